@@ -109,6 +109,7 @@ extension Catalog {
         return [
             TargetProbeMetrics.placeFit.family(probes?.isFit.map { .flag($0) }),
             TargetProbeMetrics.listDiffers.family(facts.targetListDiffers.map { .flag($0) }),
+            TargetProbeMetrics.listRefused.family(facts.targetListRefused.map { .flag($0) }),
             TargetProbeMetrics.probes.family(samples(probes?.results ?? [], label: "result")),
             TargetProbeMetrics.late.family(probes.map { .unsigned($0.late) }),
             TargetProbeMetrics.duration.family(probes?.duration),

@@ -22,6 +22,8 @@ enum TargetProbeMetrics {
         help: "Whether this node can judge targets: it has probed each one, keeps its deadlines and reaches enough of them")
     static let listDiffers = DefinitionScope.node.gauge(
         "quorum_target_list_differs", help: "Whether this node's own list of targets differs from the list in force, or has a mistake")
+    static let listRefused = DefinitionScope.node.gauge(
+        "quorum_target_list_refused", help: "Whether this node's own target list is refused because of an error")
     static let probes = DefinitionScope.node.counter(
         "quorum_target_probes_total", "result", help: "Probes of targets by this node, by result")
     static let late = DefinitionScope.node.counter(
@@ -29,5 +31,5 @@ enum TargetProbeMetrics {
     static let duration = DefinitionScope.node.seconds(
         "quorum_target_probe_duration_seconds", help: "Time from the start of a probe of a target to its result")
 
-    static let all = [placeFit, listDiffers, probes, late, duration]
+    static let all = [placeFit, listDiffers, listRefused, probes, late, duration]
 }
