@@ -5,11 +5,14 @@
 # make mutants     plants known bugs one by one and shows which checker of the simulator sees each
 # make simulate    many simulated clusters from seeds: EVENTS=1e7 unless said otherwise; STATE=file lets a long run be run in parts
 # make test-notifications  seconds from a death to the notification, with a real Prometheus and Alertmanager
+# make test-outage  a rack, all targets and the quorum fail and recover: metrics, page, dashboard, notifications; needs root (BINARY=path)
 # make test-upgrade  three nodes that pass from a former program to this one and back, while they are scraped (FORMER=commit)
 # make bench       failover, detection, commit and memory of three nodes, beside the anchors' figures; scrapes with 10,000 watched servers
 # make bench-watch  three nodes that watch 10,000 servers, beside the anchors' figures; needs root (BENCH_WATCH_OPTIONS="--only cost,death")
 # make soak        ten minutes of faults of every kind on real clusters, and 1,000 stores with a flipped bit; needs root
 #                  (SOAK_MINUTES, SOAK_SEED)
+# make dashboard   writes grafana/*.json from grafana/source
+# make bench-dashboard  seconds per panel with 10,000 targets (BENCH_DASHBOARD_OPTIONS="--hours 24 --interval 60")
 # make docs        writes the tables of options and metrics in docs/ from the code
 # make protobuf    writes the Swift code of the wire format anew, after a change of wire.proto
 # make screenshots pictures of the status page in several states, in SCREENSHOTS=screenshots
@@ -21,6 +24,7 @@
 SHELL := /bin/bash
 .DELETE_ON_ERROR:
 .PHONY: demo test test-core scenarios simulate mutants bench bench-watch soak build package container test-package lint docs test-notifications test-upgrade screenshots protobuf
+.PHONY: dashboard bench-dashboard test-outage
 
 # What the build needs, and what the tests need beside it: Debian's packages.
 BUILD_PACKAGES := zlib1g-dev libcrypt-dev libsqlite3-dev libc-ares-dev
@@ -36,6 +40,10 @@ WHOLE_MODULES := $(addprefix -Xswiftc ,-whole-module-optimization -num-threads 2
 # An optimised build without debug information.
 RELEASE := -c release --scratch-path .build-release --static-swift-stdlib -debug-info-format none -Xswiftc -use-ld=lld
 
+# Python 3.11 or later with the packages of requirements.txt. A target that uses it depends on PYTHON_READY.
+PYTHON := .build-python/bin/python
+PYTHON_READY := .build-python/requirements.txt
+
 DEMO_OPTIONS ?=
 BENCH_OPTIONS ?=
 BENCH_WATCH_OPTIONS ?=
@@ -50,10 +58,10 @@ demo:
 	.build-demo/debug/quorum-exporter demo $(DEMO_OPTIONS)
 
 # The quick build writes no index, and without one SwiftPM finds no tests. QUORUM_TEST_MAIN gives them an entry point.
-test: lint
+test: lint $(PYTHON_READY)
 	@$(call require,$(TEST_PACKAGES))
 	QUORUM_TEST_MAIN=1 swift build --build-tests $(if $(CI),$(QUICK_BUILD) $(WHOLE_MODULES))
-	@Tests/run .build/debug/quorum-exporterPackageTests.xctest .build/debug/quorum-simulator
+	@Tests/run .build/debug/quorum-exporterPackageTests.xctest .build/debug/quorum-simulator 5e5 $(PYTHON)
 
 test-core:
 	@$(call require,zlib1g-dev prometheus)
@@ -102,6 +110,27 @@ test-upgrade:
 	swift build --product quorum-upgrade --scratch-path .build-demo $(QUICK_BUILD)
 	.build-demo/debug/quorum-upgrade $(FORMER_FOLDER)/.build/debug/quorum-exporter .build-demo/debug/quorum-exporter
 
+BINARY ?=
+
+# A quarter of an hour, because the rules and the routes keep their real times.
+test-outage:
+	@$(call require,$(TEST_PACKAGES))
+	$(if $(BINARY),,swift build --product quorum-exporter --scratch-path .build-demo $(QUICK_BUILD))
+	python3 -B Tests/DashboardTests/outage.py $(or $(BINARY),.build-demo/debug/quorum-exporter)
+
+dashboard: $(PYTHON_READY)
+	$(PYTHON) -B grafana/source/generate.py grafana
+
+bench-dashboard:
+	@$(call require,prometheus python3)
+	python3 -B Tests/DashboardTests/bench.py $(BENCH_DASHBOARD_OPTIONS)
+
+$(PYTHON_READY): requirements.txt
+	@$(call require,python3 python3-venv)
+	python3 -m venv --clear $(@D)
+	$(PYTHON) -m pip install --quiet --disable-pip-version-check --requirement $<
+	cp $< $@
+
 # Writes the tables between the markers in docs/options.md and docs/metrics.md.
 docs:
 	QUORUM_WRITE_DOCS=1 swift test --filter '(OptionDocumentationTests|MetricDocumentationTests)'
@@ -121,7 +150,9 @@ screenshots:
 	SCREENSHOTS=$(abspath $(SCREENSHOTS)) QUORUM_ONLY=StatusPage swift test --scratch-path .build-page --filter ScreenshotTests
 	@ls $(SCREENSHOTS)
 
-lint:
+lint: $(PYTHON_READY)
+	$(PYTHON) -m ruff check grafana Tests/DashboardTests
+	$(PYTHON) -m mypy grafana/source
 	swift format lint --strict --recursive --parallel Package.swift Sources Tests
 
 # The program as it is installed: optimised, with Swift's libraries inside, and with less Unicode data than Foundation brings.

@@ -5,9 +5,9 @@ import ScrapeHistory
 import Testing
 
 extension EndToEnd {
-    /// The bundled configuration, rules, routes and dashboard, with a real Prometheus and a real Alertmanager.
+    /// The bundled configuration, rules and routes, with a real Prometheus and a real Alertmanager.
     @Suite struct Alerting {
-        @Test func eachProblemIsOneNotificationAndTheDashboardShowsIt() async throws {
+        @Test func eachProblemIsOneNotification() async throws {
             try await withWatchedTrio { cluster, _ in
                 let alertmanager = try await AlertmanagerServer(in: cluster.folder)
                 defer { alertmanager.stop() }
@@ -16,21 +16,17 @@ extension EndToEnd {
                 let leader = try await cluster.leader()
                 let others = cluster.nodes(except: leader)
                 let (victim, survivor) = (others[0], others[1])
-                let panels = DashboardExpectations(leader: leader.name, victim: victim.name, survivor: survivor.name)
                 try await prometheus.waitForValue("job:quorum_log:standstill == 0", within: .seconds(20))
                 try await alertmanager.wait(for: 1, at: "/watchdog", within: .seconds(20))
-                try await expectPanels(panels, .healthy, prometheus)
                 #expect(try alertmanager.received("/pager").isEmpty)
 
                 victim.kill()
                 let down = try await alertmanager.wait(for: 1, at: "/pager", within: .seconds(30))
                 try expectDown(down, victim)
-                try await expectPanels(panels, .oneDown, prometheus)
 
                 leader.kill()
                 let lost = try await alertmanager.wait(for: 2, at: "/pager", within: .seconds(30))
                 try expectLost(lost, gone: [leader, victim], left: survivor)
-                try await expectPanels(panels, .noLeader, prometheus)
                 try await expectRunbook(lost)
 
                 for node in [leader, victim] { try node.start() }
@@ -166,25 +162,6 @@ extension EndToEnd {
             let page = try await offload { try HTTPClient.request(port: port, path: url.path) }
             #expect(page.status == 200)
             #expect(page.text.contains("id=\"\(url.fragment ?? "-")\""))
-        }
-
-        /// Waits until every query of every panel shows what it should.
-        private func expectPanels(
-            _ expected: DashboardExpectations, _ situation: DashboardExpectations.Situation, _ prometheus: PrometheusServer
-        ) async throws {
-            let targets = try DashboardPanels().targets
-            var values = expected.values(in: situation)
-            #expect(Set(targets.map(\.name)) == Set(values.keys))
-            let deadline = ContinuousClock.now + .seconds(60)
-            for target in targets {
-                let wanted = values.removeValue(forKey: target.name) ?? []
-                var difference: String?
-                repeat {
-                    difference = DashboardExpectations.difference(target.shown(try await prometheus.value(of: target.query)), from: wanted)
-                    if difference != nil { await pause(for: .milliseconds(300)) }
-                } while difference != nil && ContinuousClock.now < deadline
-                #expect(difference == nil, "\(situation): \(target.name): \(difference ?? "")")
-            }
         }
     }
 

@@ -1,0 +1,98 @@
+"""The scrapes of a simulated cluster over time."""
+
+from dataclasses import dataclass, field
+
+RACK_SIZE = 24
+STATES = ["up", "down", "suspect", "degraded", "unknown", "maintenance"]
+
+
+@dataclass
+class Phase:
+    """A state of the cluster that begins `minutes` before the end of the range and lasts until the next phase."""
+
+    minutes: float
+    targets: int = 2 * RACK_SIZE
+    down: range = range(0)
+    unknown: range = range(0)
+    maintenance: range = range(0)
+    members: str = "abc"  # One letter per instance.
+    dead: str = ""
+    leader: str = "a"
+    term: int = 1
+    states: dict = field(default_factory=dict)
+    node_labels: dict = field(default_factory=dict)
+    # Prometheus marks no series as stale across its own restart.
+    after_restart: bool = False
+    unwatched: int = 0
+
+    def samples(self, cluster, since):
+        """Values by label set. A value is a number, or a function of the time."""
+        samples = {}
+        for number, member in enumerate(self.members):
+            attached = {"cluster": cluster, "job": "quorum", "instance": f"node{number}:10310", **self.node_labels}
+            for name, labels, value in [("up", {}, 0)] if member in self.dead else self._scrape(number, member, since):
+                exported = {f"exported_{key}" if key in attached else key: text for key, text in labels.items()}
+                samples[tuple(sorted({"__name__": name, **exported, **attached}.items()))] = value
+        return samples
+
+    def _scrape(self, number, member, since):
+        clock = float if self.leader else since
+        for name, value in {
+            "up": 1, "quorum_build_info": 1, "quorum_node_ready": 1, "process_start_time_seconds": number, "quorum_raft_term": self.term,
+            "quorum_raft_has_leader": bool(self.leader), "quorum_raft_is_leader": member == self.leader,
+            "quorum_raft_applied_index": clock, "quorum_round_timestamp_seconds": clock, "process_resident_memory_bytes": 5e7,
+            "quorum_raft_elections_started_total": self.term if member == self.leader else 0,
+        }.items():
+            yield name, {}, value
+        yield "quorum_node_info", {"member": member}, 1
+        yield "quorum_web_info", {"url": f"http://node{number}:10310"}, 1
+        yield "quorum_raft_role", {"role": "leader" if member == self.leader else "follower" if self.leader else "precandidate"}, 1
+        for other in self.members:
+            yield "quorum_member_info", {"member": other, "role": "voter", "address": f"{other}:10311"}, 1
+        if self.targets:
+            yield "quorum_place_fit", {}, len(self.down) + len(self.unknown) < self.targets
+        if self.leader:
+            yield "quorum_raft_leader_info", {"member": self.leader}, 1
+        if member == self.leader:
+            yield from self._member_view(since)
+            yield from self._target_view(since) if self.targets else []
+
+    def _member_view(self, since):
+        yield "quorum_view_term", {}, self.term
+        yield "quorum_raft_failure_tolerance", {}, 1 - len(self.dead)
+        yield "quorum_unwatched_seconds_total", {}, self.unwatched
+        for member in self.members:
+            own, alive = {"member": member}, member not in self.dead
+            state = self.states.get(member, "up" if alive else "down")
+            yield from (("quorum_member_state", own | {"state": one}, one == state) for one in STATES)
+            yield "quorum_member_state_since_timestamp_seconds", own, since
+            yield "quorum_member_raft_lag_seconds", own, 0 if alive else 30
+            if state != "unknown":
+                yield "quorum_member_up", own, alive
+            if state == "maintenance":
+                yield "quorum_member_maintenance_info", own | {"reason": "new disk"}, 1
+                yield "quorum_member_maintenance_end_timestamp_seconds", own, since + 3600
+            if alive:
+                yield "quorum_member_cpu_usage_ratio", own, 0.9
+                for other in self.members.replace(member, ""):
+                    yield "quorum_cluster_link_up", {"from": member, "to": other}, other not in self.dead
+            else:
+                yield "quorum_member_down_info", own | {"reason": "refused"}, 1
+
+    def _target_view(self, since):
+        counts = dict.fromkeys(["up", "down", "unknown", "maintenance"], 0)
+        for number in range(self.targets):
+            state = next((name for name in ["maintenance", "unknown", "down"] if number in getattr(self, name)), "up")
+            counts[state] += 1
+            own, rack = {"member": f"db{number}", "role": "target"}, {"rack": f"r{number // RACK_SIZE}"}
+            yield "quorum_member_state", own | {"state": state}, 1
+            if state != "unknown":
+                yield "quorum_member_up", own | rack, number not in self.down
+            if state == "maintenance":
+                yield "quorum_member_maintenance_info", own | {"reason": "new disk"}, 1
+            else:
+                yield "quorum_member_state_since_timestamp_seconds", own, since
+            if number in self.down:
+                yield "quorum_member_down_info", own | rack | {"reason": "silent", "address": f"db{number}:5432"}, 1
+        yield from (("quorum_targets", {"state": state}, count) for state, count in counts.items())
+        yield "quorum_targets_blind", {}, counts["unknown"] == self.targets

@@ -1,0 +1,82 @@
+"""The committed JSON: current, importable anywhere, and reading only metrics that exist."""
+
+import json
+import re
+import subprocess
+import sys
+
+import pytest
+
+from programs import ROOT
+from screen import DASHBOARD, panels_of
+
+FILES = sorted((ROOT / "grafana").glob("*.json"))
+
+
+@pytest.fixture(params=FILES, ids=lambda path: path.name)
+def dashboard(request):
+    return json.loads(request.param.read_text())
+
+
+def objects(value):
+    if isinstance(value, dict):
+        return [value, *objects(list(value.values()))]
+    return [one for item in value for one in objects(item)] if isinstance(value, list) else []
+
+
+def test_the_committed_files_are_current(tmp_path):
+    subprocess.run([sys.executable, "-B", ROOT / "grafana/source/generate.py", tmp_path], check=True)
+    is_current = {path.name: path.read_bytes() for path in tmp_path.iterdir()} == {path.name: path.read_bytes() for path in FILES}
+    assert is_current, "run `make dashboard`"
+
+
+def test_links_to_the_released_dashboard_keep_working():
+    dashboard = json.loads(DASHBOARD.read_text())
+    assert dashboard["uid"] == "quorum-exporter"
+    assert {variable["name"] for variable in dashboard["templating"]["list"]} >= {"datasource", "cluster", "job", "page", "label"}
+    assert {panel["id"] for panel in panels_of(dashboard)} >= set(range(1, 38))
+
+
+def test_the_first_screen_says_what_is_down():
+    bottoms = {panel["title"]: panel["gridPos"]["y"] + panel["gridPos"]["h"] for panel in json.loads(DASHBOARD.read_text())["panels"]}
+    # A grid row takes 38 pixels, so 16 fit on a laptop.
+    assert {title for title, bottom in bottoms.items() if bottom <= 16} >= {
+        "Targets down", "Targets that are down", "Members down", "Failure tolerance", "Alerts", "Leader",
+    }
+    assert bottoms.keys() >= {"Term", "Elections", "Replication lag"}
+
+
+def test_grafana_9_can_provision_it(dashboard):
+    assert (dashboard["schemaVersion"], dashboard["id"], dashboard["editable"]) == (36, None, True)
+    assert dashboard["uid"] and "__inputs" not in dashboard and "DS_" not in json.dumps(dashboard)
+    for one in objects(dashboard):
+        if "expr" in one or "datasource" in one or one.get("type") == "query":
+            assert one["datasource"] == {"type": "prometheus", "uid": "${datasource}"}
+
+
+def test_panels_are_built_in_kinds_with_a_description_and_an_identity(dashboard):
+    panels = panels_of(dashboard)
+    assert len({panel["id"] for panel in panels}) == len({panel["title"] for panel in panels}) == len(panels)
+    assert {panel["type"] for panel in panels} <= {"row", "stat", "timeseries", "state-timeline", "table"}
+    assert all(panel["title"] and panel["description"] for panel in panels if panel["type"] != "row")
+
+
+def test_panels_fit_the_grid_without_overlap(dashboard):
+    taken = set()
+    for panel in panels_of(dashboard):
+        x, y, width, height = (panel["gridPos"][key] for key in "xywh")
+        cells = {(column, row) for column in range(x, x + width) for row in range(y, y + height)}
+        assert cells and y >= 0 and 0 <= x <= 24 - width and not cells & taken, panel["title"]
+        taken |= cells
+
+
+def test_queries_read_documented_metrics_and_no_recording_rule(dashboard):
+    known = {"up": [], "scrape_duration_seconds": [], "ALERTS": ["alertname", "alertstate"]}
+    # MetricDocumentationTests keeps this table equal to the catalogue.
+    for name, kind, labels in re.findall(r"^\| `(\w+)` \| (\w+) \|(.*?)\|", (ROOT / "docs/metrics.md").read_text(), re.M):
+        for suffix in ["_bucket", "_sum", "_count"] if kind == "histogram" else [""]:
+            known[name + suffix] = re.findall(r"\w+", labels)
+    queries = re.sub(r'"[^"]*"', "", " ".join(one["expr"] for one in objects(dashboard) if "expr" in one))
+    assert set() < set(re.findall(r"[\w:]*(?:quorum|process)[\w:]+", queries)) <= known.keys()
+    for name, matchers in re.findall(r"([\w:]+)\{(.*?)\}", queries):
+        assert set(re.findall(r"\w+", matchers)) <= {"cluster", "job", "instance", "le", *known[name]}, name

@@ -1,0 +1,84 @@
+"""The panels with the scrapes of real nodes, which have the metrics that the simulated histories leave out."""
+
+from itertools import permutations
+
+from programs import Cluster, Prometheus, eventually
+from screen import GREY, NO_DATA, Screen
+
+UP = ("● up", "green")
+
+
+def present(graph):
+    return {name: value for name, value in graph.items() if value is not None}
+
+
+def positive(graph):
+    return {name for name, value in present(graph).items() if value > 0}
+
+
+def check_processes(screen, cluster):
+    for title in ["Store size", "Memory", "Open files", "Scrape duration"]:
+        assert positive(screen[title]) == set(cluster.running), title
+    assert set(present(screen["CPU"])) == set(present(screen["Elections"])) == set(cluster.running)
+    assert positive(screen["Term"]) == {"demo"}
+    assert present(screen["Refused requests"]) == {"none": 0}
+    assert present(screen["Errors between nodes"]).get("refused: none") == 0
+    assert screen.column("Members", "Member", "Role") == dict.fromkeys("abc", "voter")
+
+
+def check_view(screen, cluster):
+    leader, alive = cluster.leader(), set(cluster.running)
+    dead = set("abc") - alive
+    states = dict.fromkeys(alive, UP) | dict.fromkeys(dead, ("▼ down", "red"))
+    assert screen["Members up"] == {"up": (len(alive), "blue"), "of": (3, "blue")}
+    assert screen["Members down"] == ((*dead, "red") if dead else ("none", "green"))
+    assert screen["Failure tolerance"] == ((0, "red") if dead else (1, "green"))
+    assert screen["Targets down"] == screen["Probers ready"] == ("no targets", GREY)
+    assert list(screen["Leader"]) == [leader]
+    assert screen.column("Members", "Member", "State") == {name: bar[-1] for name, bar in screen["Member states"].items()} == states
+    for row in screen["Members"]:
+        assert row["Since"] > 0
+        if row["Member"] in dead:
+            assert row["Why"] == "connection refused"
+            continue
+        assert row["url"].rstrip("/") == f"http://{cluster.web[row['Member']]}"
+        for column in ["CPU", "Memory used", "Disk used"]:
+            assert column in row and row[column].colour != GREY and 0 <= row[column].value <= 1
+    links = {(row["from\\to"], to): row.get(to) for row in screen["Who reaches whom"] for to in "abc"}
+    for observer, member in permutations("abc", 2):
+        if observer in alive:
+            assert links.get((observer, member)) == (("✕ lost", "red") if member in dead else ("✓ reached", "green"))
+    roles = {name: bar[-1].value for name, bar in screen["Role of each node"].items() if bar[-1]}
+    assert roles == dict.fromkeys(alive, "follower") | {leader: "★ leader"}
+    assert positive(screen["Round trip between nodes"]) >= set(map(" → ".join, permutations(alive, 2)))
+    assert positive(screen["Commit latency, 99th percentile"]) == {leader}
+    assert positive(screen["Disk sync latency, 99th percentile"]) == alive
+    assert set(present(screen["Replication lag"])) >= alive - {leader}
+    assert set() < set(present(screen["Heartbeats without a response"])) <= dead | {"none"}
+    assert present(screen["Failed leadership checks"]) == {"none": 0}
+    assert dead or present(screen["Errors between nodes"]) == {"dropped: none →": 0, "refused: none": 0}
+    check_processes(screen, cluster)
+
+
+def check_quorum_lost(screen, cluster):
+    assert screen["Failure tolerance"] == ("quorum lost", "red")
+    assert screen["Leader"] == {"none": ("no leader", "red")}
+    assert screen["Members up"] == {"up": NO_DATA, "of": (3, "blue")}
+    assert [bar[-1] for bar in screen["Role of each node"].values() if bar[-1]] == [("pre-candidate", "orange")]
+    assert screen.green() == set()
+    check_processes(screen, cluster)
+
+
+def test_the_panels_follow_a_cluster_that_loses_a_member_and_then_its_quorum(stack, tmp_path, pytestconfig):
+    cluster = Cluster(stack, tmp_path, pytestconfig.getoption("binary"))
+    faster = {"scrape_interval: 5s": "scrape_interval: 1s", "scrape_timeout: 4s": "scrape_timeout: 1s"}
+    prometheus = Prometheus(stack, tmp_path, cluster.prometheus_configuration(faster))
+
+    def expect(check):
+        eventually(lambda: check(Screen(prometheus, seconds=60, scrape_interval=1), cluster), pause=1)
+
+    expect(check_view)
+    cluster.kill(min(set("abc") - {eventually(cluster.leader)}))
+    expect(check_view)
+    cluster.kill(eventually(cluster.leader))
+    expect(check_quorum_lost)
