@@ -6,6 +6,7 @@
 # make simulate    many simulated clusters from seeds: EVENTS=1e7 unless said otherwise; STATE=file lets a long run be run in parts
 # make test-notifications  seconds from a death to the notification, with a real Prometheus and Alertmanager
 # make test-outage  a rack, all targets and the quorum fail and recover: metrics, page, dashboard, notifications; needs root (BINARY=path)
+# make test-prometheus3  the tests of rules and routes on Prometheus 3 and the Alertmanager of Debian unstable
 # make test-upgrade  three nodes that pass from a former program to this one and back, while they are scraped (FORMER=commit)
 # make bench       failover, detection, commit and memory of three nodes, beside the anchors' figures; scrapes with 10,000 watched servers
 # make bench-watch  three nodes that watch 10,000 servers, beside the anchors' figures; needs root (BENCH_WATCH_OPTIONS="--only cost,death")
@@ -65,7 +66,7 @@ test: lint $(PYTHON_READY)
 
 test-core:
 	@$(call require,zlib1g-dev prometheus)
-	QUORUM_PURE=1 swift test --scratch-path .build-core --skip TidyTests
+	QUORUM_PURE=1 swift test --scratch-path .build-core --skip TidyTests --skip AlertRuleTests
 
 # Writes what every node does in each scenario anew; what changed is a diff to be read.
 scenarios:
@@ -88,6 +89,14 @@ simulate:
 	@$(call require,$(BUILD_PACKAGES))
 	QUORUM_ONLY=quorum-simulator swift build -c release --product quorum-simulator --scratch-path .build-sim
 	.build-sim/release/quorum-simulator --events $(EVENTS) $(if $(STATE),--state $(STATE))
+
+.PHONY: test-prometheus3
+test-prometheus3: .build-prometheus3/usr/bin/promtool
+	@$(call require,python3)
+	PATH="$(abspath $(<D)):$$PATH" QUORUM_ONLY=AlertRuleTests swift test --scratch-path .build-rules
+
+.build-prometheus3/usr/bin/promtool:
+	Tests/Notifications/fetch-prometheus3.sh .build-prometheus3
 
 # Ten minutes: from a death to the notification, with the rules as they are, at three scrape intervals; then the same for watched servers.
 test-notifications:

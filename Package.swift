@@ -59,6 +59,7 @@ let pure: [Module] = [
     Module("ZlibTests", ["Zlib"], kind: .test),
     Module(
         "ScrapeRenderingTests", ["ScrapeRendering", "MetricCatalog", "ClusterHealth", "RaftCore", "Exposition", "Zlib"], kind: .test),
+    Module("AlertRuleTests", ["MetricCatalog", "Exposition"], kind: .test),
     Module("TidyTests", kind: .test),
 ]
 

@@ -13,17 +13,24 @@ route:
   group_interval: 5m
   repeat_interval: 1d
   routes:
-    # Watched servers. Those that went down together have the same label `since`, so a rack that dies is one notification. Its title names
-    # the labels that all of them share.
-    #
-    # Labels of your list work here, too. For one notification for each rack or each team, add their names to group_by. For servers that can
-    # wait until morning, add a route above this one: matchers: [alertname="QuorumServerDown", env="test"], receiver: tickets.
-    - matchers: [alertname="QuorumServerDown"]
+    # Targets. Those that fail within a minute of each other have the same label `incident`, so a rack that dies is one group. Its title
+    # names the labels that all of them share.
+    - matchers: [alertname=~"QuorumServerDown|QuorumMostServersDown"]
       receiver: pager
-      group_by: [cluster, job, alertname, since]
+      group_by: [cluster, job, incident]
       group_wait: 5s
       group_interval: 1m
       repeat_interval: 4h
+      routes:
+        # Targets whose list gives them a lower severity.
+        - matchers: [severity=~"warning|info|none"]
+          receiver: tickets
+          repeat_interval: 1d
+        # Add a route for each owner, by any label of the target list. Each owner gets one group for each incident.
+        # - {matchers: [team="db"], receiver: db-pager}
+    # QuorumNodeDown has said it already, or the voter is in maintenance.
+    - matchers: [alertname="QuorumAtRisk"]
+      receiver: nobody
     # Somebody has to look now.
     - matchers: [severity="critical"]
       receiver: pager
@@ -33,12 +40,13 @@ route:
       group_wait: 5s
       group_interval: 1m
       repeat_interval: 4h
-    # Always fires. Let a service that notices silence receive it, or leave the receiver empty.
+    # Always fires. Send it to a dead man's switch, or leave the receiver empty.
     - matchers: [alertname="QuorumWatchdog"]
       receiver: watchdog
       group_wait: 0s
-      group_interval: 1m
-      repeat_interval: 1m
+      # Once a minute: Alertmanager repeats at the first group_interval after repeat_interval has passed.
+      group_interval: 30s
+      repeat_interval: 45s
 
 receivers:
   - name: pager
@@ -48,14 +56,16 @@ receivers:
     # slack_configs:
     #   - api_url: https://…
     #     channel: "#monitoring"
+    #     send_resolved: true
     #     title: '{{ template "quorum.title" . }}'
     #     text: '{{ template "quorum.text" . }}'
   - name: watchdog
+  - name: nobody
 
 # The rules keep quiet about mere consequences. These two cover warnings that began before their cause was known.
 inhibit_rules:
   - source_matchers: [alertname=~"QuorumNoLeader|QuorumViewStale|QuorumNoView|QuorumAllTargetsGone|QuorumMixedClusters"]
-    target_matchers: [alertname=~"Quorum.+", severity="warning"]
+    target_matchers: [alertname=~"Quorum.+", alertname!~"QuorumServerDown|QuorumMostServersDown", severity="warning"]
     equal: [cluster, job]
   - source_matchers: [alertname=~"QuorumNodeDown|QuorumServerDown"]
     target_matchers: [alertname=~"Quorum.+", severity="warning"]

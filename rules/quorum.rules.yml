@@ -1,20 +1,21 @@
-# Recording rules and alerts for quorum-exporter. They need Prometheus 2.42 or later, and every node as a target.
+# Recording rules and alerts for quorum-exporter. They need Prometheus 2.42 or later, and every node has to be scraped.
 #
-# From the death of a member, or the loss of the quorum, to the notification: less than 90 seconds at scrape intervals up to 30 s, with
-# the routing of alertmanager.example.yml.
+# A failed target, a failed member or a lost quorum notifies within 90 seconds, at scrape intervals up to 30 s and with the routing of
+# alertmanager.example.yml.
 #
 # SLOWER SCRAPES. Replace every `35s` in this file by your scrape interval plus 5 s: at 60 s, write `65s`. A notification then takes
 # longer by twice the difference.
 #
-# RUNBOOKS. Every node serves them at /runbooks, and each alert links to a node that answers. To keep the texts elsewhere, change the first
+# RUNBOOKS. Every node serves them at /runbooks, and each alert links to a node that responds. To host them elsewhere, change the first
 # rule, and nothing else.
 #
-# WATCHED SERVERS have the label `role="target"`. Only the rules with `servers` or `server:` in their names read their series, so that ten
-# thousand of them cost the others nothing.
+# TARGETS are what the cluster probes. Their series have the label `role="target"`, and their rules have `server` in their names. If your
+# scrape configuration gives the nodes labels of their own, see the rule server:quorum_server_labels:checksum.
 #
-# Members come and go with the leader's view, whose `instance` changes with the leader. So no alert reads the view directly: the records
-# drop `instance`, and they hold the last verdict while no node serves the view. Everything is grouped by `cluster, job`. One job may scrape
-# several clusters when each has its own target label `cluster`.
+# MISSING DATA RESOLVES NOTHING. Only the leader serves the view, so its `instance` changes, and at times there is none. The records drop
+# `instance`, and a record that reads itself holds its last value while the data is missing.
+#
+# Everything is grouped by `cluster, job`. One job may scrape several clusters when each has its own label `cluster`.
 
 groups:
   - name: quorum
@@ -32,21 +33,25 @@ groups:
             process_start_time_seconds
           ))
 
-      # --- Jobs that have delivered this exporter's metrics, for as long as they have targets. It reads its own previous value.
+      # --- Jobs that have delivered this exporter's metrics, for as long as they have scrape targets. It reads its own previous value.
       - record: job:quorum_job:seen
         expr: |
           group by (cluster, job) (quorum_build_info)
           or
           (job:quorum_job:seen and on (cluster, job) up)
 
-      # --- The member behind each target, remembered while the target does not answer.
+      # --- The same, for another hour after service discovery has lost them. Nothing is held beyond that.
+      - record: job:quorum_job:recent
+        expr: group by (cluster, job) (last_over_time(job:quorum_job:seen[1h]))
+
+      # --- The member behind each scrape target, held while scrapes fail.
       - record: instance:quorum_node:member
         expr: |
           group by (cluster, job, instance, member) (quorum_node_info)
           or
           (instance:quorum_node:member and on (cluster, job, instance) up == 0)
 
-      # --- The instance whose view counts: the one that serves the highest term. A deposed leader that still answers is not it.
+      # --- The instance whose view counts: the one that serves the highest term. A deposed leader that still responds is not it.
       - record: instance:quorum_view:newest
         expr: |
           group by (cluster, job, instance) (
@@ -55,7 +60,7 @@ groups:
             max by (cluster, job) (quorum_view_term)
           )
 
-      # --- The members, by the node that has applied most: a cut-off or removed node still names former ones. While no node answers, the
+      # --- The members, by the node that has applied most: a cut-off or removed node still names former ones. While no node responds, the
       # last list stays.
       - record: member:quorum_member_info:newest
         expr: |
@@ -68,10 +73,10 @@ groups:
               max by (cluster, job) (quorum_raft_applied_index)
             )
           )
-          or
-          (member:quorum_member_info:newest and on (cluster, job) max by (cluster, job) (up) == 0)
+          or on (cluster, job)
+          (member:quorum_member_info:newest and on (cluster, job) job:quorum_job:recent)
 
-      # --- Targets that a replacement left behind: they do not answer, and their member was removed or answers at another target.
+      # --- Scrape targets that a replacement left behind: they do not respond, and their member was removed or responds elsewhere.
       - record: instance:quorum_node:former
         expr: |
           (instance:quorum_node:member and on (cluster, job, instance) up == 0)
@@ -94,7 +99,24 @@ groups:
           )
           unless on (cluster, job, instance) instance:quorum_node:former
 
-      # --- Voters that Prometheus does not scrape. None while a target has yet to answer, because that one may be the voter.
+      # --- The metrics of single nodes that alerts read, with the label `member`. Held while the node is not scraped.
+      - record: instance:quorum_node_metric:last
+        expr: |
+          label_replace(
+            {__name__=~"quorum_(node_ready|place_fit|config_last_reload_successful|target_list_(differs|refused))"},
+            "metric", "$1", "__name__", "(.*)")
+          * on (cluster, job, instance) group_left (member) quorum_node_info
+          or
+          label_replace(
+            {__name__=~"quorum_(tls_certificate_expiry|web_certificate_expiry|replica_diverged)_timestamp_seconds"},
+            "metric", "$1", "__name__", "(.*)")
+          * on (cluster, job, instance) group_left (member) quorum_node_info
+          or on (cluster, job, instance)
+          (instance:quorum_node_metric:last and on (cluster, job, instance) instance:quorum_node:up)
+          or on (cluster, job)
+          (instance:quorum_node_metric:last and on (cluster, job) job:quorum_job:recent)
+
+      # --- Voters that Prometheus does not scrape. None while a scrape target has yet to respond, because that one may be the voter.
       - record: member:quorum_node:untargeted
         expr: |
           group by (cluster, job, member) (member:quorum_member_info:newest{role="voter"})
@@ -127,12 +149,8 @@ groups:
       - record: member:quorum_member_state:last
         expr: |
           member:quorum_member_state:code
-          or
-          (
-            member:quorum_member_state:last
-            and on (cluster, job, member) member:quorum_member_info:newest
-            unless on (cluster, job) quorum_view_term
-          )
+          or on (cluster, job)
+          (member:quorum_member_state:last and on (cluster, job, member) member:quorum_member_info:newest)
 
       # --- How long a member has been down, as of the last view. Both times are by the leader's clock, so one scrape proves it. Held like
       # the state.
@@ -150,43 +168,48 @@ groups:
             and on (cluster, job, member) member:quorum_member_state:code == 0
           )
           or
-          (
-            member:quorum_member_down:seconds
-            and on (cluster, job, member) member:quorum_member_info:newest
-            unless on (cluster, job) quorum_view_term
-          )
+          (member:quorum_member_down:seconds and member:quorum_member_state:last == 0)
 
-      # --- Members whose own alerts rest: QuorumNodeDown already speaks for them, or an operator has set them aside.
+      # --- Members whose warnings are suppressed: QuorumNodeDown covers them, or they are in maintenance.
       - record: member:quorum_member:excused
         expr: |
           group by (cluster, job, member) (member:quorum_member_state:last == 0)
           or
           group by (cluster, job, member) (member:quorum_member_state:last == 3)
 
-      # --- 1 when no node that answers has applied a log entry between two scrapes. A healthy cluster applies one a second. A node that
-      # restarts goes back, which is not the same as standing still. While no node answers, the last word stays.
+      # --- 1 when no node that responds has applied a log entry between two scrapes. A healthy cluster applies one a second. A node that
+      # restarts goes back, which is not the same as standing still. While no node responds, it is held.
       - record: job:quorum_log:standstill
         expr: |
           min by (cluster, job) (
             quorum_raft_applied_index == bool quorum_raft_applied_index offset 35s
           )
           or
-          (job:quorum_log:standstill and on (cluster, job) max by (cluster, job) (up) == 0)
+          (job:quorum_log:standstill and job:quorum_job:recent unless on (cluster, job) up == 1)
 
-      # --- Whether any node that answers knows a leader. Held like the one above.
+      # --- Whether any node that responds knows a leader. Held like the one above.
       - record: job:quorum_raft_has_leader:max
         expr: |
           max by (cluster, job) (quorum_raft_has_leader)
           or
-          (job:quorum_raft_has_leader:max and on (cluster, job) max by (cluster, job) (up) == 0)
+          (job:quorum_raft_has_leader:max and job:quorum_job:recent)
 
       # --- The highest term that any node knows. It rises by one or a little more with each election.
       - record: job:quorum_raft_term:max
-        expr: max by (cluster, job) (quorum_raft_term)
+        expr: |
+          max by (cluster, job) (quorum_raft_term)
+          or
+          (job:quorum_raft_term:max and job:quorum_job:recent)
 
-      # --- Voters, and how many of them may still be lost.
+      # --- Voters, those that were up in the last view of the past two minutes, and how many more may fail.
       - record: job:quorum_voters:count
         expr: count by (cluster, job) (member:quorum_member_info:newest{role="voter"})
+      - record: job:quorum_voters_up:count
+        expr: |
+          count by (cluster, job) (
+            member:quorum_member_info:newest{role="voter"}
+            and on (cluster, job, member) last_over_time(member:quorum_member_up[2m]) == 1
+          )
       - record: job:quorum_raft_failure_tolerance:newest
         expr: |
           max by (cluster, job) (
@@ -221,87 +244,50 @@ groups:
           group by (cluster, job, member, words) (
             (
               label_replace(
-                quorum_member_down_info{reason="refused",role!="target"}, "words", "its machine answers, the process does not", "", "")
+                quorum_member_down_info{reason="refused",role!="target"}, "words", "connection refused", "", "")
               or
               label_replace(
-                quorum_member_down_info{reason="silent",role!="target"}, "words", "it does not answer", "", "")
+                quorum_member_down_info{reason="silent",role!="target"}, "words", "heartbeats timed out", "", "")
               or
               label_replace(
-                quorum_member_down_info{reason="closed",role!="target"}, "words", "its connections ended, and it has not come back", "", "")
+                quorum_member_down_info{reason="closed",role!="target"}, "words", "its connections closed", "", "")
               or
               label_replace(
-                quorum_member_down_info{reason="stopped",role!="target"}, "words", "it was stopped in an orderly way", "", "")
+                quorum_member_down_info{reason="stopped",role!="target"}, "words", "it was shut down", "", "")
             )
             and on (cluster, job, instance) instance:quorum_view:newest
           )
 
-      # --- Watched servers: whether too few places can judge them. Held while no node serves the view.
-      - record: job:quorum_servers:blind
+      # --- The total time without a view, as the cluster has recorded it.
+      - record: job:quorum_unwatched_seconds:last
         expr: |
-          max by (cluster, job) (
-            quorum_targets_blind and on (cluster, job, instance) instance:quorum_view:newest
-          )
+          max by (cluster, job) (quorum_unwatched_seconds_total and on (cluster, job, instance) instance:quorum_view:newest)
           or
-          (job:quorum_servers:blind and on (cluster, job) job:quorum_job:seen unless on (cluster, job) quorum_view_term)
+          (job:quorum_unwatched_seconds:last and job:quorum_job:recent)
 
-      # --- How many watched servers are down, while that is most of them: at least 55 %, and more than two. Below that line most servers
-      # answer, so each death counts by itself. Above it, one common cause is likelier. Kubernetes draws the same line for its nodes. Held
-      # while nothing new is known.
-      - record: job:quorum_servers:most_down
+      # --- Firing alerts whose data is missing. They keep firing, but none starts on old data. The cases, in order: there is no view; a
+      # new leader has yet to measure its followers; the node is not scraped; scrapes of some node began to fail within five minutes; no
+      # node has two scrapes.
+      - record: alert:quorum_alerts:held
         expr: |
-          (
-            sum by (cluster, job) (quorum_targets{state="down"} and on (cluster, job, instance) instance:quorum_view:newest)
-            >= 0.55 *
-            sum by (cluster, job) (quorum_targets{state=~"up|down"} and on (cluster, job, instance) instance:quorum_view:newest)
-          ) > 2
-          or
-          (job:quorum_servers:most_down and on (cluster, job) job:quorum_servers:blind == 1)
-          or
-          (job:quorum_servers:most_down and on (cluster, job) job:quorum_job:seen unless on (cluster, job) quorum_view_term)
-
-      # --- When each server that is down went down. Those that died together have the same time. There is none in maintenance.
-      - record: server:quorum_server_down:newest
-        expr: |
-          max without (instance, role) (
-            quorum_member_down_info{role="target"}
-            * on (cluster, job, instance, member) group_left ()
-            quorum_member_state_since_timestamp_seconds{role="target"}
-            and on (cluster, job, instance) instance:quorum_view:newest
+          group without (alertstate, severity) (
+            ALERTS{alertstate="firing",alertname=~"Quorum(NoView|NoSpare|AtRisk|Member(Flapping|Behind)|NodeNot(Ready|Scraped))"}
+              unless on (cluster, job) instance:quorum_view:newest
+            or
+            ALERTS{alertstate="firing",alertname=~"QuorumNoSpare|QuorumMemberBehind"}
+              and on (cluster, job) changes(job:quorum_raft_term:max[2m]) > 0
+            or
+            ALERTS{alertstate="firing",alertname=~"QuorumServersNotProbed|QuorumLogLinesDropped"}
+              and on (cluster, job, instance) instance:quorum_node_metric:last
+              unless on (cluster, job, instance) (up == 1 and up offset 35s == 1)
+            or
+            ALERTS{alertstate="firing",alertname=~"QuorumTwoLeaders|QuorumMixedClusters"}
+              and on (cluster, job) (last_over_time(quorum_node_info[5m]) unless quorum_node_info)
+            or
+            ALERTS{alertstate="firing",alertname=~"QuorumTwoLeaders|QuorumMixedClusters|QuorumViewStale"}
+              unless on (cluster, job) (quorum_raft_applied_index and quorum_raft_applied_index offset 35s)
           )
-
-      # --- The time of the leader's last round. The times above are by the same clock, so one scrape proves how long a server is down.
-      - record: job:quorum_round_timestamp_seconds:newest
-        expr: |
-          max by (cluster, job) (
-            quorum_round_timestamp_seconds and on (cluster, job, instance) instance:quorum_view:newest
-          )
-
-      # --- Servers that have been down for at least half a minute; those that come and go all the time, for five. All labels then stay as
-      # they are, whoever leads. It ends when the server is up, set aside or removed, and not while its state is unknown.
-      - record: server:quorum_server_down:lasting
-        expr: |
-          (server:quorum_server_down:lasting and on (cluster, job, member, address) server:quorum_server_down:newest)
-          or
-          (
-            server:quorum_server_down:lasting and on (cluster, job, member)
-            (quorum_member_state{state="unknown",role="target"} and on (cluster, job, instance) instance:quorum_view:newest)
-          )
-          or
-          (server:quorum_server_down:lasting and on (cluster, job) job:quorum_job:seen unless on (cluster, job) quorum_view_term)
-          or on (cluster, job, member)
-          (
-            server:quorum_server_down:newest
-            unless
-            (
-              server:quorum_server_down:newest > on (cluster, job) group_left () (job:quorum_round_timestamp_seconds:newest - 30)
-              <= on (cluster, job) group_left () job:quorum_round_timestamp_seconds:newest
-            )
-            unless on (cluster, job, member)
-            (
-              server:quorum_server_down:newest > on (cluster, job) group_left () (job:quorum_round_timestamp_seconds:newest - 300)
-              and on (cluster, job, member) quorum_member_flapping{role="target"}
-            )
-          )
+          and on (cluster, job) job:quorum_job:recent
 
       # --- The cluster as a whole.
       - alert: QuorumNoLeader
@@ -320,15 +306,15 @@ groups:
             {{ $up }} of
             {{ printf "count(instance:quorum_node:up{cluster=%q,job=%q}) or vector(0)" $labels.cluster $labels.job
             | query | first | value }} nodes
-            {{ if eq $up 1.0 }}answers{{ else }}answer{{ end }}
+            {{ if eq $up 1.0 }}responds{{ else }}respond{{ end }}
           description: |-
-            No answer:
+            No response:
             {{- range $at, $_ := printf "instance:quorum_node:up{cluster=%q,job=%q} == 0" $labels.cluster $labels.job
               | query | sortByLabel "instance" }}
             {{- if $at }},{{ end }} {{ .Labels.name }}
             {{- else }} none
             {{- end }}.
-            Answering:
+            Responding:
             {{- range $at, $_ := printf "instance:quorum_node:up{cluster=%q,job=%q} == 1" $labels.cluster $labels.job
               | query | sortByLabel "instance" }}
             {{- if $at }},{{ end }} {{ .Labels.name }}
@@ -353,6 +339,7 @@ groups:
           job:quorum_log:standstill == 1
           and on (cluster, job)
           min_over_time(job:quorum_raft_has_leader:max[35s]) == 1
+          or ignoring (alertname) alert:quorum_alerts:held{alertname="QuorumViewStale"}
         labels:
           severity: critical
         annotations:
@@ -367,6 +354,7 @@ groups:
           group by (cluster, job) (quorum_build_info)
           unless on (cluster, job) quorum_view_term
           unless on (cluster, job) job:quorum_log:standstill == 1
+          or ignoring (alertname) alert:quorum_alerts:held{alertname="QuorumNoView"}
         for: 2m
         labels:
           severity: critical
@@ -378,8 +366,8 @@ groups:
             {{ $leader := . | first | label "member" -}}
             The leader is {{ $leader }}
             {{- if printf "member:quorum_node:untargeted{cluster=%q,job=%q,member=%q}" $labels.cluster $labels.job $leader | query -}}
-            , which is no target of Prometheus: add it to the scrape configuration{{ end }}. {{ end -}}
-            No answer:
+            , which is not scraped: add it to the scrape configuration{{ end }}. {{ end -}}
+            No response:
             {{- range $at, $_ := printf "instance:quorum_node:up{cluster=%q,job=%q} == 0" $labels.cluster $labels.job
               | query | sortByLabel "instance" }}
             {{- if $at }},{{ end }} {{ .Labels.name }}
@@ -388,34 +376,50 @@ groups:
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumnoview{{ end }}'
 
       - alert: QuorumNoSpare
-        # Clusters of one and two voters never have a spare. A voter that is down or in maintenance explains the loss by itself.
+        # Clusters of one and two voters have no failure tolerance. A voter that is down or in maintenance explains the loss by itself.
         expr: |
           last_over_time(job:quorum_raft_failure_tolerance:newest[2m]) == 0
           and on (cluster, job) job:quorum_voters:count > 2
           unless on (cluster, job)
           (member:quorum_member:excused and on (cluster, job, member) member:quorum_member_info:newest{role="voter"})
+          or ignoring (alertname) alert:quorum_alerts:held{alertname="QuorumNoSpare"}
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: Cluster {{ or $labels.cluster $labels.job }} has no spare voter, although none is down
+          summary: Cluster {{ or $labels.cluster $labels.job }} has no failure tolerance, although no voter is down
           description: |-
-            If one more voter fails, the view ends. The leader cannot count on a voter that seems up: it is far behind, or its
+            If one more voter fails, the quorum is lost. The leader cannot count on a voter that seems up: it is far behind, or its
             store went back.
             `quorum-exporter status` shows all of them. Repair that voter before you restart another.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumnospare{{ end }}'
 
+      - alert: QuorumAtRisk
+        # QuorumNodeDown says the same in its description, so the example routing sends this one nowhere.
+        expr: |
+          job:quorum_voters_up:count <= floor(job:quorum_voters:count / 2) + 1
+          and job:quorum_voters:count > 2
+          or ignoring (alertname) alert:quorum_alerts:held{alertname="QuorumAtRisk"}
+        for: 3m
+        labels:
+          severity: warning
+        annotations:
+          summary: Cluster {{ or $labels.cluster $labels.job }} cannot lose another voter
+          description: |-
+            Only a bare majority of its voters is up. With one fewer there is no leader and no view.
+          runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumatrisk{{ end }}'
+
       - alert: QuorumUnwatched
         # For a day after it happened. The cluster records such a time itself, also when Prometheus did not run. A cluster of one is not
-        # watched whenever its only node is off. The ten minutes bridge changes of the leader, which alone has the metric.
+        # watched whenever its only node is off.
         expr: |
-          max by (cluster, job) (last_over_time(quorum_unwatched_seconds_total[10m]))
+          job:quorum_unwatched_seconds:last
           - min by (cluster, job) (min_over_time(quorum_unwatched_seconds_total[1d])) > 0
           and on (cluster, job) job:quorum_voters:count > 1
         labels:
           severity: warning
         annotations:
-          summary: Nobody watched the members of cluster {{ or $labels.cluster $labels.job }} for {{ humanizeDuration $value }}
+          summary: Cluster {{ or $labels.cluster $labels.job }} had no view for {{ humanizeDuration $value }}
           description: |-
             Too few nodes were in contact to agree on the members' states. What happened to the members in this time is not known.
             The status page shows when it was.
@@ -428,11 +432,12 @@ groups:
             (quorum_raft_is_leader == 1 and min_over_time(quorum_raft_is_leader[3m]) == 1)
             * on (cluster, job, instance) group_left (id) quorum_cluster_info
           ) > 1
+          or ignoring (alertname) alert:quorum_alerts:held{alertname="QuorumTwoLeaders"}
         for: 90s
         labels:
           severity: critical
         annotations:
-          summary: Cluster {{ or $labels.cluster $labels.job }} has {{ $value }} leaders
+          summary: Cluster {{ or $labels.cluster $labels.job }} has more than one leader
           description: |-
             Each has called itself leader for minutes. A leader without its quorum steps down within one election timeout.
             Restart the one with the lower `quorum_raft_term`, and report this as a bug.
@@ -441,14 +446,15 @@ groups:
       - alert: QuorumMixedClusters
         expr: |
           count by (cluster, job) (count by (cluster, job, id) (quorum_cluster_info)) > 1
+          or ignoring (alertname) alert:quorum_alerts:held{alertname="QuorumMixedClusters"}
         for: 2m
         labels:
           severity: critical
         annotations:
-          summary: "{{ $value }} different clusters are scraped as {{ or $labels.cluster $labels.job }}"
+          summary: Different clusters are scraped as {{ or $labels.cluster $labels.job }}
           description: |-
-            Other alerts about them may mislead. Do two clusters share a job? Then each needs its own target label `cluster`.
-            Or was a node started with an empty storage path? Then it founded a cluster of its own.
+            Other alerts about them may mislead. Do two clusters share a job? Then each needs its own label `cluster`.
+            Or was a node started with an empty storage path? Then it bootstrapped a cluster of its own.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorummixedclusters{{ end }}'
 
       - alert: QuorumLeaderFlapping
@@ -472,7 +478,7 @@ groups:
         # leader's clock is behind the former one's, and proves nothing.
         expr: |
           member:quorum_member_down:seconds
-          unless member:quorum_member_down:seconds >= 0 < 30
+          unless (member:quorum_member_down:seconds >= 0 < 30 unless on (cluster, job, member) ALERTS{alertname="QuorumNodeDown"})
         labels:
           severity: critical
         annotations:
@@ -485,11 +491,12 @@ groups:
               | query }}Its address is {{ . | first | label "address" }}.
             {{ end -}}
             {{ with printf "last_over_time(job:quorum_raft_failure_tolerance:newest{cluster=%q,job=%q}[2m])" $labels.cluster $labels.job
-              | query }}{{ $spare := . | first | value -}}
-            {{ if eq $spare 0.0 }}No spare is left: if one more voter fails, the view ends.
-            {{- else }}{{ $spare }} more {{ if eq $spare 1.0 }}voter{{ else }}voters{{ end }} may fail before the view ends.{{ end }}
+              | query }}{{ $tolerance := . | first | value -}}
+            {{ if eq $tolerance 0.0 }}The failure tolerance is 0: if one more voter fails, the quorum is lost.
+            {{- else }}{{ $tolerance }} more {{ if eq $tolerance 1.0 }}voter{{ else }}voters{{ end }} may fail before the quorum is lost.
+            {{- end }}
             {{ end -}}
-            If its machine runs, `journalctl -u quorum-exporter` there says why the process ended.
+            If its machine runs, `journalctl -u quorum-exporter` there says why the process exited.
             `systemctl restart quorum-exporter` starts it, also when it hangs. It catches up unless its disk was replaced.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumnodedown{{ end }}'
 
@@ -508,27 +515,31 @@ groups:
         expr: |
           last_over_time(member:quorum_member_flapping:newest[2m]) == 1
           unless on (cluster, job, member) member:quorum_member:excused
+          or ignoring (alertname) alert:quorum_alerts:held{alertname="QuorumMemberFlapping"}
         for: 1m
         labels:
           severity: warning
         annotations:
-          summary: Member {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} keeps going down and coming back
+          summary: Member {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} is flapping
           description: |-
-            Each time is too short for QuorumNodeDown. Does its process end again and again, or does its network lose packets?
+            Each time is too short for QuorumNodeDown. Does its process exit again and again, or does its network lose packets?
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorummemberflapping{{ end }}'
 
       - alert: QuorumMemberBehind
         expr: |
           last_over_time(member:quorum_member_raft_lag_seconds:newest[2m]) > 60
           unless on (cluster, job, member) member:quorum_member:excused
+          or ignoring (alertname) alert:quorum_alerts:held{alertname="QuorumMemberBehind"}
         for: 3m
         labels:
           severity: warning
         annotations:
           summary: >-
-            Member {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} is {{ humanizeDuration $value }} behind
+            Member {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} is
+            {{ if gt $value 60.0 }}{{ humanizeDuration $value }} {{ end }}behind
           description: |-
-            It is up, but does not store what the leader sends, so it is no spare. Check its disk, then its connection to the leader.
+            It is up, but does not store what the leader sends, so it adds no failure tolerance.
+            Check its disk, then its connection to the leader.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorummemberbehind{{ end }}'
 
       - alert: QuorumMemberDegraded
@@ -536,6 +547,7 @@ groups:
         expr: |
           member:quorum_member_state:last == 5
           unless on (cluster, job, member) last_over_time(member:quorum_member_raft_lag_seconds:newest[2m]) > 60
+          unless on (cluster, job, member) alert:quorum_alerts:held{alertname="QuorumMemberBehind"}
         for: 5m
         labels:
           severity: warning
@@ -548,28 +560,28 @@ groups:
 
       - alert: QuorumNodeNotReady
         expr: |
-          (quorum_node_ready == 0) * on (cluster, job, instance) group_left (member) instance:quorum_node:up
+          max without (metric) (instance:quorum_node_metric:last{metric="quorum_node_ready"}) == 0
           unless on (cluster, job, member) member:quorum_member:excused
           and on (cluster, job) last_over_time(instance:quorum_view:newest[2m])
+          or ignoring (alertname) alert:quorum_alerts:held{alertname="QuorumNodeNotReady"}
         for: 5m
         labels:
           severity: warning
         annotations:
           summary: Node {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} runs, but is not ready
           description: |-
-            It answers at {{ $labels.instance }}, but has not caught up with the cluster for minutes, so it is no spare.
+            It responds at {{ $labels.instance }}, but has not caught up with the cluster for minutes, so it adds no failure tolerance.
             `quorum-exporter status` on its machine says what it waits for.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumnodenotready{{ end }}'
 
       - alert: QuorumReplicaDiverged
         # For a day after it happened.
         expr: |
-          (time() - quorum_replica_diverged_timestamp_seconds < 86400)
-          * on (cluster, job, instance) group_left (member) instance:quorum_node:up
+          time() - max without (metric) (instance:quorum_node_metric:last{metric="quorum_replica_diverged_timestamp_seconds"}) < 86400
         labels:
           severity: warning
         annotations:
-          summary: Node {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} stopped, because its data differed
+          summary: Node {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} stopped, because its replica diverged
           description: |-
             It came to another result than the other nodes, {{ humanizeDuration $value }} ago. Its memory or disk is faulty, or this
             is a bug. Keep its log, check the machine, and report the lines from before the stop.
@@ -577,50 +589,48 @@ groups:
 
       - alert: QuorumCertificateEnds
         expr: |
-          (quorum_tls_certificate_expiry_timestamp_seconds - time() < 14 * 86400)
-          * on (cluster, job, instance) group_left (member) instance:quorum_node:up
+          max without (metric) (instance:quorum_node_metric:last{metric="quorum_tls_certificate_expiry_timestamp_seconds"})
+          - time() < 14 * 86400
         for: 10m
         labels:
           severity: warning
         annotations:
           summary: >-
-            The certificate of node {{ $labels.member }} in cluster {{ or $labels.cluster $labels.job }} ends in
+            The certificate of node {{ $labels.member }} in cluster {{ or $labels.cluster $labels.job }} expires in
             {{ humanizeDuration $value }}
           description: |-
-            After that the other members refuse it. Put a new certificate in its place.
+            After that the other members refuse it. Renew the certificate.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumcertificateends{{ end }}'
 
       - alert: QuorumWebCertificateEnds
-        # One certificate may serve both: then QuorumCertificateEnds speaks for it.
+        # One certificate may serve both: then QuorumCertificateEnds covers it.
         expr: |
-          (
-            quorum_web_certificate_expiry_timestamp_seconds - time() < 14 * 86400
-            unless on (cluster, job, instance)
-            quorum_web_certificate_expiry_timestamp_seconds == quorum_tls_certificate_expiry_timestamp_seconds
-          )
-          * on (cluster, job, instance) group_left (member) instance:quorum_node:up
+          max without (metric) (instance:quorum_node_metric:last{metric="quorum_web_certificate_expiry_timestamp_seconds"})
+          - time() < 14 * 86400
+          unless
+          max without (metric) (instance:quorum_node_metric:last{metric="quorum_web_certificate_expiry_timestamp_seconds"})
+          == max without (metric) (instance:quorum_node_metric:last{metric="quorum_tls_certificate_expiry_timestamp_seconds"})
         for: 10m
         labels:
           severity: warning
         annotations:
           summary: >-
-            The certificate of the web port of node {{ $labels.member }} in cluster {{ or $labels.cluster $labels.job }} ends in
+            The certificate of the web port of node {{ $labels.member }} in cluster {{ or $labels.cluster $labels.job }} expires in
             {{ humanizeDuration $value }}
           description: |-
-            After that Prometheus cannot scrape the node, and browsers warn. Put a new certificate in its place.
+            After that Prometheus cannot scrape the node, and browsers warn. Renew the certificate.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumwebcertificateends{{ end }}'
 
       - alert: QuorumReloadFailed
         expr: |
-          (quorum_config_last_reload_successful == 0)
-          * on (cluster, job, instance) group_left (member) instance:quorum_node:up
+          max without (metric) (instance:quorum_node_metric:last{metric="quorum_config_last_reload_successful"}) == 0
         for: 1m
         labels:
           severity: warning
         annotations:
           summary: Node {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} could not read its changed configuration
           description: |-
-            It goes on with the former one. Its log names the mistake.
+            It keeps the previous one. Its log names the error.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumreloadfailed{{ end }}'
 
       - alert: QuorumLogLinesDropped
@@ -628,6 +638,7 @@ groups:
           increase(quorum_log_dropped_lines_total[15m])
           * on (cluster, job, instance) group_left (member) instance:quorum_node:up
           > 0
+          or ignoring (alertname) alert:quorum_alerts:held{alertname="QuorumLogLinesDropped"}
         labels:
           severity: warning
         annotations:
@@ -636,146 +647,90 @@ groups:
             Its output cannot be written: the disk is full, or the program that reads it is slow or gone. The node itself goes on.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumloglinesdropped{{ end }}'
 
-      # --- Watched servers. Their alerts carry the labels of the list, such as `rack`, for the routes of Alertmanager.
-      - alert: QuorumMostServersDown
-        # Instead of an alert for each. At least half of them have been down for half a minute.
-        expr: |
-          count by (cluster, job) (server:quorum_server_down:lasting)
-          >= on (cluster, job) 0.5 * job:quorum_servers:most_down
-        keep_firing_for: 2m
-        labels:
-          severity: critical
-        annotations:
-          summary: Most servers that cluster {{ or $labels.cluster $labels.job }} watches are down, {{ $value }} in all
-          description: |-
-            Most likely they share one cause: the network between them and the nodes, power, or DNS.
-            Reasons:
-            {{- range $at, $_ := printf "topk(3, count by (reason) (server:quorum_server_down:lasting{cluster=%q,job=%q}))"
-              $labels.cluster $labels.job | query }}
-            {{- if $at }},{{ end }} {{ .Labels.reason }} ({{ .Value }})
-            {{- end }}. Some of them:
-            {{- range $at, $_ := printf "topk(5, server:quorum_server_down:lasting{cluster=%q,job=%q})"
-              $labels.cluster $labels.job | query | sortByLabel "member" }}
-            {{- if $at }},{{ end }} {{ .Labels.member }}
-            {{- end }}.
-            Until most of them are back, there are no new alerts about single servers.
-          runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorummostserversdown{{ end }}'
-
-      - alert: QuorumServerDown
-        # When most servers vanish, only those that were known before stay. The two minutes let the others come back first.
-        expr: |
-          (server:quorum_server_down:lasting unless on (cluster, job) last_over_time(job:quorum_servers:most_down[2m]))
-          or
-          (
-            server:quorum_server_down:lasting
-            and on (cluster, job, member) ALERTS{alertname="QuorumServerDown",alertstate="firing"}
-          )
-        labels:
-          severity: critical
-          # Servers that went down together have the same one, so that they can share a notification.
-          since: '{{ ($value | toTime).Format "2006-01-02 15:04:05 UTC" }}'
-        annotations:
-          summary: >-
-            {{ $labels.member }}{{ if ne $labels.member $labels.address }} at {{ $labels.address }}{{ end }} is down:
-            {{ if eq $labels.reason "silent" }}it does not answer
-            {{- else if eq $labels.reason "refused" }}its machine answers, but refuses connections
-            {{- else if eq $labels.reason "closed" }}it ends connections without an answer
-            {{- else if eq $labels.reason "unreachable" }}the network has no way to it
-            {{- else if eq $labels.reason "name not found" }}its name is not known
-            {{- else if eq $labels.reason "name server silent" }}no name server knows its address
-            {{- else if eq $labels.reason "certificate" }}its certificate is not valid
-            {{- else if eq $labels.reason "no HTTP" }}its answer is no HTTP
-            {{- else }}it answers with {{ $labels.reason }}{{ end }}
-          description: |-
-            {{ if eq $labels.reason "silent" }}Is the machine on, and does the network reach it?
-            {{- else if eq $labels.reason "refused" }}Start the service.
-            {{- else if eq $labels.reason "unreachable" }}Check the network and its routes.
-            {{- else if eq $labels.reason "name not found" }}Check the name in the list, and then DNS.
-            {{- else if eq $labels.reason "name server silent" }}Check the name servers of the nodes.
-            {{- else if eq $labels.reason "certificate" }}Renew it, correct the address in the list, or install its authority on the nodes.
-            `curl` on a node says which.
-            {{- else if eq $labels.reason "no HTTP" }}Check the address in the list.
-            {{- else }}The log of the service says why.{{ end }}
-          runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumserverdown{{ end }}'
-
-      - alert: QuorumServersUnwatched
-        expr: |
-          job:quorum_servers:blind == 1
-          unless on (cluster, job) last_over_time(job:quorum_servers:most_down[2m])
-        for: 2m
-        labels:
-          severity: critical
-        annotations:
-          summary: Cluster {{ or $labels.cluster $labels.job }} cannot tell which of its watched servers are up
-          description: |-
-            Too few of its nodes can judge them. A server that dies now is not noticed.
-            A node cannot judge while it reaches almost no server, or has too little processor time for its probes.
-            Cannot judge:
-            {{- range $at, $_ := printf "instance:quorum_node:up and on (cluster, job, instance) quorum_place_fit{cluster=%q,job=%q} == 0"
-              $labels.cluster $labels.job | query | sortByLabel "instance" }}
-            {{- if $at }},{{ end }} {{ .Labels.name }}
-            {{- else }} none that answers
-            {{- end }}.
-          runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumserversunwatched{{ end }}'
-
+      # --- Single probers, and their target lists.
       - alert: QuorumPlaceUnfit
+        # It starts only while another prober is ready. When none is, the targets are down or there is no data, and both have alerts.
         expr: |
-          (quorum_place_fit == 0) * on (cluster, job, instance) group_left (member) instance:quorum_node:up
+          max without (metric) (instance:quorum_node_metric:last{metric="quorum_place_fit"}) == 0
           unless on (cluster, job, member) member:quorum_member:excused
-          unless on (cluster, job) job:quorum_servers:blind == 1
+          and on (cluster, job, instance)
+          (
+            instance:quorum_node:up and on (cluster, job) last_over_time(quorum_place_fit[2m]) == 1
+            unless on (cluster, job) job:quorum_servers:blind == 1
+            or ALERTS{alertname="QuorumPlaceUnfit",alertstate="firing"}
+          )
         for: 15m
         labels:
           severity: warning
         annotations:
-          summary: Node {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} cannot judge the watched servers
+          summary: Prober {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} is not ready
           description: |-
-            The other nodes judge without it. If one more cannot, the states of the servers may be unknown.
-            It reaches almost no server, or has too little processor time for its probes.
+            It reaches almost no targets, or lacks the CPU for its probes.
+            The others decide without it. If one more is not ready, there may be no data about the targets.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumplaceunfit{{ end }}'
 
       - alert: QuorumServersNotProbed
         expr: |
           (sum without (result) (increase(quorum_target_probes_total{result="none"}[10m])) > 0)
           * on (cluster, job, instance) group_left (member) instance:quorum_node:up
+          or ignoring (alertname) alert:quorum_alerts:held{alertname="QuorumServersNotProbed"}
         for: 15m
         labels:
           severity: warning
         annotations:
-          summary: Node {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} cannot probe some of the watched servers
+          summary: Node {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} cannot probe some targets
           description: |-
-            Its log says why: ping may not be permitted, or there are no certificate authorities.
-            If no node can probe a server, its state does not change any more, even when it dies.
+            Its log says why: ping may not be permitted, or no CA certificates are installed.
+            A target that no node can probe keeps its state, even when it fails.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumserversnotprobed{{ end }}'
+
+      - alert: QuorumWatchListRefused
+        expr: |
+          max without (metric) (instance:quorum_node_metric:last{metric="quorum_target_list_refused"}) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Node {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} refuses its target list
+          description: |-
+            A file of `--watch.file` has an error, so its changes are not active.
+            `quorum-exporter status` on that node names the file and the line.
+          runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumwatchlistrefused{{ end }}'
 
       - alert: QuorumWatchListDiffers
         expr: |
-          (quorum_target_list_differs == 1) * on (cluster, job, instance) group_left (member) instance:quorum_node:up
+          max without (metric) (instance:quorum_node_metric:last{metric="quorum_target_list_differs"}) == 1
+          unless max without (metric) (instance:quorum_node_metric:last{metric="quorum_target_list_refused"}) == 1
         for: 1h
         labels:
           severity: warning
         annotations:
-          summary: Node {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} has another list of servers to watch
+          summary: Node {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} has a different target list
           description: |-
-            The cluster watches the servers of the list that changed last. The files of `--watch.file` should be the same on all nodes.
-            If they have a mistake, the node's log names it.
+            The active list is the one that changed last. The files of `--watch.file` should be the same on all nodes.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumwatchlistdiffers{{ end }}'
 
-      # --- Prometheus's own sight of the cluster.
+      # --- Scrapes of the nodes.
       - alert: QuorumAllTargetsGone
         # A job that has never delivered counts when its name says what it should deliver.
         expr: |
-          (job:quorum_job:seen or max by (cluster, job) (up{job=~".*quorum.*"}) == 0)
+          (
+            job:quorum_job:seen
+            or max by (cluster, job) (up{job=~".*quorum.*"}) == 0
+            or job:quorum_job:recent and on (cluster, job) ALERTS{alertname="QuorumAllTargetsGone",alertstate="firing"}
+          )
           unless on (cluster, job) quorum_build_info
         for: 35s
         labels:
           severity: critical
         annotations:
-          summary: No node of cluster {{ or $labels.cluster $labels.job }} answers Prometheus
+          summary: No node of cluster {{ or $labels.cluster $labels.job }} responds to Prometheus
           description: |-
             Tried:
             {{- range $at, $_ := printf "up{cluster=%q,job=%q}" $labels.cluster $labels.job
               | query | sortByLabel "instance" }}
             {{- if $at }},{{ end }} {{ .Labels.instance }}
+            {{- else }} none
             {{- end }}. The error of each is at {{ $externalURL }}/targets.
             Either Prometheus cannot reach them, or all are down. Then start a majority: the cluster goes on by itself.
           runbook_url: >-
@@ -783,19 +738,19 @@ groups:
             {{ $externalURL }}/targets{{ end }}
 
       - alert: QuorumNoTargets
-        # A cluster that vanished from discovery within the hour, or no target of this exporter anywhere.
+        # A cluster that vanished from discovery within the hour, or no scrape target of this exporter anywhere.
         expr: |
-          (group by (cluster, job) (last_over_time(quorum_build_info[1h])) unless on (cluster, job) up)
+          (job:quorum_job:recent unless on (cluster, job) up)
           or on ()
           (absent(quorum_build_info) unless on () up{job=~".*quorum.*"})
         for: 5m
         labels:
           severity: critical
         annotations:
-          summary: Prometheus has no targets of {{ with $labels.cluster }}cluster {{ . }}{{ else }}quorum-exporter{{ end }}
+          summary: Prometheus has no scrape targets of {{ with $labels.cluster }}cluster {{ . }}{{ else }}quorum-exporter{{ end }}
           description: |-
             No alert about it can fire. Check the scrape configuration and service discovery.
-            If you removed the cluster on purpose, this alert ends after an hour.
+            If you removed the cluster on purpose, this alert resolves after an hour.
           runbook_url: >-
             {{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumnotargets{{ else -}}
             {{ $externalURL }}/targets{{ end }}
@@ -806,6 +761,7 @@ groups:
           (instance:quorum_node:up == 0 or member:quorum_node:untargeted)
           unless on (cluster, job, member) member:quorum_member:excused
           and on (cluster, job) last_over_time(instance:quorum_view:newest[2m])
+          or ignoring (alertname) (alert:quorum_alerts:held{alertname="QuorumNodeNotScraped"} unless on (cluster, job, instance) up == 1)
         for: 5m
         labels:
           severity: warning
@@ -815,12 +771,12 @@ groups:
             node {{ or $labels.name $labels.member }} of cluster {{ or $labels.cluster $labels.job }}
           description: |-
             {{ if not $labels.instance -}}
-            It is no target. Add it to the scrape configuration: it may become the leader, and only the leader serves the view.
+            It is not a scrape target. Add it to the scrape configuration: it may become the leader, and only the leader serves the view.
             {{- else if $labels.member -}}
             The cluster itself reaches the member, so only its web port is cut off: by a firewall, a wrong
             `--web.listen-address`, TLS or a password.
             {{- else -}}
-            This target has not answered yet. If its node was removed from the cluster, remove the target, too.
+            This scrape target has never responded. If its node was removed from the cluster, remove it, too.
             Otherwise check its address, the firewall, TLS and the password.
             {{- end }}
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumnodenotscraped{{ end }}'
@@ -837,28 +793,338 @@ groups:
           runbook_url: >-
             {{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumwatchdog{{ else }}{{ $externalURL }}/alerts{{ end }}
 
-  # These read a series of each watched server, and can wait.
+  # Targets have a group of their own, so that thousands of their alerts do not delay the one about a lost quorum.
+  - name: quorum-targets
+    interval: 5s
+    rules:
+      # --- Like instance:quorum_view:newest, which could change between two rules of this group.
+      - record: instance:quorum_servers:view
+        expr: |
+          group by (cluster, job, instance) (
+            quorum_view_term == on (cluster, job) group_left () max by (cluster, job) (quorum_view_term)
+          )
+
+      # --- Whether too few probers are ready for a verdict. Held while no node serves the view.
+      - record: job:quorum_servers:blind
+        expr: |
+          max by (cluster, job) (
+            quorum_targets_blind and on (cluster, job, instance) instance:quorum_servers:view
+          )
+          or
+          (
+            job:quorum_servers:blind and job:quorum_job:recent
+            unless on (cluster, job) (quorum_view_term and on (cluster, job, instance) instance:quorum_servers:view)
+          )
+
+      # --- How many targets there are, without those in maintenance.
+      - record: job:quorum_servers:count
+        expr: |
+          sum by (cluster, job) (
+            max by (cluster, job, state) (quorum_targets{state!="maintenance"} and on (cluster, job, instance) instance:quorum_servers:view)
+          )
+          or
+          (job:quorum_servers:count and job:quorum_servers:blind)
+
+      # --- How many are up, and how many down. One that was down still counts while it has no data. Held while there are no verdicts.
+      - record: state:quorum_servers:last
+        expr: |
+          max by (cluster, job, state) (
+            sum by (cluster, job, instance, state) (
+              quorum_targets{state=~"up|down"}
+              or label_replace(quorum_member_state{state="unknown",role="target"}, "state", "down", "", "")
+              and on (cluster, job, member) server:quorum_server_down:held
+            )
+            and on (cluster, job, instance) instance:quorum_servers:view
+            unless on (cluster, job, instance) quorum_targets_blind == 1
+          )
+          or
+          (state:quorum_servers:last and on (cluster, job) job:quorum_servers:blind)
+
+      # --- How many targets are down, while that is most of them: at least 55 %, and more than two. A common cause is then likely.
+      # Kubernetes draws the same line for its nodes.
+      - record: job:quorum_servers:most_down
+        expr: |
+          sum by (cluster, job) (state:quorum_servers:last{state="down"}) > 2
+          >= 0.55 * sum by (cluster, job) (state:quorum_servers:last)
+
+      # --- When each target that is down went down. Absent in maintenance.
+      - record: server:quorum_server_down:newest
+        expr: |
+          max without (instance, role) (
+            quorum_member_down_info{role="target"}
+            * on (cluster, job, instance, member) group_left ()
+            quorum_member_state_since_timestamp_seconds{role="target"}
+            and on (cluster, job, instance) instance:quorum_servers:view
+          )
+
+      # --- The time of the leader's last round. The times above are by the same clock, so one scrape proves how long a target is down.
+      - record: job:quorum_round_timestamp_seconds:newest
+        expr: |
+          max by (cluster, job) (
+            quorum_round_timestamp_seconds and on (cluster, job, instance) instance:quorum_servers:view
+          )
+
+      # --- The incident in which most targets were lost, or later the last of them.
+      - record: job:quorum_servers:most_down_incident
+        expr: |
+          (
+            job:quorum_servers:most_down_incident unless on (cluster, job)
+            (
+              max by (cluster, job) (quorum_target_incident_timestamp_seconds) > job:quorum_servers:most_down_incident
+              and on (cluster, job) state:quorum_servers:last{state="up"} == 0
+            )
+            or
+            max by (cluster, job) (
+              quorum_target_incident_timestamp_seconds and on (cluster, job, member) server:quorum_server_down:newest
+              or on (cluster, job) server:quorum_server_down:newest
+            )
+            or job:quorum_servers:most_down_incident
+          )
+          and job:quorum_servers:most_down
+
+      # --- When the incident of each target began. An older leader exports no incidents: then five minutes around the start of a mass
+      # failure are one, and every other verdict is its own.
+      - record: server:quorum_server_down:incident
+        expr: |
+          max by (cluster, job, member) (
+            quorum_target_incident_timestamp_seconds and on (cluster, job, instance) instance:quorum_servers:view
+            and on (cluster, job, member) server:quorum_server_down:newest
+            or on (cluster, job)
+            (
+              0 * (abs(server:quorum_server_down:newest - on (cluster, job) group_left () job:quorum_servers:most_down_incident) < 300)
+              + on (cluster, job) group_left () job:quorum_servers:most_down_incident
+              or server:quorum_server_down:newest
+            )
+          )
+
+      # --- Targets that have been down for half a minute; flapping ones, for five minutes. Value and labels then stay as they are until the
+      # target is up, in maintenance or removed. In a mass failure `since` is the start of the incident, for routes that group by it.
+      - record: server:quorum_server_down:held
+        expr: |
+          (server:quorum_server_down:held and on (cluster, job, member, address) server:quorum_server_down:newest)
+          or
+          (
+            server:quorum_server_down:held and on (cluster, job, member)
+            (quorum_member_state{state="unknown",role="target"} and on (cluster, job, instance) instance:quorum_servers:view)
+          )
+          or
+          (
+            server:quorum_server_down:held and on (cluster, job) job:quorum_job:recent
+            unless on (cluster, job) (quorum_view_term and on (cluster, job, instance) instance:quorum_servers:view)
+          )
+          or on (cluster, job, member)
+          max by (cluster, job, member, address, reason) (
+            server:quorum_server_down:newest
+            unless
+            (
+              server:quorum_server_down:newest > on (cluster, job) group_left () (job:quorum_round_timestamp_seconds:newest - 30)
+              <= on (cluster, job) group_left () job:quorum_round_timestamp_seconds:newest
+            )
+            unless on (cluster, job, member)
+            (
+              server:quorum_server_down:newest > on (cluster, job) group_left () (job:quorum_round_timestamp_seconds:newest - 300)
+              and on (cluster, job, member) quorum_member_flapping{role="target"}
+            )
+          )
+          * on (cluster, job, member) group_left (incident, since)
+          (
+            label_replace(
+              count_values by (cluster, job, member) ("incident", server:quorum_server_down:incident), "since", "$1", "incident", "(.*)")
+            and on (cluster, job) job:quorum_servers:most_down
+            or on (cluster, job)
+            count_values by (cluster, job, member) ("incident", server:quorum_server_down:incident)
+          )
+
+      # --- Targets that are flapping. Held while no node serves the view.
+      - record: server:quorum_server_flapping:held
+        expr: |
+          group by (cluster, job, member) (
+            quorum_member_flapping{role="target"} and on (cluster, job, instance) instance:quorum_servers:view
+          )
+          or
+          (
+            server:quorum_server_flapping:held and on (cluster, job) job:quorum_job:recent
+            unless on (cluster, job) (quorum_view_term and on (cluster, job, instance) instance:quorum_servers:view)
+          )
+
+      # --- Targets that an alert is about.
+      - record: server:quorum_server:alerting
+        expr: |
+          group by (cluster, job, member) (
+            server:quorum_server_down:held or server:quorum_server_flapping:held or server:quorum_server_certificate:held
+          )
+
+      # --- Their labels. These change only with the target list, whichever node leads. The last operand serves an older leader.
+      #
+      # Prometheus adds a node's labels to all its series, and renames a target's label of the same name to `exported_…`. PromQL can undo
+      # that only by name. Where a target lacks the label, "(.*)" drops the node's, and "(.+)" keeps it. To add a name, write it in both
+      # lists, with one more `label_replace(`.
+      - record: server:quorum_server_labels:checksum
+        expr: |
+          max without (instance, role) (
+            0 * (quorum_member_up{role="target"} and on (cluster, job, member) server:quorum_server:alerting)
+            + on (cluster, job, instance, member) group_left (
+              rack, exported_rack, team, exported_team, severity, exported_severity, zone, exported_zone, region, exported_region,
+              datacenter, exported_datacenter, pod, exported_pod, node, exported_node, host, exported_host,
+              env, exported_env, service, exported_service, owner, exported_owner
+            )
+            label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(
+            label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(
+              quorum_target_labels_checksum
+              and on (cluster, job, instance) instance:quorum_servers:view
+              and on (cluster, job, member) server:quorum_server:alerting
+              unless quorum_target_labels_checksum == on (cluster, job, member) group_left ()
+                avg by (cluster, job, member) (server:quorum_server_labels:checksum),
+              "rack", "$1", "label_rack", "(.*)"),
+              "team", "$1", "label_team", "(.*)"),
+              "severity", "$1", "label_severity", "(.*)"),
+              "zone", "$1", "label_zone", "(.*)"),
+              "region", "$1", "label_region", "(.*)"),
+              "datacenter", "$1", "label_datacenter", "(.*)"),
+              "pod", "$1", "label_pod", "(.*)"),
+              "node", "$1", "label_node", "(.*)"),
+              "host", "$1", "label_host", "(.*)"),
+              "env", "$1", "label_env", "(.+)"),
+              "service", "$1", "label_service", "(.+)"),
+              "owner", "$1", "label_owner", "(.+)")
+          )
+          or on (cluster, job, member)
+          (server:quorum_server_labels:checksum and on (cluster, job, member) server:quorum_server:alerting)
+          or on (cluster, job, member)
+          0 * group without (instance, role, address, reason) (
+            quorum_member_up{role="target"}
+            and on (cluster, job, member) server:quorum_server:alerting
+            and on (cluster, job, instance) instance:quorum_servers:view
+            or server:quorum_server_down:newest and on (cluster, job, member) server:quorum_server:alerting
+          )
+
+      # --- When each target that stays down went down, with its labels.
+      - record: server:quorum_server_down:lasting
+        expr: |
+          0 * server:quorum_server_labels:checksum
+          + on (cluster, job, member) group_left (address, reason) server:quorum_server_down:held
+
+      # --- Alerts about targets carry the labels of the target list, such as `team`, for the routes of Alertmanager.
+      - alert: QuorumMostServersDown
+        # It starts with the first QuorumServerDown of its incident, so that they share a notification. It is a warning if they all are.
+        expr: |
+          job:quorum_servers:most_down
+          * on (cluster, job) group_left (incident) count_values by (cluster, job) ("incident", job:quorum_servers:most_down_incident)
+          * on (cluster, job) group_left (severity)
+          (
+            group by (cluster, job) (server:quorum_server_down:lasting{severity!~"warning|info|none"})
+            or on (cluster, job)
+            label_replace(group by (cluster, job) (server:quorum_server_down:lasting), "severity", "warning", "", "")
+          )
+          and on (cluster, job)
+          (
+            max by (cluster, job) (server:quorum_server_down:lasting) >= job:quorum_servers:most_down_incident
+            or ALERTS{alertname="QuorumMostServersDown"}
+          )
+        labels:
+          severity: '{{ or $labels.severity "critical" }}'
+          incident: '{{ ($labels.incident | toTime).Format "2006-01-02 15:04:05 UTC" }}'
+        annotations:
+          summary: >-
+            {{ $all := printf "job:quorum_servers:count{cluster=%q,job=%q}" $labels.cluster $labels.job | query | first | value -}}
+            {{ if eq $value $all }}All{{ else }}{{ $value }} of{{ end }} {{ $all }} targets
+            of cluster {{ or $labels.cluster $labels.job }} are down
+          description: |-
+            A common cause is likely: a shared uplink of the probers, power, or DNS.
+            Reasons:
+            {{- range $at, $_ := printf "topk(3, count by (reason) (server:quorum_server_down:lasting{cluster=%q,job=%q}))"
+              $labels.cluster $labels.job | query }}
+            {{- if $at }},{{ end }} {{ .Labels.reason }} ({{ .Value }})
+            {{- end }}. Some of them:
+            {{- range $at, $_ := printf "topk(5, server:quorum_server_down:lasting{cluster=%q,job=%q})"
+              $labels.cluster $labels.job | query | sortByLabel "member" }}
+            {{- if $at }},{{ end }} {{ .Labels.member }}
+            {{- end }}.
+          runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorummostserversdown{{ end }}'
+
+      - alert: QuorumServerDown
+        expr: |
+          label_replace(0 * server:quorum_server_down:lasting, "exported_incident", "$1", "incident", "(.+)")
+          + on (cluster, job, member) group_left (incident, since) server:quorum_server_down:held
+        labels:
+          severity: '{{ or $labels.severity "critical" }}'
+          since: '{{ (or $labels.since $value | toTime).Format "2006-01-02 15:04:05 UTC" }}'
+          # Targets that fail one after another have the same one, so that they can share a notification.
+          incident: '{{ ($labels.incident | toTime).Format "2006-01-02 15:04:05 UTC" }}'
+        annotations:
+          summary: >-
+            {{ $labels.member }}{{ if ne $labels.member $labels.address }} at {{ $labels.address }}{{ end }} is down:
+            {{ if eq $labels.reason "silent" }}the probe timed out
+            {{- else if eq $labels.reason "refused" }}connection refused
+            {{- else if eq $labels.reason "closed" }}connection closed without a response
+            {{- else if eq $labels.reason "unreachable" }}no route to host
+            {{- else if eq $labels.reason "name not found" }}its DNS name does not exist
+            {{- else if eq $labels.reason "name server silent" }}the DNS lookup failed
+            {{- else if eq $labels.reason "certificate" }}its certificate is not valid
+            {{- else if eq $labels.reason "no HTTP" }}its response is not HTTP
+            {{- else }}it responds with {{ $labels.reason }}{{ end }}
+          description: |-
+            {{ if eq $labels.reason "silent" }}Check the machine and the network, including a shared uplink of the probers.
+            {{- else if eq $labels.reason "refused" }}Start the service.
+            {{- else if eq $labels.reason "unreachable" }}Check the routes and the network, including a shared uplink of the probers.
+            {{- else if eq $labels.reason "name not found" }}Check the name in the list, and then DNS.
+            {{- else if eq $labels.reason "name server silent" }}Check the DNS resolvers of the nodes.
+            {{- else if eq $labels.reason "certificate" }}Renew it, correct the address in the list, or install its CA on the nodes.
+            `curl` on a node says which.
+            {{- else if eq $labels.reason "no HTTP" }}Check the address in the list.
+            {{- else }}The log of the service says why.{{ end }}
+          # Empty without external labels. alertmanager.tmpl leaves these out of titles.
+          external_labels: '{{ range $name, $_ := $externalLabels }}{{ if not (index $labels $name) }}{{ $name }} {{ end }}{{ end }}'
+          runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumserverdown{{ end }}'
+
+      - alert: QuorumServersUnwatched
+        expr: |
+          job:quorum_servers:blind == 1
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: Cluster {{ or $labels.cluster $labels.job }} has no data about its targets
+          description: |-
+            Too few probers are ready. A target that fails now is not noticed.
+            A prober is not ready while it reaches almost no targets, or lacks the CPU for its probes.
+            Not ready:
+            {{- range $at, $_ := printf "instance:quorum_node:up and on (cluster, job, instance) quorum_place_fit{cluster=%q,job=%q} == 0"
+              $labels.cluster $labels.job | query | sortByLabel "instance" }}
+            {{- if $at }},{{ end }} {{ .Labels.name }}
+            {{- else }} none that responds
+            {{- end }}.
+          runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumserversunwatched{{ end }}'
+
+  # These read a series of each target, and can wait.
   - name: quorum-servers
     interval: 1m
     rules:
-      # --- Servers that go up and down again and again, with the labels of the list.
-      - record: server:quorum_server_flapping:newest
+      # --- When the certificate of a target expires, in the last two weeks. Held while the leader has not seen the certificate of an HTTPS
+      # target, and while no node serves the view.
+      - record: server:quorum_server_certificate:held
         expr: |
-          group without (instance, role) (
-            quorum_member_up{role="target"}
-            and on (cluster, job, instance, member) quorum_member_flapping{role="target"}
-            and on (cluster, job, instance) instance:quorum_view:newest
-          )
+          (
+            max by (cluster, job, member) (
+              quorum_member_certificate_expiry_timestamp_seconds{role="target"} and on (cluster, job, instance) instance:quorum_view:newest
+            )
+            or
+            (
+              server:quorum_server_certificate:held
+              and on (cluster, job, member) (quorum_target_labels_checksum or quorum_member_state{role="target",state!="up"})
+            )
+            or
+            (
+              server:quorum_server_certificate:held and on (cluster, job) job:quorum_job:recent
+              unless on (cluster, job) (quorum_view_term and on (cluster, job, instance) instance:quorum_view:newest)
+            )
+          ) < time() + 14 * 86400
 
-      # --- When the certificate of a watched server ends, in the last two weeks before.
+      # --- The same, and the targets that are flapping, with their labels.
       - record: server:quorum_server_certificate:ends
-        expr: |
-          max without (instance, role) (
-            0 * quorum_member_up{role="target"}
-            + on (cluster, job, instance, member) group_left ()
-            (quorum_member_certificate_expiry_timestamp_seconds{role="target"} < time() + 14 * 86400)
-            and on (cluster, job, instance) instance:quorum_view:newest
-          )
+        expr: 0 * server:quorum_server_labels:checksum + on (cluster, job, member) group_left () server:quorum_server_certificate:held
+      - record: server:quorum_server_flapping:newest
+        expr: 0 * server:quorum_server_labels:checksum + on (cluster, job, member) group_left () server:quorum_server_flapping:held
 
       - alert: QuorumServerFlapping
         expr: |
@@ -866,22 +1132,22 @@ groups:
           unless on (cluster, job, member) server:quorum_server_down:lasting
         for: 1m
         labels:
-          severity: warning
+          severity: '{{ if eq $labels.severity "info" "none" }}{{ $labels.severity }}{{ else }}warning{{ end }}'
         annotations:
-          summary: "{{ $labels.member }} keeps going down and coming back"
+          summary: "{{ $labels.member }} is flapping"
           description: |-
-            Does its service end again and again, or does its network lose packets?
+            Does its service exit again and again, or does its network lose packets?
             QuorumServerDown waits until it has been down for five minutes.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumserverflapping{{ end }}'
 
       - alert: QuorumServerCertificateEnds
-        # After the end, the server is down.
+        # Once it has expired, the target is down.
         expr: server:quorum_server_certificate:ends - time() > 0
         for: 10m
         labels:
-          severity: warning
+          severity: '{{ if eq $labels.severity "info" "none" }}{{ $labels.severity }}{{ else }}warning{{ end }}'
         annotations:
-          summary: The certificate of {{ $labels.member }} ends in {{ humanizeDuration $value }}
+          summary: The certificate of {{ $labels.member }} expires in {{ humanizeDuration $value }}
           description: |-
-            After that, the server counts as down. Put a new certificate in its place.
+            After that, the target is down. Renew the certificate.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumservercertificateends{{ end }}'

@@ -11,8 +11,14 @@ enum TargetMetrics {
     static let certificateExpiry = DefinitionScope.view.gauge(
         "quorum_member_certificate_expiry_timestamp_seconds", "member", targets: "role", unit: "seconds",
         help: "When the certificate of a target ends; only for targets that are probed by HTTPS")
+    static let incident = DefinitionScope.view.gauge(
+        "quorum_target_incident_timestamp_seconds", "member", targets: "role", unit: "seconds",
+        help: "When the incident began in which the target went down; absent while it is not down")
+    static let labels = DefinitionScope.view.gauge(
+        "quorum_target_labels_checksum", "member", targets: "role",
+        help: "Checksum of the target's labels, each repeated as label_NAME; only for targets that are down, flapping or probed by HTTPS")
 
-    static let all = [count, blind, listInfo, listTimestamp, certificateExpiry]
+    static let all = [count, blind, listInfo, listTimestamp, certificateExpiry, incident, labels]
 }
 
 /// A node's own probes of targets.

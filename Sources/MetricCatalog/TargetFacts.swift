@@ -12,6 +12,8 @@ public struct TargetFacts: Equatable, Sendable {
     let state: MemberState
     /// When the state began, where the view says so.
     let since: WallTime?
+    /// When the incident began in which it went down; nil unless it is down.
+    let incident: WallTime?
     let timesUp: UInt32
     let timesDown: UInt32
     let isFlapping: Bool
@@ -30,6 +32,7 @@ public struct TargetFacts: Equatable, Sendable {
         state = maintenance != nil ? .maintenance : isUp.map { $0 ? .up : .down } ?? .unknown
         // The row holds when the target last went up or down. That began neither its maintenance nor the blindness.
         since = isBlind || maintenance != nil ? nil : row.sinceWall
+        incident = problem == nil ? nil : row.sinceWall
         timesUp = row.timesUp
         timesDown = row.timesDown
         self.isFlapping = isFlapping

@@ -24,7 +24,7 @@ extension Catalog {
             TargetMetrics.blind.family(.flag(roster.isBlind)),
             TargetMetrics.listInfo.family([Sample(source, .unsigned(1))]),
             TargetMetrics.listTimestamp.family(seconds(list.wallTime)),
-            TargetMetrics.certificateExpiry.family([]),
+            TargetMetrics.certificateExpiry.family([]), TargetMetrics.incident.family([]), TargetMetrics.labels.family([]),
         ]
     }
 }
@@ -40,6 +40,8 @@ private struct TargetSamples {
     private var maintenanceInfo: [Sample] = []
     private var maintenanceEnd: [Sample] = []
     private var certificateExpiry: [Sample] = []
+    private var incident: [Sample] = []
+    private var ownLabels: [Sample] = []
 
     /// The states that a target can have, by the position that `position(of:)` gives.
     static let states = [MemberState.up, .down, .unknown, .maintenance].map { Labels(("state", $0.label)) }
@@ -82,6 +84,12 @@ private struct TargetSamples {
             if let end = maintenance.end { maintenanceEnd.append(Sample(labels, seconds(end))) }
         }
         if let expiry = facts.certificateExpiry { certificateExpiry.append(Sample(labels, seconds(expiry))) }
+        if let start = facts.incident { incident.append(Sample(labels, seconds(start))) }
+        // Only the targets that an alert can be about. The prefix keeps the labels apart from those that Prometheus gives to the node.
+        if facts.problem != nil || facts.isFlapping || facts.target.address.utf8.starts(with: "https://".utf8) {
+            let prefixed = Labels(facts.target.labels.map { ("label_" + $0.name, $0.value) })
+            ownLabels.append(Sample(labels.adding(prefixed), .unsigned(facts.target.labelsChecksum)))
+        }
     }
 
     var families: [MetricFamily] {
@@ -90,7 +98,20 @@ private struct TargetSamples {
             MemberMetrics.transitions.family(transitions), MemberMetrics.downInfo.family(downInfo),
             MemberMetrics.flapping.family(flapping), MemberMetrics.maintenanceInfo.family(maintenanceInfo),
             MemberMetrics.maintenanceEnd.family(maintenanceEnd), TargetMetrics.certificateExpiry.family(certificateExpiry),
+            TargetMetrics.incident.family(incident), TargetMetrics.labels.family(ownLabels),
         ]
+    }
+}
+
+extension Target {
+    /// 32 bits, which a sample holds exactly.
+    fileprivate var labelsChecksum: UInt64 {
+        var checksum = WordChecksum(purpose: 0x6c61_6265_6c73)
+        for label in labels {
+            checksum.add(Array(label.name.utf8))
+            checksum.add(Array(label.value.utf8))
+        }
+        return checksum.value >> 32
     }
 }
 

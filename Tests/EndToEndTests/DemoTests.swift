@@ -76,7 +76,7 @@ extension EndToEnd {
         try await withDemo("--watch --prometheus --prometheus-port \(port)") { terminal in
             try await terminal.shows("200 servers: 200 up")
             try terminal.type("7")
-            try await terminal.shows("notification: 20 servers are down: rack r7", within: .seconds(90))
+            try await terminal.shows("notification: 20 targets are down: rack r7", within: .seconds(90))
             #expect(terminal.process.log.matches(of: /notification:/).count == 1)
             try terminal.type("\u{3}")
             #expect(try await terminal.process.waitForEnd(within: .seconds(20)) == .exited(0))

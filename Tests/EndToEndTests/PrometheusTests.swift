@@ -133,12 +133,12 @@ extension EndToEnd {
             let cluster = alert.labels["cluster"] ?? ""
             #expect(
                 alert.annotations["summary"]
-                    == "Member \(victim.name) of cluster \(cluster) is down: its machine answers, the process does not")
+                    == "Member \(victim.name) of cluster \(cluster) is down: connection refused")
             #expect(
                 alert.annotations["description"] == """
                     Its address is \(victim.clusterAddress).
-                    No spare is left: if one more voter fails, the view ends.
-                    If its machine runs, `journalctl -u quorum-exporter` there says why the process ended.
+                    The failure tolerance is 0: if one more voter fails, the quorum is lost.
+                    If its machine runs, `journalctl -u quorum-exporter` there says why the process exited.
                     `systemctl restart quorum-exporter` starts it, also when it hangs. It catches up unless its disk was replaced.
                     """)
         }
@@ -147,10 +147,10 @@ extension EndToEnd {
             #expect(notification.names == ["QuorumNoLeader"])
             let alert = try #require(notification.body.alerts?.first)
             let cluster = alert.labels["cluster"] ?? ""
-            #expect(alert.annotations["summary"] == "Cluster \(cluster) has lost its quorum: 1 of 3 nodes answers")
+            #expect(alert.annotations["summary"] == "Cluster \(cluster) has lost its quorum: 1 of 3 nodes responds")
             let description = try #require(alert.annotations["description"])
             for node in gone { #expect(description.contains("\(node.name) at 127.0.0.1:\(node.webPort)")) }
-            #expect(description.contains("\nAnswering: \(left.name) at 127.0.0.1:\(left.webPort).\n"))
+            #expect(description.contains("\nResponding: \(left.name) at 127.0.0.1:\(left.webPort).\n"))
             #expect(description.contains("\nStart either of them: the cluster then goes on by itself."), "\(description)")
         }
 

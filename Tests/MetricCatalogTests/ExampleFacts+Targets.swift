@@ -22,6 +22,7 @@ extension ExampleFacts {
     static func watchingLeader() -> NodeFacts {
         var facts = leader()
         facts.targetListDiffers = true
+        facts.targetListRefused = true
         var durations = Histogram()
         for nanoseconds: UInt64 in [400_000, 2_100_000, 1_250_000_000] { durations.observe(nanoseconds: nanoseconds) }
         facts.targetProbes = NodeFacts.TargetProbeFacts(

@@ -23,6 +23,16 @@ import Testing
         #expect(lines(ExampleFacts.watchingView()).contains(down))
     }
 
+    @Test func onlyTargetsThatAreDownHaveAnIncident() {
+        #expect(values(of: "quorum_target_incident_timestamp_seconds").keys.sorted() == ["db2:5432", "db3:5432", "sly"])
+    }
+
+    @Test func targetsThatCanAlertHaveAChecksumThatDiffersWithTheirLabels() {
+        let checksums = values(of: "quorum_target_labels_checksum")
+        #expect(checksums.keys.sorted() == ["db2:5432", "db3:5432", "shop", "sly"])
+        #expect(Set(checksums.values).count == 4)
+    }
+
     @Test func aLabelOfTheListDoesNotReplaceOurs() {
         let sly = lines(ExampleFacts.watchingView()).filter { $0.contains(#"member="sly""#) }
         #expect(sly.contains(#"quorum_member_up{member="sly",role="target",address="other",reason="other",rack="r7"} 0"#))
@@ -46,7 +56,7 @@ import Testing
 
     @Test func aBlindRosterSaysThatNothingIsKnown() {
         let all = lines(ExampleFacts.watchingView(isBlind: true)).filter { $0.contains("target") }
-        for name in ["quorum_member_up{", "quorum_member_down_info{", "quorum_member_state_since"] {
+        for name in ["quorum_member_up{", "quorum_member_down_info{", "quorum_member_state_since", "quorum_target_incident"] {
             #expect(!all.contains { $0.hasPrefix(name) }, "\(name)")
         }
         #expect(all.filter { $0.hasPrefix("quorum_member_state{") }.allSatisfy { $0.contains("unknown") || $0.contains("maintenance") })
@@ -106,6 +116,12 @@ import Testing
         let links = links(facts)
         #expect(links.count == 1_000)
         #expect(links.prefix(2).allSatisfy { $0.contains("t1999") } && links[2].contains(#""t1""#))
+    }
+
+    /// By member.
+    private func values(of metric: String) -> [Substring: Substring?] {
+        let series = lines(ExampleFacts.watchingView()).filter { $0.hasPrefix(metric) }
+        return Dictionary(uniqueKeysWithValues: series.map { ($0.split(separator: "\"")[1], $0.split(separator: " ").last) })
     }
 
     private func links(_ facts: ViewFacts) -> [String] {

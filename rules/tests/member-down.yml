@@ -37,10 +37,10 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, cluster: demo, job: quorum, member: c}
             exp_annotations:
-              summary: "Member c of cluster demo is down: its machine answers, the process does not"
+              summary: "Member c of cluster demo is down: connection refused"
               description: |-
                 Its address is 10.0.0.3:10311.
-                No spare is left: if one more voter fails, the view ends.
-                If its machine runs, `journalctl -u quorum-exporter` there says why the process ended.
+                The failure tolerance is 0: if one more voter fails, the quorum is lost.
+                If its machine runs, `journalctl -u quorum-exporter` there says why the process exited.
                 `systemctl restart quorum-exporter` starts it, also when it hangs. It catches up unless its disk was replaced.
               runbook_url: http://a.example:10310/runbooks#quorumnodedown

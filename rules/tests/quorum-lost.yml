@@ -1,4 +1,4 @@
-# Nodes b and c die after two minutes, and the quorum is lost. Only a answers.
+# Nodes b and c die after two minutes, and the quorum is lost. Only a responds.
 rule_files: [../quorum.rules.yml]
 evaluation_interval: 5s
 tests:
@@ -44,10 +44,10 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, cluster: demo, job: quorum}
             exp_annotations:
-              summary: "Cluster demo has lost its quorum: 1 of 3 nodes answers"
+              summary: "Cluster demo has lost its quorum: 1 of 3 nodes responds"
               description: |-
-                No answer: b at b.example:10310, c at c.example:10310.
-                Answering: a at a.example:10310.
+                No response: b at b.example:10310, c at c.example:10310.
+                Responding: a at a.example:10310.
                 Start either of them: the cluster then goes on by itself. Do not empty a storage path.
                 A process that hangs needs `systemctl restart quorum-exporter`.
               runbook_url: http://a.example:10310/runbooks#quorumnoleader

@@ -1,4 +1,4 @@
-# Rack r7 loses its power after two minutes. The leader a reports its servers as silent. All of them have the same label `since`, by which
+# Rack r7 loses its power after two minutes, and its targets time out one after another. They have the same label `incident`, by which
 # Alertmanager puts them into one notification.
 rule_files: [../quorum.rules.yml]
 evaluation_interval: 5s
@@ -15,11 +15,15 @@ tests:
         values: '1x8'
       - series: 'process_start_time_seconds{cluster="demo", job="quorum", instance="a:10310"}'
         values: '1x8'
-      # What it says about the servers: up, and from 121 s on down. `rack` comes from their list.
+      # What it says about the targets: up, then down from 121 s and 125 s on. `rack` comes from their list.
       - series: 'quorum_member_state_since_timestamp_seconds{cluster="demo", job="quorum", instance="a:10310", member="db1", role="target"}'
         values: '0x4 121x3'
       - series: 'quorum_member_state_since_timestamp_seconds{cluster="demo", job="quorum", instance="a:10310", member="db2", role="target"}'
-        values: '0x4 121x3'
+        values: '0x4 125x3'
+      - series: 'quorum_target_incident_timestamp_seconds{cluster="demo", job="quorum", instance="a:10310", member="db1", role="target"}'
+        values: '_x5 121x3'
+      - series: 'quorum_target_incident_timestamp_seconds{cluster="demo", job="quorum", instance="a:10310", member="db2", role="target"}'
+        values: '_x5 121x3'
       - series: 'quorum_member_down_info{cluster="demo", job="quorum", instance="a:10310", member="db1", role="target", reason="silent",
           address="10.0.7.1:5432", rack="r7"}'
         values: '_x5 1x3'
@@ -35,14 +39,16 @@ tests:
         eval_time: 180s
         exp_alerts:
           - exp_labels: {severity: critical, cluster: demo, job: quorum, member: db1, address: "10.0.7.1:5432", reason: silent, rack: r7,
-              since: "1970-01-01 00:02:01 UTC"}
+              since: "1970-01-01 00:02:01 UTC", incident: "1970-01-01 00:02:01 UTC"}
             exp_annotations:
-              summary: "db1 at 10.0.7.1:5432 is down: it does not answer"
-              description: Is the machine on, and does the network reach it?
+              summary: "db1 at 10.0.7.1:5432 is down: the probe timed out"
+              description: Check the machine and the network, including a shared uplink of the probers.
+              external_labels: ""
               runbook_url: http://a.example:10310/runbooks#quorumserverdown
           - exp_labels: {severity: critical, cluster: demo, job: quorum, member: db2, address: "10.0.7.2:5432", reason: silent, rack: r7,
-              since: "1970-01-01 00:02:01 UTC"}
+              since: "1970-01-01 00:02:05 UTC", incident: "1970-01-01 00:02:01 UTC"}
             exp_annotations:
-              summary: "db2 at 10.0.7.2:5432 is down: it does not answer"
-              description: Is the machine on, and does the network reach it?
+              summary: "db2 at 10.0.7.2:5432 is down: the probe timed out"
+              description: Check the machine and the network, including a shared uplink of the probers.
+              external_labels: ""
               runbook_url: http://a.example:10310/runbooks#quorumserverdown

@@ -7,6 +7,14 @@ extension World {
         var flapping: Set<String> = []
         /// When certificates end, in seconds since 1970.
         var certificates: [String: Int] = [:]
+        /// Labels of the list besides `rack`, by target.
+        var labels: [String: [String: String]] = [:]
+        /// The start of a target's incident, where that is before it went down.
+        var incidents: [String: Int] = [:]
+        /// Whether the leader's own probes have seen the certificates.
+        var hasSeenCertificates = true
+        /// Whether the leader runs a version that exports neither incidents nor checksums.
+        var hasOlderLeader = false
         private var standings: [String: Standing] = [:]
 
         mutating func set(_ state: State, _ names: [String]) { for name in names { states[name] = state } }
@@ -18,13 +26,14 @@ extension World {
         }
 
         /// What the leader says of them; nothing when there is no list.
-        func exposition(_ target: String) -> [String: Int] {
+        func exposition(_ target: String, nodeLabels: [String]) -> [String: Int] {
             guard !states.isEmpty else { return [:] }
             var series = ["quorum_targets_blind{\(target)}": isBlind ? 1 : 0]
             var counts = ["up": 0, "down": 0, "unknown": 0, "maintenance": 0]
             for (name, standing) in standings {
                 let own = target + ",member=\"" + name + "\",role=\"target\""
-                let listed = own + ",rack=\"" + (name.split(separator: "-").first ?? "") + "\""
+                let pairs = (labels[name] ?? [:]).merging(["rack": String(name.prefix { $0 != "-" })]) { $1 }.sorted { $0.key < $1.key }
+                let listed = own + pairs.map { ",\(nodeLabels.contains($0) ? "exported_" : "")\($0)=\"\($1)\"" }.joined()
                 let up = isBlind ? nil : standing.state.up
                 let isAside = standing.state.name == "maintenance"
                 let state = up == nil && !isAside ? "unknown" : standing.state.name
@@ -35,7 +44,13 @@ extension World {
                 if up == 0 { series["quorum_member_down_info{\(listed),reason=\"\(reason)\",address=\"\(name):22\"}"] = 1 }
                 if !isBlind, !isAside { series["quorum_member_state_since_timestamp_seconds{\(own)}"] = standing.since }
                 if flapping.contains(name) { series["quorum_member_flapping{\(own)}"] = 1 }
-                series["quorum_member_certificate_expiry_timestamp_seconds{\(own)}"] = certificates[name]
+                series["quorum_member_certificate_expiry_timestamp_seconds{\(own)}"] = hasSeenCertificates ? certificates[name] : nil
+                if hasOlderLeader { continue }
+                if up == 0 { series["quorum_target_incident_timestamp_seconds{\(own)}"] = incidents[name] ?? standing.since }
+                if up == 0 || flapping.contains(name) || certificates[name] != nil {
+                    let prefixed = pairs.map { ",label_\($0)=\"\($1)\"" }.joined()
+                    series["quorum_target_labels_checksum{\(own)\(prefixed)}"] = prefixed.utf8.reduce(0) { $0 + Int($1) }
+                }
             }
             for (state, count) in counts { series["quorum_targets{\(target),state=\"\(state)\"}"] = count }
             return series

@@ -94,7 +94,7 @@ extension Timeline {
             $0.fires(Alert("QuorumNodeNotScraped", member: "d"), Alert("QuorumNoView"))
             $0.firing(at: 240)
             $0.firing(at: 600, Alert("QuorumNodeNotScraped", member: "d"))
-            $0.firing(at: 1_000, Alert("QuorumNoView"))
+            $0.firing(at: 1_000, Alert("QuorumNoView"), Alert("QuorumNodeNotScraped", member: "d"))
         },
         Timeline(
             "two-clusters-in-one-job", "Two clusters in one job, of very different terms; a member of the lower one is down.",
@@ -116,5 +116,5 @@ extension Timeline {
         },
     ]
 
-    static var all: [Timeline] { ofLeaders + ofQuorums + ofMembers + ofTargets + ofServers }
+    static var all: [Timeline] { ofLeaders + ofQuorums + ofMembers + ofTargets + ofServers + ofMissingData }
 }

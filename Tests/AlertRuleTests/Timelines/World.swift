@@ -85,8 +85,8 @@ struct World {
     /// Further series of members in the view: by name, then by member.
     var further: [String: [String: Int]] = [:]
     var servers = Servers()
-    /// Whether each target has a label that the others do not have, as pods do.
-    var hasPods = false
+    /// Labels that Prometheus gives to the nodes, each with a value of its own on every node.
+    var nodeLabels: [String] = []
 
     /// Voters that are nodes and targets, the first of them leading, and members without an endpoint of their own.
     init(voters: [String], others: [String] = [], cluster: String? = "demo", job: String = "quorum", id: String = "1f", term: Int = 1) {

@@ -6,7 +6,7 @@ extension Timeline {
 
     static let ofServers: [Timeline] = [
         Timeline("rack-down", "A rack dies and stays down while the leader changes twice: one alert for each server.", watching) {
-            $0.worlds[0].hasPods = true
+            $0.worlds[0].nodeLabels = ["pod", "rack", "unusual"]
             $0.at(300) { $0.servers.set(.down, World.rack("r1")) }
             $0.at(500) { $0.loseLeader() }
             $0.at(520) { $0.elect("b", term: 2) }
@@ -73,10 +73,36 @@ extension Timeline {
             $0.at(400) { $0.servers.set(.down, World.rack("r1") + World.rack("r2") + World.rack("r3")) }
             $0.at(700) { $0.servers.set(.up, World.rack("r1") + World.rack("r2")) }
             $0.fires(Alert("QuorumMostServersDown"))
-            for alert in down(["r4-1"] + World.rack("r3")) { $0.fires(alert) }
-            $0.notifications.append((400, down(["r4-1"]) + [Alert("QuorumMostServersDown")]))
-            $0.moments.append((800, down(["r4-1"]) + [Alert("QuorumMostServersDown")]))
-            $0.moments.append((960, down(["r4-1"] + World.rack("r3"))))
+            let lost = down(["r4-1"] + ["r1", "r2", "r3"].flatMap(World.rack))
+            for alert in lost { $0.fires(alert) }
+            $0.notifications.append((400, lost + [Alert("QuorumMostServersDown")]))
+            $0.moments.append((740, down(["r4-1"] + World.rack("r3"))))
+        },
+        Timeline("all-servers-down", "All probers lose all targets, so none of them is ready. That adds no warning.", watching) {
+            $0.at(120) {
+                $0.servers.incidents = $0.servers.states.mapValues { _ in 120 }
+                $0.servers.set(.down, Array($0.servers.states.keys))
+                $0.change { $0.further["quorum_place_fit"] = 0 }
+            }
+            // Missing data about most of them resolves nothing.
+            $0.at(600) { $0.servers.set(.unknown, Array($0.servers.states.keys.sorted().dropFirst())) }
+            $0.at(700) { $0.servers.set(.down, Array($0.servers.states.keys)) }
+            let all = down(Array(watching.servers.states.keys)) + [Alert("QuorumMostServersDown")]
+            for alert in all { $0.fires(alert) }
+            $0.notifications.append((120, all))
+        },
+        Timeline("no-data-after-most-down", "The verdicts stop right after most targets failed.", watching) {
+            $0.at(300) { $0.servers.set(.down, ["r1", "r2", "r3"].flatMap(World.rack)) }
+            $0.at(320) { $0.servers.isBlind = true }
+            $0.fires(Alert("QuorumServersUnwatched"))
+        },
+        Timeline("list-refused", "A node refuses its list for over an hour, another one for two minutes.", minutes: 70, watching) {
+            for metric in ["quorum_target_list_refused", "quorum_target_list_differs"] {
+                $0.at(60) { $0.change { $0.further[metric] = $0.name == "a" ? 0 : 1 } }
+                $0.at(180) { $0.change({ $0.name == "b" }) { $0.further[metric] = 0 } }
+            }
+            $0.fires(Alert("QuorumWatchListRefused", node: "c"))
+            $0.firing(at: 480, Alert("QuorumWatchListRefused", node: "c"))
         },
         Timeline("all-servers-restart", "All servers are away for twenty seconds.", watching) {
             $0.at(300) { $0.servers.set(.down, Array($0.servers.states.keys)) }

@@ -3,10 +3,12 @@ import Testing
 
 struct ServerNotificationTests {
     /// With a real Prometheus and a real Alertmanager; the nodes are made up.
-    @Test(.timeLimit(.minutes(5))) func aRackThatDiesIsOneNotification() throws {
+    @Test(.timeLimit(.minutes(5)), arguments: ["rack", "owners", "released-routing"])
+    func eachOwnerGetsOneGroupForEachIncident(story: String) throws {
         let process = Process()
         let pipe = Pipe()
         process.executableURL = Repository.url("Tests/Notifications/watched-servers")
+        process.arguments = ["--story", story]
         process.standardOutput = pipe
         process.standardError = pipe
         try process.run()

@@ -96,8 +96,9 @@ struct RuleMutantTests {
             testDescription: "a server stays down while the leader changes", rule: "QuorumServerDown",
             expression: "server:quorum_server_down:newest", hold: "35s", timeline: "rack-down"),
         Mutant(
-            testDescription: "a thousand alerts say less than one", rule: "QuorumServerDown",
-            expression: "server:quorum_server_down:lasting", timeline: "most-servers-down"),
+            testDescription: "owners have to hear of their targets in a mass failure", rule: "QuorumServerDown",
+            expression: "server:quorum_server_down:lasting unless on (cluster, job) job:quorum_servers:most_down",
+            timeline: "most-servers-down"),
         Mutant(
             testDescription: "most servers may only restart", rule: "QuorumMostServersDown",
             expression: "job:quorum_servers:most_down", timeline: "all-servers-restart"),

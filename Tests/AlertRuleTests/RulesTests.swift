@@ -13,7 +13,7 @@ struct RulesTests {
         #expect(alerts.count > 15)
         for alert in alerts {
             for field in ["summary", "description"] { #expect(alert.fields[field]?.isEmpty == false, "\(alert.name) lacks \(field)") }
-            #expect(["critical", "warning", "none"].contains(alert.fields["severity"]), "\(alert.name)")
+            #expect(alert.fields["severity"]?.contains(#/critical|warning|none/#) == true, "\(alert.name)")
             // The address comes from the first rule, the one place to change it.
             let link = "{{ with query \"quorum:runbooks:info\" }}{{ . | first | label \"url\" }}#\(alert.name.lowercased()){{ e"
             #expect(alert.fields["runbook_url"]?.contains(link) == true, "\(alert.name)")
@@ -30,7 +30,7 @@ struct RulesTests {
     }
 
     @Test func everyNameInTheRulesExists() throws {
-        let catalog = try CatalogNames.load()
+        let catalog = CatalogNames.ours
         let file = try RulesFile.ours()
         #expect(file.rules.allSatisfy { !$0.expression.isEmpty })
         for rule in file.rules {
@@ -41,7 +41,7 @@ struct RulesTests {
 
     /// The texts of the alerts ask Prometheus, too.
     @Test func everyQueryInTheTextsIsUnderstood() throws {
-        let catalog = try CatalogNames.load()
+        let catalog = CatalogNames.ours
         let file = try RulesFile.ours()
         var queries: [String] = []
         for alert in file.alerts {
@@ -60,8 +60,9 @@ struct RulesTests {
     }
 
     @Test func wrongNamesAreFound() {
-        let catalog = CatalogNames(source: #"node.gauge("quorum_a", "member", help: "x") node.seconds(\#n "quorum_b_seconds", help: "x")"#)
-        #expect(catalog.entries.map(\.name) == ["quorum_a", "quorum_b_seconds"])
+        let catalog = CatalogNames(entries: [
+            .init(name: "quorum_a", isHistogram: false, labels: ["member"]), .init(name: "quorum_b_seconds", isHistogram: true, labels: []),
+        ])
         func mistakes(_ text: String) -> [String] { Query(text: text).mistakes(catalog, records: ["job:quorum_a:sum"]) }
         #expect(mistakes("sum(quorum_a{member=\"quorum_z\",job=\"b\"}) + job:quorum_a:sum + rate(quorum_b_seconds_bucket[5m])").isEmpty)
         #expect(mistakes("quorum_z") == ["no metric is called quorum_z"])
@@ -79,12 +80,12 @@ struct RulesTests {
     }
 
     @Test func theDocumentationNamesEveryMetricAndNoOther() throws {
-        let catalog = try CatalogNames.load()
+        let catalog = CatalogNames.ours
         let table = try Repository.text("docs/metrics.md")
         for entry in catalog.entries { #expect(table.contains("`\(entry.name)`"), "docs/metrics.md does not mention \(entry.name)") }
         for path in ["README.md"] + Repository.paths(below: "docs", ending: ".md") {
-            // Names with a colon are recorded series, and a star stands for several metrics.
-            for match in try Repository.text(path).matches(of: #/[a-z0-9_:*]+/#) where match.0.hasPrefix("quorum_") {
+            // Names with a colon are recorded series, a star stands for several metrics, and after a slash comes a file.
+            for match in try Repository.text(path).matches(of: #/[a-z0-9_:*\/]+/#) where match.0.hasPrefix("quorum_") {
                 let name = String(match.0)
                 guard !name.contains(":"), !name.hasSuffix("*") else { continue }
                 let exists = catalog.entries.contains { $0.name == name } || catalog.entry(ofSeries: name) != nil

@@ -92,6 +92,7 @@ extension Timeline {
                 $0.further = [:]
             }
             $0.at(1_130) { $0.set(.up, "c", "d") }
+            $0.fires(Alert("QuorumAtRisk"))
         },
         Timeline(
             "maintenance-ends-down", "A member is still off when its maintenance ends.", World(voters: ["a", "b", "c"], others: ["d"])

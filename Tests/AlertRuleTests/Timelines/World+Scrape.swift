@@ -78,12 +78,12 @@ extension World {
         for (name, values) in view.further {
             for (member, value) in values { series["\(name){\(target),member=\"\(member)\"}"] = value }
         }
-        return series.merging(view.servers.exposition(target)) { $1 }
+        return series.merging(view.servers.exposition(target, nodeLabels: nodeLabels)) { $1 }
     }
 
     /// The labels that Prometheus adds to everything a node says.
     private func target(_ node: Node) -> String {
         (cluster.map { "cluster=\"\($0)\"," } ?? "") + "job=\"" + job + "\",instance=\"" + node.name + ":10310\""
-            + (hasPods ? ",pod=\"pod-\(node.name)\"" : "")
+            + nodeLabels.map { ",\($0)=\"of-\(node.name)\"" }.joined()
     }
 }

@@ -20,9 +20,9 @@ extension Timeline {
                 $0.revive("a")
                 $0.set(.up, "a")
             }
-            $0.fires(Alert("QuorumNodeDown", member: "a"))
+            $0.fires(Alert("QuorumNodeDown", member: "a"), Alert("QuorumAtRisk"))
             $0.notifies(of: 300, Alert("QuorumNodeDown", member: "a"))
-            $0.firing(at: 840, Alert("QuorumNodeDown", member: "a"))
+            $0.firing(at: 840, Alert("QuorumNodeDown", member: "a"), Alert("QuorumAtRisk"))
             $0.firing(at: 1_020)
         },
         Timeline(
@@ -65,10 +65,10 @@ extension Timeline {
                 $0.set(.down, "a")
             }
             $0.at(720) { $0.cutOff("a") }
-            $0.fires(Alert("QuorumNodeDown", member: "d"), Alert("QuorumNodeDown", member: "a"))
+            $0.fires(Alert("QuorumNodeDown", member: "d"), Alert("QuorumNodeDown", member: "a"), Alert("QuorumAtRisk"))
             $0.firing(at: 570, Alert("QuorumNodeDown", member: "d"))
             $0.notifies(of: 600, Alert("QuorumNodeDown", member: "a"))
-            $0.firing(at: 960, Alert("QuorumNodeDown", member: "a"))
+            $0.firing(at: 960, Alert("QuorumNodeDown", member: "a"), Alert("QuorumAtRisk"))
         },
         Timeline(
             "leader-not-scraped", "Only Prometheus cannot reach the leader: there is a leader, but no view to be seen.",

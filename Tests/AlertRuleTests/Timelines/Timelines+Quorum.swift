@@ -160,7 +160,7 @@ extension Timeline {
                 $0.revive("f")
                 $0.set(.up, "f")
             }
-            $0.fires(Alert("QuorumNodeDown", member: "e"), Alert("QuorumNodeDown", member: "f"))
+            $0.fires(Alert("QuorumAtRisk"), Alert("QuorumNodeDown", member: "e"), Alert("QuorumNodeDown", member: "f"))
             $0.notifies(of: 300, Alert("QuorumNodeDown", member: "e"))
             $0.notifies(of: 600, Alert("QuorumNodeDown", member: "e"), Alert("QuorumNodeDown", member: "f"))
             $0.firing(at: 1_020, Alert("QuorumNodeDown", member: "e"))

@@ -11,7 +11,11 @@ struct TimelineTests {
 
     @Test(arguments: [15, 30, 60])
     func theAlertsFireAsTheTimelinesSay(interval: Int) throws {
-        let timelines = Timeline.all.filter { $0.isShared && (interval == 30 || TimelineTests.everyday.contains($0.name)) }
+        var timelines = Timeline.all.filter { $0.isShared && (interval == 30 || TimelineTests.everyday.contains($0.name)) }
+        // Restarts and scrapes are both a minute apart, so every scrape for three minutes finds a voter down.
+        if interval == 60, let restart = timelines.firstIndex(where: { $0.name == "rolling-restart-of-three" }) {
+            timelines[restart].fires(Timeline.Alert("QuorumAtRisk"))
+        }
         try expectSuccess(timelines.map(\.withOwnClusters), every: interval)
     }
 
