@@ -24,6 +24,7 @@ class Phase:
     # Prometheus marks no series as stale across its own restart.
     after_restart: bool = False
     unwatched: int = 0
+    alert: str = ""
 
     def samples(self, cluster, since):
         """Values by label set. A value is a number, or a function of the time."""
@@ -33,6 +34,9 @@ class Phase:
             for name, labels, value in [("up", {}, 0)] if member in self.dead else self._scrape(number, member, since):
                 exported = {f"exported_{key}" if key in attached else key: text for key, text in labels.items()}
                 samples[tuple(sorted({"__name__": name, **exported, **attached}.items()))] = value
+        if self.alert:
+            alert = {"__name__": "ALERTS", "alertname": self.alert, "alertstate": "firing", "cluster": cluster, "job": "quorum"}
+            samples[tuple(alert.items())] = 1
         return samples
 
     def _scrape(self, number, member, since):

@@ -18,6 +18,7 @@ HISTORIES = {
     "all down": [BEFORE, Phase(6, down=range(48))],
     "quorum lost": [BEFORE, Phase(6, dead="ab", leader="")],
     "all nodes gone": [BEFORE, Phase(6, dead="abc", leader="")],
+    "long gone": [Phase(65, dead="abc", leader="", alert="QuorumAllTargetsGone")],
     "no targets": [Phase(65, targets=0)],
     "all unknown": [BEFORE, Phase(6, unknown=range(48))],
     "some unknown": [BEFORE, Phase(6, unknown=range(12))],
@@ -63,6 +64,10 @@ TILES = {
         "Members up": {"up": NO_DATA, **blue(of=3)}, "Failure tolerance": ("quorum lost", "red"), "Leader": {"none": ("no leader", "red")},
     },
     "all nodes gone": WITHOUT_VIEW,
+    "long gone": WITHOUT_VIEW | {
+        "Alerts": (1, "red"), "Uptime of all targets": NO_DATA, "Time without target data": NO_DATA,
+        "Time without a view": {"cluster": NO_DATA, "Prometheus": (3600, "orange")},
+    },
     "no targets": {
         "Targets down": NO_TARGETS, "Targets up": {"up": NO_TARGETS}, "Uptime of all targets": NO_TARGETS,
         "Time without target data": NO_TARGETS, "Probers ready": NO_TARGETS,
@@ -130,7 +135,7 @@ def test_a_healthy_cluster_is_green(show):
     assert screen["Most downtime"] == [{"Target": "none", "Downtime": "–"}]
 
 
-@pytest.mark.parametrize("lost", ["quorum lost", "all nodes gone"])
+@pytest.mark.parametrize("lost", ["quorum lost", "all nodes gone", "long gone"])
 def test_one_cluster_does_not_hide_the_trouble_of_another(show, lost):
     screen = show(f"healthy|{lost}")
     assert screen["Targets down"] == screen["Members down"] == screen["Probers ready"] == NO_DATA
