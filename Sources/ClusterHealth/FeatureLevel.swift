@@ -12,13 +12,22 @@ public enum FeatureLevel {
     public static let own = watchedServers
 }
 
+extension RosterCommand {
+    /// The least `FeatureLevel` that understands the command and the change that it makes.
+    public var requiredLevel: UInt32 {
+        switch self {
+        case .file, .apply, .maintain: FeatureLevel.watchedServers
+        }
+    }
+}
+
 extension ClusterHealthView {
-    /// The name of a member whose program does not know watched servers; nil when there is none.
+    /// The name of a member whose program keeps the cluster from using a level; nil when there is none.
     ///
-    /// Members that have never reported do not count, because they are refused once they appear. Once servers are watched, all older
-    /// programs are refused.
-    public var memberTooOldToWatch: String? {
-        guard roster.isUnused else { return nil }
-        return rows.values.first { ($0.sample?.featureLevel ?? FeatureLevel.own) < FeatureLevel.watchedServers }?.name
+    /// Members that have never reported do not count, because they are refused once they appear. Nor does anyone count for a level that is
+    /// in use, because all programs below it are refused already.
+    public func member(below level: UInt32) -> String? {
+        guard level > roster.requiredLevel else { return nil }
+        return rows.values.first { ($0.sample?.featureLevel ?? level) < level }?.name
     }
 }

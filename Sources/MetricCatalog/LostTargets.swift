@@ -15,7 +15,7 @@ struct LostTargets {
         var observers: [NodeID] = []
         // The places that have lost each target, each as the bit of its position.
         var lost: [UInt64] = []
-        for report in reports where report.isFit && !observers.contains(report.observer) && places.count < UInt64.bitWidth {
+        for report in reports where report.isReady && !observers.contains(report.observer) && places.count < UInt64.bitWidth {
             guard let place = members.first(where: { $0.id == report.observer }) else { continue }
             if lost.isEmpty { lost = Array(repeating: 0, count: targets.count) }
             for exception in report.exceptions where exception.stage == .lost {

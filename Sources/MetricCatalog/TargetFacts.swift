@@ -92,7 +92,8 @@ public struct TargetsState: Equatable, Sendable {
             if members.contains(where: { $0.utf8.count == target.name.utf8.count && $0 == target.name }) { continue }
             targets.append(
                 TargetFacts(
-                    target, row, isBlind: roster.isBlind, isFlapping: nextFlapping < flapping.count && flapping[nextFlapping] == row.id,
+                    target, row, isBlind: roster.isBlind || row.hasNoData,
+                    isFlapping: nextFlapping < flapping.count && flapping[nextFlapping] == row.id,
                     isMaintained ? maintained[nextMaintained] : nil,
                     certificateExpiry: hasCertificate ? certificates[nextCertificate].expiry : nil))
         }

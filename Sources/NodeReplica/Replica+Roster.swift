@@ -63,7 +63,10 @@ extension Replica {
     mutating func planRoster(at time: ClusterTime) -> (part: RosterRound, wish: RosterWishes.Wish?)? {
         while let wish = wishes.first {
             switch change(for: wish.command, at: time) {
-            case .success(let change?): return (RosterRound(change: change), wish)
+            case .success(let change?):
+                var round = RosterRound(change: change)
+                round.requiredLevel = wish.command.requiredLevel
+                return (round, wish)
             case .success(nil): effects.append(.answerRequest(ticket: wish.ticket, .unchanged))
             case .failure(let refusal): effects.append(.answerRequest(ticket: wish.ticket, .rosterRefused(refusal)))
             }
@@ -74,7 +77,7 @@ extension Replica {
     }
 
     private func change(for command: RosterCommand, at time: ClusterTime) -> Result<RosterChange?, RosterRefusal> {
-        if let old = view.memberTooOldToWatch { return .failure(.memberTooOld(old)) }
+        if let old = view.member(below: command.requiredLevel) { return .failure(.memberTooOld(old)) }
         return Result { () throws(RosterRefusal) in
             try view.roster.change(for: command, members: raft.membership, at: time, wallTime: moment.wall)
         }

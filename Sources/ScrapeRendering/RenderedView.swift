@@ -24,7 +24,7 @@ struct RenderedView {
             self.format = format
             term = view.term
             index = view.index
-            lostTargets = view.targetReports.filter(\.isFit).map(LostByPlace.init)
+            lostTargets = view.targetReports.filter(\.isReady).map(LostByPlace.init)
             targetCertificates = view.targetCertificates
         }
     }

@@ -1,6 +1,6 @@
 import Glibc
 
-/// Sends echo requests (ping) of one family and recognises the answers; one socket for all targets.
+/// Sends echo requests (ping) of one family and recognises the answers, for many targets at once.
 ///
 /// The kernel permits that to the groups in `net.ipv4.ping_group_range`, and to processes with CAP_NET_RAW.
 final class EchoSocket {
@@ -29,6 +29,12 @@ final class EchoSocket {
     }
 
     deinit { close(descriptor) }
+
+    /// Whether requests that the kernel could not send yet take up the send buffer.
+    var isFull: Bool {
+        var request = pollfd(fd: descriptor, events: Int16(POLLOUT), revents: 0)
+        return unsafe poll(&request, 1, 0) == 0
+    }
 
     /// - Returns: 0, or the system's error.
     func send(_ key: ProbeKey, to address: NetworkAddress) -> Int32 {

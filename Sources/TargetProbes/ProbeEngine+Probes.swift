@@ -135,7 +135,7 @@ extension ProbeEngine {
         readAuthorities()
         guard let authorities = unsafe authorities else {
             tell(.noAuthorities)
-            return endWithoutResult(key, .notPermitted)
+            return endWithoutResult(key)
         }
         let isNumeric = NetworkAddress(numeric: address.host) != nil
         // Certificates have names without the final dot.
@@ -221,14 +221,17 @@ extension ProbeEngine {
 
     /// - Returns: 0 when the probe is under way or has ended, or the system's error.
     private func sendEcho(_ key: ProbeKey, to place: NetworkAddress) -> Int32 {
-        let known = place.isIPv6 ? echoes.IPv6 : echoes.IPv4
-        guard let socket = known ?? openEchoes(isIPv6: place.isIPv6) else {
+        let family = place.isIPv6 ? 1 : 0
+        guard let socket = echoes[family].sending ?? openEchoes(isIPv6: place.isIPv6) else {
             guard echoesRefusedAt != nil else { return errno }
-            endWithoutResult(key, .notPermitted)
+            endWithoutResult(key)
             return 0
         }
         probes[Int(key.slot)].phase = .echoing
-        return socket.send(key, to: place)
+        let error = socket.send(key, to: place)
+        guard error != 0, echoes[family].retireIfFull(until: now + settings.timing.connectPatience.wholeNanoseconds) else { return error }
+        // At most once, because a new socket is not full.
+        return sendEcho(key, to: place)
     }
 
     /// The kernel is asked once a minute, because an operator may have permitted it meanwhile.
@@ -243,12 +246,15 @@ extension ProbeEngine {
             return nil
         }
         quorum_epoll_add(epoll, socket.descriptor, EventSource.echoes(isIPv6: isIPv6).word)
-        if isIPv6 { echoes.IPv6 = socket } else { echoes.IPv4 = socket }
+        echoes[isIPv6 ? 1 : 0].sending = socket
         return socket
     }
 
     func receiveEchoes(isIPv6: Bool) {
-        guard let socket = isIPv6 ? echoes.IPv6 : echoes.IPv4 else { return }
+        for socket in echoes[isIPv6 ? 1 : 0].all { receiveEchoes(from: socket) }
+    }
+
+    private func receiveEchoes(from socket: EchoSocket) {
         // The rest stays in the socket for the next turn.
         for _ in 0..<1_024 {
             guard let packet = unsafe buffer.withUnsafeMutableBytes({ unsafe socket.receive($0) }) else { return }
@@ -269,9 +275,14 @@ extension ProbeEngine {
             }
         }
         while let key = answerDeadlines.take(before: instant) { if isUnderWay(key) { end(key, .silent) } }
+        for family in echoes.indices { echoes[family].closeRetired(before: instant) }
     }
 
     private func end(_ key: ProbeKey, _ problem: TargetProblem?) {
+        guard problem?.kind != .nameServer else {
+            tell(.localTrouble("the DNS resolver does not respond, or fails"))
+            return endWithoutResult(key)
+        }
         let probe = release(key)
         let duration = max(1_000, now - probe.began)
         results.statistics.ended(problem, afterNanoseconds: duration)
@@ -298,12 +309,12 @@ extension ProbeEngine {
 
     private func endWithoutResult(_ key: ProbeKey, error: Int32) {
         tell(.localTrouble(systemReason(error)))
-        endWithoutResult(key, .localTrouble)
+        endWithoutResult(key)
     }
 
-    private func endWithoutResult(_ key: ProbeKey, _ reason: Prober.Abstention) {
+    private func endWithoutResult(_ key: ProbeKey) {
         results.statistics.withoutResult += 1
-        prober.endedWithoutResult(release(key).target, reason, at: MonotonicInstant(nanoseconds: now))
+        prober.endedWithoutResult(release(key).target, at: MonotonicInstant(nanoseconds: now))
     }
 
     /// The target is not on the list any more.

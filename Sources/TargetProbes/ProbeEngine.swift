@@ -20,7 +20,8 @@ import RaftCore
     var targets: [WatchedTarget] = []
     var results = ProbeLoop.Results()
     let names: NameTable
-    var echoes: (IPv4: EchoSocket?, IPv6: EchoSocket?)
+    /// Of IPv4, then of IPv6.
+    var echoes = [EchoSockets(), EchoSockets()]
     var echoesRefusedAt: Int64?
     var authorities: OpaquePointer?
     var authoritiesReadAt: Int64 = 0

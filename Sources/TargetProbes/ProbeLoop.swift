@@ -144,7 +144,7 @@ public enum ProbeNotice: Equatable, Sendable, CustomStringConvertible {
     case echoesNotPermitted
     /// Given once. The same for `https`.
     case noAuthorities
-    /// Given once a minute at most. This place does not judge meanwhile.
+    /// Given once a minute at most. This prober has no opinion of the targets that it affects.
     case localTrouble(String)
 
     /// The kind of probes that are impossible until an operator has changed something; nil for trouble that may pass.
@@ -162,7 +162,7 @@ public enum ProbeNotice: Equatable, Sendable, CustomStringConvertible {
             "this machine's kernel does not permit icmp probes: add this process's group to the sysctl net.ipv4.ping_group_range, "
                 + "or give the process CAP_NET_RAW"
         case .noAuthorities: "no certificate authorities are installed, so https targets cannot be probed: install ca-certificates"
-        case .localTrouble(let reason): "this machine cannot probe targets and does not judge them meanwhile: \(reason)"
+        case .localTrouble(let reason): "this node cannot probe some targets, and does not vote on them: \(reason)"
         }
     }
 }

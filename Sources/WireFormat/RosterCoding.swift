@@ -12,11 +12,15 @@ func wireRosterRound(_ round: RosterRound) -> WireRosterRound {
     wire.targets = round.verdicts.map(\.target.rawValue)
     wire.problems = round.verdicts.map { wireProblem($0.problem) }
     wire.places = .init(round.verdicts.map(\.places))
+    wire.dataLost = round.dataLost.map(\.rawValue)
+    wire.dataRegained = round.dataRegained.map(\.rawValue)
+    wire.requiredLevel = wireLevel(round.requiredLevel)
     return wire
 }
 
 func readRosterRound(_ wire: WireRosterRound) throws(WireFormatError) -> RosterRound {
     let field = "health_round.roster"
+    let level = try readLevel(wire.requiredLevel, field + ".required_level")
     guard let fit = UInt8(exactly: wire.fit) else { throw .outOfRange(field: field + ".fit", value: UInt64(wire.fit)) }
     try checkTargets(wire.targets, field + ".targets", pairedWith: [wire.problems.count, wire.places.count])
     var round = RosterRound(
@@ -27,7 +31,21 @@ func readRosterRound(_ wire: WireRosterRound) throws(WireFormatError) -> RosterR
         let problem = try readProblem(wire.problems[position], field + ".problems")
         round.verdicts.append(TargetVerdict(target: TargetID(wire.targets[position]), problem: problem, places: places))
     }
+    try checkTargets(wire.dataLost, field + ".data_lost", pairedWith: [])
+    try checkTargets(wire.dataRegained, field + ".data_regained", pairedWith: [])
+    round.dataLost = wire.dataLost.map(TargetID.init)
+    round.dataRegained = wire.dataRegained.map(TargetID.init)
+    round.requiredLevel = level
     return round
+}
+
+/// Any roster implies the first level.
+private func wireLevel(_ level: UInt32) -> UInt32 { level > FeatureLevel.watchedServers ? level : 0 }
+
+/// Refuses content of a later level, because this program would silently drop parts of it.
+private func readLevel(_ level: UInt32, _ field: String) throws(WireFormatError) -> UInt32 {
+    guard level <= FeatureLevel.own else { throw .outOfRange(field: field, value: UInt64(level)) }
+    return max(level, FeatureLevel.watchedServers)
 }
 
 private func wireRosterChange(_ change: RosterChange) -> WireRosterChange {
@@ -126,15 +144,23 @@ func wireRoster(_ roster: Roster) -> WireRoster {
     wire.events = roster.events.map(wireEvent)
     wire.revision = roster.revision
     wire.chain = roster.chain
+    let offsets = roster.rows.map { $0.sinceWall.milliseconds &- ($0.incident ?? $0.sinceWall).milliseconds }
+    if offsets.contains(where: { $0 != 0 }) { wire.incidentOffsetsMilliseconds = offsets }
+    wire.withoutData = roster.rows.filter(\.hasNoData).map(\.id.rawValue)
+    wire.requiredLevel = wireLevel(roster.requiredLevel)
     return wire
 }
 
 func readRoster(_ wire: WireRoster, _ field: String) throws(WireFormatError) -> Roster {
+    let level = try readLevel(wire.requiredLevel, field + ".required_level")
+    let offsets = wire.incidentOffsetsMilliseconds.isEmpty ? wire.ids.map { _ in 0 } : wire.incidentOffsetsMilliseconds
+    try checkTargets(wire.withoutData, field + ".without_data", pairedWith: [])
+    let withoutData = wire.withoutData.map(TargetID.init)
     try checkTargets(
         wire.ids, field + ".ids",
         pairedWith: [
             wire.targets.count, wire.states.count, wire.problems.count, wire.sinceMilliseconds.count, wire.sinceWallMilliseconds.count,
-            wire.timesUp.count, wire.timesDown.count, wire.changeWeights.count, wire.changedMilliseconds.count,
+            wire.timesUp.count, wire.timesDown.count, wire.changeWeights.count, wire.changedMilliseconds.count, offsets.count,
         ])
     var rows: [TargetRow] = []
     rows.reserveCapacity(wire.ids.count)
@@ -147,7 +173,9 @@ func readRoster(_ wire: WireRoster, _ field: String) throws(WireFormatError) -> 
                 since: try checkedTime(wire.sinceMilliseconds[position], field + ".since_milliseconds"),
                 sinceWall: WallTime(milliseconds: wire.sinceWallMilliseconds[position]), timesUp: wire.timesUp[position],
                 timesDown: wire.timesDown[position], changeWeight: wire.changeWeights[position],
-                changedAt: try checkedTime(wire.changedMilliseconds[position], field + ".changed_milliseconds")))
+                changedAt: try checkedTime(wire.changedMilliseconds[position], field + ".changed_milliseconds"),
+                incident: WallTime(milliseconds: wire.sinceWallMilliseconds[position] &- offsets[position]),
+                hasNoData: withoutData.position(of: TargetID(wire.ids[position])) != nil))
     }
     var targets: [Target] = []
     targets.reserveCapacity(wire.targets.count)
@@ -160,7 +188,7 @@ func readRoster(_ wire: WireRoster, _ field: String) throws(WireFormatError) -> 
     let roster = Roster(
         rows: rows, targets: targets, lastID: TargetID(wire.lastID), list: wire.hasList ? try readMark(wire.list, field + ".list") : nil,
         files: files.map, maintained: try readMaintained(wire.maintained, field + ".maintained"), isBlind: wire.blind, events: events,
-        revision: wire.revision, chain: wire.chain)
+        revision: wire.revision, chain: wire.chain, requiredLevel: level)
     guard let roster else { throw .outOfRange(field: field + ".last_id", value: UInt64(wire.lastID)) }
     return roster
 }

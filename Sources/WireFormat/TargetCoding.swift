@@ -64,6 +64,7 @@ func wireTargetReport(_ report: TargetReport) -> WireTargetReport {
     var wire = WireTargetReport()
     wire.observer = report.observer.rawValue
     wire.fit = report.isFit
+    wire.provisional = report.isProvisional
     wire.knownThrough = report.knownThrough.rawValue
     wire.targets = report.exceptions.map(\.target.rawValue)
     wire.stages = .init(report.exceptions.map(\.stage.rawValue))
@@ -84,7 +85,8 @@ func readTargetReport(_ wire: WireTargetReport, _ field: String) throws(WireForm
                 target: TargetID(wire.targets[position]), stage: stage, problem: problem, silenceTenths: wire.silenceTenths[position]))
     }
     return TargetReport(
-        observer: NodeID(wire.observer), isFit: wire.fit, knownThrough: TargetID(wire.knownThrough), exceptions: exceptions)
+        observer: NodeID(wire.observer), isFit: wire.fit, knownThrough: TargetID(wire.knownThrough), exceptions: exceptions,
+        isProvisional: wire.provisional)
 }
 
 // MARK: Commands

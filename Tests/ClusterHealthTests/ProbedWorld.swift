@@ -61,7 +61,7 @@ struct ProbedWorld {
         for target in prober.takeDue(at: now, wall: wall) {
             begun.append((target, now))
             guard isPermitted(target, now) else {
-                prober.endedWithoutResult(target, .notPermitted, at: now)
+                prober.endedWithoutResult(target, at: now)
                 continue
             }
             let (problem, milliseconds) = answer(target, now)

@@ -130,12 +130,12 @@ import Testing
         #expect(tenths(world, from: woke, to: woke + 5).allSatisfy { $0 <= 14 }, "what was missed is not probed all at once")
     }
 
-    @Test func aPlaceThatSeesAlmostNothingDoesNotJudge() {
+    @Test func aProberThatReachesAlmostNothingReportsProvisionally() {
         var world = ProbedWorld(count: 100)
         world.run(seconds: 20)
         world.answer = { target, _ in target.rawValue <= 9 ? (nil, 1) : (.silent, 1_250) }
         world.run(seconds: 10)
-        #expect(!world.report.isFit)
+        #expect(!world.report.isFit && world.report.isProvisional && world.report.exceptions.count == 91)
         // Sight is back. No target is called lost because of the time without it.
         world.answer = { _, _ in (nil, 1) }
         world.run(seconds: 20) { world in
@@ -165,8 +165,8 @@ import Testing
         let soon = world.now.moved(byNanoseconds: 1_000_000_000)
         let targets = world.prober.takeDue(at: soon, wall: world.wall)
         #expect(!targets.isEmpty)
-        for target in targets { world.prober.endedWithoutResult(target, .localTrouble, at: soon) }
-        #expect(!world.report.isFit && world.report.exceptions.isEmpty)
+        for target in targets { world.prober.endedWithoutResult(target, at: soon) }
+        #expect(world.report.isFit && world.report.exceptions == targets.sorted().map { TargetException(target: $0, stage: .unprobed) })
         world.run(seconds: 7)
         #expect(world.report.isFit && world.report.exceptions.isEmpty)
     }
@@ -177,10 +177,10 @@ import Testing
         prober.watch([TargetID(3)], knownThrough: TargetID(3), turn: 0, of: 1, at: MonotonicInstant(nanoseconds: 0), wall: wall)
         for second in 0..<20 {
             let now = MonotonicInstant(nanoseconds: Int64(second) * 1_000_000_000)
-            for target in prober.takeDue(at: now, wall: wall) { prober.endedWithoutResult(target, .notPermitted, at: now) }
+            for target in prober.takeDue(at: now, wall: wall) { prober.endedWithoutResult(target, at: now) }
         }
         let report = prober.report(observer: Fixture.a, at: MonotonicInstant(nanoseconds: 19_000_000_000))
-        #expect(report.isFit && report.exceptions == [TargetException(target: TargetID(3), stage: .unprobed)])
+        #expect(report.isFit && report.exceptions == [TargetException(target: TargetID(3), stage: .unprobed, silenceTenths: 190)])
     }
 
     /// An administrator permits echo requests, or installs certificates of authorities, while the program runs.
@@ -188,7 +188,7 @@ import Testing
         var world = ProbedWorld(count: 20)
         world.isPermitted = { target, at in target != TargetID(7) || at.nanoseconds >= 30_000_000_000 }
         world.run(seconds: 30)
-        #expect(world.report.isFit && world.report.exceptions == [TargetException(target: TargetID(7), stage: .unprobed)])
+        #expect(world.report.isFit && world.report.exceptions.count == 1 && world.stage(7) == .unprobed)
         let attempts = world.begun.filter { $0.target == TargetID(7) }.map { seconds($0.at) }
         #expect(attempts.count == 6 && zip(attempts, attempts.dropFirst()).allSatisfy { abs($1 - $0 - 5) < 0.001 }, "\(attempts)")
         world.run(seconds: 5)

@@ -20,12 +20,14 @@ import Testing
         #expect(try await place.verdict() == TargetProblem(.nameNotFound))
     }
 
-    @Test func aSilentNameServerIsNamedAndHoldsUpNoOtherTarget() async throws {
+    @Test func aSilentNameServerGivesNoResultAndHoldsUpNoOtherTarget() async throws {
         let names = try TestNameServer([:], isSilent: true)
         let server = try TestServer(.accepts)
         let place = try TestPlace(nameServer: names.address)
         place.watch([(.tcp, "one.example:\(server.port)"), (.tcp, "127.0.0.1:\(server.port)")])
-        #expect(try await place.verdict() == TargetProblem(.nameServer))
+        let report = try await place.report { $0.exceptions.first.map { $0.target == TargetID(1) && $0.silenceTenths > 0 } ?? false }
+        #expect(report.exceptions.first?.stage == .unprobed)
+        #expect(place.notices.contains { "\($0)".contains("resolver") })
         #expect(try await place.verdict(2) == nil)
     }
 

@@ -11,6 +11,30 @@ import WireFormat
         #expect(try SnapshotCoding.decode(SnapshotCoding.encode(view)) == view)
     }
 
+    @Test func incidentsAndMissingDataAreStoredAndLeaveTheDigestAlone() throws {
+        var (view, earlier, round) = (Examples.view, Examples.view, Examples.round)
+        let ids = view.roster.rows.map(\.id)
+        round.wallTime = WallTime(milliseconds: view.roster.rows[0].sinceWall.milliseconds + 1_000)
+        round.roster = RosterRound(fit: 7, verdicts: [TargetVerdict(target: ids[2], problem: .silent, places: 7)])
+        _ = earlier.apply(round)
+        round.roster?.dataLost = [ids[1]]
+        round.roster?.dataRegained = [ids[0]]
+        #expect(try HealthRoundCoding.decode(HealthRoundCoding.encode(round)) == round)
+        _ = view.apply(round)
+        #expect(view.roster.rows[2].incident == view.roster.rows[0].sinceWall && view.roster.rows[1].hasNoData)
+        #expect(try SnapshotCoding.decode(SnapshotCoding.encode(view)) == view)
+        #expect(SnapshotCoding.digest(of: view, at: LogIndex(1)) == SnapshotCoding.digest(of: earlier, at: LogIndex(1)))
+    }
+
+    @Test func contentOfALaterFeatureLevelIsRefused() {
+        var (view, round) = (Examples.view, Examples.round)
+        round.roster = RosterRound()
+        round.roster?.requiredLevel = FeatureLevel.own + 1
+        _ = view.apply(round)
+        #expect(throws: WireFormatError.self) { try HealthRoundCoding.decode(HealthRoundCoding.encode(round)) }
+        #expect(throws: WireFormatError.self) { try SnapshotCoding.decode(SnapshotCoding.encode(view)) }
+    }
+
     @Test func rostersThatDifferHaveAnotherDigest() {
         var other = Examples.view
         var round = Examples.round

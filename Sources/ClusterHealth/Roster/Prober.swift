@@ -15,7 +15,8 @@ public import RaftCore
 /// some evenness for a while.
 ///
 /// **Fitness.** The place can judge once it has probed every target since its last disturbance. Disturbances are its start, a miss of its
-/// own deadlines by half an interval, a lack of descriptors and the like, and a time in which it saw almost no target.
+/// own deadlines by half an interval, and a time in which it saw almost no target. During and right after such a time, its report is
+/// provisional.
 public struct Prober: Sendable {
     public let timing: RosterTiming
     /// Probes that may be under way at once. Others are late then.
@@ -47,6 +48,8 @@ public struct Prober: Sendable {
     private var withResult = 0
     private var seen = 0
     private var isBlind = false
+    /// The last disturbance was only the end of a blindness, so the report goes on.
+    private var isRecovering = false
 
     /// Enough for 20,000 silent targets that are all probed twice an interval.
     public static let standardMaximumAtOnce = 10_000
@@ -70,6 +73,8 @@ public struct Prober: Sendable {
         var confirms = false
         var hasResult = false
         var isSeen = false
+        /// Set while probes end without a result.
+        var noResultSince: MonotonicInstant?
     }
 
     public init(timing: RosterTiming, startedAt: MonotonicInstant, maximumAtOnce: Int = Prober.standardMaximumAtOnce) {
@@ -170,24 +175,13 @@ public struct Prober: Sendable {
         schedule(position, at: now)
     }
 
-    /// Why a probe has no result.
-    public enum Abstention: Equatable, Sendable {
-        /// The kernel does not permit this kind of probe. The place has no opinion of the target.
-        case notPermitted
-        /// This machine lacks something, such as descriptors. The place cannot judge before it has probed all targets again.
-        case localTrouble
-    }
-
-    /// A probe has ended, and nothing is known about its target.
-    public mutating func endedWithoutResult(_ target: TargetID, _ reason: Abstention, at now: MonotonicInstant) {
+    /// A probe has ended without a result, because of trouble at the prober. The prober has no opinion of this one target until the next.
+    public mutating func endedWithoutResult(_ target: TargetID, at now: MonotonicInstant) {
         guard let position = endProbe(of: target) else { return }
-        switch reason {
-        case .notPermitted:
-            let wasFit = isFit
-            beginHistory(at: position)
-            if isFit != wasFit { revision += 1 }
-        case .localTrouble: beginAnew(at: now)
-        }
+        let former = statement(at: position)
+        beginHistory(at: position)
+        targets[position].noResultSince = targets[position].noResultSince ?? now
+        if statement(at: position) != former { revision += 1 }
         schedule(position, at: now)
     }
 
@@ -199,8 +193,8 @@ public struct Prober: Sendable {
     }
 
     private mutating func record(_ problem: TargetProblem?, at position: Int, _ now: MonotonicInstant) {
-        let wasFit = isFit
-        let former = (targets[position].history.stage, targets[position].history.problem)
+        let former = statement(at: position)
+        targets[position].noResultSince = nil
         beginHistory(at: position)
         if targets[position].history.stage == .unprobed { targets[position].silentSince = targets[position].began }
         if let problem {
@@ -214,8 +208,7 @@ public struct Prober: Sendable {
         if isSeen != targets[position].isSeen { seen += isSeen ? 1 : -1 }
         (targets[position].hasResult, targets[position].isSeen) = (true, isSeen)
         updateSight(at: now)
-        let hasChanged = isFit && (targets[position].history.stage, targets[position].history.problem) != former
-        if isFit != wasFit || hasChanged { revision += 1 }
+        if statement(at: position) != former { revision += 1 }
     }
 
     /// Forgets what was known of a target before the last disturbance.
@@ -230,6 +223,8 @@ public struct Prober: Sendable {
 
     /// Whether the place can judge, as long as it meets its deadlines.
     private var isFit: Bool { owed == 0 && !isBlind }
+    /// Whether the report has results.
+    private var isReady: Bool { owed == 0 || isRecovering }
 
     /// Whether a probe is overdue by half an interval: the process stood still, or has too much to do.
     private func isLate(at now: MonotonicInstant) -> Bool {
@@ -238,7 +233,8 @@ public struct Prober: Sendable {
     }
 
     private mutating func beginAnew(at now: MonotonicInstant) {
-        if isFit { revision += 1 }
+        if isReady { revision += 1 }
+        isRecovering = false
         disturbances &+= 1
         anewSince = now
         owed = ids.count
@@ -249,7 +245,10 @@ public struct Prober: Sendable {
         let isEnough = withResult >= Prober.fewTargets && withResult >= ids.count / 2
         let wasBlind = isBlind
         isBlind = isEnough && seen < (withResult + 9) / 10
-        if wasBlind, !isBlind { beginAnew(at: now) }
+        guard wasBlind, !isBlind else { return }
+        let wasReady = isReady
+        beginAnew(at: now)
+        isRecovering = wasReady
     }
 
     // MARK: The schedule
@@ -306,22 +305,34 @@ public struct Prober: Sendable {
     /// - Complexity: O(n), with a small factor.
     public func report(observer: NodeID, at now: MonotonicInstant) -> TargetReport {
         var report = TargetReport(observer: observer, isFit: isFit && !isLate(at: now), knownThrough: knownThrough)
-        guard report.isFit else { return report }
+        guard isReady, !isLate(at: now) else { return report }
+        report.isProvisional = !isFit
         for position in targets.indices {
-            let stage: TargetException.Stage
-            switch targets[position].history.stage {
-            case .reached: continue
-            case .unprobed: stage = .unprobed
-            case .failing: stage = .failing
-            case .wavering: stage = .wavering
-            case .lost: stage = .lost
-            }
-            let silence = stage == .unprobed ? 0 : (now.nanoseconds - targets[position].silentSince.nanoseconds) / 100_000_000
+            guard let stage = stage(at: position) else { continue }
+            let since = stage == .unprobed ? targets[position].noResultSince ?? now : targets[position].silentSince
+            let silence = (now.nanoseconds - since.nanoseconds) / 100_000_000
             report.exceptions.append(
                 TargetException(
                     target: ids[position], stage: stage, problem: targets[position].history.problem,
                     silenceTenths: UInt32(clamping: silence)))
         }
         return report
+    }
+
+    /// Nil for a target that is reached.
+    private func stage(at position: Int) -> TargetException.Stage? {
+        guard targets[position].disturbance == disturbances, targets[position].noResultSince == nil else { return .unprobed }
+        switch targets[position].history.stage {
+        case .reached: return nil
+        case .unprobed: return .unprobed
+        case .failing: return .failing
+        case .wavering: return .wavering
+        case .lost: return .lost
+        }
+    }
+
+    /// All that one probe can change in the report, apart from times. The problem is nil while the report has no results.
+    private func statement(at position: Int) -> (isFit: Bool, TargetException.Stage?, TargetProblem?) {
+        isReady ? (isFit, stage(at: position), targets[position].history.problem) : (false, nil, nil)
     }
 }

@@ -24,6 +24,8 @@ public struct Roster: Equatable, Sendable {
     public private(set) var revision: UInt64 = 0
     /// A checksum of all changes and their results. Equal replicas have equal ones.
     public private(set) var chain: UInt64 = 0
+    /// The least `FeatureLevel` that understands this roster. It never falls.
+    public private(set) var requiredLevel: UInt32 = 0
 
     /// How many events are kept.
     public static let maximumEvents = 256
@@ -36,7 +38,8 @@ public struct Roster: Equatable, Sendable {
     /// - Returns: nil when rows and targets do not pair, or are not in order.
     public init?(
         rows: [TargetRow], targets: [Target], lastID: TargetID, list: RosterChange.ListMark?, files: NodeMap<UInt64>,
-        maintained: [RosterChange.Maintained], isBlind: Bool, events: [RosterEvent], revision: UInt64, chain: UInt64
+        maintained: [RosterChange.Maintained], isBlind: Bool, events: [RosterEvent], revision: UInt64, chain: UInt64,
+        requiredLevel: UInt32 = FeatureLevel.watchedServers
     ) {
         guard rows.count == targets.count, zip(rows, rows.dropFirst()).allSatisfy({ $0.id < $1.id }), rows.last?.id ?? lastID <= lastID
         else {
@@ -52,6 +55,7 @@ public struct Roster: Equatable, Sendable {
         self.events = Array(events.suffix(Roster.maximumEvents))
         self.revision = revision
         self.chain = chain
+        self.requiredLevel = requiredLevel
     }
 
     /// Whether nothing was ever watched.
@@ -84,6 +88,7 @@ public struct Roster: Equatable, Sendable {
     mutating func apply(_ round: RosterRound, voters: Int, at time: ClusterTime, wallTime: WallTime) -> Outcome {
         var outcome = Outcome()
         revision += 1
+        requiredLevel = max(requiredLevel, round.requiredLevel)
         var checksum = WordChecksum(purpose: 7)
         checksum.add(chain)
         if let change = round.change { outcome.events += apply(change, at: time, wallTime: wallTime, &checksum) }
@@ -97,6 +102,9 @@ public struct Roster: Equatable, Sendable {
             "the verdict about \($0.target) does not follow from its evidence"
         }
         outcome.events += apply(round.verdicts, at: time, wallTime: wallTime, &checksum)
+        // The chain leaves out these marks and the incidents, because earlier versions ignore them and must reach the same digest.
+        for position in round.dataLost.compactMap(position(of:)) { rows[position].hasNoData = true }
+        for position in round.dataRegained.compactMap(position(of:)) { rows[position].hasNoData = false }
         chain = checksum.value
         for event in outcome.events { remember(event) }
         events.removeFirst(max(0, events.count - Roster.maximumEvents))
@@ -119,9 +127,11 @@ public struct Roster: Equatable, Sendable {
         _ verdicts: [TargetVerdict], at time: ClusterTime, wallTime: WallTime, _ checksum: inout WordChecksum
     ) -> [RosterEvent] {
         var changed: (up: [Int], down: [Int]) = ([], [])
+        let incident = Incident.start(among: rows, at: time, wallTime: wallTime)
         for verdict in verdicts {
             guard let position = position(of: verdict.target) else { continue }
             rows[position].take(isUp: verdict.isUp, problem: verdict.problem, at: time, wallTime: wallTime)
+            rows[position].incident = verdict.isUp ? nil : incident
             checksum.add(UInt64(verdict.target.rawValue) << 32 | UInt64(verdict.problem?.code ?? 0))
             checksum.add(UInt64(rows[position].timesUp) << 32 | UInt64(rows[position].timesDown))
             if verdict.isUp { changed.up.append(position) } else { changed.down.append(position) }

@@ -54,7 +54,7 @@ public enum TargetState: UInt8, Equatable, Sendable, CaseIterable {
 
     fileprivate init(of row: TargetRow, isBlind: Bool, at time: ClusterTime) {
         switch row.isUp {
-        case _ where isBlind: self = .unknown
+        case _ where isBlind || row.hasNoData: self = .unknown
         case nil: self = .unknown
         case false?: self = .down
         case true?: self = row.isFlapping(at: time) ? .flapping : .up

@@ -7,7 +7,8 @@ public import RaftCore
 public struct RosterPlanner: Equatable, Sendable {
     public let timing: RosterTiming
     private let leadingSince: MonotonicInstant
-    private var reports = NodeMap<Arrival>()
+    private var reports = NodeMap<ProberPanel.Arrival>()
+    private var panel: ProberPanel
     /// Since when too few places can judge; nil while enough can.
     private var blindSince: MonotonicInstant?
     /// When a round last had only targets that came back. A thousand that return within seconds need no round each.
@@ -16,12 +17,9 @@ public struct RosterPlanner: Equatable, Sendable {
     /// Something may have to be decided from then on.
     private var lookAgain: MonotonicInstant
 
-    private struct Arrival: Equatable, Sendable {
-        var report: TargetReport
-        var at: MonotonicInstant
-    }
-
-    public init(timing: RosterTiming = .standard, leadingSince: MonotonicInstant) {
+    /// - Parameter lastView: when this node last applied a round of an earlier leader.
+    public init(timing: RosterTiming = .standard, leadingSince: MonotonicInstant, lastView: MonotonicInstant? = nil) {
+        panel = ProberPanel(timing: timing, lastView: lastView)
         self.timing = timing
         self.leadingSince = leadingSince
         lookAgain = leadingSince
@@ -29,7 +27,7 @@ public struct RosterPlanner: Equatable, Sendable {
 
     /// A place's report, the leader's own included. Replaces the one before.
     public mutating func received(_ report: TargetReport, at instant: MonotonicInstant) {
-        reports[report.observer] = Arrival(report: report, at: instant)
+        reports[report.observer] = ProberPanel.Arrival(report: report, at: instant)
         lookAgain = min(lookAgain, instant)
     }
 
@@ -62,37 +60,31 @@ public struct RosterPlanner: Equatable, Sendable {
                 lookAgain = min(lookAgain, allHeard)
                 return nil
             }
-            return sight(false, roster, at: now)
+            return blindness(roster, at: now)
         }
-        let places = places(fresh.map(\.value), voters, at: now)
-        if let change = sight(places.count >= RosterRule.needed(fit: places.count, voters: voters.count), roster, at: now) { return change }
+        let places = panel.voting(fresh.map(\.value), of: voters, roster, at: now)
+        guard places.count >= RosterRule.needed(fit: places.count, voters: voters.count) else { return blindness(roster, at: now) }
+        blindSince = nil
         let finding = RosterRule.judge(roster, places: places, voters: voters.count, timing: timing)
         if let wait = finding.waitTenths { lookAgain = min(lookAgain, now + .milliseconds(100 * Int64(wait))) }
-        guard !finding.verdicts.isEmpty else { return nil }
-        if finding.verdicts.allSatisfy(\.isUp) {
+        var round = RosterRound(isBlind: roster.isBlind ? false : nil, verdicts: finding.verdicts)
+        (round.dataLost, round.dataRegained) = (finding.dataLost, finding.dataRegained)
+        guard round != RosterRound() else { return nil }
+        if !roster.isBlind, finding.verdicts.allSatisfy(\.isUp) {
             if let last = lastRecovery, now < last + RosterPlanner.recoverySpacing {
                 lookAgain = min(lookAgain, last + RosterPlanner.recoverySpacing)
                 return nil
             }
             lastRecovery = now
         }
-        return RosterRound(fit: places.reduce(0) { $0 | $1.bit }, verdicts: finding.verdicts)
+        round.fit = places.reduce(0) { $0 | $1.bit }
+        return round
     }
 
-    private func places(_ arrivals: [Arrival], _ voters: [NodeID], at now: MonotonicInstant) -> [RosterRule.Place] {
-        voters.prefix(UInt8.bitWidth).enumerated().compactMap { position, voter in
-            guard let arrival = arrivals.first(where: { $0.report.observer == voter }), arrival.report.isFit else { return nil }
-            let age = UInt32(clamping: (now - arrival.at).wholeNanoseconds / 100_000_000)
-            return RosterRule.Place(bit: 1 << UInt8(position), report: arrival.report, ageTenths: age)
-        }
-    }
-
-    /// - Returns: the round that says that the places have lost their sight, or have it again; nil when neither is so.
-    private mutating func sight(_ canJudge: Bool, _ roster: Roster, at now: MonotonicInstant) -> RosterRound? {
-        if canJudge {
-            blindSince = nil
-            return roster.isBlind ? RosterRound(isBlind: false) : nil
-        }
+    /// Too few probers vote.
+    ///
+    /// - Returns: the round that says so, once it has lasted.
+    private mutating func blindness(_ roster: Roster, at now: MonotonicInstant) -> RosterRound? {
         let since = blindSince ?? now
         blindSince = since
         guard !roster.isBlind else { return nil }

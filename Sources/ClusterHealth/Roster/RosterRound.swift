@@ -10,6 +10,12 @@ public struct RosterRound: Equatable, Sendable {
     public var fit: UInt8
     /// Ascending by target: only those whose state changes.
     public var verdicts: [TargetVerdict]
+    /// Targets for which too few probers get a result from now on, ascending.
+    public var dataLost: [TargetID] = []
+    /// Targets whose last known state is confirmed again, ascending.
+    public var dataRegained: [TargetID] = []
+    /// The least `FeatureLevel` that can apply this round.
+    public var requiredLevel = FeatureLevel.watchedServers
 
     public init(change: RosterChange? = nil, isBlind: Bool? = nil, fit: UInt8 = 0, verdicts: [TargetVerdict] = []) {
         self.change = change

@@ -2,11 +2,14 @@ import RaftCore
 
 /// Decides which targets are up, from the reports of the places that probe them.
 ///
-/// Let F be the voters whose reports are fresh and that can judge.
+/// Let F be the voters whose reports are fresh and that vote, by `ProberPanel`.
 ///
 /// - Nothing is decided before a majority of the voters has reported: a new leader has not heard enough.
 /// - A target is down once a strict majority of F has lost it, and at least two places have. In a cluster of one, its only place decides.
 /// - It is up, at first and again, once as many reach it.
+/// - While one prober reaches a target, others that get no response may have lost their own uplink. Their votes count once the target has
+///   been silent for `RosterTiming.longestSilence`, because they have probed all other targets by then, and only if they are not isolated.
+/// - A target has no data when so many probers have had no result for `RosterTiming.blindAfter` that the others are too few.
 /// - Targets that die together go down together. Let D be those that are newly lost, and W the others that did not answer their last probe
 ///   from as many places. D is decided as a whole when W is empty. It waits no longer than until one target in D has been silent for
 ///   `RosterTiming.longestSilence`, at as many places. A target that fails now and then does not belong to W.
@@ -25,6 +28,8 @@ enum RosterRule {
     struct Finding: Equatable, Sendable {
         /// The verdicts to commit now, ascending.
         var verdicts: [TargetVerdict] = []
+        var dataLost: [TargetID] = []
+        var dataRegained: [TargetID] = []
         /// How long those that are lost may wait for others, in tenths of a second; nil when none waits.
         var waitTenths: UInt32?
     }
@@ -43,8 +48,15 @@ enum RosterRule {
         var lost: [TargetVerdict] = []
         var longestSilence: UInt32 = 0
         var someoneFollows = false
+        let limits = TargetEvidence.Limits(timing)
         for row in roster.rows {
-            let evidence = TargetEvidence(of: row.id, places, &cursors)
+            let evidence = TargetEvidence(of: row.id, places, &cursors, limits)
+            if row.hasNoData {
+                let confirming = row.isUp == true ? evidence.reaching : evidence.lost
+                if confirming.nonzeroBitCount >= needed { finding.dataRegained.append(row.id) }
+            } else if row.isUp != nil, places.count - evidence.withoutResult < needed {
+                finding.dataLost.append(row.id)
+            }
             if evidence.lost.nonzeroBitCount >= needed {
                 guard row.isUp != false else { continue }
                 lost.append(TargetVerdict(target: row.id, problem: evidence.problem, places: evidence.lost))
@@ -69,6 +81,10 @@ enum RosterRule {
         let bit: UInt8
         let report: TargetReport
         let ageTenths: UInt32
+        /// The prober reaches almost nothing, or did a moment ago.
+        let mayBeCutOff: Bool
+        /// A prober that reached more is expected back.
+        let awaitsAnother: Bool
     }
 }
 
@@ -77,24 +93,42 @@ private struct TargetEvidence {
     private(set) var reaching: UInt8 = 0
     private(set) var lost: UInt8 = 0
     private(set) var failing: UInt8 = 0
+    /// How many probers have had no result for long.
+    private(set) var withoutResult = 0
     /// Of the places that have lost it, in tenths of a second.
     private var silences: [UInt32] = []
     private(set) var problem = TargetProblem.silent
 
+    /// In tenths of a second.
+    struct Limits {
+        /// A lost target with a shorter silence has responded since it was lost.
+        let responding: UInt32
+        let disputed: UInt32
+        let noResult: UInt32
+
+        init(_ timing: RosterTiming) {
+            responding = (timing.interval + timing.connectPatience).tenths
+            disputed = timing.longestSilenceTenths
+            noResult = timing.blindAfter.tenths
+        }
+    }
+
     /// - Parameter cursors: the place in each report up to which targets were judged already.
-    init(of target: TargetID, _ places: [RosterRule.Place], _ cursors: inout [Int]) {
-        for (number, place) in places.enumerated() {
-            guard target <= place.report.knownThrough else { continue }
-            let exceptions = place.report.exceptions
-            while cursors[number] < exceptions.count, exceptions[cursors[number]].target < target { cursors[number] += 1 }
-            guard cursors[number] < exceptions.count, exceptions[cursors[number]].target == target else {
-                reaching |= place.bit
-                continue
-            }
-            let exception = exceptions[cursors[number]]
+    init(of target: TargetID, _ places: [RosterRule.Place], _ cursors: inout [Int], _ limits: Limits) {
+        for (number, place) in places.enumerated() where target <= place.report.knownThrough {
+            if place.report.exception(for: target, from: &cursors[number]) == nil { reaching |= place.bit }
+        }
+        guard reaching.nonzeroBitCount < places.count else { return }
+        for (number, place) in places.enumerated() where target <= place.report.knownThrough {
+            guard let exception = place.report.exception(for: target, from: &cursors[number]) else { continue }
+            let isDisputed = !exception.problem.isAnswer && (reaching != 0 || place.awaitsAnother)
             switch exception.stage {
-            case .unprobed, .wavering: break
+            case .unprobed: if exception.silenceTenths >= limits.noResult { withoutResult += 1 }
+            case .wavering: break
             case .failing: failing |= place.bit
+            case .lost where isDisputed && exception.silenceTenths < limits.disputed:
+                if exception.silenceTenths >= limits.responding { failing |= place.bit }
+            case .lost where isDisputed && place.mayBeCutOff: break
             case .lost:
                 // An answer tells more than silence does.
                 if lost == 0 || (exception.problem.isAnswer && !problem.isAnswer) { problem = exception.problem }
@@ -108,41 +142,4 @@ private struct TargetEvidence {
     ///
     /// - Precondition: as many have lost it.
     func silence(sharedBy places: Int) -> UInt32 { silences.sorted(by: >)[places - 1] }
-}
-
-/// The times by which targets are probed and judged.
-public struct RosterTiming: Equatable, Sendable {
-    /// Between two probes of a target from one place.
-    public let interval: Duration
-
-    /// From 0.2 s to an hour.
-    public static let range = Duration.milliseconds(200)...Duration.seconds(3_600)
-
-    /// - Throws: `HealthConfigurationError.outOfRange`
-    public init(interval: Duration) throws(HealthConfigurationError) {
-        try HealthConfigurationError.check(
-            interval, "watch interval", from: RosterTiming.range.lowerBound, to: RosterTiming.range.upperBound)
-        self.interval = interval
-    }
-
-    private init() { interval = .seconds(5) }
-
-    /// Every five seconds.
-    public static let standard = RosterTiming()
-
-    /// From the beginning of a probe that fails to the beginning of the one that decides.
-    public var confirmation: Duration { interval / 2 }
-    /// How long a place waits for a connection or an echo.
-    public var connectPatience: Duration { interval / 4 }
-    /// How long it waits for a whole answer.
-    public var answerPatience: Duration { interval / 2 }
-    /// How old a report may be.
-    public var reportFreshness: Duration { .seconds(3) }
-    /// For how long too few places may be able to judge, before all states are unknown.
-    public var blindAfter: Duration { interval * 3 }
-
-    /// After this time without an answer, a target does not wait for others any longer: the ordinary time to a verdict, one interval and
-    /// 300 ms.
-    var longestSilence: Duration { interval * 2 + confirmation + connectPatience + .milliseconds(300) }
-    var longestSilenceTenths: UInt32 { UInt32(clamping: longestSilence.wholeNanoseconds / 100_000_000) }
 }

@@ -8,16 +8,31 @@ public struct TargetReport: Equatable, Sendable {
     /// Whether the place can judge. It cannot before it has probed each target once, after it missed its own deadlines, and while it
     /// reaches almost no target.
     public var isFit: Bool
+    /// The prober is not fit only because it reaches almost no target, or did until just now. Its results are valid, and `ProberPanel`
+    /// decides whether they count. Apart from `isFit`, because a leader of an earlier version believes every fit report.
+    public var isProvisional: Bool
     /// The last target that the place knows. It has no opinion of later ones.
     public var knownThrough: TargetID
-    /// Ascending by target. None from a place that cannot judge.
+    /// Ascending by target. None unless `isReady`.
     public var exceptions: [TargetException]
 
-    public init(observer: NodeID, isFit: Bool, knownThrough: TargetID, exceptions: [TargetException] = []) {
+    /// Whether the report has results.
+    public var isReady: Bool { isFit || isProvisional }
+
+    public init(observer: NodeID, isFit: Bool, knownThrough: TargetID, exceptions: [TargetException] = [], isProvisional: Bool = false) {
         self.observer = observer
         self.isFit = isFit
+        self.isProvisional = isProvisional
         self.knownThrough = knownThrough
         self.exceptions = exceptions
+    }
+
+    /// The exception of a target, for a caller that asks in ascending order.
+    ///
+    /// - Parameter next: where the search goes on; 0 at first.
+    func exception(for target: TargetID, from next: inout Int) -> TargetException? {
+        while next < exceptions.count, exceptions[next].target < target { next += 1 }
+        return next < exceptions.count && exceptions[next].target == target ? exceptions[next] : nil
     }
 }
 
@@ -27,12 +42,13 @@ public struct TargetException: Equatable, Sendable {
     public var stage: Stage
     /// Of the last probe that failed. Without meaning for `.unprobed`.
     public var problem: TargetProblem
-    /// Tenths of a second since the last answer, or since the first probe when there was none.
+    /// Tenths of a second since the last answer, or since the first probe when there was none. For `.unprobed`, for how long
+    /// probes have ended without a result.
     public var silenceTenths: UInt32
 
     /// How sure the place is.
     public enum Stage: UInt8, Equatable, Sendable, CaseIterable {
-        /// Not probed yet: no opinion.
+        /// Not probed yet, or the last probe had no result: no opinion.
         case unprobed = 0
         /// The last probe failed, and the next one decides.
         case failing = 1

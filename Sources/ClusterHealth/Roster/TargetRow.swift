@@ -8,6 +8,10 @@ public struct TargetRow: Equatable, Sendable {
     /// When `isUp` last changed, or when the target was added.
     public internal(set) var since: ClusterTime
     public internal(set) var sinceWall: WallTime
+    /// The start of the `Incident` that the target went down in. Set exactly while `isUp` is false.
+    public internal(set) var incident: WallTime?
+    /// Too few probers get a result, so `isUp` is only the last known state.
+    public internal(set) var hasNoData = false
     public internal(set) var timesUp: UInt32
     public internal(set) var timesDown: UInt32
     /// Changes between up and down that count for flapping, each as 1,000. They fade with time.
@@ -35,13 +39,15 @@ public struct TargetRow: Equatable, Sendable {
     /// A row as it was stored.
     public init(
         id: TargetID, isUp: Bool?, problem: TargetProblem?, since: ClusterTime, sinceWall: WallTime, timesUp: UInt32, timesDown: UInt32,
-        changeWeight: UInt32, changedAt: ClusterTime
+        changeWeight: UInt32, changedAt: ClusterTime, incident: WallTime? = nil, hasNoData: Bool = false
     ) {
         self.id = id
         self.isUp = isUp
         self.problem = problem
         self.since = since
         self.sinceWall = sinceWall
+        self.incident = isUp == false ? incident ?? sinceWall : nil
+        self.hasNoData = hasNoData
         self.timesUp = timesUp
         self.timesDown = timesDown
         self.changeWeight = changeWeight
@@ -70,6 +76,7 @@ public struct TargetRow: Equatable, Sendable {
         problem = newState ? nil : newProblem ?? .silent
         since = time
         sinceWall = wallTime
+        hasNoData = false
         if newState { timesUp &+= 1 } else { timesDown &+= 1 }
     }
 }

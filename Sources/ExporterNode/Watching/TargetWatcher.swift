@@ -99,7 +99,7 @@ final class TargetWatcher: Sendable {
     /// An obstacle may be gone by now. Then those servers are judged soon.
     func obstacle(in roster: Roster) -> String? {
         state.withLock(\.obstacles).first { obstacle in
-            zip(roster.rows, roster.targets).contains { row, target in row.isUp == nil && target.probe == obstacle.impossible }
+            zip(roster.rows, roster.targets).contains { ($0.isUp == nil || $0.hasNoData) && $1.probe == obstacle.impossible }
         }?.description
     }
 

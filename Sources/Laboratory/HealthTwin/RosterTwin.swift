@@ -25,6 +25,7 @@ public struct RosterTwin {
         var problem: TargetProblem?
         /// When the state last changed, or when the server was added.
         var since: (ClusterTime, WallTime)
+        var incident: WallTime?
         var counts = Counts()
         var maintenance: Membership.Maintenance?
     }
@@ -56,6 +57,10 @@ public struct RosterTwin {
             self.isBlind = isBlind
             happened(RosterEvent(kind: isBlind ? .blind : .sighted, count: UInt32(servers.count), clusterTime: time, wallTime: wall))
         }
+        let recent = servers.filter { $0.isUp == false && time.milliseconds - $0.since.0.milliseconds <= 60_000 }
+        let open = recent.max { $0.since.0 < $1.since.0 }?.incident.flatMap {
+            abs(wall.milliseconds - $0.milliseconds) > 300_000 ? nil : $0
+        }
         for isUp in [false, true] {
             let judged = servers.indices.filter { position in
                 round.verdicts.contains { $0.target.rawValue == servers[position].number && $0.isUp == isUp }
@@ -63,6 +68,7 @@ public struct RosterTwin {
             for position in judged {
                 let verdict = round.verdicts.first { $0.target.rawValue == servers[position].number }
                 judge(position, verdict?.problem, at: time, wall)
+                servers[position].incident = isUp ? nil : open ?? wall
             }
             guard let first = judged.first else { continue }
             let targets = judged.map { servers[$0].target }
@@ -156,6 +162,7 @@ public struct RosterTwin {
             return "\(String(describing: row.isUp)) and \(String(describing: row.problem)), the twin has \(String(describing: server.isUp))"
         }
         if (row.since, row.sinceWall) != server.since { return "since \(row.since), the twin has \(server.since)" }
+        if row.incident != server.incident { return "another incident" }
         if (row.timesUp, row.timesDown) != (counts.timesUp, counts.timesDown) {
             return "up \(row.timesUp) and down \(row.timesDown) times, the twin has \(counts.timesUp) and \(counts.timesDown)"
         }

@@ -38,6 +38,7 @@ struct UpgradeRun {
             throw HarnessError((["\(error)"] + run.broken.prefix(20) + [cluster.logs]).joined(separator: "\n"))
         }
         await run.watch.stop()
+        if run.formerWatches { try await MixedProbers.check(former: former, new: new) }
         return run
     }
 

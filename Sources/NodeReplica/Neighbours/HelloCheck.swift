@@ -53,6 +53,10 @@ struct HelloCheck {
 
     private func levelRefusal(_ hello: Hello) -> Refusal? {
         if hello.featureLevel >= requiredLevel { return nil }
+        guard hello.featureLevel < FeatureLevel.watchedServers else {
+            let text = "version \(hello.programVersion) lacks a feature that this cluster uses. Install version \(own.programVersion) there"
+            return Refusal(cause: .protocolVersion, text: text)
+        }
         return Refusal(
             cause: .protocolVersion,
             text: "version \(hello.programVersion) does not know watched servers, and this cluster watches some. Install version "

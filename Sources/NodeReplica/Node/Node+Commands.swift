@@ -91,7 +91,7 @@ extension Node {
         _ command: OperatorRequest.Command, to leader: NodeID, for asker: Commands.Asker, within budget: Duration
     ) {
         // A leader with an older program ignores the command, so that the outcome would be unknown.
-        if case .changeRoster = command, let old = published.view.memberTooOldToWatch {
+        if case .changeRoster(let change) = command, let old = published.view.member(below: change.requiredLevel) {
             let words = OperatorWords(membership: published.status.membership)
             return answer(asker, words.outcome(.rosterRefused(.memberTooOld(old)), of: command))
         }

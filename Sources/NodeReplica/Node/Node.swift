@@ -231,7 +231,7 @@ public struct Node: Sendable {
         if isNews, new.status.role == .leader { scheduleAddressCheck() }
         if leader != nil { admission.expulsion.follows() }
         if admission.joining?.learn(applied: new.view.membership) == true { introduce() }
-        let isStricter = neighbours.demand(new.view.roster.isUnused ? 0 : FeatureLevel.watchedServers)
+        let isStricter = neighbours.demand(new.view.roster.requiredLevel)
         if isNews || isStricter, replica.membership != nil { refreshPeers() }
         if !timers.isSet(.tellOwnList) { tellOwnList() }
         explainOwnList()

@@ -56,7 +56,8 @@ struct TargetEvidence {
     mutating func looked(by id: NodeID, in term: Term, _ roster: Roster, voters: [NodeID], local: MonotonicInstant) {
         guard let heard = leaders[id], heard.term == term, !roster.rows.isEmpty else { return }
         let fresh = voters.compactMap { heard.newest[$0] }.filter { local - $0.at < TargetEvidence.freshness }
-        guard fresh.count >= Quorum.majority(of: voters.count), fresh.count(where: \.report.isFit) >= min(2, voters.count) else { return }
+        let certain = fresh.count { mustVote($0.report, among: fresh.map(\.report), voters, roster) }
+        guard fresh.count >= Quorum.majority(of: voters.count), certain >= min(2, voters.count) else { return }
         leaders[id]?.couldJudge = local
     }
 
@@ -71,7 +72,7 @@ struct TargetEvidence {
         guard part.change == nil else { return }
         let newest = leaders[id]?.term == entry.term ? leaders[id]?.newest ?? [:] : [:]
         let fresh = voters.compactMap { newest[$0] }.filter { local - $0.at < TargetEvidence.freshness }.map(\.report)
-        let fit = fresh.filter(\.isFit)
+        let fit = fresh.filter { mustVote($0, among: fresh, voters, roster) }
         // Without the reports of a majority, no state is known.
         let isHeard = fresh.count >= Quorum.majority(of: voters.count)
         guard isHeard || (part.isBlind == true && part.verdicts.isEmpty) else {
@@ -83,7 +84,31 @@ struct TargetEvidence {
         if part.isBlind == true, let since = leaders[id]?.couldJudge, local - since < blindAfter {
             throw fail(id, entry, "says that no place can judge, and enough could \(local - since) ago")
         }
-        for verdict in part.verdicts { try check(verdict, fit, roster, voters, id, entry) }
+        guard !part.verdicts.isEmpty else { return }
+        let voting = fresh.filter { report in voters.firstIndex(of: report.observer).map { part.fit >> $0 & 1 == 1 } ?? false }
+        guard fit.allSatisfy(voting.contains), voting.allSatisfy({ mayVote($0, among: fresh, roster) }) else {
+            throw fail(id, entry, "counts the votes of \(voting.map(\.observer))")
+        }
+        for verdict in part.verdicts { try check(verdict, voting, roster, voters, id, entry) }
+    }
+
+    /// A prober that reaches almost nothing abstains while another one reaches clearly more.
+    private func mayVote(_ report: TargetReport, among fresh: [TargetReport], _ roster: Roster) -> Bool {
+        let own = reach(report, roster)
+        let isOverruled = fresh.filter(\.isReady).map { reach($0, roster) }.contains { !$0.isLow && $0.count > 2 * own.count + 1 }
+        return report.isReady && !(own.isLow && isOverruled)
+    }
+
+    /// It may also abstain while another one is not ready.
+    private func mustVote(_ report: TargetReport, among fresh: [TargetReport], _ voters: [NodeID], _ roster: Roster) -> Bool {
+        mayVote(report, among: fresh, roster) && (!reach(report, roster).isLow || fresh.count(where: \.isReady) == voters.count)
+    }
+
+    private func reach(_ report: TargetReport, _ roster: Roster) -> (count: Int, isLow: Bool) {
+        let exceptions = report.exceptions.filter { roster.position(of: $0.target) != nil }
+        let probed = roster.rows.count { $0.id <= report.knownThrough } - exceptions.count { $0.stage == .unprobed }
+        let count = probed - exceptions.count { $0.stage != .unprobed && !$0.problem.isAnswer }
+        return (count, probed > 2 && count * 10 < probed)
     }
 
     private func check(

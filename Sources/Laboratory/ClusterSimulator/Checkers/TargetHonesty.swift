@@ -127,12 +127,14 @@ struct TargetHonesty {
 
     func said(_ report: TargetReport, from slot: Int, _ id: NodeID, at local: MonotonicInstant) throws(Violation) {
         guard report.observer == id else { throw Violation("target-honesty", "\(id) reports as place \(report.observer)") }
-        guard report.isFit else {
+        if report.isFit, deaf.contains(slot) { throw Violation("target-honesty", "\(id) is fit, and reaches no target") }
+        guard report.isReady else {
             if report.exceptions.isEmpty { return }
             throw Violation("target-honesty", "\(id) names servers, and says that it cannot judge")
         }
         for target in (places[slot] ?? [:]).keys.sorted() {
             let exception = report.exceptions.first { $0.target == target }
+            if report.isProvisional, exception?.stage == .unprobed { continue }
             guard let record = places[slot]?[target], let lie = lie(exception, record, at: local) else { continue }
             let words = exception.map { "\($0.stage), silent for \($0.silenceTenths) tenths of a second" } ?? "reached"
             throw Violation("target-honesty", "\(id) calls \(target) \(words), \(lie)")

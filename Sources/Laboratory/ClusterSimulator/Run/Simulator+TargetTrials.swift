@@ -81,15 +81,14 @@ extension Simulator {
         let watched = targets.servers.indices.filter { targets.servers[$0].isUp && row(of: $0) != nil }
         guard !watched.isEmpty else { return false }
         let first = targets.random.element(of: watched)
-        let wanted = targets.random.number(below: 3) == 0 ? [first] : servers(inRackOf: first).filter(watched.contains)
+        let rack = servers(inRackOf: first).filter(watched.contains)
+        let wanted = targets.random.element(of: [[first], rack, rack, watched])
         // The others are called down still, or were lost so often that a place hesitates.
         let victims = wanted.filter { server in
             guard let row = row(of: server), row.isUp == true else { return false }
             return voters.allSatisfy { !machines[$0].isRunning || checkers.targets.honesty.isSteady(row.id, from: $0) }
         }
-        // A place that reaches almost no server cannot judge.
-        let left = watched.count - victims.count
-        guard !victims.isEmpty, left > 0, left * 5 >= targets.shown.rows.count || targets.shown.rows.count < 10 else { return false }
+        guard !victims.isEmpty else { return false }
         let isExact = isCalm && victims.count == wanted.count && isSettled(voters)
         let bound = isCalm ? targetBound : targetBound + targets.plan.interval * 9 / 4 + 2 * plan.timing.electionTimeout
         targets.trial = TargetTrial(

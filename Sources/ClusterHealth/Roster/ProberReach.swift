@@ -1,0 +1,37 @@
+/// How many targets a prober reaches. Any response counts, also a refused connection, because it shows that the prober's network works.
+struct ProberReach: Equatable, Sendable {
+    private(set) var reached = 0
+    private(set) var missed = 0
+    /// The shortest silence among the missed targets. If the prober has lost its uplink, that is when.
+    private(set) var silenceTenths = UInt32.max
+
+    /// One or two targets say nothing about a prober's network.
+    private static let fewestTargets = 3
+
+    /// - Complexity: O(targets)
+    init(_ report: TargetReport, of roster: Roster) {
+        var next = 0
+        for row in roster.rows where row.id <= report.knownThrough {
+            let exception = report.exception(for: row.id, from: &next)
+            if exception?.stage == .unprobed { continue }
+            if let exception, !exception.problem.isAnswer {
+                missed += 1
+                silenceTenths = min(silenceTenths, exception.silenceTenths)
+            } else {
+                reached += 1
+            }
+        }
+    }
+
+    /// The reach of a prober that agrees with the view.
+    init(presumedFrom roster: Roster) {
+        missed = roster.rows.count { $0.problem?.isAnswer == false }
+        reached = roster.rows.count - missed
+    }
+
+    /// Whether the prober reaches almost nothing: less than a tenth.
+    var isIsolated: Bool { missed >= ProberReach.fewestTargets && reached * 10 < reached + missed }
+
+    /// The margin keeps probers that are just on either side of a tenth from overruling each other.
+    func isClearlyMore(than other: ProberReach) -> Bool { !isIsolated && reached >= 2 * other.reached + 2 }
+}

@@ -1,0 +1,47 @@
+import RaftCore
+
+/// The times by which targets are probed and judged.
+public struct RosterTiming: Equatable, Sendable {
+    /// Between two probes of a target from one place.
+    public let interval: Duration
+
+    /// From 0.2 s to an hour.
+    public static let range = Duration.milliseconds(200)...Duration.seconds(3_600)
+
+    /// - Throws: `HealthConfigurationError.outOfRange`
+    public init(interval: Duration) throws(HealthConfigurationError) {
+        try HealthConfigurationError.check(
+            interval, "watch interval", from: RosterTiming.range.lowerBound, to: RosterTiming.range.upperBound)
+        self.interval = interval
+    }
+
+    private init() { interval = .seconds(5) }
+
+    /// Every five seconds.
+    public static let standard = RosterTiming()
+
+    /// From the beginning of a probe that fails to the beginning of the one that decides.
+    public var confirmation: Duration { interval / 2 }
+    /// How long a place waits for a connection or an echo.
+    public var connectPatience: Duration { interval / 4 }
+    /// How long it waits for a whole answer.
+    public var answerPatience: Duration { interval / 2 }
+    /// How old a report may be.
+    public var reportFreshness: Duration { .seconds(3) }
+    /// For how long too few places may be able to judge, before all states are unknown.
+    public var blindAfter: Duration { interval * 3 }
+    /// How long a prober may need to probe every target once and report it.
+    var warmUp: Duration { interval * 2 + .seconds(1) }
+    /// How long isolated probers wait for the one that reached the targets. Enough for a reboot.
+    var restartGrace: Duration { .seconds(120) + warmUp }
+
+    /// After this time without an answer, a target does not wait for others any longer: the ordinary time to a verdict, one interval and
+    /// 300 ms.
+    var longestSilence: Duration { interval * 2 + confirmation + connectPatience + .milliseconds(300) }
+    var longestSilenceTenths: UInt32 { longestSilence.tenths }
+}
+
+extension Duration {
+    /// In whole tenths of a second, the unit of reports; 0 when negative.
+    var tenths: UInt32 { UInt32(clamping: wholeNanoseconds / 100_000_000) }
+}

@@ -1,0 +1,23 @@
+import RaftCore
+import Testing
+
+@testable import ClusterHealth
+
+@Suite struct FeatureLevelTests {
+    @Test func aClusterWithTargetsWaitsForAllMembersBeforeItUsesTheNextLevel() {
+        var cluster = RosterFixture(targets: 3)
+        let (next, wall) = (FeatureLevel.own + 1, WallTime(milliseconds: 0))
+        var round = HealthRound(clusterTime: ClusterTime(milliseconds: 0), wallTime: wall, ruleVersion: 0, settings: VerdictSettings())
+        for (level, oldest) in [(FeatureLevel.own, "m2"), (next, nil)] {
+            round.samples[NodeID(2)] = HealthSample(measuredAt: wall, version: "", featureLevel: level)
+            _ = cluster.view.apply(round)
+            #expect(cluster.view.member(below: next) == oldest)
+        }
+        #expect(cluster.view.roster.requiredLevel == FeatureLevel.watchedServers)
+        var part = RosterRound()
+        part.requiredLevel = next
+        cluster.apply(part)
+        cluster.put(RosterFixture.list(4), from: "a")
+        #expect(cluster.view.roster.requiredLevel == next)
+    }
+}
