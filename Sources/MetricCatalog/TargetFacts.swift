@@ -32,7 +32,7 @@ public struct TargetFacts: Equatable, Sendable {
         state = maintenance != nil ? .maintenance : isUp.map { $0 ? .up : .down } ?? .unknown
         // The row holds when the target last went up or down. That began neither its maintenance nor the blindness.
         since = isBlind || maintenance != nil ? nil : row.sinceWall
-        incident = problem == nil ? nil : row.sinceWall
+        incident = problem == nil ? nil : row.incident
         timesUp = row.timesUp
         timesDown = row.timesDown
         self.isFlapping = isFlapping
