@@ -680,8 +680,8 @@ groups:
         annotations:
           summary: Node {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} cannot probe some targets
           description: |-
-            Its log says why: ping may not be permitted, or no CA certificates are installed.
-            A target that no node can probe keeps its state, even when it fails.
+            Its log says why: the DNS resolver may not respond, ping may not be permitted, or no CA certificates are installed.
+            A target that no node can probe is unknown, and its failure is not noticed.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumserversnotprobed{{ end }}'
 
       - alert: QuorumWatchListRefused
@@ -816,6 +816,17 @@ groups:
             unless on (cluster, job) (quorum_view_term and on (cluster, job, instance) instance:quorum_servers:view)
           )
 
+      # --- When each target that is down went down. Absent in maintenance. It precedes the counts, so that they are never older
+      # when a scrape arrives between two rules.
+      - record: server:quorum_server_down:newest
+        expr: |
+          max without (instance, role) (
+            quorum_member_down_info{role="target"}
+            * on (cluster, job, instance, member) group_left ()
+            quorum_member_state_since_timestamp_seconds{role="target"}
+            and on (cluster, job, instance) instance:quorum_servers:view
+          )
+
       # --- How many targets there are, without those in maintenance.
       - record: job:quorum_servers:count
         expr: |
@@ -847,16 +858,6 @@ groups:
           sum by (cluster, job) (state:quorum_servers:last{state="down"}) > 2
           >= 0.55 * sum by (cluster, job) (state:quorum_servers:last)
 
-      # --- When each target that is down went down. Absent in maintenance.
-      - record: server:quorum_server_down:newest
-        expr: |
-          max without (instance, role) (
-            quorum_member_down_info{role="target"}
-            * on (cluster, job, instance, member) group_left ()
-            quorum_member_state_since_timestamp_seconds{role="target"}
-            and on (cluster, job, instance) instance:quorum_servers:view
-          )
-
       # --- The time of the leader's last round. The times above are by the same clock, so one scrape proves how long a target is down.
       - record: job:quorum_round_timestamp_seconds:newest
         expr: |
@@ -875,7 +876,7 @@ groups:
             )
             or
             max by (cluster, job) (
-              quorum_target_incident_timestamp_seconds and on (cluster, job, member) server:quorum_server_down:newest
+              quorum_target_incident_timestamp_seconds unless on (cluster, job, member) quorum_member_maintenance_info
               or on (cluster, job) server:quorum_server_down:newest
             )
             or job:quorum_servers:most_down_incident
