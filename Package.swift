@@ -96,10 +96,13 @@ let heavy: [Module] = [
     Module(
         "OperatorCommands", ["Certificates", "StatusDocuments", "ExporterConfiguration", "WatchList", "ClusterHealth"],
         products: [("ArgumentParser", "swift-argument-parser")]),
+    Module(
+        "DemoCluster", ["OperatorCommands", "StatusDocuments", "ExporterConfiguration"],
+        products: [("ArgumentParser", "swift-argument-parser")]),
     // What only C learns when a process starts: its arguments where /proc is not mounted, and which standard descriptors are missing.
     Module("CProcessStart", kind: .c),
     Module(
-        "quorum-exporter", ["ExporterNode", "OperatorCommands", "ExporterConfiguration", "CProcessStart"],
+        "quorum-exporter", ["ExporterNode", "OperatorCommands", "DemoCluster", "ExporterConfiguration", "CProcessStart"],
         products: [("ArgumentParser", "swift-argument-parser")], kind: .executable),
     Module("WireFormatTests", ["WireFormat", "RaftCore", "ClusterHealth"], kind: .test),
     Module("NodeReplicaTests", ["NodeReplica", "WireFormat", "RaftCore", "ClusterHealth"], kind: .test),
@@ -118,8 +121,12 @@ let heavy: [Module] = [
         products: nio + log + lifecycle, kind: .test),
     Module("ExporterConfigurationTests", ["ExporterConfiguration"], kind: .test),
     Module("WatchListTests", ["WatchList", "ClusterHealth"], kind: .test),
+    Module("CommandFixtures", ["OperatorCommands", "StatusDocuments"]),
     Module(
-        "OperatorCommandsTests", ["OperatorCommands", "Certificates", "StatusDocuments", "ExporterConfiguration"],
+        "DemoClusterTests", ["DemoCluster", "OperatorCommands", "CommandFixtures", "StatusDocuments", "ExporterConfiguration"],
+        products: [("ArgumentParser", "swift-argument-parser")], kind: .test),
+    Module(
+        "OperatorCommandsTests", ["OperatorCommands", "CommandFixtures", "Certificates", "StatusDocuments", "ExporterConfiguration"],
         products: [("ArgumentParser", "swift-argument-parser")], kind: .test),
     Module(
         "ExporterNodeTests",
@@ -174,7 +181,7 @@ let entryPoint = Module("EntryPointTests", kind: .test)
 let laboratory: Set = [
     "HealthTwin", "ScenarioFiles", "ClusterSimulator", "RealStoreSimulation", "quorum-simulator", "CFaultyFileSystem", "FaultyFileSystem",
     "FlippedStores", "ScrapeHistory", "ClusterHarness", "TestTraits", "Benchmarking", "quorum-bench", "quorum-bench-commits",
-    "quorum-bench-probes", "quorum-bench-scrapes", "quorum-bench-watch", "quorum-soak", "quorum-upgrade",
+    "quorum-bench-probes", "quorum-bench-scrapes", "quorum-bench-watch", "quorum-soak", "quorum-upgrade", "CommandFixtures",
 ]
 
 /// The reason for each package in one sentence. The pure targets need none.

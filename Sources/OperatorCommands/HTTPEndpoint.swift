@@ -1,7 +1,7 @@
 import Glibc
 
 /// A server to ask: a resolved address, and the name it is asked by.
-struct HTTPEndpoint: Sendable {
+package struct HTTPEndpoint: Sendable {
     /// For the `Host` header.
     let authority: String
     let family: CInt
@@ -16,7 +16,7 @@ struct HTTPEndpoint: Sendable {
     }
 
     /// A port of 127.0.0.1.
-    static func loopback(port: UInt16) -> HTTPEndpoint {
+    package static func loopback(port: UInt16) -> HTTPEndpoint {
         var address = sockaddr_in()
         address.sin_family = sa_family_t(AF_INET)
         address.sin_port = port.bigEndian

@@ -1,31 +1,38 @@
 import Glibc
 
 /// What is to be fetched.
-struct HTTPRequest: Sendable {
+package struct HTTPRequest: Sendable {
     let endpoint: HTTPEndpoint
     /// Begins with `/`; may have a query.
     let path: String
     /// Such as `GET`.
-    var method = "GET"
+    var method: String
     /// In JSON; empty for none.
-    var body: [UInt8] = []
+    var body: [UInt8]
+
+    package init(endpoint: HTTPEndpoint, path: String, method: String = "GET", body: [UInt8] = []) {
+        self.endpoint = endpoint
+        self.path = path
+        self.method = method
+        self.body = body
+    }
 }
 
 /// What came of it.
-enum HTTPOutcome: Equatable, Sendable {
+package enum HTTPOutcome: Equatable, Sendable {
     case answered(status: Int, body: [UInt8])
     /// Such as `Connection refused`.
     case failed(String)
 }
 
 /// Fetches some documents at once, on one thread and within one deadline. Knows no TLS, no redirects and no chunks: the API needs none.
-enum HTTPFetch {
+package enum HTTPFetch {
     /// - Parameters:
     ///   - requests: at most a few dozen.
     ///   - seconds: until everything must be there.
     ///   - isCancelled: asked after each wait; when true, what is not there fails.
     /// - Returns: an outcome for each request, in their order.
-    static func all(_ requests: [HTTPRequest], within seconds: Double, isCancelled: () -> Bool = { false }) -> [HTTPOutcome] {
+    package static func all(_ requests: [HTTPRequest], within seconds: Double, isCancelled: () -> Bool = { false }) -> [HTTPOutcome] {
         let deadline = SystemCalls.monotonicSeconds() + seconds
         var exchanges = requests.map { HTTPExchange($0, budgetSeconds: seconds) }
         defer { for index in exchanges.indices { exchanges[index].close() } }

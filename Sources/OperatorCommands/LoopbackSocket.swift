@@ -1,13 +1,13 @@
 import Glibc
 
 /// Sockets on addresses of this machine that no other machine reaches.
-enum LoopbackSocket {
+package enum LoopbackSocket {
     /// A socket that does not wait and does not listen yet.
     /// - Parameters:
     ///   - address: such as `127.0.0.1`.
     ///   - port: 0 lets the system choose.
     /// - Returns: nil when the port is taken; `errno` says more.
-    static func bound(to address: String = "127.0.0.1", port: UInt16 = 0) -> CInt? {
+    package static func bound(to address: String = "127.0.0.1", port: UInt16 = 0) -> CInt? {
         precondition(address.hasPrefix("127."), "\(address) is not on this machine only")
         let endpoint: HTTPEndpoint
         do throws(HTTPEndpoint.Unusable) {
@@ -31,7 +31,7 @@ enum LoopbackSocket {
     }
 
     /// The port of a bound socket.
-    static func port(of descriptor: CInt) -> UInt16 {
+    package static func port(of descriptor: CInt) -> UInt16 {
         var address = sockaddr_in()
         var size = socklen_t(MemoryLayout<sockaddr_in>.size)
         _ = unsafe withUnsafeMutablePointer(to: &address) { pointer in

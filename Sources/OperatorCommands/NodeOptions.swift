@@ -102,6 +102,8 @@ struct AskedNode: Sendable {
 }
 
 /// A command that did not do what it was told; one line.
-struct CommandFailure: Error, CustomStringConvertible {
-    let description: String
+package struct CommandFailure: Error, CustomStringConvertible {
+    package let description: String
+
+    package init(description: String) { self.description = description }
 }

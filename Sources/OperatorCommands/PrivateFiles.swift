@@ -1,9 +1,9 @@
 import ExporterConfiguration
 import Foundation
-import Glibc
+package import Glibc
 
 /// Small files that may hold secrets.
-enum PrivateFiles {
+package enum PrivateFiles {
     /// The text of a file.
     ///
     /// - Parameter missing: what to say when there is none.
@@ -19,7 +19,7 @@ enum PrivateFiles {
     /// Writes files, each in one step, so that a reader never sees half of one. Makes their folder when there is none.
     ///
     /// - Parameter replacing: whether files that exist are replaced; nothing is written otherwise when one of them does.
-    static func write(_ files: [(path: String, text: String, mode: mode_t)], replacing: Bool) throws(CommandFailure) {
+    package static func write(_ files: [(path: String, text: String, mode: mode_t)], replacing: Bool) throws(CommandFailure) {
         for file in files where !replacing && FileManager.default.fileExists(atPath: file.path) {
             throw CommandFailure(description: "\(file.path) exists already; --force replaces it")
         }

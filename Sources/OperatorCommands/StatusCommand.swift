@@ -9,9 +9,12 @@ public struct StatusCommand: ParsableCommand {
         commandName: "status", abstract: "Says whether all is well, as a node sees it.",
         discussion: "Exits with 1 when the node does not answer or knows of no leader.")
 
+    /// The web port of a node without options.
+    package static let defaultPort = 10_310
+
     @Option(
         help: ArgumentHelp(
-            "Where the node's pages are, over HTTP. Default: http://127.0.0.1:\(DemoPlan.standardBasePort), unless a socket is given.",
+            "Where the node's pages are, over HTTP. Default: http://127.0.0.1:\(StatusCommand.defaultPort), unless a socket is given.",
             valueName: "url"))
     public var url: String?
 
@@ -37,7 +40,7 @@ public struct StatusCommand: ParsableCommand {
         // The socket also answers where the web port wants TLS or a password.
         let hasSocket = unsafe access(options.socketPath(), R_OK | W_OK) == 0
         if options.isGiven || hasSocket { return try options.node() }
-        return try AskedNode.at(url: "http://127.0.0.1:\(DemoPlan.standardBasePort)")
+        return try AskedNode.at(url: "http://127.0.0.1:\(StatusCommand.defaultPort)")
     }
 }
 

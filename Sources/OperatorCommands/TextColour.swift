@@ -1,20 +1,22 @@
 import Glibc
 
 /// Colours for a terminal. Every colour stands beside a word, so that the text alone says the same.
-struct TextColour {
+package struct TextColour {
     /// Whether colours are written at all.
-    let isOn: Bool
+    package let isOn: Bool
+
+    package init(isOn: Bool) { self.isOn = isOn }
 
     /// Coloured when standard output is a terminal, unless `NO_COLOR` is set.
     /// - Parameters:
     ///   - environment: all variables.
     ///   - isatty: 1 for a descriptor that is a terminal.
-    static func standard(_ environment: [String: String], isatty: (CInt) -> CInt = Glibc.isatty) -> TextColour {
+    package static func standard(_ environment: [String: String], isatty: (CInt) -> CInt = Glibc.isatty) -> TextColour {
         TextColour(isOn: isatty(1) == 1 && environment["NO_COLOR", default: ""].isEmpty)
     }
 
     /// The text in the colour of a level of `HeadlineDocument`.
-    func text(_ text: String, level: String) -> String {
+    package func text(_ text: String, level: String) -> String {
         switch level {
         case "ok": paint(text, "32")
         case "notice": paint(text, "34")
@@ -25,15 +27,15 @@ struct TextColour {
     }
 
     /// The text in bold letters.
-    func bold(_ text: String) -> String { paint(text, "1") }
+    package func bold(_ text: String) -> String { paint(text, "1") }
 
     private func paint(_ text: String, _ code: String) -> String { isOn ? "\u{1B}[\(code)m\(text)\u{1B}[0m" : text }
 }
 
 /// Text in columns.
-enum TextColumns {
+package enum TextColumns {
     /// Pads every cell but the last of a row to the width of its column.
-    static func lines(_ rows: [[String]]) -> [String] {
+    package static func lines(_ rows: [[String]]) -> [String] {
         let widths = (rows.first ?? []).indices.map { column in rows.map { $0[column].count }.max() ?? 0 }
         return rows.map { row in
             var line = zip(row, widths).map { $0 + String(repeating: " ", count: $1 - $0.count) }.joined(separator: "  ")

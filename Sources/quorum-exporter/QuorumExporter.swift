@@ -1,4 +1,5 @@
 import ArgumentParser
+import DemoCluster
 import ExporterNode
 import OperatorCommands
 

@@ -1,5 +1,6 @@
 import ArgumentParser
 import Certificates
+import CommandFixtures
 import Foundation
 import Testing
 
@@ -8,11 +9,10 @@ import Testing
 /// `certificates …` as it is typed, in a folder of its own.
 @Suite struct CertificatesCommandTests {
     private final class Place {
-        let folder: String
+        private let scratch: Scratch
+        var folder: String { scratch.path }
 
-        init() throws { folder = try TemporaryFolder(in: FileManager.default.temporaryDirectory.path).path }
-
-        deinit { try? FileManager.default.removeItem(atPath: folder) }
+        init() throws { scratch = try Scratch() }
 
         func run(_ words: String...) throws {
             var command = try CertificatesCommand.parseAsRoot(words + (words.first == "show" ? [] : ["--folder", folder]))

@@ -1,3 +1,4 @@
+import CommandFixtures
 import StatusDocuments
 import Testing
 
@@ -5,10 +6,6 @@ import Testing
 
 /// What others say reaches the operator's terminal as text, whatever is in it.
 @Suite struct HostileTextTests {
-    private let hostile = "1\u{1B}]0;x\u{7}\u{9B}2J\n\u{202E}"
-
-    private func isText(_ lines: [String]) -> Bool { lines.allSatisfy { !$0.unicodeScalars.contains(where: \.isControl) } }
-
     @Test func `a peer's version and a member's state are text`() {
         var shown = status(hostile)
         shown.peers = [PeerDocument(member: hostile, id: "9", isLinkUp: true, version: hostile)]
@@ -35,16 +32,5 @@ import Testing
             try Administration.line(.answered(status: 409, body: Array(json.utf8)), of: node)
         }
         #expect(failure?.description == #"1\u001b[2J\u009b\u000a"#)
-    }
-
-    @Test func `the demo shows text beside its own colours`() {
-        let shown = picture {
-            $0.view = view(leader: hostile, [member("a", state: hostile, reason: hostile), member("b"), member("c")])
-            $0.nodes[0] = DemoPicture.Node(
-                member: $0.nodes[0].member, process: .running(1), status: status("a", role: hostile))
-        }
-        let screen = DemoScreen(colour: TextColour(isOn: false), takesEnter: true)
-        let lines = screen.lines(shown, nowMilliseconds: 0) + [screen.plainLine(shown)]
-        #expect(isText(lines + DemoEvents.changes(from: picture(), to: shown)), "\(lines)")
     }
 }

@@ -1,4 +1,5 @@
 import ArgumentParser
+import CommandFixtures
 import StatusDocuments
 import Testing
 

@@ -11,7 +11,7 @@ private struct Program: ParsableCommand {
         commandName: "program",
         subcommands: [
             StatusCommand.self, MembersCommand.self, TransferLeadershipCommand.self, WatchCommand.self, MaintenanceCommand.self,
-            CertificatesCommand.self, DemoCommand.self,
+            CertificatesCommand.self,
         ])
 }
 

@@ -1,4 +1,5 @@
 import Certificates
+import CommandFixtures
 import Foundation
 import StatusDocuments
 import Testing

@@ -1,4 +1,5 @@
 import Glibc
+import OperatorCommands
 
 /// The processes the demo started, by name. It alone starts, signals and waits for them.
 struct ProcessTable {

@@ -1,7 +1,7 @@
 import ExporterConfiguration
 import Testing
 
-@testable import OperatorCommands
+@testable import DemoCluster
 
 @Suite struct ChaosPlanTests {
     /// SplitMix64.

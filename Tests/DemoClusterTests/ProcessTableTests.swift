@@ -1,7 +1,8 @@
+import CommandFixtures
 import Glibc
 import Testing
 
-@testable import OperatorCommands
+@testable import DemoCluster
 
 @Suite struct ProcessTableTests {
     private let scratch: Scratch

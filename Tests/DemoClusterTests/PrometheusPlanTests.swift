@@ -1,7 +1,8 @@
+import CommandFixtures
 import FoundationEssentials
 import Testing
 
-@testable import OperatorCommands
+@testable import DemoCluster
 
 @Suite struct PrometheusPlanTests {
     private let scratch: Scratch

@@ -1,5 +1,6 @@
 import FoundationEssentials
 import Glibc
+import OperatorCommands
 import StatusDocuments
 
 /// The servers that the nodes watch, and the notifications about them.

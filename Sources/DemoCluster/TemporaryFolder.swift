@@ -1,5 +1,6 @@
 import FoundationEssentials
 import Glibc
+import OperatorCommands
 
 /// A folder of one's own that lasts as long as one needs it.
 struct TemporaryFolder {

@@ -1,7 +1,9 @@
+import CommandFixtures
 import Foundation
 import Glibc
 import Testing
 
+@testable import DemoCluster
 @testable import OperatorCommands
 
 /// Everything that the demo does to its processes, at processes that only wait, and what it says of them.

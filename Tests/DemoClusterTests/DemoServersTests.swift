@@ -1,7 +1,9 @@
+import CommandFixtures
 import FoundationEssentials
 import Glibc
 import Testing
 
+@testable import DemoCluster
 @testable import OperatorCommands
 
 @Suite struct DemoServersTests {

@@ -1,4 +1,4 @@
-import FoundationEssentials
+import OperatorCommands
 import StatusDocuments
 
 /// What the demo knows of the three at one moment.
@@ -76,19 +76,5 @@ enum DemoPoll {
         let outcomes = HTTPFetch.all([request], within: budgetSeconds, isCancelled: isCancelled)
         guard case .answered(200, let body)? = outcomes.first else { return nil }
         return DemoServersPicture(metrics: body)
-    }
-}
-
-/// Reads the API's documents.
-enum DocumentReader {
-    /// The document of a 200, nil for anything else.
-    static func document<Document: Decodable>(_ type: Document.Type, _ outcome: HTTPOutcome) -> Document? {
-        guard case .answered(200, let body) = outcome else { return nil }
-        do {
-            return try JSONDecoder().decode(type, from: Data(body))
-        } catch {
-            // Another program has the port, or another version: to the reader it does not answer.
-            return nil
-        }
     }
 }

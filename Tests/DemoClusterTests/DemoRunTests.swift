@@ -1,8 +1,10 @@
+import CommandFixtures
 import Foundation
 import Glibc
 import StatusDocuments
 import Testing
 
+@testable import DemoCluster
 @testable import OperatorCommands
 
 /// Starts that fail, and the process's signals, which these tests share. The whole demo runs in `EndToEndTests`.

@@ -1,4 +1,5 @@
 import Glibc
+import OperatorCommands
 
 extension Demo {
     /// Looks, acts and draws until told to stop.

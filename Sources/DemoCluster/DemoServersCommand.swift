@@ -1,5 +1,6 @@
 public import ArgumentParser
 import Glibc
+import OperatorCommands
 
 /// `quorum-exporter demo-servers`: the servers that the demo's nodes watch, in one process.
 ///

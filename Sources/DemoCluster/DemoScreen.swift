@@ -1,3 +1,4 @@
+import OperatorCommands
 import StatusDocuments
 
 /// The demo's picture as lines of text: how things are, the three members, and a thing to try.

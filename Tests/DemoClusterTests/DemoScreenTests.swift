@@ -1,13 +1,15 @@
+import CommandFixtures
 import StatusDocuments
 import Testing
 
+@testable import DemoCluster
 @testable import OperatorCommands
 
 @Suite struct DemoScreenTests {
     private let screen = DemoScreen(colour: TextColour(isOn: false), takesEnter: true)
 
     private func picture(_ headline: String, _ change: (inout DemoPicture) -> Void = { _ in }) -> DemoPicture {
-        OperatorCommandsTests.picture { picture in
+        DemoClusterTests.picture { picture in
             let nodes = picture.nodes.map { node in
                 var status = node.status
                 status?.headline = HeadlineDocument(level: "ok", title: headline)
@@ -74,7 +76,7 @@ import Testing
             picture.nodes[2] = DemoPicture.Node(member: picture.nodes[2].member, process: .frozen(102), status: nil)
         }
         #expect(!screen.lines(mixed, nowMilliseconds: 0).contains { $0.contains("kill -9") }, "only the leader runs")
-        #expect(screen.lines(OperatorCommandsTests.picture(), nowMilliseconds: 0).first == "Starting three nodes…")
+        #expect(screen.lines(DemoClusterTests.picture(), nowMilliseconds: 0).first == "Starting three nodes…")
     }
 
     @Test func `the headline is the leader's, and without a leader the first that is given`() {

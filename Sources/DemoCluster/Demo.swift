@@ -1,4 +1,5 @@
 import Glibc
+import OperatorCommands
 
 /// Runs three nodes and shows them until it is told to stop.
 struct Demo {

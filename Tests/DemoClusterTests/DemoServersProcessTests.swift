@@ -1,8 +1,10 @@
 import ArgumentParser
+import CommandFixtures
 import Foundation
 import Glibc
 import Testing
 
+@testable import DemoCluster
 @testable import OperatorCommands
 
 /// The servers that the demo's nodes watch, in a process of their own.

@@ -1,5 +1,6 @@
 import FoundationEssentials
 import Glibc
+import OperatorCommands
 
 /// Receives notifications as a chat would, and has their texts.
 final class DemoNotifications {

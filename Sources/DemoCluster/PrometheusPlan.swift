@@ -1,5 +1,6 @@
 import FoundationEssentials
 import Glibc
+import OperatorCommands
 
 /// How the demo runs a Prometheus.
 struct PrometheusPlan: Equatable {

@@ -1,4 +1,5 @@
 import Glibc
+import OperatorCommands
 
 /// Starts processes.
 enum Spawn {

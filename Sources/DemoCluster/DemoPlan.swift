@@ -1,4 +1,5 @@
 import ExporterConfiguration
+import OperatorCommands
 
 /// What the demo runs: three members on loopback, and how each is started.
 struct DemoPlan: Equatable, Sendable {
@@ -16,7 +17,7 @@ struct DemoPlan: Equatable, Sendable {
     }
 
     /// The ports of the bundled `prometheus.yml`.
-    static let standardBasePort = 10_310
+    static let standardBasePort = StatusCommand.defaultPort
 
     /// Ports between one member's web port and the next one's.
     static let step = 10
