@@ -38,10 +38,10 @@ struct Demo {
         var leadingArguments: [String] = []
         var environment: [String: String] = [:]
         var isTerminal = isatty(1) == 1
+        /// How long the nodes have for an orderly stop before they are killed.
+        var stopSeconds = 8.0
     }
 
-    /// How long the nodes have for an orderly stop before they are killed.
-    static let stopSeconds = 8.0
     /// Between two pictures: short until the three agree.
     static let restlessSeconds = 0.1
     static let calmSeconds = 1.0
@@ -96,7 +96,7 @@ struct Demo {
         }
         let requests = StopSignals.count
         say("Stopping the nodes.")
-        table.stopAll(within: Demo.stopSeconds) { StopSignals.count > max(requests, 1) }
+        table.stopAll(within: settings.stopSeconds) { StopSignals.count > max(requests, 1) }
         return result
     }
 

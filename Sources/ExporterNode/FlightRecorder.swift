@@ -64,11 +64,11 @@ final class FlightRecorder: Sendable {
     func record(_ effects: [ReplicaEffect]) { enqueue(.effects(effects), bytes: 0) }
 
     /// The process ends in order: waits until all is written, but not for ever.
-    func finish() {
+    func finish(within timeout: DispatchTimeInterval = FlightRecorder.patience) {
         enqueue(.end(.stopped), bytes: 0)
         let group = DispatchGroup()
         queue.async(group: group) {}
-        if group.wait(timeout: .now() + FlightRecorder.patience) == .timedOut {
+        if group.wait(timeout: .now() + timeout) == .timedOut {
             logger.warning("recording \(path): not written to its end, the disk hangs")
         }
     }

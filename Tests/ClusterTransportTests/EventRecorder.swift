@@ -56,7 +56,7 @@ final class EventRecorder: Sendable {
     /// - Throws: `NotSeen`.
     @discardableResult
     func await(
-        _ what: String, from: Int = 0, within: TimeAmount = .seconds(30), where matches: @escaping @Sendable (TestEvent) -> Bool
+        _ what: String, from: Int = 0, within: TimeAmount = .seconds(120), where matches: @escaping @Sendable (TestEvent) -> Bool
     ) async throws -> Int {
         let loop = MultiThreadedEventLoopGroup.singleton.next()
         return try await withCheckedThrowingContinuation { continuation in

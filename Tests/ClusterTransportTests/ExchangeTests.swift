@@ -14,7 +14,7 @@ import WireFormat
             _ = try await one.awaitOpen(.outbound, to: other)
             _ = try await one.awaitOpen(.inbound, to: other)
             try await one.events.await("round trip") {
-                if case .contact(other.hello.incarnation, let roundTrip?) = $0 { return roundTrip > .zero && roundTrip < .seconds(5) }
+                if case .contact(other.hello.incarnation, let roundTrip?) = $0 { return roundTrip > .zero && roundTrip < .seconds(120) }
                 return false
             }
             try await one.events.await("hello") {

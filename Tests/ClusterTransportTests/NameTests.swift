@@ -62,8 +62,8 @@ struct NameTests {
         names.hang("b.test")
         await b.transport.shutdown()
         let again = try await TestNode.restarted(TestNode.hello("b", incarnation: 2), at: endpoint.address)
-        // Without the last address, a dial would wait for twenty seconds.
-        try await a.events.await("another boot", within: .seconds(15)) {
+        // Without the last address, a dial would wait for longer than the test.
+        try await a.events.await("another boot") {
             $0 == .linkOpened(NodeID(2), boot: again.hello.boot, direction: .outbound)
         }
         await TestNode.shutdown([a, again])
@@ -135,10 +135,11 @@ struct NameTests {
         await TestNode.shutdown([a, b])
     }
 
-    @Test func `the usual waits are long enough for a slow name server`() async throws {
+    /// `StartTests` checks that the default timeout is long enough for this.
+    @Test func `a dial waits for a slow name server`() async throws {
         let names = TestNames()
         let a = try TestNode(
-            hello: TestNode.hello("a", incarnation: 1), timing: .init(),
+            hello: TestNode.hello("a", incarnation: 1), timing: TestNode.fastTiming,
             lookUp: { host throws(HostLookupFailure) in
                 usleep(200_000)
                 return try names.addresses(of: host)

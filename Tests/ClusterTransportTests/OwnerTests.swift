@@ -35,7 +35,7 @@ import WireFormat
             return connection.channel
         }.get()
         let open = try #require(channel)
-        #expect(try await open.getOption(.tcpOption(unacknowledgedTimeout)).get() == 20_000)
+        #expect(try await open.getOption(.tcpOption(unacknowledgedTimeout)).get() == 600_000)
         #expect(try await open.getOption(.tcpOption(.tcp_nodelay)).get() != 0)
         await TestNode.shutdown(nodes)
     }

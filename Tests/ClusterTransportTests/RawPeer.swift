@@ -58,7 +58,7 @@ final class RawPeer: Sendable {
     ///
     /// - Returns: the frames that came before it.
     /// - Throws: `EventLoopError` or a timeout when it does not end.
-    func framesUntilClosed(within time: TimeAmount = .seconds(30)) async throws -> [Frame] {
+    func framesUntilClosed(within time: TimeAmount = .seconds(120)) async throws -> [Frame] {
         struct StillOpen: Error {}
         let promise = channel.eventLoop.makePromise(of: Void.self)
         let timer = channel.eventLoop.scheduleTask(in: time) { promise.fail(StillOpen()) }

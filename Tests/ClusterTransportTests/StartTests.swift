@@ -62,7 +62,7 @@ import WireFormat
         #expect(try await a.transport.statistics().inboundConnections == 2)
         await a.transport.shutdown()
         // Far less than the time for a hello.
-        for peer in peers { _ = try await peer.framesUntilClosed(within: .seconds(10)) }
+        for peer in peers { _ = try await peer.framesUntilClosed() }
     }
 
     @Test("Plaintext beyond loopback must be allowed", arguments: ["0.0.0.0:0", "[::]:0", "192.0.2.1:1", "a.example:1"])

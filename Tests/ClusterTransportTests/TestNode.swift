@@ -66,10 +66,11 @@ final class TestNode: Sendable {
         var timing = TransportConfiguration.Timing()
         timing.ping = .milliseconds(20)
         timing.maximumBackoff = .milliseconds(200)
-        // Bounds that a loaded machine keeps.
-        timing.connect = .seconds(20)
-        timing.hello = .seconds(20)
-        timing.unacknowledged = .seconds(20)
+        // Longer than any test waits, so that load cannot make them expire.
+        timing.inboundSilence = .minutes(10)
+        timing.connect = .minutes(10)
+        timing.hello = .minutes(10)
+        timing.unacknowledged = .minutes(10)
         return timing
     }
 

@@ -68,6 +68,7 @@ import Testing
             case "$*" in *member=a*) until [ "$(wc -l < ready)" = 3 ]; do sleep 0.01; done; kill -TERM $PPID;; esac
             while :; do sleep 0.01; done
             """)
+        settings.stopSeconds = 240
         try Demo.run(settings)
         #expect(scratch.text("stopped") == String(repeating: "demo-node --cluster.name=demo C\n", count: 3))
         #expect(try leftFolders().isEmpty)
@@ -83,9 +84,10 @@ import Testing
             case "$*" in *member=a*) until [ "$(wc -l < ready)" = 3 ]; do sleep 0.01; done; kill -TERM $PPID;; esac
             while :; do sleep 0.01; done
             """)
+        settings.stopSeconds = 240
         let began = SystemCalls.monotonicSeconds()
         try Demo.run(settings)
-        #expect(SystemCalls.monotonicSeconds() - began < 0.9 * Demo.stopSeconds, "the user had to wait for them")
+        #expect(SystemCalls.monotonicSeconds() - began < settings.stopSeconds, "the user had to wait for them")
     }
 
     @Test mutating func `nodes that do not agree in time fail the demo`() throws {

@@ -11,7 +11,7 @@ extension EndToEnd {
                 let victim = cluster.nodes(except: leader, newcomer)[0]
                 victim.kill()
                 try newcomer.start(["--cluster.listen-address=\(victim.clusterAddress)", "--cluster.join=\(leader.clusterAddress)"])
-                _ = try await eventually("the refusal", within: .seconds(10)) {
+                _ = try await eventually("the refusal", within: .hangLimit) {
                     newcomer.log.contains("would be dialled at \(victim.clusterAddress), where member") ? true : nil
                 }
                 #expect(newcomer.log.contains("members remove \(victim.name)'"), "\(newcomer.lastLogLines)")
@@ -21,7 +21,7 @@ extension EndToEnd {
                 let removal = try await leader.command(["members", "remove", victim.name])
                 #expect(removal.status == 0, "\(removal.text)")
                 let removed = ContinuousClock.now
-                try await watch.first("d up", askedAfter: removed, within: .seconds(15)) { $0.shows("d", up: true) }
+                try await watch.first("d up", askedAfter: removed, within: .hangLimit) { $0.shows("d", up: true) }
             }
         }
 
@@ -32,13 +32,13 @@ extension EndToEnd {
                 try newcomer.start([
                     "--cluster.advertise-address=\(others[0].clusterAddress)", "--cluster.join=\(others[1].clusterAddress)",
                 ])
-                _ = try await eventually("the refusal", within: .seconds(10)) {
+                _ = try await eventually("the refusal", within: .hangLimit) {
                     newcomer.log.contains("would be dialled at \(others[0].clusterAddress), where member") ? true : nil
                 }
                 #expect(newcomer.log.contains("--cluster.advertise-address"), "\(newcomer.lastLogLines)")
                 // Long enough for a voter that was taken away to be called down.
                 let refused = ContinuousClock.now
-                try await watch.first("a later view", askedAfter: refused + .seconds(5), within: .seconds(10)) {
+                try await watch.first("a later view", askedAfter: refused + .seconds(5), within: .hangLimit) {
                     $0.showsUp(["a", "b", "c"])
                 }
                 expectNone(HistoryChecks.neverDown(["a", "b", "c"], in: watch.observations))
@@ -60,13 +60,13 @@ extension EndToEnd {
                     [
                         "--cluster.listen-address=\(members)", "--cluster.advertise-address=\(members)", "--web.external-url=http://\(web)",
                     ], without: ["--cluster.initial-members"])
-                _ = try await eventually("it has caught up", within: .seconds(20)) {
+                _ = try await eventually("it has caught up", within: .hangLimit) {
                     victim.log.contains("has caught up with the cluster of a, b, c") ? true : nil
                 }
-                _ = try await eventually("its page among the targets", within: .seconds(20)) {
+                _ = try await eventually("its page among the targets", within: .hangLimit) {
                     try await leader.request("/http_sd").text.contains("\"\(web)\"") ? true : nil
                 }
-                _ = try await eventually("a spare", within: .seconds(20)) {
+                _ = try await eventually("a spare", within: .hangLimit) {
                     try await leader.request("/metrics").text.contains("\nquorum_raft_failure_tolerance 1\n") ? true : nil
                 }
             }

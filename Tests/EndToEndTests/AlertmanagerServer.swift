@@ -85,7 +85,7 @@ final class AlertmanagerServer: Sendable {
                 "--web.listen-address=127.0.0.1:\(port)",
             ], logPath: self.folder + "/log")
         do {
-            try await eventually("Alertmanager ready", within: .seconds(20), every: .milliseconds(100)) { [port] in
+            try await eventually("Alertmanager ready", within: .hangLimit, every: .milliseconds(100)) { [port] in
                 let answer = try? await offload { try HTTPClient.request(port: port, path: "/-/ready") }
                 return answer?.status == 200 ? () : nil
             }
@@ -136,7 +136,7 @@ final class AlertmanagerServer: Sendable {
                     "--silent", "--fail", "--header", "Content-Type: application/json", "--data", body,
                     "http://127.0.0.1:\(port)/api/v2/alerts",
                 ], logPath: folder + "/curl.log")
-        }.waitForEnd(within: .seconds(10))
+        }.waitForEnd(within: .hangLimit)
         guard sent == .exited(0) else { throw HarnessError("Alertmanager refused \(name): \(sent)") }
     }
 }

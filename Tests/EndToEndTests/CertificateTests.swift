@@ -43,19 +43,19 @@ extension EndToEnd {
                 for (node, days) in zip(cluster.nodes, [11, 12, 13]) { #expect(try await daysLeft(node) == days) }
                 let (leader, newcomer) = (try await cluster.leader(), cluster.node("d"))
                 leader.kill()
-                _ = try await eventually("a view that shows the old leader down", within: .seconds(15)) {
+                _ = try await eventually("a view that shows the old leader down", within: .hangLimit) {
                     try await cluster.serving()?.shows(leader.name, up: false) == true ? true : nil
                 }
                 try leader.start()
                 try await cluster.settled()
                 try newcomer.start()
-                _ = try await eventually("a view of four", within: .seconds(20)) {
+                _ = try await eventually("a view of four", within: .hangLimit) {
                     try await cluster.serving()?.showsUp(["a", "b", "c", "d"]) == true ? true : nil
                 }
                 let led = try await cluster.leader()
                 let follower = cluster.nodes(except: led, newcomer)[0]
                 // Until the newcomer has become a voter, no other change is taken.
-                try await eventually("d removed", within: .seconds(15), every: .milliseconds(200)) {
+                try await eventually("d removed", within: .hangLimit, every: .milliseconds(200)) {
                     try await follower.command(["members", "remove", "d"]).status == 0 ? () : nil
                 }
                 #expect(try await daysLeft(follower) > 10)
@@ -70,12 +70,12 @@ extension EndToEnd {
                 victim.kill()
                 try FileManager.default.removeItem(atPath: victim.storagePath)
                 try victim.start(["--cluster.join=\(leader.clusterAddress)"], without: ["--cluster.initial-members"])
-                let answer = try await eventually("\(victim.name) replaced", within: .seconds(15), every: .milliseconds(200)) {
+                let answer = try await eventually("\(victim.name) replaced", within: .hangLimit, every: .milliseconds(200)) {
                     let result = try await asked.command(["members", "replace", victim.name, victim.clusterAddress])
                     return result.status == 0 ? result.text : nil
                 }
                 #expect(answer.contains("it gets a vote by itself when it has caught up") && !answer.contains("promote"), "\(answer)")
-                try await eventually("\(victim.name) a voter", within: .seconds(15), every: .milliseconds(200)) {
+                try await eventually("\(victim.name) a voter", within: .hangLimit, every: .milliseconds(200)) {
                     let lines = try await asked.command(["members", "list"]).text.split(separator: "\n")
                     return lines.contains { $0.hasPrefix("\(victim.name) ") && $0.contains(" voter") } ? () : nil
                 }
@@ -92,7 +92,7 @@ extension EndToEnd {
                 let process = try NodeProcess(
                     executable: settings.binary, arguments: ["certificates"] + words + ["--folder=\(folder)"],
                     logPath: "\(folder)/\(words.prefix(2).joined()).log")
-                guard try await process.waitForEnd(within: .seconds(20)) == .exited(0) else { throw HarnessError(process.log) }
+                guard try await process.waitForEnd(within: .hangLimit) == .exited(0) else { throw HarnessError(process.log) }
                 return process.log
             }
             let made = try await run("create-authority", "--cluster.name=test")
@@ -123,9 +123,9 @@ extension EndToEnd {
             defer { cluster.tearDown() }
             try await cluster.startAll()
             let node = cluster.nodes[0]
-            _ = try await eventually("a reminder", within: .seconds(15)) { node.log.contains("certificate ends in ") ? true : nil }
+            _ = try await eventually("a reminder", within: .hangLimit) { node.log.contains("certificate ends in ") ? true : nil }
             _ = try certificates.issue("a", uri: "quorum://test/node/a", by: "ours", days: 20)
-            _ = try await eventually("the new end", within: .seconds(30)) { try await daysLeft(node) == 20 ? true : nil }
+            _ = try await eventually("the new end", within: .hangLimit) { try await daysLeft(node) == 20 ? true : nil }
             #expect(node.log.contains("certificates renewed"), "\(node.lastLogLines)")
             withExtendedLifetime(certificates) {}
         }
@@ -135,7 +135,7 @@ extension EndToEnd {
                 try await cluster.startAll()
                 let newcomer = cluster.node("d")
                 try newcomer.start()
-                _ = try await eventually("a connection refused for its certificate", within: .seconds(10)) {
+                _ = try await eventually("a connection refused for its certificate", within: .hangLimit) {
                     var refused = 0.0
                     for node in cluster.nodes(except: newcomer) {
                         let samples = try Samples(parsing: try await node.request("/metrics").body)

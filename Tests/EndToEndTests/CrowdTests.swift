@@ -11,14 +11,14 @@ extension EndToEnd {
                 let node = cluster.nodes[0]
                 let prometheus = try await PrometheusServer(cluster, .scraping(everySeconds: [4]))
                 defer { prometheus.stop() }
-                try await prometheus.waitForValue("sum(up) == 1", within: .seconds(20))
+                try await prometheus.waitForValue("sum(up) == 1", within: .hangLimit)
                 var manners = Crowd.Manners()
                 manners.greeting = Array("GET /metrics HTTP/1.1\r\nX: ".utf8)
                 manners.drips = true
                 manners.comesBack = true
                 let crowd = Crowd(of: 400, at: .port(node.webPort), manners)
                 defer { crowd.disperse() }
-                try await eventually("a slow client that is cut off", within: .seconds(20)) { crowd.timesCutOff > 100 ? () : nil }
+                try await eventually("a slow client that is cut off", within: .hangLimit) { crowd.timesCutOff > 100 ? () : nil }
                 let began = Date().timeIntervalSince1970
                 for _ in 0..<10 { #expect(try await node.request("/-/healthy", timeout: .seconds(5)).status == 200) }
                 // A scrape that failed since then stays in the range, so that waiting longer does not hide it.
@@ -36,7 +36,7 @@ extension EndToEnd {
                 let limited = ["-c", "ulimit -n 64 && exec \"$0\" \"$@\"", try Binary.locate(), "serve"]
                 let process = try NodeProcess(executable: "/bin/sh", arguments: limited + node.arguments, logPath: node.logPath)
                 defer { process.killAndWait() }
-                try await eventually("the node's first answer", within: .seconds(20)) {
+                try await eventually("the node's first answer", within: .hangLimit) {
                     (try? await node.request("/-/healthy"))?.status == 200 ? () : nil
                 }
                 let crowd = Crowd(of: 200, at: .port(node.webPort))
@@ -55,7 +55,7 @@ extension EndToEnd {
                 let node = cluster.nodes[0]
                 let crowd = Crowd(of: 300, at: .socket(node.storagePath + "/admin.sock"))
                 defer { crowd.disperse() }
-                try await eventually("a silent client that gave way", within: .seconds(20)) { crowd.timesCutOff > 0 ? () : nil }
+                try await eventually("a silent client that gave way", within: .hangLimit) { crowd.timesCutOff > 0 ? () : nil }
                 let list = try await node.command(["members", "list"])
                 #expect(list.status == 0, "\(list.text)")
             }

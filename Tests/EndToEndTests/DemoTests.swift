@@ -20,7 +20,7 @@ extension EndToEnd {
                 try await terminal.shows("\(name) is started again")
                 try await terminal.shows("\(name) is up")
                 try terminal.type("\u{3}")
-                #expect(try await terminal.process.waitForEnd(within: .seconds(20)) == .exited(0))
+                #expect(try await terminal.process.waitForEnd(within: .hangLimit) == .exited(0))
                 #expect(terminal.process.log.contains("Stopping the nodes."))
             }
         }
@@ -35,7 +35,7 @@ extension EndToEnd {
                 let last = try await terminal.shows(/all servers work again(?s:.*)s: (200 servers: 200 up)/)
                 #expect(last == "200 servers: 200 up")
                 try terminal.type("\u{3}")
-                #expect(try await terminal.process.waitForEnd(within: .seconds(20)) == .exited(0))
+                #expect(try await terminal.process.waitForEnd(within: .hangLimit) == .exited(0))
                 #expect(terminal.process.log.contains(" icanon "), "the terminal still hands over each key")
             }
         }
@@ -54,10 +54,10 @@ extension EndToEnd {
         let demo = try NodeProcess(
             executable: try Binary.locate(), arguments: words, environment: ["TMPDIR": folder], logPath: folder + "/log")
         defer { demo.killAndWait() }
-        try await eventually("three targets in Prometheus", within: .seconds(20), every: .milliseconds(300)) {
+        try await eventually("three targets in Prometheus", within: .hangLimit, every: .milliseconds(300)) {
             // Chaos may have ended one of them again.
             let page = "/api/v1/query?query=count(max_over_time(up%5B1m%5D)==1)"
-            let answer = try? await offload { try HTTPClient.request(port: port, path: page, timeout: .seconds(5)) }
+            let answer = try? await offload { try HTTPClient.request(port: port, path: page, timeout: .hangLimit) }
             return answer?.text.contains(#","3"]"#) == true ? () : nil
         }
         #expect(try await demo.waitForEnd(within: .seconds(50)) == .exited(0), "\(demo.log)")
@@ -79,7 +79,7 @@ extension EndToEnd {
             try await terminal.shows("notification: 20 targets are down: rack r7", within: .seconds(90))
             #expect(terminal.process.log.matches(of: /notification:/).count == 1)
             try terminal.type("\u{3}")
-            #expect(try await terminal.process.waitForEnd(within: .seconds(20)) == .exited(0))
+            #expect(try await terminal.process.waitForEnd(within: .hangLimit) == .exited(0))
         }
     }
 }
@@ -108,7 +108,7 @@ private func withDemo(_ flags: String = "", _ body: (Terminal) async throws -> V
 
 /// The demo uses six ports of twenty-two in a row.
 private func demoPort() async throws -> UInt16 {
-    try await eventually("ports in a row", within: .seconds(5)) {
+    try await eventually("ports in a row", within: .hangLimit) {
         let ports = try FreePorts.take(22)
         return ports[21] == ports[0] + 21 ? ports[0] : nil
     }
@@ -136,13 +136,13 @@ private struct Terminal {
     /// What it has shown, without colours and movements of the cursor.
     private var text: String { process.log.replacing(/\u{1B}\[[?0-9;]*[A-Za-z]/, with: "") }
 
-    func shows(_ expected: String, within limit: Duration = .seconds(30)) async throws {
+    func shows(_ expected: String, within limit: Duration = .hangLimit) async throws {
         _ = try await eventually("\"\(expected)\" on the screen", within: limit) { text.contains(expected) ? true : nil }
     }
 
     /// - Returns: the group in the last match.
     func shows(_ pattern: Regex<(Substring, Substring)>) async throws -> String {
-        try await eventually("a line as expected on the screen", within: .seconds(30)) {
+        try await eventually("a line as expected on the screen", within: .hangLimit) {
             text.matches(of: pattern).last.map { String($0.output.1) }
         }
     }

@@ -62,7 +62,7 @@ extension HarnessCluster {
 
 private func expectLogged(_ level: String, _ message: String, by nodes: [HarnessNode], _ sourceLocation: SourceLocation) async {
     let line = " level=\(level) msg=\"\(message)\""
-    let found = try? await eventually(line, within: .seconds(5)) { nodes.contains { $0.log.contains(line) } ? true : nil }
+    let found = try? await eventually(line, within: .hangLimit) { nodes.contains { $0.log.contains(line) } ? true : nil }
     let logs = nodes.map { "\($0.name):\n\($0.lastLogLines)" }.joined(separator: "\n")
     #expect(found == true, "not logged:\(line)\n\(logs)", sourceLocation: sourceLocation)
 }

@@ -36,11 +36,11 @@ extension EndToEnd {
                     cd '\(folder)' && exec unshare --mount bash -c 'umount --lazy /proc && ! test -e /proc/self && exec "$@"' bash "$@"
                     """
                 let version = try node.startByShell(script, ["--version"])
-                #expect(try await version.waitForEnd(within: .seconds(10)) == .exited(0))
+                #expect(try await version.waitForEnd(within: .hangLimit) == .exited(0))
                 #expect(version.log.split(separator: ".").count == 3, "\(version.log)")
                 for arguments in [["serve"] + node.arguments, []] {
                     let process = try node.startByShell(script, arguments)
-                    #expect(try await process.waitForEnd(within: .seconds(10)) == .exited(2))
+                    #expect(try await process.waitForEnd(within: .hangLimit) == .exited(2))
                     #expect(process.log.contains("mount -t proc proc /proc"), "\(process.log)")
                 }
                 #expect(try FileManager.default.contentsOfDirectory(atPath: folder).isEmpty, "a default node was started")
@@ -103,7 +103,7 @@ extension EndToEnd.Environment {
                 for command in ["check-config", "serve"] {
                     let process = try node.startByShell("exec \"$@\"", [command] + all)
                     defer { process.killAndWait() }
-                    #expect(try await process.waitForEnd(within: .seconds(10)) == .exited(2), "\(command) \(flags)")
+                    #expect(try await process.waitForEnd(within: .hangLimit) == .exited(2), "\(command) \(flags)")
                     for word in words { #expect(process.log.contains(word), "\(command) \(process.log)") }
                 }
                 #expect(!FileManager.default.fileExists(atPath: node.storagePath), "\(flags): a start with mistakes makes no folder")
@@ -117,7 +117,7 @@ extension HarnessCluster {
     /// Waits until a node that was started by a shell serves a view in which it is up.
     func expectView(of node: HarnessNode) async throws {
         do {
-            _ = try await eventually("a view of \(node.name)", within: .seconds(10)) {
+            _ = try await eventually("a view of \(node.name)", within: .hangLimit) {
                 let samples = try (try? await node.request("/metrics")).map { try Samples(parsing: $0.body) }
                 return samples?.value("quorum_member_up", ["member": node.name]) == 1 ? true : nil
             }

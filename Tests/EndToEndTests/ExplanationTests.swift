@@ -23,7 +23,7 @@ extension EndToEnd {
             defer { for (_, peer, _) in peers { peer?.stop() } }
             try await expectReasons(peers.map { ($0, $1?.port ?? 1, $2) }, flags: []) { _ in
                 // The connection to the silent one is closed, and another one follows.
-                try await eventually("another dial", within: .seconds(15)) { peers[1].1.flatMap { $0.ended >= 2 ? () : nil } }
+                try await eventually("another dial", within: .hangLimit) { peers[1].1.flatMap { $0.ended >= 2 ? () : nil } }
             }
         }
 
@@ -61,7 +61,7 @@ extension EndToEnd {
                     ),
                 ] {
                     _ = try await Tool.run("/usr/bin/openssl", ["s_client", "-connect", node.clusterAddress] + more)
-                    try await eventually(reason, within: .seconds(5)) {
+                    try await eventually(reason, within: .hangLimit) {
                         node.log.split(separator: "\n").contains {
                             $0.contains("address=127.0.0.1:") && $0.contains("reason=certificate text=\"\(reason)\"")
                         } ? () : nil
@@ -145,7 +145,7 @@ extension EndToEnd {
                 let members = peers.map { ",\($0.name)=127.0.0.1:\($0.port)" }.joined()
                 try node.start(["--cluster.initial-members=a=\(node.clusterAddress)\(members)"])
                 var found: [String] = []
-                _ = try? await eventually("the reasons", within: .seconds(15), every: .milliseconds(200)) { () -> Bool? in
+                _ = try? await eventually("the reasons", within: .hangLimit, every: .milliseconds(200)) { () -> Bool? in
                     guard let answer = try? await node.request("/api/v1/status") else { return nil }
                     let status = try JSONDecoder().decode(StatusDocument.self, from: Data(answer.body))
                     found = (status.waitingFor ?? []).map(\.reason)

@@ -12,11 +12,11 @@ extension EndToEnd {
                 try await cluster.startAll()
                 let flags = ["serve", "--web.listen-address=127.0.0.1:\(node.webPort)", "--storage.path=\(other.storagePath)"]
                 let refused = try other.startByShell("exec \"$@\"", flags)
-                #expect(try await refused.waitForEnd(within: .seconds(10)) == .exited(1))
+                #expect(try await refused.waitForEnd(within: .hangLimit) == .exited(1))
                 #expect(FileManager.default.fileExists(atPath: other.storagePath + "/quorum.sqlite"))
                 // Under another name, and in another cluster.
                 try other.start()
-                _ = try await eventually("both up", within: .seconds(20)) {
+                _ = try await eventually("both up", within: .hangLimit) {
                     try await cluster.serving()?.showsUp([node.name, other.name]) == true ? true : nil
                 }
             }
@@ -26,7 +26,7 @@ extension EndToEnd {
             try await withCluster(of: 2) { cluster in
                 // A node of the demo ends with its input, which is empty here: a killed demo leaves none behind.
                 let orphan = ["demo-node", "--web.listen-address=127.0.0.1:0", "--storage.path=\(cluster.folder)/orphan"]
-                _ = try await cluster.nodes[0].startByShell("exec \"$@\"", orphan).waitForEnd(within: .seconds(10))
+                _ = try await cluster.nodes[0].startByShell("exec \"$@\"", orphan).waitForEnd(within: .hangLimit)
                 // Both would listen on the same port.
                 let processes = try cluster.nodes.map { node in
                     try node.startByShell(
@@ -60,7 +60,7 @@ extension EndToEnd {
                 victim.kill()
                 try FileManager.default.removeItem(atPath: victim.storagePath)
                 // Until the newcomer has become a voter, no other change is taken.
-                try await eventually("\(victim.name) removed", within: .seconds(15), every: .milliseconds(200)) {
+                try await eventually("\(victim.name) removed", within: .hangLimit, every: .milliseconds(200)) {
                     try await cluster.node("d").command(["members", "remove", victim.name]).status == 0 ? () : nil
                 }
                 try victim.start(lists)
@@ -71,7 +71,7 @@ extension EndToEnd {
 
         private func waitUntilUp(_ members: [String], _ cluster: HarnessCluster) async throws {
             do {
-                _ = try await eventually("\(members) up", within: .seconds(20)) {
+                _ = try await eventually("\(members) up", within: .hangLimit) {
                     try await cluster.serving()?.showsUp(members) == true ? true : nil
                 }
             } catch {

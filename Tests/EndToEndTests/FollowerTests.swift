@@ -14,10 +14,10 @@ extension EndToEnd {
 
                 let killed = ContinuousClock.now
                 victim.kill()
-                try await watch.first("\(victim.name) down", askedAfter: killed, within: .seconds(3)) { $0.shows(victim.name, up: false) }
+                try await watch.first("\(victim.name) down", askedAfter: killed, within: .hangLimit) { $0.shows(victim.name, up: false) }
                 try victim.start()
                 let restarted = ContinuousClock.now
-                let back = try await watch.first("\(victim.name) up", askedAfter: restarted, within: .seconds(8)) {
+                let back = try await watch.first("\(victim.name) up", askedAfter: restarted, within: .hangLimit) {
                     $0.shows(victim.name, up: true)
                 }
                 let before = try #require(back.view)
@@ -27,7 +27,7 @@ extension EndToEnd {
 
                 let left = ContinuousClock.now
                 leader.kill()
-                let next = try await watch.first("the next view", askedAfter: left, within: .seconds(4)) { $0.view != nil }
+                let next = try await watch.first("the next view", askedAfter: left, within: .hangLimit) { $0.view != nil }
                 #expect(next.node != leader.name)
                 #expect(next.view?.transitions["\(victim.name) down"] == 1)
                 #expect(next.view?.transitions["\(victim.name) up"] == 2)

@@ -127,7 +127,7 @@ enum Tool {
         try Data(input).write(to: URL(filePath: source))
         let command = ([executable] + arguments).map { "'\($0)'" }.joined(separator: " ") + " < '\(source)'"
         let process = try NodeProcess(executable: "/bin/sh", arguments: ["-c", command], logPath: folder + "/output")
-        let ending = try await process.waitForEnd(within: .seconds(20))
+        let ending = try await process.waitForEnd(within: .hangLimit)
         let output = [UInt8](try Data(contentsOf: URL(filePath: folder + "/output")))
         switch ending {
         case .exited(let status): return Outcome(status: status, output: output)

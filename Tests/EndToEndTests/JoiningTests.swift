@@ -16,16 +16,16 @@ extension EndToEnd {
                 for other in others { other.kill() }
                 try newcomer.start(["--cluster.join=\(leader.clusterAddress)"])
                 // It holds the log, with the change that nobody but this leader has.
-                _ = try await eventually("d in the log of the newcomer", within: .seconds(3)) {
+                _ = try await eventually("d in the log of the newcomer", within: .hangLimit) {
                     newcomer.log.contains("a, b, c, d") ? true : nil
                 }
                 leader.signal(SIGSTOP)
                 for other in others { try other.start() }
-                _ = try await eventually("another leader", within: .seconds(30)) {
+                _ = try await eventually("another leader", within: .hangLimit) {
                     others.contains { $0.log.components(separatedBy: "this node leads the cluster").count > 1 } ? true : nil
                 }
                 leader.signal(SIGCONT)
-                _ = try await eventually("the undone change", within: .seconds(20)) {
+                _ = try await eventually("the undone change", within: .hangLimit) {
                     leader.log.contains("log replaced uncommitted entries") ? true : nil
                 }
                 try await others[0].waitForVote(of: "d")

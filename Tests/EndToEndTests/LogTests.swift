@@ -48,7 +48,7 @@ extension EndToEnd {
                 let process = try node.startByShell("exec \"$@\" 2>'\(pipe)'")
                 defer { process.killAndWait() }
                 try await expectService(of: node, dropsLines: false)
-                let text = try await eventually("the lines that waited", within: .seconds(10)) {
+                let text = try await eventually("the lines that waited", within: .hangLimit) {
                     let text = readAll(reader)
                     return text.contains("msg=") ? text : nil
                 }
@@ -74,7 +74,7 @@ extension EndToEnd {
 
         /// The node serves a view in which it is up, and says whether lines were lost.
         private func expectService(of node: HarnessNode, dropsLines: Bool) async throws {
-            let samples = try await eventually("a view", within: .seconds(10)) {
+            let samples = try await eventually("a view", within: .hangLimit) {
                 let response = try? await node.request("/metrics")
                 let samples = try response.map { try Samples(parsing: $0.body) }
                 return samples?.value("quorum_member_up", ["member": node.name]) == 1 ? samples : nil
@@ -85,7 +85,7 @@ extension EndToEnd {
 
         private func expectOrderlyEnd(_ process: NodeProcess) async throws {
             process.signal(SIGTERM)
-            #expect(try await process.waitForEnd(within: .seconds(10)) == .exited(0))
+            #expect(try await process.waitForEnd(within: .hangLimit) == .exited(0))
         }
 
         private func readAll(_ descriptor: CInt) -> String {

@@ -14,7 +14,7 @@ extension EndToEnd {
                 let told = try await others[0].command(on)
                 #expect(told.status == 0 && told.text.contains("\(others[1].name) is in maintenance until "), "\(told.text)")
                 let asked = ContinuousClock.now
-                try await watch.first("maintenance", askedAfter: asked, within: .seconds(2)) {
+                try await watch.first("maintenance", askedAfter: asked, within: .hangLimit) {
                     $0.view?.members[others[1].name]?.state == "maintenance"
                 }
                 await others[0].expectLine("info", "\(others[1].name) goes into maintenance: new disk")
@@ -23,10 +23,10 @@ extension EndToEnd {
                 await others[0].expectLine("info", "\(others[1].name) goes into maintenance: new fan")
                 others[1].kill()
                 leader.signal(SIGTERM)
-                _ = try await leader.current?.waitForEnd(within: .seconds(10))
+                _ = try await leader.current?.waitForEnd(within: .hangLimit)
                 try leader.start()
                 let restarted = ContinuousClock.now
-                try await watch.first("the truth underneath", askedAfter: restarted, within: .seconds(10)) {
+                try await watch.first("the truth underneath", askedAfter: restarted, within: .hangLimit) {
                     $0.view?.members[others[1].name]?.state == "maintenance" && $0.shows(others[1].name, up: false)
                 }
                 let serving = try await cluster.leader()
@@ -40,23 +40,24 @@ extension EndToEnd {
                 #expect(try await leader.command(["maintenance", "off", others[1].name]).text.contains("is not in maintenance"))
                 let ended = ContinuousClock.now
                 await others[0].expectLine("info", "the maintenance of \(others[1].name) was ended")
-                try await watch.first("down", askedAfter: ended, within: .seconds(3)) { $0.view?.members[others[1].name]?.state == "down" }
+                try await watch.first("down", askedAfter: ended, within: .hangLimit) { $0.view?.members[others[1].name]?.state == "down" }
             }
         }
 
         @Test func theTimeInWhichAllNodesWereDownIsInTheHistory() async throws {
             try await withCluster(of: 3) { cluster in
+                let started = Date()
                 try await cluster.startAll()
                 for node in cluster.nodes { node.kill() }
                 let killed = Date()
                 try await Task.sleep(for: .seconds(6))
                 for node in cluster.nodes { try node.start() }
-                let gap = try await eventually("the gap", within: .seconds(15)) {
+                let gap = try await eventually("the gap", within: .hangLimit) {
                     guard let serving = try await cluster.serving() else { return nil as Double? }
                     let samples = try Samples(parsing: try await cluster.node(serving.node).request("/metrics").body)
                     return samples.value("quorum_unwatched_seconds_total").flatMap { $0 > 0 ? $0 : nil }
                 }
-                #expect(gap > 5 && gap < 30, "\(gap) s")
+                #expect(gap > 5 && gap < Date().timeIntervalSince(started), "\(gap) s")
                 let events = try await cluster.nodes[0].request("/api/v1/events")
                 let document = try #require(try JSONSerialization.jsonObject(with: Data(events.body)) as? [String: Any])
                 let unwatched = try #require(document["unwatched"] as? [[String: String]])

@@ -13,7 +13,7 @@ extension EndToEnd {
                 let newcomer = cluster.node("d")
                 let started = ContinuousClock.now
                 try newcomer.start()
-                try await watch.first("d up", askedAfter: started, within: .seconds(15)) { $0.shows("d", up: true) }
+                try await watch.first("d up", askedAfter: started, within: .hangLimit) { $0.shows("d", up: true) }
                 try await cluster.node("a").waitForVote(of: "d")
                 #expect(newcomer.log.contains("taken in by cluster"))
                 #expect(try await newcomer.request("/-/ready").status == 200)
@@ -23,19 +23,19 @@ extension EndToEnd {
                 let killed = ContinuousClock.now
                 let leader = try await cluster.leader()
                 leader.kill()
-                try await watch.first("another leader", askedAfter: killed, within: .seconds(5)) {
+                try await watch.first("another leader", askedAfter: killed, within: .hangLimit) {
                     $0.view != nil && $0.node != leader.name
                 }
 
                 // Its store says now where it belongs, and the flag is ignored.
                 newcomer.signal(SIGINT)
-                #expect(try await newcomer.current?.waitForEnd(within: .seconds(10)) == .exited(0))
+                #expect(try await newcomer.current?.waitForEnd(within: .hangLimit) == .exited(0))
                 await newcomer.expectLine("info", "d is now a voter")
                 try leader.start()
                 try newcomer.start()
                 let restarted = ContinuousClock.now
-                try await watch.first("all up", askedAfter: restarted, within: .seconds(10)) { $0.showsUp(["a", "b", "c", "d"]) }
-                _ = try await eventually("the cluster in its log", within: .seconds(10)) {
+                try await watch.first("all up", askedAfter: restarted, within: .hangLimit) { $0.showsUp(["a", "b", "c", "d"]) }
+                _ = try await eventually("the cluster in its log", within: .hangLimit) {
                     newcomer.log.contains("returns to the cluster of a, b, c, d") ? true : nil
                 }
             }
@@ -49,7 +49,7 @@ extension EndToEnd {
             try await cluster.startAll()
             let (one, other) = (cluster.nodes[0], cluster.nodes[1])
             try await expect(0, "\(other.name) is removed", at: one, ["members", "remove", other.name])
-            #expect(try await other.current?.waitForEnd(within: .seconds(20)) == .exited(3))
+            #expect(try await other.current?.waitForEnd(within: .hangLimit) == .exited(3))
             one.kill()
             try one.start()
             try await cluster.settled()
@@ -72,12 +72,12 @@ extension EndToEnd {
                 let result = try await others[0].command(["members", "remove", leader.name])
                 #expect(result.status == 0, "\(result.text)")
                 #expect(result.text.contains("\(leader.name) is removed (committed at index "), "\(result.text)")
-                let next = try await watch.first("a view without it", askedAfter: told, within: .seconds(5)) {
+                let next = try await watch.first("a view without it", askedAfter: told, within: .hangLimit) {
                     $0.view.map { $0.members[leader.name] == nil } ?? false
                 }
                 #expect(others.map(\.name).contains(next.node) || next.node == leader.name)
                 let ending = try #require(leader.current)
-                #expect(try await ending.waitForEnd(within: .seconds(10)) == .exited(3))
+                #expect(try await ending.waitForEnd(within: .hangLimit) == .exited(3))
                 #expect(leader.log.contains("was removed from the cluster and stops"))
                 await others[0].expectLine("info", "the members of the cluster are now \(others[0].name), \(others[1].name)")
                 try await cluster.settled()
@@ -95,18 +95,18 @@ extension EndToEnd {
                 victim.kill()
                 let started = ContinuousClock.now
                 try cluster.node("d").start()
-                try await watch.first("d up", askedAfter: started, within: .seconds(15)) { $0.shows("d", up: true) }
+                try await watch.first("d up", askedAfter: started, within: .hangLimit) { $0.shows("d", up: true) }
                 try await leader.waitForVote(of: "d")
                 watch.willRemove(victim.name)
                 let removal = try await leader.command(["members", "remove", victim.name])
                 #expect(removal.status == 0, "\(removal.text)")
                 let removed = ContinuousClock.now
-                let without = try await watch.first("a view without it", askedAfter: removed, within: .seconds(5)) { $0.view != nil }
+                let without = try await watch.first("a view without it", askedAfter: removed, within: .hangLimit) { $0.view != nil }
                 #expect(without.view?.members[victim.name] == nil)
 
                 // It was away when it was removed, and does not know.
                 let back = try victim.start()
-                #expect(try await back.waitForEnd(within: .seconds(20)) == .exited(3))
+                #expect(try await back.waitForEnd(within: .hangLimit) == .exited(3))
                 #expect(victim.log.contains("was removed from the cluster and stops"), "\(victim.lastLogLines)")
                 let last = try #require(watch.observations.last { $0.view != nil })
                 #expect(last.node == leader.name, "the leader has changed")
@@ -121,9 +121,9 @@ extension EndToEnd {
                 let leader = try await cluster.leader()
                 let (next, away) = (cluster.nodes(except: leader)[0], cluster.nodes(except: leader)[1])
                 away.kill()
-                try await expect(0, "\(away.name) is removed", at: leader, ["members", "remove", away.name], within: .seconds(5))
-                try await expect(0, "\(next.name) leads", at: leader, ["transfer-leadership", "--to", next.name], within: .seconds(5))
-                #expect(try await away.start().waitForEnd(within: .seconds(20)) == .exited(3))
+                try await expect(0, "\(away.name) is removed", at: leader, ["members", "remove", away.name], within: .hangLimit)
+                try await expect(0, "\(next.name) leads", at: leader, ["transfer-leadership", "--to", next.name], within: .hangLimit)
+                #expect(try await away.start().waitForEnd(within: .hangLimit) == .exited(3))
             }
         }
 
@@ -135,10 +135,10 @@ extension EndToEnd {
                 victim.kill()
                 try FileManager.default.removeItem(atPath: victim.storagePath)
                 try victim.start()
-                _ = try await eventually("the refusal", within: .seconds(5)) {
+                _ = try await eventually("the refusal", within: .hangLimit) {
                     victim.log.contains("members remove \(victim.name)") && victim.log.contains("--cluster.join") ? true : nil
                 }
-                let refusers = try await eventually("who refuses it", within: .seconds(5)) {
+                let refusers = try await eventually("who refuses it", within: .hangLimit) {
                     let names = victim.log.split(separator: "\n").compactMap { $0.firstMatch(of: /"refused by (\w):/)?.output.1 }
                     return names.isEmpty ? nil : names
                 }
@@ -158,7 +158,7 @@ extension EndToEnd {
                 victim.kill()
                 try damage(victim.storagePath + "/quorum.sqlite")
                 let refused = try victim.start()
-                #expect(try await refused.waitForEnd(within: .seconds(10)) != .exited(0))
+                #expect(try await refused.waitForEnd(within: .hangLimit) != .exited(0))
                 #expect(victim.log.contains("quorum.sqlite: damaged, not used and not changed"), "\(victim.lastLogLines)")
                 try await repair(victim, cluster, watch)
                 let after = try #require(watch.observations.last { $0.view != nil }?.view)
@@ -178,7 +178,7 @@ extension EndToEnd {
                 away.kill()
                 watch.willRemove(renewed.name)
                 try await expect(0, "\(renewed.name) is removed", at: leader, ["members", "remove", renewed.name])
-                _ = try await renewed.current?.waitForEnd(within: .seconds(10))
+                _ = try await renewed.current?.waitForEnd(within: .hangLimit)
                 try FileManager.default.removeItem(atPath: renewed.storagePath)
                 try renewed.start(["--cluster.join=\(leader.clusterAddress)"], without: ["--cluster.initial-members"])
                 try await leader.waitForVote(of: renewed.name)
@@ -187,8 +187,8 @@ extension EndToEnd {
                 // In its store the leader's name belongs to another incarnation.
                 try away.start()
                 let started = ContinuousClock.now
-                try await watch.first("\(away.name) up", askedAfter: started, within: .seconds(10)) { $0.shows(away.name, up: true) }
-                _ = try await eventually("\(away.name) ready", within: .seconds(5)) {
+                try await watch.first("\(away.name) up", askedAfter: started, within: .hangLimit) { $0.shows(away.name, up: true) }
+                _ = try await eventually("\(away.name) ready", within: .hangLimit) {
                     try await away.request("/-/ready").status == 200 ? true : nil
                 }
             }
@@ -212,7 +212,7 @@ extension EndToEnd {
                 try await waitForRole("learner", of: leader.name, at: one)
                 try await expect(0, "\(leader.name) is a voter", at: one, ["members", "promote", leader.name])
                 try await expect(2, "Missing expected argument", at: one, ["members", "promote"])
-                try await expect(0, "All 3 members are up.", at: one, ["status"], within: .seconds(5))
+                try await expect(0, "All 3 members are up.", at: one, ["status"], within: .hangLimit)
                 try await expect(0, "Seen from \(one.name) of cluster test", at: one, ["status"])
                 try await expect(0, "ADDRESS", at: one, ["members"])
                 #expect(try await one.request("/api/v1/members", method: "DELETE").status == 404, "the web takes no commands")
@@ -232,7 +232,7 @@ extension EndToEnd {
 
                 // Without a quorum. While one of the dead still counts as reached, a leader would take a change and not know its outcome.
                 for node in cluster.nodes(except: one) { node.kill() }
-                try await expect(1, "It knows of no leader.", at: one, ["status"], within: .seconds(10))
+                try await expect(1, "It knows of no leader.", at: one, ["status"], within: .hangLimit)
                 try await expect(1, "nothing was changed", at: one, ["members", "remove", other.name])
                 one.kill()
                 try await expect(1, "no node listens there", at: one, ["members", "list"])
@@ -249,7 +249,7 @@ extension EndToEnd {
                 let leader = try await cluster.leader()
                 let (asked, learner) = (cluster.nodes(except: leader)[0], cluster.nodes(except: leader)[1])
                 // Without a vote it cannot lead.
-                try await expect(0, "is a learner", at: asked, ["members", "demote", learner.name], within: .seconds(5))
+                try await expect(0, "is a learner", at: asked, ["members", "demote", learner.name], within: .hangLimit)
                 leader.signal(SIGSTOP)
                 try await expect(1, "change may still happen", at: asked, ["transfer-leadership", "--to", learner.name])
             }
@@ -262,7 +262,7 @@ extension EndToEnd {
                 try await expect(1, "connection refused", at: asked, ["members", "add", "d", fourth.clusterAddress])
                 // It waits for a cluster that is not there.
                 try fourth.start(["--cluster.join=127.0.0.1:1"])
-                _ = try await eventually("d listening", within: .seconds(5)) {
+                _ = try await eventually("d listening", within: .hangLimit) {
                     try? await fourth.request("/-/healthy").status == 200 ? true : nil
                 }
                 try await expect(1, "calls itself d", at: asked, ["members", "add", "e", fourth.clusterAddress])
@@ -276,7 +276,7 @@ extension EndToEnd {
                 watch.willRemove(victim.name)
                 try await expect(
                     0, "\(victim.name) is removed", at: asked, ["members", "replace", victim.name, victim.clusterAddress],
-                    within: .seconds(5))
+                    within: .hangLimit)
                 try await leader.waitForVote(of: victim.name)
                 try await cluster.settled()
                 expectNone(HistoryChecks.neverDown([leader.name, asked.name, "d"], in: watch.observations))
@@ -295,20 +295,20 @@ extension EndToEnd {
             let join = others.map(\.clusterAddress).joined(separator: ",")
             let started = ContinuousClock.now
             try victim.start(["--cluster.join=\(join)"], without: ["--cluster.initial-members"])
-            try await watch.first("\(victim.name) up", askedAfter: started, within: .seconds(15)) { $0.shows(victim.name, up: true) }
+            try await watch.first("\(victim.name) up", askedAfter: started, within: .hangLimit) { $0.shows(victim.name, up: true) }
             try await leader.waitForVote(of: victim.name)
             expectNone(HistoryChecks.neverDown(others.map(\.name), in: watch.observations))
         }
 
         private func identity(of node: HarnessNode) async throws -> String {
-            try await eventually("the identity of \(node.name)", within: .seconds(10)) {
+            try await eventually("the identity of \(node.name)", within: .hangLimit) {
                 guard let answer = try? await node.request("/api/v1/status") else { return nil }
                 return try JSONDecoder().decode(StatusDocument.self, from: Data(answer.body)).node.id
             }
         }
 
         private func waitForRole(_ role: String, of member: String, at node: HarnessNode) async throws {
-            _ = try await eventually("\(member) a \(role)", within: .seconds(15)) {
+            _ = try await eventually("\(member) a \(role)", within: .hangLimit) {
                 let lines = try await node.command(["members", "list"]).text.split(separator: "\n")
                 return lines.contains { line in
                     let words = line.split(separator: " ")

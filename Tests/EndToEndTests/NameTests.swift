@@ -47,7 +47,7 @@ extension EndToEnd {
 
         private func awaitView(of cluster: HarnessCluster, up: [String], down: [String]) async throws {
             do {
-                try await eventually("a view with \(up) up and \(down) down", within: .seconds(15)) {
+                try await eventually("a view with \(up) up and \(down) down", within: .hangLimit) {
                     let seen = try await cluster.serving()
                     return seen?.showsUp(up) == true && down.allSatisfy { seen?.shows($0, up: false) == true } ? () : nil
                 }

@@ -18,17 +18,17 @@ extension EndToEnd {
                 }
                 let returned = ContinuousClock.now
                 try victim.start()
-                let first = try await watch.first("it is up again", askedAfter: returned, within: .seconds(20)) {
+                let first = try await watch.first("it is up again", askedAfter: returned, within: .hangLimit) {
                     $0.showsUp(["a", "b", "c"])
                 }
-                try await watch.first("later rounds", askedAfter: returned, within: .seconds(20)) {
+                try await watch.first("later rounds", askedAfter: returned, within: .hangLimit) {
                     ($0.view?.index ?? 0) > (first.view?.index ?? 0) + 5
                 }
                 victim.kill()
                 try FileManager.default.removeItem(atPath: victim.storagePath)
                 try FileManager.default.moveItem(atPath: backup, toPath: victim.storagePath)
                 let ended = try victim.start()
-                #expect(try await ended.waitForEnd(within: .seconds(20)) == .exited(3))
+                #expect(try await ended.waitForEnd(within: .hangLimit) == .exited(3))
                 #expect(victim.log.contains("the data of this node are older than it once was"), "\(victim.lastLogLines)")
                 #expect(victim.log.contains("members remove \(victim.name)"))
                 #expect(leader.isRunning && leader.log.contains("this node leads the cluster"))

@@ -58,7 +58,7 @@ extension EndToEnd {
         private func expect(
             _ level: String, _ title: String, _ detail: String, on node: HarnessNode, sourceLocation: SourceLocation = #_sourceLocation
         ) async throws {
-            _ = try await eventually("\"\(title)\" of \(node.name)", within: .seconds(15), every: .milliseconds(100)) {
+            _ = try await eventually("\"\(title)\" of \(node.name)", within: .hangLimit, every: .milliseconds(100)) {
                 let headline = try await document("/api/v1/status", of: node)["headline"] as? [String: Any]
                 return headline?["title"] as? String == title ? true : nil
             }

@@ -33,10 +33,10 @@ extension EndToEnd {
             try await network.cut(leader.name)
             let cut = ContinuousClock.now
 
-            try await watch.first("another leader", askedAfter: cut, within: .seconds(6)) { $0.view != nil && $0.node != leader.name }
+            try await watch.first("another leader", askedAfter: cut, within: .hangLimit) { $0.view != nil && $0.node != leader.name }
             // An election timeout of one second, and one more.
             let silent = cut + .seconds(2)
-            try await watch.first("\(leader.name) down", askedAfter: cut, within: .seconds(7)) { $0.shows(leader.name, up: false) }
+            try await watch.first("\(leader.name) down", askedAfter: cut, within: .hangLimit) { $0.shows(leader.name, up: false) }
             await pause(until: cut + .seconds(5))
             let late = watch.observations(askedAfter: silent).filter { $0.node == leader.name }
             #expect(late.contains { $0.picture?.hasLeader == false }, "the cut-off node answers, and knows that it has no leader")
@@ -45,8 +45,8 @@ extension EndToEnd {
 
             try await network.heal(leader.name)
             let healed = ContinuousClock.now
-            try await watch.first("all up", askedAfter: healed, within: .seconds(10)) { $0.showsUp(["a", "b", "c"]) }
-            try await watch.first("\(leader.name) level", askedAfter: healed, within: .seconds(5)) { seen in
+            try await watch.first("all up", askedAfter: healed, within: .hangLimit) { $0.showsUp(["a", "b", "c"]) }
+            try await watch.first("\(leader.name) level", askedAfter: healed, within: .hangLimit) { seen in
                 let newest = watch.observations.compactMap { $0.view?.index }.max() ?? 0
                 return seen.node == leader.name && seen.picture.map { $0.hasLeader && $0.appliedIndex >= newest - 2 } == true
             }
@@ -57,7 +57,7 @@ extension EndToEnd {
         /// The node knows itself that it has no network.
         private func takeDownTheLink(of node: HarnessNode, _ network: NamespaceNetwork) async throws {
             try await network.takeLinkDown(node.name)
-            try await eventually("the reason", within: .seconds(10)) {
+            try await eventually("the reason", within: .hangLimit) {
                 let status = try JSONDecoder().decode(StatusDocument.self, from: Data(try await node.request("/api/v1/status").body))
                 let reasons = status.waitingFor?.map(\.reason) ?? []
                 return reasons == ["its network cannot be reached", "its network cannot be reached"] ? () : nil

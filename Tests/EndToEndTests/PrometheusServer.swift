@@ -37,7 +37,7 @@ final class PrometheusServer: Sendable {
                 "--rules.alert.resend-delay=\(setup.resendDelay)",
             ], logPath: folder + "/log")
         do {
-            try await eventually("Prometheus ready", within: .seconds(20), every: .milliseconds(100)) {
+            try await eventually("Prometheus ready", within: .hangLimit, every: .milliseconds(100)) {
                 (try? await get("/-/ready"))?.status == 200 ? () : nil
             }
         } catch {

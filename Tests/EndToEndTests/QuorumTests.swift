@@ -16,7 +16,7 @@ extension EndToEnd {
                 for victim in victims { victim.kill() }
                 let lost = ContinuousClock.now
 
-                try await watch.first("\(survivor.name) without a leader", askedAfter: lost, within: .seconds(4)) {
+                try await watch.first("\(survivor.name) without a leader", askedAfter: lost, within: .hangLimit) {
                     $0.node == survivor.name && $0.picture?.hasLeader == false && $0.view == nil
                 }
                 let silent = ContinuousClock.now
@@ -29,7 +29,7 @@ extension EndToEnd {
 
                 for victim in victims { try victim.start() }
                 let restarted = ContinuousClock.now
-                let after = try await watch.first("all up again", askedAfter: restarted, within: .seconds(10)) {
+                let after = try await watch.first("all up again", askedAfter: restarted, within: .hangLimit) {
                     $0.showsUp(["a", "b", "c"])
                 }
                 #expect(after.picture?.clusterID == before.picture?.clusterID)
@@ -44,12 +44,12 @@ extension EndToEnd {
                 let victim = cluster.nodes(except: try await cluster.leader())[0]
                 let first = ContinuousClock.now
                 victim.kill()
-                try await watch.first("\(victim.name) down", askedAfter: first, within: .seconds(3)) { $0.shows(victim.name, up: false) }
+                try await watch.first("\(victim.name) down", askedAfter: first, within: .hangLimit) { $0.shows(victim.name, up: false) }
                 let before = try #require(watch.observations.last { $0.view != nil })
                 for node in cluster.nodes { node.kill() }
                 for node in cluster.nodes { try node.start() }
                 let restarted = ContinuousClock.now
-                let after = try await watch.first("all up again", askedAfter: restarted, within: .seconds(10)) {
+                let after = try await watch.first("all up again", askedAfter: restarted, within: .hangLimit) {
                     $0.showsUp(["a", "b", "c"])
                 }
                 #expect(after.picture?.clusterID == before.picture?.clusterID)

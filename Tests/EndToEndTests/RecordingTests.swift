@@ -40,7 +40,7 @@ extension EndToEnd {
                 try node.start(["--debug.record=\(path)"])
                 try await cluster.settled()
                 node.signal(SIGTERM)
-                try await eventually("the end of the process", within: .seconds(10)) { node.isRunning ? nil : () }
+                try await eventually("the end of the process", within: .hangLimit) { node.isRunning ? nil : () }
                 let found = try replay(path)
                 #expect(found.difference == nil, "\(found)")
                 #expect(found.end == .stopped)

@@ -17,12 +17,12 @@ extension EndToEnd {
 
                 try write("log.level: info\nweb.max-requests: 7\n", to: file)
                 node.signal(SIGHUP)
-                _ = try await eventually("the reload", within: .seconds(10)) {
+                _ = try await eventually("the reload", within: .hangLimit) {
                     node.log.contains("take effect after a restart: web.max-requests") ? true : nil
                 }
                 try write("log.level: loud\nweb.max-requests: many\n", to: file)
                 node.signal(SIGHUP)
-                _ = try await eventually("the refused reload", within: .seconds(10)) { try await successful(node) == 0 ? true : nil }
+                _ = try await eventually("the refused reload", within: .hangLimit) { try await successful(node) == 0 ? true : nil }
                 for mistake in ["quorum.yml:1:12: log.level: ", "quorum.yml:2:19: web.max-requests: "] {
                     #expect(node.log.contains(mistake), "\(node.lastLogLines)")
                 }
@@ -61,7 +61,7 @@ extension EndToEnd {
                 try write("log.level: info\nweb.config.file: \(webFile)\n", to: file)
                 try write("tls_server_config: {cert_file: \(web.certificate), key_file: \(web.key)}\n", to: webFile)
                 try node.start(["--config.file=\(file)"])
-                try await eventually("an answer", within: .seconds(10)) { try await ask(node, "/-/ready").hasSuffix("200") ? () : nil }
+                try await eventually("an answer", within: .hangLimit) { try await ask(node, "/-/ready").hasSuffix("200") ? () : nil }
 
                 for path in [file, webFile, web.certificate, web.key, member.certificate, member.key, member.authority] {
                     let content = try String(contentsOfFile: path, encoding: .utf8)

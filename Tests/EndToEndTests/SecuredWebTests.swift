@@ -43,7 +43,7 @@ extension EndToEnd {
                 #expect(try await port.status(password: "secret") == "401")
                 // A certificate with the key of another one: named in the log, and without effect.
                 try port.write(server, key: client.key, passwordHash: Self.secret)
-                try await eventually("a log line about the file", within: .seconds(20)) {
+                try await eventually("a log line about the file", within: .hangLimit) {
                     node.log.contains("\(port.path):3:") && node.log.contains("does not belong to the certificate") ? () : nil
                 }
                 #expect(try await port.status(password: "other") == "200")
@@ -86,7 +86,7 @@ private struct SecuredPort {
     func answer(_ page: String, password: String) async throws -> String { try await curl(page, password, true, []) }
 
     func waitForStatus(_ status: String, password: String) async throws {
-        try await eventually("\(status) with \(password)", within: .seconds(30), every: .milliseconds(200)) {
+        try await eventually("\(status) with \(password)", within: .hangLimit, every: .milliseconds(200)) {
             try await self.status(password: password) == status ? () : nil
         }
     }
@@ -118,9 +118,9 @@ private struct SecuredPort {
             ], logPath: folder + "/secured.log")
         defer { prometheus.killAndWait() }
         do {
-            try await eventually("the node's metrics in Prometheus", within: .seconds(30), every: .milliseconds(300)) {
+            try await eventually("the node's metrics in Prometheus", within: .hangLimit, every: .milliseconds(300)) {
                 let page = "/api/v1/query?query=quorum_build_info"
-                let answer = try? await offload { try HTTPClient.request(port: port, path: page, timeout: .seconds(5)) }
+                let answer = try? await offload { try HTTPClient.request(port: port, path: page, timeout: .hangLimit) }
                 return answer?.text.contains("\"__name__\":\"quorum_build_info\"") == true ? () : nil
             }
         } catch {

@@ -30,7 +30,7 @@ extension EndToEnd {
 
         /// Waits for the view that shows a member in a state.
         private func awaitState(_ state: String, of member: String, in cluster: HarnessCluster) async throws {
-            _ = try await eventually("\(member) \(state)", within: .seconds(15)) {
+            _ = try await eventually("\(member) \(state)", within: .hangLimit) {
                 try await cluster.serving()?.view?.members[member]?.state == state ? true : nil
             }
         }
@@ -63,13 +63,13 @@ extension EndToEnd {
                 let leader = try await cluster.leader()
                 let disk = try #require(disks[leader.name])
                 try disk.freeze()
-                let frozen = ContinuousClock.now
-                _ = try await eventually("another leader", within: .seconds(10)) {
+                _ = try await eventually("another leader", within: .hangLimit) {
                     try await cluster.serving().flatMap { $0.node == leader.name ? nil : true }
                 }
                 try await awaitState("degraded", of: leader.name, in: cluster)
-                try await watch.first("a view", askedAfter: frozen + .seconds(5), within: .seconds(30)) { $0.view != nil }
-                let led = watch.observations(askedAfter: frozen + .seconds(5)).filter { $0.view != nil }.map(\.node)
+                let replaced = ContinuousClock.now
+                try await watch.first("a view", askedAfter: replaced + .seconds(2), within: .hangLimit) { $0.view != nil }
+                let led = watch.observations(askedAfter: replaced).filter { $0.view != nil }.map(\.node)
                 #expect(!led.isEmpty && !led.contains(leader.name), "\(Set(led))")
                 try disk.thaw()
                 try await awaitState("up", of: leader.name, in: cluster)

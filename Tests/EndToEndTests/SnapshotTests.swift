@@ -24,7 +24,7 @@ extension EndToEnd {
             #expect(before.value("quorum_storage_log_entries") ?? .infinity < 160)
 
             try victim.start()
-            _ = try await eventually("a snapshot received", within: .seconds(10)) { () -> Bool? in
+            _ = try await eventually("a snapshot received", within: .hangLimit) { () -> Bool? in
                 guard let answer = try? await samples(of: victim) else { return nil }
                 return answer.value("quorum_snapshots_received_total") == 1 ? true : nil
             }

@@ -62,7 +62,7 @@ extension EndToEnd {
                 // A store belongs to one cluster.
                 try stranger.start(["--cluster.name=other", "--storage.path=\(cluster.folder)/other"])
                 try node.start()
-                _ = try await eventually("a line in the log", within: .seconds(15)) {
+                _ = try await eventually("a line in the log", within: .hangLimit) {
                     node.log.split(separator: "\n").first {
                         $0.contains("waiting for b (connection refused), c (belongs to another cluster")
                     }
@@ -104,7 +104,7 @@ extension EndToEnd {
                 try founder.start(["--cluster.initial-members=a=\(founder.clusterAddress),b=\(listed.clusterAddress)"])
                 try listed.start()
                 try missing.start()
-                _ = try await eventually("a warning", within: .seconds(15)) {
+                _ = try await eventually("a warning", within: .hangLimit) {
                     listed.log.contains("the cluster was founded without c") && missing.log.contains("waiting for a (it ")
                         ? true : nil
                 }
@@ -184,7 +184,7 @@ extension EndToEnd {
 
         /// The node counts connections of a member that is not the one it knows by that name.
         private func expectRefusals(at node: HarnessNode) async throws {
-            _ = try await eventually("refused connections at \(node.name)", within: .seconds(5)) {
+            _ = try await eventually("refused connections at \(node.name)", within: .hangLimit) {
                 let samples = try Samples(parsing: try await node.request("/metrics").body)
                 let count = samples.value("quorum_transport_rejected_connections_total", ["reason": "incarnation"]) ?? 0
                 return count > 0 ? true : nil
@@ -202,7 +202,7 @@ extension EndToEnd {
         private func run(_ node: HarnessNode, _ flags: [String]) async throws -> Refusal {
             let already = (try? String(contentsOfFile: node.logPath, encoding: .utf8))?.count ?? 0
             let process = try node.start(flags)
-            let ending = try await process.waitForEnd(within: .seconds(10))
+            let ending = try await process.waitForEnd(within: .hangLimit)
             return Refusal(ending: ending, lines: process.log.dropFirst(already).split(separator: "\n").map { String($0) })
         }
 

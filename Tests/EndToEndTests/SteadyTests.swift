@@ -31,7 +31,7 @@ extension EndToEnd {
                     "--storage.path=\(folder)/data",
                 ], logPath: folder + "/log")
             defer { process.killAndWait() }
-            let up = try await eventually("the lone node up", within: .seconds(20)) { () -> NodePicture.View? in
+            let up = try await eventually("the lone node up", within: .hangLimit) { () -> NodePicture.View? in
                 if let ending = process.ending { throw HarnessError("ended with \(ending): \(process.log)") }
                 let view = try await offload { Watch.observe(Watch.Target(name: "lone", port: ports[0])) }.view
                 return view?.members.values.first?.isUp == true ? view : nil

@@ -24,7 +24,7 @@ extension EndToEnd {
         }
 
         private func awaitState(_ state: String, of node: HarnessNode, in cluster: HarnessCluster) async throws {
-            _ = try await eventually("\(node.name) \(state)", within: .seconds(15)) {
+            _ = try await eventually("\(node.name) \(state)", within: .hangLimit) {
                 try await cluster.serving()?.view?.members[node.name]?.state == state ? true : nil
             }
         }

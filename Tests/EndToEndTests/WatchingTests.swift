@@ -48,7 +48,7 @@ extension EndToEnd {
         }
 
         private func expectStates(
-            _ cluster: HarnessCluster, down: [String] = [], of names: [String], within limit: Duration = .seconds(15)
+            _ cluster: HarnessCluster, down: [String] = [], of names: [String], within limit: Duration = .hangLimit
         ) async throws {
             let wanted = Dictionary(uniqueKeysWithValues: names.map { ($0, down.contains($0) ? 0.0 : 1.0) })
             _ = try await eventually("\(down.count) of \(names.count) servers down", within: limit) {
@@ -103,7 +103,7 @@ extension EndToEnd {
                     cluster.nodes.map { node in node.log.split(separator: "\n").filter { $0.contains(": refused") } }
                 }
                 // The view of the leader is the first to change.
-                _ = try? await eventually("a line at each node", within: .seconds(10)) { told().contains([]) ? nil : true }
+                _ = try? await eventually("a line at each node", within: .hangLimit) { told().contains([]) ? nil : true }
                 let lines = told()
                 #expect(lines.allSatisfy { $0.count == 1 }, "\(lines)")
                 #expect(lines[0].first?.contains("10 watched servers are down (") == true, "\(lines)")
@@ -118,7 +118,7 @@ extension EndToEnd {
                 let aside = try await follower.command(
                     ["maintenance", "on", "--label", "rack=r2", "--for", "1h", "--reason", "new switch"])
                 #expect(aside.status == 0 && aside.text.hasPrefix("3 servers are in maintenance until "), "\(aside.text)")
-                _ = try await eventually("a rack in maintenance", within: .seconds(10)) {
+                _ = try await eventually("a rack in maintenance", within: .hangLimit) {
                     try Samples(parsing: try await leader.request("/metrics").body).value("quorum_targets", ["state": "maintenance"]) == 3
                         ? () : nil
                 }
@@ -144,7 +144,7 @@ extension EndToEnd {
                 a.kill()
                 try a.start()
                 try await cluster.settled()
-                _ = try await eventually("node a says that its list differs", within: .seconds(10)) {
+                _ = try await eventually("node a says that its list differs", within: .hangLimit) {
                     try Samples(parsing: try await a.request("/metrics").body).value("quorum_target_list_differs") == 1 ? () : nil
                 }
                 #expect(try Samples(parsing: try await b.request("/metrics").body).value("quorum_target_list_differs") == 0)

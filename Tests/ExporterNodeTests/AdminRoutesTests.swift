@@ -10,7 +10,7 @@ import Testing
 @testable import MetricsServer
 
 /// Commands of operators at the admin socket.
-@Suite(.timeLimit(.minutes(1))) struct AdminRoutesTests {
+@Suite(.timeLimit(.minutes(5))) struct AdminRoutesTests {
     private let learner = Membership.Member(
         id: NodeID(8), name: "learner", role: .learner, address: "learner:1", webURL: "http://learner.example:1")
 

@@ -13,7 +13,7 @@ import WireFormat
 @testable import ExporterNode
 
 /// A node's answers to others on real connections.
-@Suite(.timeLimit(.minutes(1))) struct ConnectionTests {
+@Suite(.timeLimit(.minutes(5))) struct ConnectionTests {
     /// The connections of another node, without the node behind them. They accept everybody.
     private final class Caller: Sendable {
         let hello: Hello

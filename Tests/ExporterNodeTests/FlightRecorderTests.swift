@@ -13,7 +13,7 @@ import Testing
             let lines = LogLines()
             let (recorder, replica) = try recorder(path, lines)
             feed(recorder, replica, count: 40)
-            recorder.finish()
+            recorder.finish(within: .seconds(120))
             #expect(lines.all == [], "an end in order is no news")
             #expect(try FileManager.default.attributesOfItem(atPath: path)[.posixPermissions] as? Int == 0o600)
             let found = try replay(path)
@@ -30,7 +30,7 @@ import Testing
             recorder.record(replica.start(at: moment(0)))
             recorder.record(RecordedInput(.proofRequested(ticket: 1)), at: moment(1))
             recorder.record([])
-            recorder.finish()
+            recorder.finish(within: .seconds(120))
             let difference = try #require(try replay(path).difference)
             #expect(difference.description == "input 2, effect 1: recorded was none, replayed is answerProof")
         }
@@ -41,7 +41,7 @@ import Testing
             let lines = LogLines()
             let (recorder, replica) = try recorder(path, maximumBytes: 10_000, lines)
             feed(recorder, replica, count: 5_000)
-            recorder.finish()
+            recorder.finish(within: .seconds(120))
             #expect(try Data(contentsOf: URL(filePath: path)).count <= 10_000)
             let found = try replay(path)
             #expect(found.end == .full)
@@ -58,7 +58,7 @@ import Testing
             recorder.queue.suspend()
             feed(recorder, replica, count: FlightRecorder.maximumWaiting)
             recorder.queue.resume()
-            recorder.finish()
+            recorder.finish(within: .seconds(120))
             let found = try replay(path)
             #expect(found.end == .dropped)
             #expect(found.difference == nil)
@@ -75,7 +75,7 @@ import Testing
             let count = FlightRecorder.maximumWaitingBytes >> 20 + 4
             recorder.record(.start, at: moment(0))
             for number in 1...count { record(bytes: 1 << 20, number, recorder) }
-            recorder.finish()
+            recorder.finish(within: .seconds(120))
             #expect(lines.all == [])
             #expect(try FileManager.default.attributesOfItem(atPath: path)[.size] as? Int ?? 0 > count << 20)
         }
@@ -123,7 +123,7 @@ import Testing
             for count in [3, 5, 7] {
                 let (recorder, replica) = try recorder(path)
                 feed(recorder, replica, count: count)
-                recorder.finish()
+                recorder.finish(within: .seconds(120))
             }
             #expect(try replay(path).inputs == 8)
             #expect(try replay(path + ".previous").inputs == 6)

@@ -2,6 +2,7 @@ import ClusterHealth
 import Foundation
 import Logging
 import MetricCatalog
+import NIOConcurrencyHelpers
 import NodeReplica
 import RaftCore
 import StatusDocuments
@@ -10,7 +11,7 @@ import Testing
 @testable import ExporterNode
 
 /// A node whose leader comes and goes.
-@Suite(.timeLimit(.minutes(1))) struct FollowerTests {
+@Suite(.timeLimit(.minutes(5))) struct FollowerTests {
     /// Runs a body with a node that has started, and the other voter of its cluster.
     ///
     /// - Parameter webURL: the other one's, as the cluster has it.
@@ -117,15 +118,19 @@ import Testing
     @Test func aFollowerStopsOnceItsLeaderKnows() async throws {
         try await withFollower { pages, voter in
             await pages.driver.perform(.sample(HealthSample(measuredAt: SystemClock.wall(), version: "1", degradedReasons: [])))
-            let stop = Task { await pages.driver.stop(within: .seconds(600)) }
-            let beats = Task {
-                while !Task.isCancelled {
-                    await voter.lead()
-                    try await Task.sleep(for: .milliseconds(10))
-                }
+            let hasStopped = NIOLockedValueBox(false)
+            let stop = Task {
+                await pages.driver.stop(within: .seconds(3_600))
+                hasStopped.withLockedValue { $0 = true }
+            }
+            // Only the response to a heartbeat can tell the leader.
+            try await Task.sleep(for: .milliseconds(300))
+            #expect(!hasStopped.withLockedValue { $0 }, "it stopped before its leader knew")
+            try await eventually("the stop") {
+                await voter.lead()
+                return hasStopped.withLockedValue { $0 }
             }
             await stop.value
-            beats.cancel()
         }
     }
 }

@@ -9,7 +9,7 @@ import Testing
 @testable import ExporterNode
 
 /// A leader whose followers are gone. It leads until its election timeout is over, and cannot prove it.
-@Suite(.timeLimit(.minutes(1))) struct LeaderWithoutMajorityTests {
+@Suite(.timeLimit(.minutes(5))) struct LeaderWithoutMajorityTests {
     private func withLeader(_ body: (LonePages) async throws -> Void) async throws {
         try await withLonePages(others: [AbsentVoter.member], once: 503, electionTimeout: .seconds(600)) { pages in
             let voter = AbsentVoter(driver: pages.driver)
@@ -30,7 +30,7 @@ import Testing
         try await withLeader { pages in
             let began = ContinuousClock.now
             let answer = try await answer(pages, path)
-            #expect(began.duration(to: .now) < .seconds(8), "it was told how long the reader waits")
+            #expect(began.duration(to: .now) < LonePages.proofBudget, "it was told how long the reader waits")
             #expect(answer.status == 503 && answer.headers["Retry-After"] == "1" && answer.headers["X-Quorum-Leader"] == nil)
             let document = try JSONDecoder().decode(ErrorDocument.self, from: Data(answer.text.utf8))
             #expect(document.error == "no_round" && document.message == ProofFailure.noRound.explanation, "\(answer.text)")

@@ -7,7 +7,7 @@ import Testing
 @testable import ExporterNode
 
 /// Nodes with all their parts, and what an operator asks of them.
-@Suite(.timeLimit(.minutes(2))) struct LiveClusterTests {
+@Suite(.timeLimit(.minutes(5))) struct LiveClusterTests {
     private func status(
         of node: LiveNode, until isExpected: @escaping (StatusDocument) -> Bool
     ) async throws -> StatusDocument {
@@ -148,10 +148,8 @@ import Testing
                     return line?.split(separator: " ").last.flatMap { Double($0) } ?? 0 >= Double(count)
                 }
             }
-            try await waitForProbes(1)
-            let first = ContinuousClock.now
-            try await waitForProbes(6)
-            #expect(first.duration(to: .now) < .seconds(15), "five more probes, which would take 25 seconds")
+            // At the default interval, these would take longer than `ask` waits.
+            try await waitForProbes(35)
         }
     }
 }

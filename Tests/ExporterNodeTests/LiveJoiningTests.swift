@@ -6,7 +6,7 @@ import Testing
 @testable import ExporterNode
 
 /// Whole nodes that are taken in by a running cluster.
-@Suite(.timeLimit(.minutes(2))) struct LiveJoiningTests {
+@Suite(.timeLimit(.minutes(5))) struct LiveJoiningTests {
     /// Writes the files of a member beside its store.
     ///
     /// - Returns: the flags for them.

@@ -97,7 +97,7 @@ actor LiveNode {
     /// The messages of all its processes so far.
     var log: String {
         get throws {
-            running?.log.output.flush(within: .seconds(10))
+            running?.log.output.flush(within: .seconds(120))
             return try String(contentsOfFile: logPath, encoding: .utf8)
         }
     }
@@ -116,14 +116,14 @@ actor LiveNode {
     /// The answer that was waited for did not come.
     struct Unanswered: Error, CustomStringConvertible { let description: String }
 
-    /// Asks again and again until the answer is as expected, for half a minute at most.
+    /// Asks again and again until the answer is as expected, for two minutes at most.
     @discardableResult
     nonisolated func ask(
         _ target: String, method: String = "GET", body: String = "", until isExpected: (Answer) throws -> Bool
     ) async throws -> Answer {
         let begin = ContinuousClock.now
         var last = "nothing listens"
-        while begin.duration(to: .now) < .seconds(30) {
+        while begin.duration(to: .now) < .seconds(120) {
             do {
                 let answer = try await ask(target, method: method, body: body)
                 if try isExpected(answer) { return answer }
@@ -139,13 +139,14 @@ actor LiveNode {
     nonisolated func ask(_ target: String, method: String = "GET", body: String = "") async throws -> Answer {
         let request = "\(method) \(target) HTTP/1.1\r\nHost: test\r\nConnection: close\r\nContent-Length: \(body.utf8.count)\r\n\r\n\(body)"
         let bootstrap = ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton)
-        let channel = try await bootstrap.connect(unixDomainSocketPath: folder + "/admin.sock") { channel in
-            channel.eventLoop.makeCompletedFuture {
-                try NIOAsyncChannel<ByteBuffer, ByteBuffer>(wrappingChannelSynchronously: channel)
-            }
-        }
-        let text = try await channel.executeThenClose { inbound, outbound in
-            try await outbound.write(ByteBuffer(string: request))
+        let connected: EventLoopFuture<any Channel> = bootstrap.connect(unixDomainSocketPath: folder + "/admin.sock")
+        // The event loop sends the request, because this task may wait for a thread for longer than the node waits for a request.
+        let channel = try await connected.flatMapThrowing { channel in
+            let wrapped = try NIOAsyncChannel<ByteBuffer, ByteBuffer>(wrappingChannelSynchronously: channel)
+            channel.writeAndFlush(ByteBuffer(string: request), promise: nil)
+            return wrapped
+        }.get()
+        let text = try await channel.executeThenClose { inbound, _ in
             var bytes: [UInt8] = []
             for try await part in inbound { bytes += part.readableBytesView }
             return String(decoding: bytes, as: UTF8.self)

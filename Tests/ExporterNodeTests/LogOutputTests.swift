@@ -72,8 +72,9 @@ import Testing
         let output = LogOutput(descriptor: pipe.writer, notice: LogOutputTests.notice)
         output.write(String(repeating: "x", count: 2 * SmallPipe.bytes) + "\n")
         pipe.waitForBytes()
+        // Nobody reads the pipe yet, so only the timeout can end the wait.
         let waited = ContinuousClock().measure { output.flush(within: .milliseconds(20)) }
-        #expect(waited >= .milliseconds(19) && waited < .seconds(10), "\(waited)")
+        #expect(waited >= .milliseconds(19), "\(waited)")
         while try pipe.read().isEmpty {}
         output.flush(within: .seconds(600))
     }

@@ -20,6 +20,8 @@ struct LonePages {
     let facts: NodeFactsSource
     let isStopping: StopFlag
 
+    static let proofBudget = Duration.seconds(120)
+
     struct UnknownPath: Error { let path: String }
 
     func answer(
@@ -68,7 +70,7 @@ func withLonePages(
             own: testedNode, clusterName: "test", startedAt: SystemClock.moment(), staleAfter: .seconds(30), startPatience: .seconds(10))
         let pages = WebRoutes(
             driver: driver, facts: facts, renderer: ScrapeRenderer(), documents: documents, telemetry: telemetry,
-            telemetryPath: "/metrics", proofBudget: .seconds(10))
+            telemetryPath: "/metrics", proofBudget: LonePages.proofBudget)
         await driver.start(transport: transport, watcher: watcher)
         let all = LonePages(
             routes: pages.routes + AdminRoutes(driver: driver, listensForMembers: true).routes, driver: driver, facts: facts,

@@ -15,7 +15,7 @@ import WireFormat
 @testable import MetricsServer
 
 /// The numbers that a node exports of itself, and the counts around its replica.
-@Suite(.timeLimit(.minutes(1))) struct NodeFactsSourceTests {
+@Suite(.timeLimit(.minutes(5))) struct NodeFactsSourceTests {
     @Test func eachNumberComesFromItsOwnPlace() async throws {
         let learner = Membership.Member(id: NodeID(8), name: "b", role: .learner, address: "b:1", webURL: "")
         try await withLonePages(others: [learner]) { pages in

@@ -52,7 +52,7 @@ import Testing
                 recorder.record(RecordedInput(.proofRequested(ticket: UInt64(ticket))), at: moment)
                 recorder.queue.sync {}
             }
-            recorder.finish()
+            recorder.finish(within: .seconds(120))
             #expect(
                 lines.all.count == 1 && lines.all[0].hasPrefix("warning recording \(path) ends: it cannot be written: "), "\(lines.all)")
             #expect(try size(path) == before)

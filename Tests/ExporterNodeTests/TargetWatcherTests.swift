@@ -11,7 +11,7 @@ import Testing
 @testable import NodeReplica
 @testable import TargetProbes
 
-@Suite(.timeLimit(.minutes(1))) struct TargetWatcherTests {
+@Suite(.timeLimit(.minutes(5))) struct TargetWatcherTests {
     /// - Parameter targets: the numbers of the servers.
     private func order(
         _ targets: [UInt32] = [1], lastID: UInt32 = 1, probe: Target.Probe = .tcp, isUp: Bool? = nil

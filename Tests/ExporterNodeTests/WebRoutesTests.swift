@@ -14,7 +14,7 @@ import Testing
 @testable import TargetProbes
 
 /// Scrapes, and the routes as a whole.
-@Suite(.timeLimit(.minutes(1))) struct WebRoutesTests {
+@Suite(.timeLimit(.minutes(5))) struct WebRoutesTests {
     /// The pages of a running node, with some of its facts from elsewhere.
     private func routes(_ pages: LonePages, watcher: TargetWatcher? = nil, divergedAt: WallTime? = nil) -> [Route] {
         let facts = pages.facts

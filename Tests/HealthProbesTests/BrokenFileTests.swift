@@ -51,7 +51,7 @@ import Testing
     @Test func `An error repeats no more than a line's worth of a file`() async throws {
         let proc = try ProcFolder()
         try proc.write("loadavg", String(repeating: "z", count: 100_000))
-        let round = await ProbeRunner(folder: "/", procRoot: proc.path).measure()
+        let round = await ProbeRunner(folder: "/", procRoot: proc.path, timeout: .seconds(120)).measure()
         let error = try #require(round.results.first { $0.name == "load" }?.error)
         #expect(error.utf8.count < proc.path.utf8.count + 200)
     }
@@ -63,7 +63,7 @@ import Testing
             for file in ["stat", "loadavg", "meminfo", "self/mountinfo", "self/stat", "self/limits"] {
                 try proc.write(file, random.mutilated(file))
             }
-            let round = await ProbeRunner(folder: "/", procRoot: proc.path).measure()
+            let round = await ProbeRunner(folder: "/", procRoot: proc.path, timeout: .seconds(120)).measure()
             #expect(round.results.allSatisfy { $0.success == ($0.error == nil) })
             #expect(round.resources.cpuUsageMillionths == nil)
             _ = ProcessMetrics.measure(procRoot: proc.path)
@@ -71,7 +71,7 @@ import Testing
     }
 
     private func expectFailure(of probe: String, saying words: String, file: String, _ proc: ProcFolder) async throws {
-        let round = await ProbeRunner(folder: "/", procRoot: proc.path).measure()
+        let round = await ProbeRunner(folder: "/", procRoot: proc.path, timeout: .seconds(120)).measure()
         let result = try #require(round.results.first { $0.name == probe })
         #expect(!result.success)
         let error = try #require(result.error)

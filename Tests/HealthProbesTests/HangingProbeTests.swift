@@ -35,7 +35,7 @@ import Testing
         try proc.remove("loadavg")
         try proc.write("loadavg", "1.50 0 0 1/2 3\n")
         var load: UInt64?
-        let deadline = ContinuousClock.now + .seconds(30)
+        let deadline = ContinuousClock.now + .seconds(120)
         while load == nil, ContinuousClock.now < deadline { load = await runner.measure().resources.load1Thousandths }
         #expect(load == 1_500)
     }

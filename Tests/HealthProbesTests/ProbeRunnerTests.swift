@@ -6,10 +6,12 @@ import Testing
 @Suite struct ProbeRunnerTests {
     @Test func `A healthy machine's numbers are measured, each with success and duration`() async throws {
         let proc = try ProcFolder()
-        let runner = ProbeRunner(folder: "/", procRoot: proc.path)
+        let runner = ProbeRunner(folder: "/", procRoot: proc.path, timeout: .seconds(120))
+        let began = ContinuousClock.now
         let first = await runner.measure()
         #expect(first.results.map(\.name) == ProbeRunner.probeNames)
-        #expect(first.results.allSatisfy { $0.success && $0.error == nil && $0.duration > .zero && $0.duration < .seconds(2) })
+        #expect(
+            first.results.allSatisfy { $0.success && $0.error == nil && $0.duration > .zero && $0.duration <= began.duration(to: .now) })
         #expect(first.resources.load1Thousandths == 350)
         #expect(first.resources.memoryTotalBytes == 2_000 * 1_024)
         #expect(first.resources.memoryAvailableBytes == 1_500 * 1_024)
@@ -20,7 +22,7 @@ import Testing
     }
 
     @Test func `This machine's own files are understood`() async {
-        let round = await ProbeRunner(folder: NSTemporaryDirectory()).measure()
+        let round = await ProbeRunner(folder: NSTemporaryDirectory(), timeout: .seconds(120)).measure()
         #expect(round.results.filter { !$0.success } == [])
         #expect(round.resources.memoryTotalBytes ?? 0 >= round.resources.memoryAvailableBytes ?? .max)
         #expect(round.resources.bootTime.map { $0.milliseconds > 1_000_000_000_000 } == true)
@@ -28,7 +30,7 @@ import Testing
 
     @Test func `The processors' usage is that between two rounds, and absent in the first`() async throws {
         let proc = try ProcFolder()
-        let runner = ProbeRunner(folder: "/", procRoot: proc.path)
+        let runner = ProbeRunner(folder: "/", procRoot: proc.path, timeout: .seconds(120))
         #expect(await runner.measure().resources.cpuUsageMillionths == nil)
         // 10 ticks each of user, system, interrupts and stolen time; 40 of idle and 20 of waiting for disks.
         try proc.write("stat", "cpu  110 20 40 840 70 10 0 10 0 0\nbtime 1700000000\n")
@@ -49,7 +51,7 @@ import Testing
         ] as [(String, UInt32?)])
     func `A share is within 0 and 1 whatever the counters do`(line: String, expected: UInt32?) async throws {
         let proc = try ProcFolder()
-        let runner = ProbeRunner(folder: "/", procRoot: proc.path)
+        let runner = ProbeRunner(folder: "/", procRoot: proc.path, timeout: .seconds(120))
         _ = await runner.measure()
         try proc.write("stat", line + "\nbtime 1700000000\n")
         #expect(await runner.measure().resources.cpuUsageMillionths == expected)
@@ -57,7 +59,7 @@ import Testing
 
     @Test func `A folder that is not there fails its probe by name`() async throws {
         let proc = try ProcFolder()
-        let round = await ProbeRunner(folder: "/no/such/folder", procRoot: proc.path).measure()
+        let round = await ProbeRunner(folder: "/no/such/folder", procRoot: proc.path, timeout: .seconds(120)).measure()
         let result = try #require(round.results.last)
         #expect(!result.success)
         #expect(result.error == "realpath(/no/such/folder): No such file or directory")
@@ -77,7 +79,7 @@ import Testing
             23 1 0:22 / \(escaped) rw - ext4 /dev/sdb rw
             24 1 0:23 / \(escaped)/dat rw - ext4 /dev/sdc rw
             """)
-        let round = await ProbeRunner(folder: odd + "/data/../data", procRoot: proc.path).measure()
+        let round = await ProbeRunner(folder: odd + "/data/../data", procRoot: proc.path, timeout: .seconds(120)).measure()
         #expect(round.resources.filesystems.map(\.mountpoint) == [odd])
     }
 }

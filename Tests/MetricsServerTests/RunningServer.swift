@@ -39,6 +39,9 @@ func withServer(
     _ routes: [Route], limits: WebLimits = WebLimits(), listening: [String] = ["127.0.0.1:0"],
     body: @escaping @Sendable (RunningServer) async throws -> Void
 ) async throws {
+    // Under load, a test may take longer than the default between its connection and its request.
+    var limits = limits
+    if limits.requestTimeout == WebLimits().requestTimeout { limits.requestTimeout = .seconds(240) }
     let reports = Collected<WebRequestReport>()
     let log = Collected<String>()
     let (bound, binding) = AsyncStream.makeStream(of: [ListenAddress].self)

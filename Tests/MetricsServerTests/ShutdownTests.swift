@@ -35,7 +35,7 @@ import Testing
             await arrived.wait()
             await server.shutDown()
             await #expect(throws: (any Error).self) {
-                for _ in 0..<200 {
+                for _ in 0..<12_000 {
                     let late = try await server.connect()
                     try await late.close()
                     try await Task.sleep(for: .milliseconds(10))
@@ -64,16 +64,23 @@ import Testing
     @Test func `a request that never ends is cut off when the grace is over`() async throws {
         var limits = WebLimits()
         limits.shutdownGrace = .milliseconds(300)
-        let arrived = Signal()
+        let (arrived, cancellations) = (Signal(), Collected<Bool>())
         let endless = Route(.get, "/endless") { _ in
             arrived.fire()
-            try await Task.sleep(for: .seconds(1000))
+            defer { cancellations.add(Task.isCancelled) }
+            try await Task.sleep(for: .seconds(120))
             return .text("never")
         }
         try await withServer([endless], limits: limits) { server async throws in
-            let client = try await server.connect()
+            var client = try await server.connect()
             try await client.send("GET /endless HTTP/1.1\r\nHost: x\r\n\r\n")
             await arrived.wait()
+            let began = ContinuousClock.now
+            await server.shutDown()
+            #expect(await client.everything().isEmpty, "the request was not cut off")
+            #expect(began.duration(to: .now) >= .milliseconds(300), "the request had no grace")
+            await cancellations.added.wait()
+            #expect(cancellations.all == [true])
         }
     }
 }

@@ -68,7 +68,7 @@ public final class HarnessCluster: Sendable {
     /// - Returns: when that was first seen.
     /// - Throws: `HarnessError` with what the nodes said.
     @discardableResult
-    public func startAll(within limit: Duration = .seconds(20)) async throws -> ContinuousClock.Instant {
+    public func startAll(within limit: Duration = .hangLimit) async throws -> ContinuousClock.Instant {
         for node in nodes.prefix(founders) { try node.start() }
         let at = try await settled(within: limit)
         guard nodes.prefix(founders).allSatisfy(\.isRunning) else { throw HarnessError("a node ended after its start; \(logs)") }
@@ -79,7 +79,7 @@ public final class HarnessCluster: Sendable {
     ///
     /// The view alone does not tell that a node is back: one that was killed and started again within a second was never shown down.
     @discardableResult
-    public func settled(within limit: Duration = .seconds(20)) async throws -> ContinuousClock.Instant {
+    public func settled(within limit: Duration = .hangLimit) async throws -> ContinuousClock.Instant {
         do {
             return try await eventually("a view with every running member up, and an answer of each", within: limit) {
                 guard nodes.contains(where: \.isRunning) else { throw HarnessError("no node runs") }
@@ -114,7 +114,7 @@ public final class HarnessCluster: Sendable {
 
     /// The node that serves the view.
     /// - Throws: `HarnessError` when nobody does for the given time.
-    public func leader(within limit: Duration = .seconds(10)) async throws -> HarnessNode {
+    public func leader(within limit: Duration = .hangLimit) async throws -> HarnessNode {
         try await eventually("a node that serves the view", within: limit) { try await serving().map { node($0.node) } }
     }
 

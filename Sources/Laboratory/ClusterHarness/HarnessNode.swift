@@ -98,7 +98,7 @@ public final class HarnessNode: Sendable {
     /// Runs a command of the program, such as `members list`, on this node's machine.
     /// - Parameter arguments: the flags that find the node are added.
     /// - Throws: `HarnessError` when it cannot be started or does not end in time.
-    public func command(_ arguments: [String], within limit: Duration = .seconds(20)) async throws -> CommandResult {
+    public func command(_ arguments: [String], within limit: Duration = .hangLimit) async throws -> CommandResult {
         let output = "\(storagePath).command-\(UInt32.random(in: 0 ... .max))"
         let words = launcher + [binary] + arguments + ["--storage.path=\(storagePath)"]
         let process = try NodeProcess(executable: words[0], arguments: Array(words.dropFirst()), logPath: output)
@@ -109,7 +109,7 @@ public final class HarnessNode: Sendable {
     }
 
     /// Waits until a node that joins has a vote. Without certificates an operator gives it one, here at this node.
-    public func waitForVote(of member: String, within limit: Duration = .seconds(30)) async throws {
+    public func waitForVote(of member: String, within limit: Duration = .hangLimit) async throws {
         try await eventually("\(member) a voter", within: limit, every: .milliseconds(200)) {
             let lines = try await command(["members", "list"]).text.split(separator: "\n").map { $0.split(separator: " ") }
             let role = lines.first { $0.first == member[...] }?.dropFirst().first
@@ -120,7 +120,7 @@ public final class HarnessNode: Sendable {
 
     /// An HTTP request of this node, on a thread of its own.
     public func request(
-        _ path: String, method: String = "GET", headers: [(String, String)] = [], timeout: Duration = .seconds(2)
+        _ path: String, method: String = "GET", headers: [(String, String)] = [], timeout: Duration = .hangLimit
     ) async throws -> HTTPClient.Response {
         try await offload { [host, webPort] in
             try HTTPClient.request(method, host: host, port: webPort, path: path, headers: headers, timeout: timeout)

@@ -13,12 +13,13 @@ extension NamespaceNetwork {
             flush chain inet names in
             \(isSilent ? "add rule inet names in udp dport 53 drop" : "")
             """
+        // With these options, a lookup without a response outlasts `Duration.hangLimit`.
         let lines = names.map { name in
             let folder = "/etc/netns/\(prefix)\(name)"
             return """
                 mkdir -p \(folder) || exit 1
                 printf '\(hosts.joined(separator: "\\n"))\\n' > \(folder)/hosts
-                printf 'nameserver 127.0.0.1\\n' > \(folder)/resolv.conf
+                printf 'nameserver 127.0.0.1\\noptions timeout:30 attempts:5\\n' > \(folder)/resolv.conf
                 printf 'hosts: files dns\\n' > \(folder)/nsswitch.conf
                 ip netns exec \(prefix)\(name) nft -f - <<'END' || exit 1
                 \(silence)

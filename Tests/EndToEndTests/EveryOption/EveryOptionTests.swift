@@ -122,6 +122,13 @@ extension EndToEnd {
 
         /// Heartbeats every 400 ms and a round every 100 ms. By default it would be the other way round.
         private func checkTheRates(_ subject: SubjectNode) async throws {
+            // Load only slows a node down, so one interval with enough rounds proves the setting.
+            try await eventually("more than three rounds a second", within: .hangLimit) {
+                try await roundsPerSecond(subject) > 3 ? () : nil
+            }
+        }
+
+        private func roundsPerSecond(_ subject: SubjectNode) async throws -> Double {
             let began = ContinuousClock.now
             let before = try await subject.numbers()
             await pause(for: .seconds(2))
@@ -132,8 +139,7 @@ extension EndToEnd {
             }
             let heartbeats = growth("quorum_heartbeats_total", ["member": "a"])
             #expect(heartbeats > 0 && heartbeats < seconds * 5, "\(heartbeats) heartbeats in \(seconds) s")
-            let rounds = growth("quorum_view_index")
-            #expect(rounds > seconds * 3, "\(rounds) rounds in \(seconds) s")
+            return growth("quorum_view_index") / seconds
         }
 
         private func numbers(of node: HarnessNode) async throws -> Samples {
@@ -193,10 +199,10 @@ extension EndToEnd {
 
         /// Every metric of the catalogue is there, on the leader or on a founder that measures its machine.
         private func checkEveryMetric(_ subject: SubjectNode, _ cluster: HarnessCluster) async throws {
-            _ = try await eventually("a snapshot after 100 entries", within: .seconds(30), every: .milliseconds(200)) {
+            _ = try await eventually("a snapshot after 100 entries", within: .hangLimit, every: .milliseconds(200)) {
                 try await subject.numbers().value("quorum_snapshots_taken_total").flatMap { $0 >= 1 ? $0 : nil }
             }
-            let own = try await eventually("the watched server is up", within: .seconds(20), every: .milliseconds(200)) {
+            let own = try await eventually("the watched server is up", within: .hangLimit, every: .milliseconds(200)) {
                 let numbers = try await subject.numbers()
                 return numbers.value("quorum_member_up", ["member": subject.watched, "rack": "r1"]) == 1 ? numbers : nil
             }
@@ -256,7 +262,7 @@ extension EndToEnd {
             let founders = cluster.nodes(except: subject.process)
             defer { for node in founders { node.signal(SIGCONT) } }
             // On a busy machine, the scrape may begin late, and end before another request has come. By then the node leads no more.
-            let (answer, waited) = try await eventually("a request that is refused", within: .seconds(30)) {
+            let (answer, waited) = try await eventually("a request that is refused", within: .hangLimit) {
                 for node in founders { node.signal(SIGCONT) }
                 try await subject.lead()
                 for node in founders { node.signal(SIGSTOP) }
@@ -279,7 +285,7 @@ extension EndToEnd {
         private func checkTheStop(_ subject: SubjectNode, _ cluster: HarnessCluster) async throws {
             try await subject.lead()
             // A leader that has not heard from the others yet hands over to none of them, and stops at once.
-            try await eventually("contact with the founders", within: .seconds(15), every: .milliseconds(100)) {
+            try await eventually("contact with the founders", within: .hangLimit, every: .milliseconds(100)) {
                 try await subject.document(StatusDocument.self, "/api/v1/status").failureTolerance == 1 ? () : nil
             }
             let founders = cluster.nodes(except: subject.process)
@@ -287,10 +293,10 @@ extension EndToEnd {
             defer { for node in founders { node.signal(SIGCONT) } }
             #expect(try await subject.request("/-/ready").status == 200)
             subject.process.signal(SIGTERM)
-            try await eventually("not ready while it stops", within: .seconds(5), every: .milliseconds(20)) {
+            try await eventually("not ready while it stops", within: .hangLimit, every: .milliseconds(20)) {
                 try await subject.request("/-/ready").status == 503 ? () : nil
             }
-            #expect(try await subject.process.current?.waitForEnd(within: .seconds(20)) == .exited(0))
+            #expect(try await subject.process.current?.waitForEnd(within: .hangLimit) == .exited(0))
         }
 
         private func checkFiles(_ subject: SubjectNode) throws {

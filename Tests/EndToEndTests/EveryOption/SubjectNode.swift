@@ -71,7 +71,7 @@ struct SubjectNode {
         try process.start(flags, without: ["--health.interval"])
     }
 
-    func request(_ path: String, at host: String = "127.0.0.1", timeout: Duration = .seconds(10)) async throws -> HTTPClient.Response {
+    func request(_ path: String, at host: String = "127.0.0.1", timeout: Duration = .hangLimit) async throws -> HTTPClient.Response {
         try await offload { [port = process.webPort] in try HTTPClient.request(host: host, port: port, path: path, timeout: timeout) }
     }
 
@@ -102,7 +102,7 @@ struct SubjectNode {
     }
 
     /// Waits until the view has a member in a state; nil while this node cannot prove that it leads.
-    func awaitState(_ state: String, of member: String, within limit: Duration = .seconds(30)) async throws -> ViewDocument {
+    func awaitState(_ state: String, of member: String, within limit: Duration = .hangLimit) async throws -> ViewDocument {
         try await eventually("\(member) \(state)", within: limit, every: .milliseconds(100)) {
             let answer = try await request("/api/v1/view")
             guard answer.status == 200 else { return nil }
@@ -113,7 +113,7 @@ struct SubjectNode {
 
     /// Makes it the leader.
     func lead() async throws {
-        try await eventually("\(SubjectNode.name) leads", within: .seconds(30), every: .milliseconds(200)) {
+        try await eventually("\(SubjectNode.name) leads", within: .hangLimit, every: .milliseconds(200)) {
             try await command("transfer-leadership", "--to", SubjectNode.name).status == 0 ? () : nil
         }
     }

@@ -79,7 +79,7 @@ extension Nemesis {
         guard !waiting.isEmpty else { return true }
         let samples: Samples
         do {
-            samples = try Samples(parsing: try await cluster.node(serving.node).request("/metrics").body)
+            samples = try Samples(parsing: try await cluster.node(serving.node).request("/metrics", timeout: .seconds(2)).body)
         } catch {
             // Whoever served was killed since: it is looked at again.
             return false
@@ -117,7 +117,8 @@ extension Nemesis {
 
     /// Whom a node has a connection with, and whom it follows.
     private func links(of node: HarnessNode) async -> String {
-        let text = (try? await node.request("/metrics").body).map { String(decoding: $0, as: UTF8.self) } ?? "no answer"
+        let text =
+            (try? await node.request("/metrics", timeout: .seconds(2)).body).map { String(decoding: $0, as: UTF8.self) } ?? "no answer"
         let wanted = ["quorum_link_up", "quorum_raft_leader_info", "quorum_raft_role", "quorum_raft_term", "quorum_member_info"]
         return text.split(separator: "\n").filter { line in wanted.contains { line.hasPrefix($0) } }.joined(separator: "\n")
     }
