@@ -43,7 +43,9 @@ let pure: [Module] = [
     Module("Exposition"),
     Module("StatusDocuments"),
     Module("StatusPage"),
-    Module("MetricCatalog", ["ClusterHealth", "RaftCore", "Exposition"]),
+    Module("Redaction"),
+    Module("RedactionTests", ["Redaction"], kind: .test),
+    Module("MetricCatalog", ["ClusterHealth", "RaftCore", "Exposition", "Redaction"]),
     Module("CZlib", kind: .systemLibrary),
     Module("Zlib", ["CZlib"]),
     Module("ScrapeRendering", ["MetricCatalog", "ClusterHealth", "RaftCore", "Exposition", "Zlib"]),
@@ -83,14 +85,14 @@ let heavy: [Module] = [
         products: nio + log + lifecycle + fixed + [("NIOHTTP1", "swift-nio")]),
     Module("WebSecurity", ["CCrypt", "ExporterConfiguration"], products: nio + tls + [("NIOTLS", "swift-nio")]),
     Module("WebSecurityTests", ["WebSecurity", "ExporterConfiguration"], kind: .test),
-    Module("ExporterConfiguration", products: [("Yams", "Yams")]),
-    Module("WatchList", ["ClusterHealth"], products: [("Yams", "Yams")]),
+    Module("ExporterConfiguration", ["Redaction"], products: [("Yams", "Yams")]),
+    Module("WatchList", ["ClusterHealth", "Redaction"], products: [("Yams", "Yams")]),
     Module(
         "ExporterNode",
         [
             "MetricsServer", "ClusterTransport", "LogStorage", "HealthProbes", "NodeReplica", "WireFormat", "MetricCatalog",
             "ClusterHealth", "RaftCore", "Exposition", "ScrapeRendering", "StatusDocuments", "StatusPage", "ExporterConfiguration",
-            "WebSecurity", "WatchList", "TargetProbes",
+            "WebSecurity", "WatchList", "TargetProbes", "Redaction",
         ],
         products: nio + log + lifecycle),
     Module(
@@ -102,7 +104,7 @@ let heavy: [Module] = [
     // What only C learns when a process starts: its arguments where /proc is not mounted, and which standard descriptors are missing.
     Module("CProcessStart", kind: .c),
     Module(
-        "quorum-exporter", ["ExporterNode", "OperatorCommands", "DemoCluster", "ExporterConfiguration", "CProcessStart"],
+        "quorum-exporter", ["ExporterNode", "OperatorCommands", "DemoCluster", "ExporterConfiguration", "CProcessStart", "Redaction"],
         products: [("ArgumentParser", "swift-argument-parser")], kind: .executable),
     Module("WireFormatTests", ["WireFormat", "RaftCore", "ClusterHealth"], kind: .test),
     Module("NodeReplicaTests", ["NodeReplica", "WireFormat", "RaftCore", "ClusterHealth"], kind: .test),
@@ -276,7 +278,7 @@ func target(of module: Module) -> Target {
         // Read by path: expected scrapes, scenarios with their transcripts, and bytes of earlier builds.
         let folders = [
             "MetricCatalogTests": ["Golden"], "RaftCoreTests": ["Scenarios"], "ClusterSimulatorTests": ["Stories"],
-            "WireFormatTests": ["Fixtures"], "LogStorageTests": ["Fixtures"],
+            "WireFormatTests": ["Fixtures"], "LogStorageTests": ["Fixtures"], "EndToEndTests": ["Compatibility"],
         ]
         let exclude = folders[module.name] ?? []
         let path = module.name == entryPoint.name ? "Tests/EntryPoint/\(module.name)" : nil

@@ -51,6 +51,7 @@ extension PeerLink {
         guard case .greeting(let connection) = state, !connection.isFinished, let hello = connection.greeted else { return }
         connection.opened(frameLimit: frameLimit)
         learned = hello.incarnation
+        if !hello.telemetryPath.isEmpty { telemetryPath = hello.telemetryPath }
         failureLogged = false
         problem = nil
         state = .open(connection, hello)

@@ -21,6 +21,7 @@ extension PeerLink {
         result.endpoint.name = endpoint.name ?? openHello?.memberName
         result.outboundOpen = openHello != nil
         result.programVersion = openHello?.programVersion
+        result.telemetryPath = telemetryPath
         result.problem = problem
         result.inboundOpen = inboundOpen
         result.roundTrip = roundTrip

@@ -25,6 +25,8 @@ final class PeerLink {
     var failureLogged = false
     /// Why the last dial failed or the last connection ended; nil while one is open.
     var problem: String?
+    /// From the last accepted hello that had one. It outlasts the connection.
+    var telemetryPath: String?
 
     enum State {
         /// Before the first dial, and once stopped.

@@ -20,6 +20,8 @@ public struct TransportStatistics: Equatable, Sendable {
         public var inboundOpen = false
         /// The program's version that the peer's hello told; nil while the dialled connection is not established.
         public var programVersion: String?
+        /// The path of its metrics, as it last announced it.
+        public var telemetryPath: String?
         /// Why the dialled connection is not established, in plain words; nil while it is, and before the first dial has ended.
         public var problem: String?
         /// The latest ping's.

@@ -1,3 +1,5 @@
+import Redaction
+
 /// Everything that is wrong with a start: all mistakes at once, so that nobody mends them one start at a time.
 public struct ConfigurationMistakes: Error, Equatable, Sendable, CustomStringConvertible {
     /// One line a mistake, never empty: `file:line:column: key`, `--flag` or `VARIABLE`, then the value found and what is allowed.
@@ -7,7 +9,7 @@ public struct ConfigurationMistakes: Error, Equatable, Sendable, CustomStringCon
     /// Mistakes that show only beside what the node has stored.
     ///
     /// - Parameter lines: one a mistake, at least one.
-    public init(lines: [String]) { self.lines = lines }
+    public init(lines: [String]) { self.lines = lines.map(Redaction.text) }
 
     /// The exit status of a process whose configuration is mistaken.
     public static let exitStatus: Int32 = 2
@@ -67,6 +69,7 @@ enum MistakeText {
     static func plain(_ value: String) -> String { shown(value, escaping: []) }
 
     private static func shown(_ value: String, escaping special: [Unicode.Scalar]) -> String {
+        let value = Redaction.invalidValue(value)
         var text = ""
         for scalar in value.unicodeScalars.prefix(maximumShownCharacters) {
             if special.contains(scalar) {

@@ -111,7 +111,10 @@ struct WebFileReader {
             let colon = entry.value.lastIndex(of: ":") ?? entry.value.startIndex
             let name = String(entry.value[..<colon])
             let hash = String(entry.value[colon...].dropFirst())
-            if name.isEmpty || name.contains(":") {
+            if let end = name.firstIndex(of: ":"), let problem = BcryptHash.problem(of: hash) {
+                // A plain password may have colons, so the rest of this name may be a part of it.
+                settings.note("\(entry.place): the password of \(MistakeText.quoted(String(name[..<end]))) \(problem)")
+            } else if name.isEmpty || name.contains(":") {
                 settings.note("\(entry.place): \(MistakeText.quoted(name)) is not a user's name; allowed: a text without a colon")
             } else if let problem = BcryptHash.problem(of: hash) {
                 // The hash itself stays out of logs.

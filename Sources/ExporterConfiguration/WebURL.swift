@@ -4,6 +4,8 @@ public struct WebURL: Equatable, Sendable {
     public let scheme: String
     /// `host` or `host:port`, an IPv6 address in brackets.
     public let authority: String
+    /// Empty, or begins with `/` and does not end with one. Percent-encoded as it was written.
+    public let path: String
 
     /// Nil for anything but `http://host:port` and `https://host:port`, each with an optional path.
     public init?(_ text: String) {
@@ -13,6 +15,7 @@ public struct WebURL: Equatable, Sendable {
             guard parts.count >= 2 else { return nil }
             scheme = String(parts[0].dropLast())
             authority = String(parts[1])
+            path = String(url[parts[1].endIndex...])
         } catch {
             return nil
         }

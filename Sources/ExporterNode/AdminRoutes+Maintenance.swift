@@ -2,6 +2,7 @@ import ClusterHealth
 import MetricsServer
 import NodeReplica
 import RaftCore
+import Redaction
 import StatusDocuments
 import WireFormat
 
@@ -112,7 +113,7 @@ extension AdminRoutes {
         guard let text, let seconds = UInt64(text), (1...maximumMaintenanceSeconds).contains(seconds) else {
             return .failure(Mistake(text: "for: \(text ?? "nothing") is not a number of seconds from 1 to \(maximumMaintenanceSeconds)"))
         }
-        guard let reason = reason?.printable, reason.contains(where: { $0 != " " }) else {
+        guard let reason = reason.map(Redaction.text)?.printable, reason.contains(where: { $0 != " " }) else {
             return .failure(Mistake(text: "reason: missing; say what is done to the member"))
         }
         let limit = Membership.Maintenance.maximumReasonBytes

@@ -3,6 +3,7 @@ import Foundation
 import MetricsServer
 import NodeReplica
 import RaftCore
+import Redaction
 import StatusDocuments
 import WireFormat
 
@@ -60,10 +61,13 @@ extension AdminRoutes {
         var targets: [Target] = []
         targets.reserveCapacity(document.targets.count)
         for item in document.targets {
+            if hasUser(item.address) {
+                return .failure(Mistake(text: "\(Redaction.invalidValue(item.address)) has a user name in it; allowed: a URL without one"))
+            }
             guard let probe = Target.Probe.allCases.first(where: { $0.label == item.probe }) else {
                 return .failure(Mistake(text: "\(item.name): the probe is \"\(item.probe)\"; allowed are tcp, http and icmp"))
             }
-            let labels = item.labels.labels.map { Target.Label(name: $0.name, value: $0.value) }
+            let labels = item.labels.labels.map { Target.Label(name: $0.name, value: Redaction.text($0.value)) }
             targets.append(Target(name: item.name, address: item.address, probe: probe, labels: labels))
         }
         let list = TargetList(targets)
@@ -75,6 +79,13 @@ extension AdminRoutes {
                 ))
         }
         return .success(list)
+    }
+
+    /// Whether an `@` comes before the path, or after a password with an unescaped `/` that looks like an invalid port.
+    private static func hasUser(_ address: String) -> Bool {
+        guard address.utf8.contains(UInt8(ascii: "@")) else { return false }
+        guard let url = URLComponents(string: address), url.host != nil else { return true }
+        return url.user != nil || url.password != nil
     }
 }
 

@@ -2,6 +2,7 @@ import Foundation
 import MetricsServer
 import NodeReplica
 import RaftCore
+import Redaction
 import StatusDocuments
 import WireFormat
 
@@ -72,6 +73,9 @@ struct AdminRoutes: Sendable {
     private func newcomer(_ name: String, at address: String, replacing old: Membership.Member?) async -> Result<
         Membership.Member, HTTPError
     > {
+        guard !address.contains("@") else {
+            return .failure(refusal(409, "no_such_node", "the address has a user name in it; allowed: host:port"))
+        }
         guard listensForMembers else {
             return .failure(
                 refusal(
@@ -177,7 +181,7 @@ struct AdminRoutes: Sendable {
     }
 
     func refusal(_ status: Int, _ error: String, _ message: String) -> HTTPError {
-        HTTPError(status: status, document: ErrorDocument(error: error, message: message))
+        HTTPError(status: status, document: ErrorDocument(error: error, message: Redaction.text(message)))
     }
 
     func refused(_ refusal: HTTPError) throws -> WebResponse { try json(refusal.document, status: refusal.status) }

@@ -1,5 +1,6 @@
 import ClusterHealth
 import RaftCore
+import Redaction
 import StatusDocuments
 
 extension Documents {
@@ -67,8 +68,9 @@ extension Documents {
         let isUp = view.roster.isBlind || row.hasNoData ? nil : row.isUp
         let maintenance = view.clusterTime.flatMap { view.roster.maintenance(of: row.id, at: $0) }
         return TargetDocument(
-            name: target.name, address: target.address, probe: target.probe.label, labels: document(target.labels), state: state.label,
-            isUp: isUp, since: isUp == nil ? nil : timestamp(row.sinceWall), reason: isUp == false ? row.problem?.label : nil,
+            name: target.name, address: Redaction.text(target.address), probe: target.probe.label, labels: document(target.labels),
+            state: state.label, isUp: isUp, since: isUp == nil ? nil : timestamp(row.sinceWall),
+            reason: isUp == false ? row.problem?.label : nil,
             isFlapping: view.clusterTime.map(row.isFlapping) ?? false,
             transitions: [
                 TransitionCountDocument(to: TargetState.up.label, count: UInt64(row.timesUp)),

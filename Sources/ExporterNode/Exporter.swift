@@ -179,10 +179,12 @@ public enum Exporter {
     }
 
     static func hello(_ configuration: NodeConfiguration, own: Membership.Member, clusterID: ClusterID?, boot: BootID) -> Hello {
-        Hello(
+        var hello = Hello(
             protocolVersion: Hello.protocolVersions.upperBound, clusterName: configuration.cluster.name,
             clusterID: clusterID, memberName: own.name, incarnation: own.id, boot: boot, programVersion: BuildInfo.version,
             listenAddress: own.address, webURL: own.webURL, kind: .node, bootstrapped: clusterID != nil)
+        hello.telemetryPath = configuration.web.telemetryPath
+        return hello
     }
 
     /// A node that founded a cluster of its own does not become part of another by a flag: its log and theirs would contradict.

@@ -2,6 +2,7 @@ import ExporterConfiguration
 import Foundation
 import Glibc
 import Logging
+import Redaction
 import StatusDocuments
 import Synchronization
 
@@ -85,7 +86,7 @@ extension NodeConfiguration.Log.Format {
     /// A whole line with its time.
     func line(level: NodeConfiguration.Log.Level, message: String, _ fields: [(String, String)]) -> String {
         let time = Date().formatted(Date.ISO8601FormatStyle(includingFractionalSeconds: true))
-        let all = [("ts", time), ("level", level.rawValue), ("msg", message)] + fields
+        let all = [("ts", time), ("level", level.rawValue), ("msg", Redaction.text(message))] + fields.map { ($0.0, Redaction.text($0.1)) }
         switch self {
         case .logfmt: return all.map(logfmt).joined(separator: " ") + "\n"
         case .json: return "{" + all.map(json).joined(separator: ",") + "}\n"

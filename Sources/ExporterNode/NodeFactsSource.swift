@@ -73,6 +73,13 @@ struct NodeFactsSource: Sendable {
         return Dictionary(pairs) { first, _ in first }
     }
 
+    /// The paths of the metrics that peers have announced since this process started.
+    func peerTelemetryPaths() async throws -> [NodeID: String] {
+        try await transport.statistics().peers.reduce(into: [:]) { paths, peer in
+            if let id = peer.endpoint.id, let path = peer.telemetryPath { paths[id] = path }
+        }
+    }
+
     func links(_ snapshot: ReplicaSnapshot, _ statistics: TransportStatistics) -> NodeMap<NodeFacts.LinkFacts> {
         var links = NodeMap<NodeFacts.LinkFacts>()
         for member in snapshot.status.membership?.members ?? [] where member.id != snapshot.status.id {

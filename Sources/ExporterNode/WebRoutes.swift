@@ -44,7 +44,8 @@ struct WebRoutes: Sendable {
         let outcome = await prove(request)
         let snapshot = picture(outcome)
         let view = viewFacts(outcome)
-        let node = try await facts.facts(snapshot, servesView: view != nil)
+        var node = try await facts.facts(snapshot, servesView: view != nil)
+        node.targetListRefused = await driver.errors(of: facts.ownList).map { !$0.isEmpty }
         return try await scrape(node: node, view: view, request)
     }
 
@@ -132,7 +133,9 @@ struct WebRoutes: Sendable {
             response.headers.append(("Retry-After", "1"))
             return response
         }
-        return try json(DiscoveryTarget.all(membership.members, clusterName: documents.clusterName))
+        // A peer that has announced no path most likely has the same flags as this node.
+        let paths = try await facts.peerTelemetryPaths()
+        return try json(DiscoveryTarget.all(membership.members, clusterName: documents.clusterName) { paths[$0] ?? telemetryPath })
     }
 
     private func ready(_ request: WebRequest) async throws -> WebResponse {
@@ -153,6 +156,7 @@ struct WebRoutes: Sendable {
             document.peers[position].hasLostStore = true
         }
         document.targets?.obstacle = facts.watcher.obstacle(in: snapshot.view.roster)
+        if let errors = await driver.errors(of: facts.ownList), !errors.isEmpty { document.targetListErrors = errors }
         // Last: it names the nodes that are waited for.
         let now = SystemClock.moment()
         document.headline = HeadlineDocument(
@@ -189,7 +193,7 @@ struct WebRoutes: Sendable {
 
     private func page(_ request: WebRequest) -> WebResponse {
         var random = SystemRandomNumberGenerator()
-        let page = StatusPage(nonce: String(random.next(), radix: 36) + String(random.next(), radix: 36))
+        let page = StatusPage(nonce: String(random.next(), radix: 36) + String(random.next(), radix: 36), telemetryPath: telemetryPath)
         var response = WebResponse.html(page.html)
         response.headers += [("Content-Security-Policy", page.securityPolicy), ("Referrer-Policy", "no-referrer")]
         return response
@@ -209,15 +213,24 @@ struct DiscoveryTarget: Encodable, Equatable {
 
     /// The members in the order of their names. One whose web address cannot be used is left out: it was chosen by that member, and
     /// Prometheus would go wherever it points.
-    static func all(_ members: [Membership.Member], clusterName: String) -> [DiscoveryTarget] {
-        members.sorted { $0.name < $1.name }.compactMap { member in
+    static func all(
+        _ members: [Membership.Member], clusterName: String, telemetryPath: (NodeID) -> String = { _ in "/metrics" }
+    ) -> [DiscoveryTarget] {
+        let urls = members.compactMap { WebURL($0.webURL) }
+        return members.sorted { $0.name < $1.name }.compactMap { member in
             guard let url = WebURL(member.webURL) else { return nil }
-            return DiscoveryTarget(
-                targets: [url.authority],
-                labels: [
-                    "__scheme__": url.scheme, "__meta_quorum_member": member.name, "__meta_quorum_role": member.role.label,
-                    "__meta_quorum_cluster": clusterName,
-                ])
+            var labels = [
+                "__scheme__": url.scheme, "__meta_quorum_member": member.name, "__meta_quorum_role": member.role.label,
+                "__meta_quorum_cluster": clusterName,
+            ]
+            // Prometheus encodes the path itself. The default is left out, because the label overrides the job's `metrics_path`.
+            let path = (url.path.removingPercentEncoding ?? url.path) + telemetryPath(member.id)
+            if path != "/metrics" { labels["__metrics_path__"] = path }
+            // Nodes behind one proxy would otherwise write to the same series.
+            if urls.contains(where: { $0.authority == url.authority && $0.path != url.path }) {
+                labels["instance"] = url.authority + url.path
+            }
+            return DiscoveryTarget(targets: [url.authority], labels: labels)
         }
     }
 }

@@ -1,6 +1,7 @@
 import ClusterHealth
 public import Exposition
 import RaftCore
+import Redaction
 
 extension Catalog {
     /// The series of single targets: for any targets the same families in the same order, some without series.
@@ -74,7 +75,7 @@ private struct TargetSamples {
         transitions.append(Sample(labels.adding(TargetSamples.toUp), .unsigned(UInt64(facts.timesUp))))
         transitions.append(Sample(labels.adding(TargetSamples.toDown), .unsigned(UInt64(facts.timesDown))))
         if let problem = facts.problem {
-            let reason = labels.adding(Labels(("reason", problem.label), ("address", facts.target.address)))
+            let reason = labels.adding(Labels(("reason", problem.label), ("address", Redaction.text(facts.target.address))))
             downInfo.append(
                 Sample(reason.adding(facts.target.labels, besides: ["member", "role", "reason", "address"]), .unsigned(1)))
         }

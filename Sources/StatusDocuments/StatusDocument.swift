@@ -35,6 +35,8 @@ public struct StatusDocument: Codable, Equatable, Sendable {
     public var waitingFor: [WaitingDocument]?
     /// The watched servers; absent while none was ever watched.
     public var targets: TargetsSummaryDocument?
+    /// Why this node's own target list is refused, each error with its file and line; absent when it is not.
+    public var targetListErrors: [String]?
 
     /// The keys as written.
     enum CodingKeys: String, CodingKey {
@@ -48,6 +50,7 @@ public struct StatusDocument: Codable, Equatable, Sendable {
         case isReady = "ready"
         case isServing = "serving"
         case waitingFor = "waiting_for"
+        case targetListErrors = "target_list_errors"
     }
 
     public init(

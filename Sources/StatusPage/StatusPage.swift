@@ -12,9 +12,13 @@ public struct StatusPage: Sendable {
     /// Allows the scripts and the style that carry the nonce, requests to the node itself, and nothing else.
     public let securityPolicy: String
 
-    /// - Parameter nonce: random letters and digits, different for each answer.
-    public init(nonce: String) {
-        html = Array(StatusPage.template.joined(separator: nonce).utf8)
+    /// - Parameters:
+    ///   - nonce: random letters and digits, different for each answer.
+    ///   - telemetryPath: where the links to the metrics lead. It begins with `/` and has nothing that HTML must escape.
+    public init(nonce: String, telemetryPath: String = "/metrics") {
+        var page = StatusPage.template.joined(separator: nonce)
+        if telemetryPath != "/metrics" { page.replace(#"href="metrics""#, with: #"href=".\#(telemetryPath)""#) }
+        html = Array(page.utf8)
         securityPolicy = """
             default-src 'none'; script-src 'nonce-\(nonce)'; style-src 'nonce-\(nonce)'; connect-src 'self'; img-src data:; \
             base-uri 'none'; form-action 'none'; frame-ancestors 'none'

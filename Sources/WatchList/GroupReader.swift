@@ -1,4 +1,5 @@
 import ClusterHealth
+import Redaction
 
 /// Makes targets of a file's groups.
 struct GroupReader {
@@ -91,6 +92,10 @@ struct GroupReader {
             let probe = settings.probe ?? (written.isURL ? .http : .tcp)
             let address = written.address(for: probe, scheme: settings.scheme, path: settings.path)
             let target = Target(name: settings.member ?? text, address: address, probe: probe, labels: settings.labels)
+            if Redaction.text(target.name) != target.name {
+                notes.warn(
+                    element.place, "\(text.quoted) has a secret that its name shows in the metrics; name it with the label member")
+            }
             targets.append(PlacedTarget(target: target, place: element.place))
         } catch {
             notes.refuse(element.place, "\(text.quoted) \(error.found); allowed: \(error.allowed)")

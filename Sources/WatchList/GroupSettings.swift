@@ -1,4 +1,5 @@
 import ClusterHealth
+import Redaction
 
 /// The labels of a group, sorted by their use.
 struct GroupSettings {
@@ -51,7 +52,11 @@ struct GroupSettings {
         var texts: [String: Text] = [:]
         for entry in entries {
             switch entry.value.content {
-            case .text(let text) where !text.isEmpty: texts[entry.key] = Text(text: text, place: entry.place)
+            case .text(let text) where !text.isEmpty:
+                // Labels with two underscores are not shown, and the probe needs its path as written.
+                let shown = entry.key.hasPrefix("__") ? text : Redaction.text(text)
+                if shown != text { notes.warn(entry.place, "the label \(entry.key.quoted) has credentials, which are masked") }
+                texts[entry.key] = Text(text: shown, place: entry.place)
             case .text, .nothing: texts[entry.key] = nil
             case .list, .map:
                 notes.refuse(entry.value.place, "the label \(entry.key.quoted) has several values; allowed: one text")

@@ -1,7 +1,10 @@
+import Redaction
+
 extension String {
-    /// In double quotes, on one line whatever it contains, and cut when it is long.
+    /// In double quotes, on one line whatever it contains, without credentials, and cut when it is long.
     var quoted: String {
         let limit = 120
-        return unicodeScalars.count <= limit ? debugDescription : String(String(unicodeScalars.prefix(limit))).debugDescription + "…"
+        let shown = Redaction.invalidValue(self).unicodeScalars
+        return String(shown.prefix(limit)).debugDescription + (shown.count > limit ? "…" : "")
     }
 }

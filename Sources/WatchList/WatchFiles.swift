@@ -1,4 +1,5 @@
 public import ClusterHealth
+import Redaction
 
 /// The files that list the watched servers, in the format of Prometheus's `file_sd_configs`.
 ///
@@ -35,6 +36,8 @@ public struct WatchedServers: Equatable, Sendable {
     public let list: TargetList
     /// One line each: place, finding, consequence.
     public let warnings: [String]
+    /// `file:line:column` by name, for the targets whose name a member could have too.
+    public let locations: [String: String]
 }
 
 /// The reasons why a list cannot be used.
@@ -60,10 +63,11 @@ private struct ListMerger {
     ///
     /// - Parameter isOnlyHope: whether the other patterns have no file either.
     mutating func isMissing(_ pattern: String, isOnlyHope: Bool) {
+        let shown = Redaction.invalidValue(pattern)
         if isOnlyHope || !pattern.contains(where: "*?[".contains) {
-            mistakes.add(pattern, "no file has this name; allowed: a file with groups of targets, or with [] for an empty list")
+            mistakes.add(shown, "no file has this name; allowed: a file with groups of targets, or with [] for an empty list")
         } else {
-            warnings.add(pattern, "no file has this name")
+            warnings.add(shown, "no file has this name")
         }
     }
 
@@ -109,6 +113,7 @@ private struct ListMerger {
                 "have \(size) bytes of names, addresses and labels; allowed: at most \(TargetList.maximumBytes)")
         }
         guard mistakes.isEmpty else { throw WatchMistakes(lines: mistakes.lines) }
-        return WatchedServers(list: TargetList(targets), warnings: warnings.lines)
+        let locations = known.filter { !$0.key.utf8.contains(UInt8(ascii: ":")) }.mapValues(\.place)
+        return WatchedServers(list: TargetList(targets), warnings: warnings.lines, locations: locations)
     }
 }

@@ -38,6 +38,8 @@ public struct Hello: Equatable, Sendable {
     public var listenAddress: String
     /// Where its web endpoint is reached; may be empty.
     public var webURL: String
+    /// The path of its metrics, below `webURL`; empty from an older program.
+    public var telemetryPath = ""
     public var kind: MemberKind
     /// Whether its store has ever belonged to a bootstrapped cluster.
     public var bootstrapped: Bool

@@ -61,6 +61,7 @@ public enum FrameCoding {
         wire.programVersion = hello.programVersion
         wire.listenAddress = hello.listenAddress
         wire.webURL = hello.webURL
+        wire.telemetryPath = hello.telemetryPath
         wire.kind = wireCase(hello.kind)
         wire.bootstrapped = hello.bootstrapped
         wire.asksToJoin = hello.asksToJoin
@@ -84,6 +85,7 @@ public enum FrameCoding {
             webURL: try checkedText(wire.webURL, "hello.web_url", limit: WireLimits.textBytes),
             kind: try checkedCase(wire.kind, "hello.kind"),
             bootstrapped: wire.bootstrapped, asksToJoin: wire.asksToJoin)
+        hello.telemetryPath = try checkedText(wire.telemetryPath, "hello.telemetry_path", limit: WireLimits.textBytes)
         hello.floors = try readFloors(wire.floors, "hello.floors")
         try checkedCount(wire.voters.count, "hello.voters", limit: WireLimits.nodes)
         hello.voters = wire.voters.map { NodeID($0) }

@@ -2,6 +2,7 @@ import ArgumentParser
 import CProcessStart
 import Glibc
 import OperatorCommands
+import Redaction
 
 /// The program: arguments to commands, errors to exit statuses, nothing else.
 @main
@@ -12,7 +13,7 @@ enum Main {
         do {
             let arguments = CommandRouting.withCommand(Array(arguments.dropFirst()))
             if let problem = CommandRouting.unknownCommand(in: arguments, of: QuorumExporter.self) {
-                StandardError.write(problem)
+                StandardError.write(Redaction.message(problem, about: arguments))
                 exit(CommandRouting.usageExitStatus)
             }
             try await run(QuorumExporter.parseAsRoot(arguments))
@@ -43,8 +44,9 @@ enum Main {
 
     /// Usage errors end with 2, as all mistakes of a start do, and not with 64.
     private static func leave(_ error: any Error, _ text: String) -> Never {
-        guard QuorumExporter.exitCode(for: error) == .validationFailure else { QuorumExporter.exit(withError: error) }
-        StandardError.write(text)
-        exit(CommandRouting.usageExitStatus)
+        let code = QuorumExporter.exitCode(for: error)
+        guard !code.isSuccess, !(error is ExitCode) else { QuorumExporter.exit(withError: error) }
+        StandardError.write(Redaction.message(text, about: arguments))
+        exit(code == .validationFailure ? CommandRouting.usageExitStatus : code.rawValue)
     }
 }

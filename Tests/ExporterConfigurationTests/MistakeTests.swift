@@ -121,7 +121,7 @@ import Testing
     }
 
     @Test(arguments: [
-        ("web.external-url", "ftp://x"), ("web.external-url", "http://"), ("web.external-url", "http://u@x"),
+        ("web.external-url", "ftp://x"), ("web.external-url", "http://"), ("web.external-url", "http://xxxxx@x"),
         ("web.external-url", "http://x:0"), ("web.external-url", "http://x?y"), ("web.telemetry-path", "metrics"),
         ("web.telemetry-path", "/a b"), ("web.telemetry-path", "//"), ("web.telemetry-path", "/a/../b"), ("web.telemetry-path", "/"),
         ("web.telemetry-path", "/http_sd"), ("web.telemetry-path", "/cluster/metrics"), ("web.telemetry-path", "/api/v1/status"),

@@ -14,6 +14,8 @@ import Testing
         #expect(targets.map(\.targets) == [["[::1]:10310"], ["b.example:9443"]])
         #expect(targets.map { $0.labels["__scheme__"] } == ["http", "https"])
         #expect(targets.map { $0.labels["__meta_quorum_member"] } == ["a", "b"])
+        #expect(targets.map { $0.labels["__metrics_path__"] } == [nil, "/quorum/metrics"])
+        #expect(targets.allSatisfy { $0.labels["instance"] == nil })
     }
 
     @Test(arguments: [

@@ -35,10 +35,11 @@ import WireFormat
 
         for clusterID in [nil, ClusterID(high: 1, low: 2)] {
             let hello = Exporter.hello(configuration, own: own, clusterID: clusterID, boot: BootID(3))
-            let expected = Hello(
+            var expected = Hello(
                 protocolVersion: Hello.protocolVersions.upperBound, clusterName: "test", clusterID: clusterID, memberName: "a",
                 incarnation: NodeID(7), boot: BootID(3), programVersion: BuildInfo.version, listenAddress: reached,
                 webURL: "http://a.example:9", kind: .node, bootstrapped: clusterID != nil)
+            expected.telemetryPath = "/metrics"
             #expect(hello == expected)
         }
     }

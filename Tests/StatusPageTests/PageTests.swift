@@ -15,6 +15,11 @@ import Testing
         #expect(!page.securityPolicy.contains("unsafe"))
     }
 
+    @Test func `links to the metrics follow the telemetry path`() {
+        let text = String(decoding: StatusPage(nonce: "n", telemetryPath: "/own/numbers").html, as: UTF8.self)
+        #expect(text.contains(#"href="./own/numbers""#) && !text.contains(#"href="metrics""#))
+    }
+
     @Test func `worst first, with the last hour, the minutes without a view and the end of a maintenance`() async throws {
         var cluster = ExampleCluster(7, seenFrom: "b")
         cluster.transition("c", "up", "down", reason: "refused", secondsAgo: 1_500)

@@ -2,6 +2,7 @@ import ClusterHealth
 import HealthProbes
 import Logging
 import NodeReplica
+import RaftCore
 import ServiceLifecycle
 import Synchronization
 import WatchList
@@ -61,28 +62,55 @@ struct OwnListService: Service {
     }
 }
 
+extension NodeDriver {
+    /// As `OwnListFiles.errors`, with what the cluster has said.
+    func errors(of files: OwnListFiles) -> [String]? {
+        files.errors(refusal: node.ownListRefusal, members: snapshot.status.membership?.members.map(\.name) ?? [])
+    }
+}
+
 /// The files with this node's own list.
 final class OwnListFiles: Sendable {
+    private let patterns: [String]
     private let files: Mutex<WatchedFiles>
     private let state = Mutex(State())
 
     private struct State {
         /// Of the last good list; nil before the first.
         var digest: UInt64?
-        /// Whether the last reading has found a mistake.
-        var hasMistake = false
+        /// Of the last good list, as in `WatchedServers`.
+        var locations: [String: String] = [:]
+        /// What the last reading has found.
+        var errors: [String] = []
         /// The result of the last reading, until somebody takes it.
         var newest: Result<WatchedServers, WatchMistakes>?
     }
 
     /// - Parameter patterns: paths of files, in which `*` stands for any part of a name.
-    init(patterns: [String]) { files = Mutex(WatchedFiles(patterns: patterns)) }
+    init(patterns: [String]) {
+        self.patterns = patterns
+        files = Mutex(WatchedFiles(patterns: patterns))
+    }
 
     /// Whether the files have another content than the list in force, or a mistake. Nil before the first reading.
     ///
     /// - Parameter digest: of the list in force.
     func differ(from digest: UInt64?) -> Bool? {
-        state.withLock { state in state.hasMistake ? true : state.digest.map { $0 != digest } }
+        state.withLock { state in state.errors.isEmpty ? state.digest.map { $0 != digest } : true }
+    }
+
+    /// Why the reader or the cluster refuses the files; empty when neither does. Nil before the first reading.
+    ///
+    /// - Parameters:
+    ///   - refusal: the cluster's reason, which names no file.
+    ///   - members: their names, which no target may have.
+    func errors(refusal: String?, members: [String]) -> [String]? {
+        let known = state.withLock { $0 }
+        guard known.errors.isEmpty else { return known.errors }
+        guard known.digest != nil else { return nil }
+        guard let refusal else { return [] }
+        let clashes = members.compactMap { name in known.locations[name].map { "\($0): \(OperatorWords.reason(.nameOfMember(name)))" } }
+        return clashes.isEmpty ? ["\(patterns.joined(separator: ", ")): \(refusal)"] : clashes
     }
 
     /// Reads the files when they have changed. Waits for the disk.
@@ -91,8 +119,8 @@ final class OwnListFiles: Sendable {
         state.withLock { state in
             state.newest = result
             switch result {
-            case .success(let servers): (state.digest, state.hasMistake) = (servers.list.digest, false)
-            case .failure: state.hasMistake = true
+            case .success(let servers): (state.digest, state.locations, state.errors) = (servers.list.digest, servers.locations, [])
+            case .failure(let mistakes): state.errors = mistakes.lines
             }
         }
     }

@@ -46,6 +46,12 @@ struct OwnList: Equatable, Sendable {
 }
 
 extension Node {
+    /// Why the cluster refuses this node's list; nil when it does not.
+    public var ownListRefusal: String? {
+        // A refusal may arrive after the files have gone back to a content that the cluster knows.
+        published.view.roster.files[own.id] == ownList.content?.digest ? nil : ownList.refusal
+    }
+
     /// Tells the leader about this node's list, unless the cluster knows its content already.
     mutating func tellOwnList() {
         guard let content = ownList.content, !ownList.isBeingSent, published.caughtUp, published.status.leader != nil,

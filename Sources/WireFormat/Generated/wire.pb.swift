@@ -462,58 +462,106 @@ nonisolated struct WireFrame: Sendable {
 }
 
 /// The first frame of each side.
-nonisolated struct WireHello: Sendable {
+nonisolated struct WireHello: @unchecked Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
-  var protocolVersion: UInt32 = 0
+  var protocolVersion: UInt32 {
+    get {_storage._protocolVersion}
+    set {_uniqueStorage()._protocolVersion = newValue}
+  }
 
-  var clusterName: String = String()
+  var clusterName: String {
+    get {_storage._clusterName}
+    set {_uniqueStorage()._clusterName = newValue}
+  }
 
   /// Absent before the member's first membership entry.
   var clusterID: WireClusterIdentity {
-    get {_clusterID ?? WireClusterIdentity()}
-    set {_clusterID = newValue}
+    get {_storage._clusterID ?? WireClusterIdentity()}
+    set {_uniqueStorage()._clusterID = newValue}
   }
   /// Returns true if `clusterID` has been explicitly set.
-  var hasClusterID: Bool {self._clusterID != nil}
+  var hasClusterID: Bool {_storage._clusterID != nil}
   /// Clears the value of `clusterID`. Subsequent reads from it will return its default value.
-  mutating func clearClusterID() {self._clusterID = nil}
+  mutating func clearClusterID() {_uniqueStorage()._clusterID = nil}
 
-  var memberName: String = String()
+  var memberName: String {
+    get {_storage._memberName}
+    set {_uniqueStorage()._memberName = newValue}
+  }
 
-  var incarnation: UInt64 = 0
+  var incarnation: UInt64 {
+    get {_storage._incarnation}
+    set {_uniqueStorage()._incarnation = newValue}
+  }
 
-  var boot: UInt64 = 0
+  var boot: UInt64 {
+    get {_storage._boot}
+    set {_uniqueStorage()._boot = newValue}
+  }
 
-  var programVersion: String = String()
+  var programVersion: String {
+    get {_storage._programVersion}
+    set {_uniqueStorage()._programVersion = newValue}
+  }
 
-  var listenAddress: String = String()
+  var listenAddress: String {
+    get {_storage._listenAddress}
+    set {_uniqueStorage()._listenAddress = newValue}
+  }
 
-  var webURL: String = String()
+  var webURL: String {
+    get {_storage._webURL}
+    set {_uniqueStorage()._webURL = newValue}
+  }
 
-  var kind: WireMemberKind = .unspecified
+  var kind: WireMemberKind {
+    get {_storage._kind}
+    set {_uniqueStorage()._kind = newValue}
+  }
 
-  var bootstrapped: Bool = false
+  var bootstrapped: Bool {
+    get {_storage._bootstrapped}
+    set {_uniqueStorage()._bootstrapped = newValue}
+  }
 
   /// It asks to be taken in, and was never a member as far as it knows.
-  var asksToJoin: Bool = false
+  var asksToJoin: Bool {
+    get {_storage._asksToJoin}
+    set {_uniqueStorage()._asksToJoin = newValue}
+  }
 
   /// Ascending by member.
-  var floors: [WireFloor] = []
+  var floors: [WireFloor] {
+    get {_storage._floors}
+    set {_uniqueStorage()._floors = newValue}
+  }
 
   /// Those of the sender's governing configuration.
-  var voters: [UInt64] = []
+  var voters: [UInt64] {
+    get {_storage._voters}
+    set {_uniqueStorage()._voters = newValue}
+  }
 
   /// What the sender's program understands: see FeatureLevel.
-  var featureLevel: UInt32 = 0
+  var featureLevel: UInt32 {
+    get {_storage._featureLevel}
+    set {_uniqueStorage()._featureLevel = newValue}
+  }
+
+  /// The path of the sender's metrics, below web_url. Empty from older programs.
+  var telemetryPath: String {
+    get {_storage._telemetryPath}
+    set {_uniqueStorage()._telemetryPath = newValue}
+  }
 
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
   init() {}
 
-  fileprivate var _clusterID: WireClusterIdentity? = nil
+  fileprivate var _storage = unsafe _StorageClass.defaultInstance
 }
 
 /// A member has certainly stored the entries through an index, and known a term.
@@ -2702,103 +2750,174 @@ nonisolated extension WireFrame: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
 
 nonisolated extension WireHello: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".Hello"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}protocol_version\0\u{3}cluster_name\0\u{3}cluster_id\0\u{3}member_name\0\u{1}incarnation\0\u{1}boot\0\u{3}program_version\0\u{3}listen_address\0\u{3}web_url\0\u{1}kind\0\u{1}bootstrapped\0\u{3}asks_to_join\0\u{1}floors\0\u{1}voters\0\u{3}feature_level\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}protocol_version\0\u{3}cluster_name\0\u{3}cluster_id\0\u{3}member_name\0\u{1}incarnation\0\u{1}boot\0\u{3}program_version\0\u{3}listen_address\0\u{3}web_url\0\u{1}kind\0\u{1}bootstrapped\0\u{3}asks_to_join\0\u{1}floors\0\u{1}voters\0\u{3}feature_level\0\u{3}telemetry_path\0")
+
+  fileprivate class _StorageClass {
+    var _protocolVersion: UInt32 = 0
+    var _clusterName: String = String()
+    var _clusterID: WireClusterIdentity? = nil
+    var _memberName: String = String()
+    var _incarnation: UInt64 = 0
+    var _boot: UInt64 = 0
+    var _programVersion: String = String()
+    var _listenAddress: String = String()
+    var _webURL: String = String()
+    var _kind: WireMemberKind = .unspecified
+    var _bootstrapped: Bool = false
+    var _asksToJoin: Bool = false
+    var _floors: [WireFloor] = []
+    var _voters: [UInt64] = []
+    var _featureLevel: UInt32 = 0
+    var _telemetryPath: String = String()
+
+      // This property is used as the initial default value for new instances of the type.
+      // The type itself is protecting the reference to its storage via CoW semantics.
+      // This will force a copy to be made of this reference when the first mutation occurs;
+      // hence, it is safe to mark this as `nonisolated(unsafe)`.
+      static nonisolated(unsafe) let defaultInstance = _StorageClass()
+
+    private init() {}
+
+    init(copying source: _StorageClass) {
+      _protocolVersion = source._protocolVersion
+      _clusterName = source._clusterName
+      _clusterID = source._clusterID
+      _memberName = source._memberName
+      _incarnation = source._incarnation
+      _boot = source._boot
+      _programVersion = source._programVersion
+      _listenAddress = source._listenAddress
+      _webURL = source._webURL
+      _kind = source._kind
+      _bootstrapped = source._bootstrapped
+      _asksToJoin = source._asksToJoin
+      _floors = source._floors
+      _voters = source._voters
+      _featureLevel = source._featureLevel
+      _telemetryPath = source._telemetryPath
+    }
+  }
+
+  fileprivate mutating func _uniqueStorage() -> _StorageClass {
+    if !isKnownUniquelyReferenced(&_storage) {
+      _storage = _StorageClass(copying: _storage)
+    }
+    return _storage
+  }
 
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
-    while let fieldNumber = try decoder.nextFieldNumber() {
-      // The use of inline closures is to circumvent an issue where the compiler
-      // allocates stack space for every case branch when no optimizations are
-      // enabled. https://github.com/apple/swift-protobuf/issues/1034
-      switch fieldNumber {
-      case 1: try { try decoder.decodeSingularUInt32Field(value: &self.protocolVersion) }()
-      case 2: try { try decoder.decodeSingularStringField(value: &self.clusterName) }()
-      case 3: try { try decoder.decodeSingularMessageField(value: &self._clusterID) }()
-      case 4: try { try decoder.decodeSingularStringField(value: &self.memberName) }()
-      case 5: try { try decoder.decodeSingularFixed64Field(value: &self.incarnation) }()
-      case 6: try { try decoder.decodeSingularFixed64Field(value: &self.boot) }()
-      case 7: try { try decoder.decodeSingularStringField(value: &self.programVersion) }()
-      case 8: try { try decoder.decodeSingularStringField(value: &self.listenAddress) }()
-      case 9: try { try decoder.decodeSingularStringField(value: &self.webURL) }()
-      case 10: try { try decoder.decodeSingularEnumField(value: &self.kind) }()
-      case 11: try { try decoder.decodeSingularBoolField(value: &self.bootstrapped) }()
-      case 12: try { try decoder.decodeSingularBoolField(value: &self.asksToJoin) }()
-      case 13: try { try decoder.decodeRepeatedMessageField(value: &self.floors) }()
-      case 14: try { try decoder.decodeRepeatedFixed64Field(value: &self.voters) }()
-      case 15: try { try decoder.decodeSingularUInt32Field(value: &self.featureLevel) }()
-      default: break
+    _ = _uniqueStorage()
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      while let fieldNumber = try decoder.nextFieldNumber() {
+        // The use of inline closures is to circumvent an issue where the compiler
+        // allocates stack space for every case branch when no optimizations are
+        // enabled. https://github.com/apple/swift-protobuf/issues/1034
+        switch fieldNumber {
+        case 1: try { try decoder.decodeSingularUInt32Field(value: &_storage._protocolVersion) }()
+        case 2: try { try decoder.decodeSingularStringField(value: &_storage._clusterName) }()
+        case 3: try { try decoder.decodeSingularMessageField(value: &_storage._clusterID) }()
+        case 4: try { try decoder.decodeSingularStringField(value: &_storage._memberName) }()
+        case 5: try { try decoder.decodeSingularFixed64Field(value: &_storage._incarnation) }()
+        case 6: try { try decoder.decodeSingularFixed64Field(value: &_storage._boot) }()
+        case 7: try { try decoder.decodeSingularStringField(value: &_storage._programVersion) }()
+        case 8: try { try decoder.decodeSingularStringField(value: &_storage._listenAddress) }()
+        case 9: try { try decoder.decodeSingularStringField(value: &_storage._webURL) }()
+        case 10: try { try decoder.decodeSingularEnumField(value: &_storage._kind) }()
+        case 11: try { try decoder.decodeSingularBoolField(value: &_storage._bootstrapped) }()
+        case 12: try { try decoder.decodeSingularBoolField(value: &_storage._asksToJoin) }()
+        case 13: try { try decoder.decodeRepeatedMessageField(value: &_storage._floors) }()
+        case 14: try { try decoder.decodeRepeatedFixed64Field(value: &_storage._voters) }()
+        case 15: try { try decoder.decodeSingularUInt32Field(value: &_storage._featureLevel) }()
+        case 16: try { try decoder.decodeSingularStringField(value: &_storage._telemetryPath) }()
+        default: break
+        }
       }
     }
   }
 
   func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
-    // The use of inline closures is to circumvent an issue where the compiler
-    // allocates stack space for every if/case branch local when no optimizations
-    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
-    // https://github.com/apple/swift-protobuf/issues/1182
-    if self.protocolVersion != 0 {
-      try visitor.visitSingularUInt32Field(value: self.protocolVersion, fieldNumber: 1)
-    }
-    if !self.clusterName.isEmpty {
-      try visitor.visitSingularStringField(value: self.clusterName, fieldNumber: 2)
-    }
-    try { if let v = self._clusterID {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 3)
-    } }()
-    if !self.memberName.isEmpty {
-      try visitor.visitSingularStringField(value: self.memberName, fieldNumber: 4)
-    }
-    if self.incarnation != 0 {
-      try visitor.visitSingularFixed64Field(value: self.incarnation, fieldNumber: 5)
-    }
-    if self.boot != 0 {
-      try visitor.visitSingularFixed64Field(value: self.boot, fieldNumber: 6)
-    }
-    if !self.programVersion.isEmpty {
-      try visitor.visitSingularStringField(value: self.programVersion, fieldNumber: 7)
-    }
-    if !self.listenAddress.isEmpty {
-      try visitor.visitSingularStringField(value: self.listenAddress, fieldNumber: 8)
-    }
-    if !self.webURL.isEmpty {
-      try visitor.visitSingularStringField(value: self.webURL, fieldNumber: 9)
-    }
-    if self.kind != .unspecified {
-      try visitor.visitSingularEnumField(value: self.kind, fieldNumber: 10)
-    }
-    if self.bootstrapped != false {
-      try visitor.visitSingularBoolField(value: self.bootstrapped, fieldNumber: 11)
-    }
-    if self.asksToJoin != false {
-      try visitor.visitSingularBoolField(value: self.asksToJoin, fieldNumber: 12)
-    }
-    if !self.floors.isEmpty {
-      try visitor.visitRepeatedMessageField(value: self.floors, fieldNumber: 13)
-    }
-    if !self.voters.isEmpty {
-      try visitor.visitPackedFixed64Field(value: self.voters, fieldNumber: 14)
-    }
-    if self.featureLevel != 0 {
-      try visitor.visitSingularUInt32Field(value: self.featureLevel, fieldNumber: 15)
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every if/case branch local when no optimizations
+      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+      // https://github.com/apple/swift-protobuf/issues/1182
+      if _storage._protocolVersion != 0 {
+        try visitor.visitSingularUInt32Field(value: _storage._protocolVersion, fieldNumber: 1)
+      }
+      if !_storage._clusterName.isEmpty {
+        try visitor.visitSingularStringField(value: _storage._clusterName, fieldNumber: 2)
+      }
+      try { if let v = _storage._clusterID {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 3)
+      } }()
+      if !_storage._memberName.isEmpty {
+        try visitor.visitSingularStringField(value: _storage._memberName, fieldNumber: 4)
+      }
+      if _storage._incarnation != 0 {
+        try visitor.visitSingularFixed64Field(value: _storage._incarnation, fieldNumber: 5)
+      }
+      if _storage._boot != 0 {
+        try visitor.visitSingularFixed64Field(value: _storage._boot, fieldNumber: 6)
+      }
+      if !_storage._programVersion.isEmpty {
+        try visitor.visitSingularStringField(value: _storage._programVersion, fieldNumber: 7)
+      }
+      if !_storage._listenAddress.isEmpty {
+        try visitor.visitSingularStringField(value: _storage._listenAddress, fieldNumber: 8)
+      }
+      if !_storage._webURL.isEmpty {
+        try visitor.visitSingularStringField(value: _storage._webURL, fieldNumber: 9)
+      }
+      if _storage._kind != .unspecified {
+        try visitor.visitSingularEnumField(value: _storage._kind, fieldNumber: 10)
+      }
+      if _storage._bootstrapped != false {
+        try visitor.visitSingularBoolField(value: _storage._bootstrapped, fieldNumber: 11)
+      }
+      if _storage._asksToJoin != false {
+        try visitor.visitSingularBoolField(value: _storage._asksToJoin, fieldNumber: 12)
+      }
+      if !_storage._floors.isEmpty {
+        try visitor.visitRepeatedMessageField(value: _storage._floors, fieldNumber: 13)
+      }
+      if !_storage._voters.isEmpty {
+        try visitor.visitPackedFixed64Field(value: _storage._voters, fieldNumber: 14)
+      }
+      if _storage._featureLevel != 0 {
+        try visitor.visitSingularUInt32Field(value: _storage._featureLevel, fieldNumber: 15)
+      }
+      if !_storage._telemetryPath.isEmpty {
+        try visitor.visitSingularStringField(value: _storage._telemetryPath, fieldNumber: 16)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   static func ==(lhs: WireHello, rhs: WireHello) -> Bool {
-    if lhs.protocolVersion != rhs.protocolVersion {return false}
-    if lhs.clusterName != rhs.clusterName {return false}
-    if lhs._clusterID != rhs._clusterID {return false}
-    if lhs.memberName != rhs.memberName {return false}
-    if lhs.incarnation != rhs.incarnation {return false}
-    if lhs.boot != rhs.boot {return false}
-    if lhs.programVersion != rhs.programVersion {return false}
-    if lhs.listenAddress != rhs.listenAddress {return false}
-    if lhs.webURL != rhs.webURL {return false}
-    if lhs.kind != rhs.kind {return false}
-    if lhs.bootstrapped != rhs.bootstrapped {return false}
-    if lhs.asksToJoin != rhs.asksToJoin {return false}
-    if lhs.floors != rhs.floors {return false}
-    if lhs.voters != rhs.voters {return false}
-    if lhs.featureLevel != rhs.featureLevel {return false}
+    if lhs._storage !== rhs._storage {
+      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
+        let _storage = _args.0
+        let rhs_storage = _args.1
+        if _storage._protocolVersion != rhs_storage._protocolVersion {return false}
+        if _storage._clusterName != rhs_storage._clusterName {return false}
+        if _storage._clusterID != rhs_storage._clusterID {return false}
+        if _storage._memberName != rhs_storage._memberName {return false}
+        if _storage._incarnation != rhs_storage._incarnation {return false}
+        if _storage._boot != rhs_storage._boot {return false}
+        if _storage._programVersion != rhs_storage._programVersion {return false}
+        if _storage._listenAddress != rhs_storage._listenAddress {return false}
+        if _storage._webURL != rhs_storage._webURL {return false}
+        if _storage._kind != rhs_storage._kind {return false}
+        if _storage._bootstrapped != rhs_storage._bootstrapped {return false}
+        if _storage._asksToJoin != rhs_storage._asksToJoin {return false}
+        if _storage._floors != rhs_storage._floors {return false}
+        if _storage._voters != rhs_storage._voters {return false}
+        if _storage._featureLevel != rhs_storage._featureLevel {return false}
+        if _storage._telemetryPath != rhs_storage._telemetryPath {return false}
+        return true
+      }
+      if !storagesAreEqual {return false}
+    }
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
