@@ -160,7 +160,7 @@ screenshots:
 	@ls $(SCREENSHOTS)
 
 lint: $(PYTHON_READY)
-	$(PYTHON) -m ruff check grafana Tests/DashboardTests
+	$(PYTHON) -m ruff check grafana Tests/DashboardTests Tests/EndToEndTests
 	$(PYTHON) -m mypy grafana/source
 	swift format lint --strict --recursive --parallel Package.swift Sources Tests
 

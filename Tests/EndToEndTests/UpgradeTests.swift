@@ -12,10 +12,10 @@ extension EndToEnd {
             try await withCluster(of: 1) { cluster in
                 let node = cluster.nodes[0]
                 try FileManager.default.createDirectory(atPath: node.storagePath, withIntermediateDirectories: true)
-                try Upgrade.store().write(to: URL(filePath: node.storagePath + "/quorum.sqlite"))
+                try Upgrade.store("store-format-2.gz.txt").write(to: URL(filePath: node.storagePath + "/quorum.sqlite"))
                 try node.start(
                     ["--cluster.name=production", "--cluster.member=alpha"], without: ["--cluster.initial-members"])
-                let view = try await eventually("the view; \(node.lastLogLines)", within: .seconds(20)) { () -> ViewDocument? in
+                let view = try await eventually("the view; \(node.lastLogLines)", within: .hangLimit) { () -> ViewDocument? in
                     guard let answer = try? await node.request("/api/v1/view"), answer.status == 200 else { return nil }
                     return try JSONDecoder().decode(ViewDocument.self, from: Data(answer.body))
                 }
@@ -32,9 +32,21 @@ extension EndToEnd {
             }
         }
 
-        private static func store() throws -> Data {
-            let tests = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-            let text = try Data(contentsOf: tests.appending(path: "LogStorageTests/Fixtures/store-format-2.gz.txt"))
+        @Test func aStoreOfTheThirdFormatKeepsItsTargets() async throws {
+            try await withCluster(of: 1) { cluster in
+                let node = cluster.nodes[0]
+                try FileManager.default.createDirectory(atPath: node.storagePath, withIntermediateDirectories: true)
+                try Upgrade.store("store-format-3.gz.txt").write(to: URL(filePath: node.storagePath + "/quorum.sqlite"))
+                try node.start(["--cluster.name=production", "--cluster.member=alpha"], without: ["--cluster.initial-members"])
+                _ = try await cluster.leader()
+                let found = try JSONDecoder().decode(TargetsDocument.self, from: Data(try await node.request("/api/v1/targets").body))
+                #expect(found.targets.map { $0.name }.sorted() == ["cache", "db", "late", "web"])
+                #expect(found.targets.compactMap { $0.maintenance?.reason }.sorted() == ["move", "new disk"])
+            }
+        }
+
+        private static func store(_ name: String) throws -> Data {
+            let text = try Data(contentsOf: Checkout.testFile(name))
             let packed = try #require(Data(base64Encoded: text, options: .ignoreUnknownCharacters))
             return Data(try gunzip([UInt8](packed), maximumCount: 1 << 20))
         }

@@ -53,6 +53,37 @@ import Zlib
         try store.close()
     }
 
+    /// The store of a node that watched `web` and `db`, which were up, and `cache`, which was down and in maintenance. After the snapshot,
+    /// `late` was added, `db` died, and `web` went into maintenance.
+    @Test func aStoreWithTargetsOpensWithTheirStatesAndMaintenance() throws {
+        let path = temporary.folder("a")
+        let packed = try FormerFormatTests.fixture("store-format-3.gz.txt")
+        try write([storeName: Data(try gunzip([UInt8](packed), maximumCount: 1 << 20))], to: path)
+        let (store, recovered) = try openStore(path, cluster: "production", member: "alpha")
+        let snapshot = try #require(recovered.state.snapshot)
+        var view = try SnapshotCoding.decode(snapshot.bytes)
+        func targets() throws -> [String] {
+            let (roster, now) = (view.roster, try #require(view.clusterTime))
+            return zip(roster.targets, roster.rows).map { target, row in
+                let state = row.isUp == true ? "up" : row.problem?.label ?? "unknown"
+                let labels = target.labels.map { "\($0.name)=\($0.value)" }.joined()
+                return "\(target.name) \(target.address) \(labels) \(state) \(roster.maintenance(of: row.id, at: now)?.reason ?? "-")"
+            }
+        }
+        let cache = "cache 127.83.0.3:1 rack=r2 refused new disk"
+        #expect(try targets() == [cache, "db 127.83.0.2:1 rack=r1 up -", "web http://127.83.0.1:1/ rack=r1 up -"])
+        for entry in recovered.entries where entry.index > snapshot.position.index {
+            guard case .command(let bytes) = entry.content else { continue }
+            _ = view.apply(try HealthRoundCoding.decode(bytes))
+        }
+        #expect(
+            try targets() == [
+                cache, "db 127.83.0.2:1 rack=r1 refused -", "web http://127.83.0.1:1/ rack=r1 up move", "late 127.83.0.1:1 rack=r2 up -",
+            ])
+        #expect(view.roster.list?.isByHand == true && view.roster.files[recovered.incarnation] != nil)
+        try store.close()
+    }
+
     @Test(.enabled(if: ProcessInfo.processInfo.environment["QUORUM_WRITE_FIXTURES"] != nil))
     func thePresentBuildsStoreIsWrittenDown() async throws {
         let version = try #require(ProcessInfo.processInfo.environment["QUORUM_WRITE_FIXTURES"])

@@ -1,0 +1,47 @@
+#!/usr/bin/env python3
+"""Fails when the program or its rules lack a line of released.txt."""
+
+import argparse
+import re
+import sys
+import tempfile
+from pathlib import Path
+
+import command_line
+from cluster import Cluster
+from program import Program
+
+
+def rule_names(directory: Path) -> set[str]:
+    text = "\n".join(path.read_text() for path in directory.rglob("*.rules.yml"))
+    return {f"{kind} {name}" for kind, name in re.findall(r"(?m)^[ -]*(alert|record): *[\"']?([\w:]+)", text)}
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("program", type=Path)
+    parser.add_argument("rules", type=Path, help="the directory of the rule files")
+    parser.add_argument("--new", action="store_true", help="also print what is not in the list yet")
+    arguments = parser.parse_args()
+    lines = Path(__file__).with_name("released.txt").read_text().splitlines()
+    released = {line for line in lines if line and not line.startswith("#")}
+    seen = rule_names(arguments.rules)
+    with tempfile.TemporaryDirectory() as directory:
+        program = Program(arguments.program.resolve(), Path(directory))
+        try:
+            seen.update(command_line.commands(program, []))
+            seen.update(command_line.options(program, released))
+            seen.update(command_line.web_keys(program, released))
+            seen.update(command_line.exit_codes(program))
+            seen.update(Cluster(program).exercise(released))
+        finally:
+            program.kill_all()
+    if arguments.new:
+        print("\n".join(sorted(seen - released)))
+    for line in sorted(released - seen):
+        print(f"released, and now missing: {line}", file=sys.stderr)
+    return 0 if released <= seen else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,173 @@
+"""Takes a real cluster through the states in which it shows every metric and JSON key."""
+
+import http.client
+import json
+import os
+import shutil
+import socket
+import time
+from collections.abc import Callable
+
+import responses
+from program import HANG_SECONDS, Program
+
+# An address of its own keeps these ports free of other tests, also while a node is down.
+HOST = f"127.84.{os.getpid() // 250 % 250}.{os.getpid() % 250 + 1}"
+PAGES = [
+    "/metrics", "/cluster/metrics", "/http_sd", "/api/v1/status", "/api/v1/view", "/api/v1/view?proven=false", "/api/v1/events",
+    "/api/v1/targets", "/api/v1/targets?fold=true", "/api/v1/targets?limit=x",
+]
+
+
+class Cluster:
+    """The members a, b and c, and the single node d, whose web port has TLS and is their HTTPS target."""
+
+    def __init__(self, program: Program) -> None:
+        self.program = program
+        self.seen: set[str] = set()
+        sockets = [socket.create_server((HOST, 0)) for _ in range(9)]
+        ports = [one.getsockname()[1] for one in sockets]
+        for one in sockets:
+            one.close()
+        self.web = {name: f"{HOST}:{ports.pop()}" for name in "abcd"}
+        self.peer = {name: f"{HOST}:{ports.pop()}" for name in "abcd"}
+        self.closed = f"{HOST}:{ports.pop()}"
+
+    def exercise(self, released: set[str]) -> set[str]:
+        self.write_files()
+        for name in "da":
+            self.start(name)
+        self.observe("json /api/v1/status .waiting_for[].reason string", "route GET /http_sd 503")
+        self.command("status", "without a leader")
+        for name in "bc":
+            self.start(name)
+        self.observe("label quorum_target_list_info by=file", "json /api/v1/status .targets.groups[].reason string")
+        self.administer()
+        self.lose_quorum()
+        self.observe("json /api/v1/view .members[].reason string", "json /api/v1/view .links[].reason string")
+        shutil.rmtree(self.program.directory / "c")
+        self.start("c")
+        self.observe("json /api/v1/status .peers[].lost_store boolean", "metric quorum_storage_snapshot_size_bytes gauge")
+        for page in ["/", "/runbooks", "/-/healthy", "/-/ready"]:
+            self.succeed("GET", page, admin=False)
+        self.succeed("POST", "/-/reload", admin=False)
+        self.program.kill("c")
+        self.succeed("DELETE", "/api/v1/members?member=c")
+        self.observe(*(line for line in released if line.startswith(("metric ", "label ", "json ", "route GET "))))
+        self.stop_nodes()
+        return self.seen
+
+    def write_files(self) -> None:
+        directory = self.program.directory
+        self.program.run("certificates", "create-authority").check_returncode()
+        for name in "abcd":
+            self.program.run("certificates", "issue", name, "--address", HOST).check_returncode()
+        groups = [
+            {"targets": [f"https://{self.web['d']}/-/healthy?{n}" for n in range(4)], "labels": {"rack": "up"}},
+            {"targets": [f"http://{self.web['a']}/-/healthy?{n}" for n in range(4)], "labels": {"rack": "serviced"}},
+            {"targets": [f"http://{self.closed}/{n}" for n in range(4)], "labels": {"rack": "down"}},
+        ]
+        (directory / "targets.json").write_text(json.dumps(groups))
+        (directory / "https.json").write_text(json.dumps(groups[:1]))
+        (directory / "web.yml").write_text("tls_server_config: {cert_file: d.pem, key_file: d.key}")
+
+    def start(self, name: str) -> None:
+        flags = [
+            f"--cluster.member={name}", f"--storage.path={name}", f"--web.listen-address={self.web[name]}", "--web.enable-lifecycle",
+            f"--cluster.listen-address={self.peer[name]}", f"--cluster.tls-certificate={name}.pem", f"--cluster.tls-key={name}.key",
+            "--cluster.tls-authority=authority.pem", "--watch.interval=1s", "--raft.snapshot-entries=100",
+        ]
+        if name == "d":
+            (self.program.directory / "d").mkdir()
+            (self.program.directory / "d/diverged").write_text("2026-01-01T00:00:00.000Z entry 9\n")
+            flags += ["--web.config.file=web.yml", "--health.interval=100ms", "--watch.file=https.json"]
+            # Without a CA it cannot probe its targets, and its status says so.
+            self.program.start(name, *flags, SSL_CERT_FILE="absent.pem", SSL_CERT_DIR="absent")
+        else:
+            members = ",".join(f"{one}={self.peer[one]}" for one in "abc")
+            flags += [f"--cluster.initial-members={members}", "--watch.file=targets.json"]
+            self.program.start(name, *flags, SSL_CERT_FILE="authority.pem")
+
+    def administer(self) -> None:
+        target = {"name": "x", "address": self.closed, "probe": "tcp", "labels": {}}
+        self.succeed("POST", "/api/v1/targets?dry-run=true", json.dumps({"targets": [target]}))
+        self.succeed("POST", "/api/v1/leadership")
+        self.succeed("POST", "/api/v1/members/demote?member=c")
+        self.observe("label quorum_member_info role=learner")
+        self.succeed("POST", "/api/v1/members/promote?member=c")
+        for chosen in ["member=a", "member=b", "label=rack:serviced"]:
+            self.succeed("POST", f"/api/v1/members/maintenance?{chosen}&for=3600&reason=work")
+        self.succeed("DELETE", "/api/v1/members/maintenance?member=a")
+        # Their success needs one more node, so a refusal shows that they know their parameters.
+        for path in [f"/api/v1/members?member=x&address={self.peer['a']}", f"/api/v1/members/replace?member=b&address={self.peer['a']}"]:
+            self.succeed("POST", path, status=409)
+        everything = self.listed("")
+        for query in ["state=maintenance", "search=https", "label=rack:up", "limit=1", "group=rack", "fold=true"]:
+            if 0 <= self.listed(query) < everything:
+                self.seen.add(f"parameter /api/v1/targets {query.partition('=')[0]}")
+        self.command("members remove nobody", "that is refused")
+        self.until(lambda: self.command("status", "with targets down") == 0, lambda: "status exits with 0")
+
+    def lose_quorum(self) -> None:
+        for name in "bc":
+            self.program.kill(name)
+        # A shorter time without a view counts as an ordinary leader change.
+        time.sleep(6)
+        self.start("b")
+
+    def stop_nodes(self) -> None:
+        self.succeed("DELETE", "/api/v1/members?member=b")
+        self.seen.add(f"exit {self.program.nodes['b'].wait(HANG_SECONDS)} serve, after its removal")
+        self.program.nodes["d"].terminate()
+        self.seen.add(f"exit {self.program.nodes['d'].wait(HANG_SECONDS)} serve, after SIGTERM")
+
+    def listed(self, query: str) -> int:
+        status, text = self.request("a", "GET", f"/api/v1/targets?{query}")
+        return len(json.loads(text)["targets"]) if status == 200 else -1
+
+    def command(self, command: str, situation: str) -> int:
+        code = self.program.run(*command.split(), "--storage.path=a").returncode
+        self.seen.add(f"exit {code} {command}, {situation}")
+        return code
+
+    def succeed(self, method: str, path: str, body: str = "", admin: bool = True, status: int = 200) -> None:
+        self.until(lambda: self.request("a", method, path, body, admin)[0] == status, lambda: f"{status} for {method} {path}")
+
+    def observe(self, *lines: str) -> None:
+        def has_all() -> bool:
+            for name in self.program.nodes:
+                for page in PAGES:
+                    self.request(name, "GET", page, admin=name == "d")
+            return self.seen.issuperset(lines)
+
+        self.until(has_all, lambda: "\n".join(sorted(set(lines) - self.seen)))
+
+    def until(self, condition: Callable[[], bool], missing: Callable[[], str]) -> None:
+        deadline = time.monotonic() + HANG_SECONDS
+        while not condition():
+            if time.monotonic() > deadline:
+                raise SystemExit(f"released, and now missing:\n{missing()}\n\n{self.program.logs()}")
+            time.sleep(0.4)
+
+    def request(self, name: str, method: str, path: str, body: str = "", admin: bool = False) -> tuple[int, str]:
+        connection = http.client.HTTPConnection(self.web[name], timeout=HANG_SECONDS)
+        try:
+            if admin:
+                connection.sock = socket.socket(socket.AF_UNIX)
+                connection.sock.settimeout(HANG_SECONDS)
+                connection.sock.connect(str(self.program.directory / name / "admin.sock"))
+            connection.request(method, path, body or None)
+            response = connection.getresponse()
+            text = response.read().decode()
+        except OSError as error:
+            return 0, str(error)
+        finally:
+            connection.close()
+        route = path.partition("?")[0]
+        if name != "d":
+            self.seen.add(f"{'admin-route' if admin else 'route'} {method} {route} {response.status}")
+        if "json" in response.getheader("Content-Type", ""):
+            self.seen.update(responses.json_keys(json.loads(text), f"{route if response.status == 200 else 'error'} "))
+        elif route == "/metrics":
+            self.seen.update(responses.metrics(text))
+        return response.status, text

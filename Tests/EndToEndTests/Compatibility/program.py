@@ -1,0 +1,39 @@
+"""Runs the program under test in a temporary directory."""
+
+import os
+import subprocess
+from pathlib import Path
+
+HANG_SECONDS = 90
+
+
+class Program:
+    def __init__(self, path: Path, directory: Path) -> None:
+        self.path = path
+        self.directory = directory
+        self.environment = {name: value for name, value in os.environ.items() if not name.startswith("QUORUM_")}
+        self.nodes: dict[str, subprocess.Popen[bytes]] = {}
+
+    def run(self, *arguments: str, **variables: str) -> subprocess.CompletedProcess[str]:
+        return subprocess.run(
+            [self.path, *arguments], cwd=self.directory, env=self.environment | variables, text=True,
+            stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=HANG_SECONDS, check=False,
+        )
+
+    def start(self, name: str, *flags: str, **variables: str) -> None:
+        with (self.directory / f"{name}.log").open("a") as log:
+            self.nodes[name] = subprocess.Popen(
+                [self.path, *flags], cwd=self.directory, env=self.environment | variables, stdout=log, stderr=log
+            )
+
+    def kill(self, name: str) -> None:
+        node = self.nodes.pop(name)
+        node.kill()
+        node.wait()
+
+    def kill_all(self) -> None:
+        for name in list(self.nodes):
+            self.kill(name)
+
+    def logs(self) -> str:
+        return "\n".join(f"{path.name}:\n{path.read_text()[-1000:]}" for path in sorted(self.directory.glob("*.log")))
