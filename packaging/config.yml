@@ -9,8 +9,8 @@ storage:
   path: /var/lib/quorum-exporter
 
 # Without the following part, the node is a cluster of one, and shows the health of its own machine. The same file works on all
-# machines of a cluster, because each member has the name of its host. The initial members found the cluster. Through `join`, a machine that
-# comes later, or whose disk was replaced, is added.
+# machines of a cluster, because each member has the name of its host. The initial members bootstrap the cluster. Through `join`, a machine
+# that comes later, or whose disk was replaced, is added.
 
 # cluster:
 #   name: production
@@ -29,7 +29,7 @@ storage:
 #   listen-address: ":10310"
 #   config.file: /etc/quorum-exporter/web.yml
 
-# A member counts as lost when it has been silent for this long.
+# A member is down when it has not responded for this long.
 # health:
 #   down-after: 3s
 

@@ -127,20 +127,20 @@ int quorum_certificate_make(const char *common_name, const char *alternative_nam
 
     if (authority_certificate[0] != 0) {
         if ((authority = certificate_from_pem(authority_certificate)) == NULL) {
-            explain(error, "the authority's certificate cannot be read");
+            explain(error, "the CA's certificate cannot be read");
             goto end;
         }
         if ((authority_key = key_from_pem(authority_private_key)) == NULL) {
-            explain(error, "the authority's key cannot be read");
+            explain(error, "the CA's key cannot be read");
             goto end;
         }
         if ((X509_get_extension_flags(authority) & EXFLAG_CA) == 0) {
-            explain(error, "the certificate is not an authority's");
+            explain(error, "the certificate is not a CA certificate");
             goto end;
         }
         if (X509_check_private_key(authority, authority_key) != 1) {
             ERR_clear_error();
-            explain(error, "the authority's key does not belong to its certificate");
+            explain(error, "the CA's key does not belong to its certificate");
             goto end;
         }
     }

@@ -53,7 +53,7 @@ public struct CertificateAuthority: Sendable {
         }
         let named = own.names.lazy.compactMap { CertificateNames.cluster(ofAuthority: $0) }.first
         if let named, let cluster, named != cluster {
-            throw CertificateError(description: "it is the authority of cluster \(named), not of \(cluster)")
+            throw CertificateError(description: "it is the CA of cluster \(named), not of \(cluster)")
         }
         guard let known = cluster ?? named else {
             throw CertificateError(description: "it does not say which cluster it belongs to: give --cluster.name")
@@ -86,7 +86,7 @@ public struct CertificateAuthority: Sendable {
         let end = now + Int64(days) * CertificateAuthority.daySeconds
         guard end <= expirySeconds else {
             let left = max(0, (expirySeconds - now + CertificateAuthority.daySeconds - 1) / CertificateAuthority.daySeconds)
-            throw CertificateError(description: "the authority expires in \(left) days, so it cannot sign a certificate for \(days) days")
+            throw CertificateError(description: "the CA expires in \(left) days, so it cannot sign a certificate for \(days) days")
         }
         return try CertificateAuthority.make(
             name: name, alternatives: alternatives, purposes: purposes, from: now - CertificateAuthority.headStartSeconds, until: end,

@@ -18,6 +18,6 @@ enum CertificateIdentity {
         let found = uris(of: certificate)
         if found.contains(expected) { return nil }
         let names = found.isEmpty ? "nobody" : found.prefix(4).joined(separator: ", ")
-        return "the certificate speaks for \(names), not for \(expected)"
+        return "the certificate is for \(names), not for \(expected)"
     }
 }

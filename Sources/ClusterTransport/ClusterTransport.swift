@@ -122,7 +122,7 @@ public final class ClusterTransport: Sendable {
         let renewed = try TLSContexts(contents, of: files, hello: hello)
         try contents.checkAcceptance(of: files)
         guard renewed.certificateExpirySeconds > Int64(time(nil)) else {
-            throw .unusableFile(path: files.certificate, problem: "has expired, or its authority has")
+            throw .unusableFile(path: files.certificate, problem: "has expired, or its CA has")
         }
         tls.withLockedValue { $0 = renewed }
         onLoop { $0.tls = renewed }

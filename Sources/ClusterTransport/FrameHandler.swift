@@ -31,11 +31,11 @@ final class FrameHandler: ChannelInboundHandler {
         case FrameDecoder.Failure.tlsRecord:
             onEvent(.malformed(Refusal(cause: .unexpectedTLS, text: "TLS is spoken where this node is configured for plaintext")))
         case FrameDecoder.Failure.truncated(let bytes):
-            onEvent(.malformed(Refusal(cause: .garbage, text: "the connection ended within a frame, after \(bytes) bytes of it")))
+            onEvent(.malformed(Refusal(cause: .garbage, text: "the connection closed within a frame, after \(bytes) bytes of it")))
         case is TLSGuard.PlaintextSpoken:
             onEvent(.malformed(Refusal(cause: .plaintext, text: "plaintext is spoken where this node demands TLS")))
         case NIOSSLError.handshakeFailed(.sslError(let stack)) where stack.contains(.eofDuringHandshake):
-            onEvent(.failed(BrokenTLS(description: "it ended the TLS handshake, as a node without TLS does")))
+            onEvent(.failed(BrokenTLS(description: "it aborted the TLS handshake, as a node without TLS does")))
         case NIOSSLError.uncleanShutdown:
             onEvent(.failed(BrokenTLS(description: "connection lost")))
         default:

@@ -17,7 +17,7 @@ public enum HostLookupFailure: Error, Equatable, Sendable, CustomStringConvertib
     public var description: String {
         switch self {
         case .notFound: "name not found"
-        case .noAnswer: "no answer from the name server"
+        case .noAnswer: "no response from the name server"
         case .failed(let reason): "name lookup failed: \(reason)"
         }
     }

@@ -57,7 +57,7 @@ final class NameBook {
     func find(_ host: String, within patience: TimeAmount, answer: @escaping (Answer) -> Void) {
         let known = names[host]?.known ?? []
         guard let began = names[host]?.lookupBegan ?? beginLookup(of: host) else {
-            return answer(Answer(addresses: known, failure: .failed("\(NameBook.maximumLookups) others are under way")))
+            return answer(Answer(addresses: known, failure: .failed("\(NameBook.maximumLookups) others are in flight")))
         }
         let now = NIODeadline.now()
         let deadline = known.isEmpty ? now + patience : began + NameBook.patienceWithKnownNames

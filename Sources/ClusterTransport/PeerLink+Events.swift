@@ -34,7 +34,7 @@ extension PeerLink {
         case (.greeting, _):
             cutOff(connection, .noHello)
         case (.open, _):
-            cutOff(connection, Refusal(cause: .garbage, text: "a frame out of place"))
+            cutOff(connection, Refusal(cause: .garbage, text: "an unexpected frame"))
         case (.idle, _), (.dialling, _), (.waiting, _):
             return
         }

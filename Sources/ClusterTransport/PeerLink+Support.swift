@@ -93,11 +93,11 @@ func listenProblem(_ error: any Error) -> String {
 /// Why a dial failed, in plain words.
 func dialProblem(_ error: any Error) -> String {
     switch error {
-    case ChannelError.connectTimeout: return "no answer"
+    case ChannelError.connectTimeout: return "no response"
     case let error as IOError:
         switch error.errnoCode {
         case ECONNREFUSED: return "connection refused"
-        case ETIMEDOUT: return "no answer"
+        case ETIMEDOUT: return "no response"
         case EHOSTUNREACH: return "its machine cannot be reached"
         case ENETUNREACH: return "its network cannot be reached"
         case ECONNRESET, EPIPE: return "connection lost"
@@ -126,8 +126,8 @@ func tlsRefusal(_ error: any Error) -> Refusal? {
 /// - Parameter stack: the library's own description, with names such as `CERTIFICATE_VERIFY_FAILED`.
 func tlsProblem(_ stack: String) -> String {
     let words = [
-        ("CERTIFICATE_VERIFY_FAILED", "the other side's certificate has expired or does not come from this node's authority"),
-        ("ALERT_UNKNOWN_CA", "the other side does not know the authority of this node's certificate"),
+        ("CERTIFICATE_VERIFY_FAILED", "the other side's certificate has expired or does not come from this node's CA"),
+        ("ALERT_UNKNOWN_CA", "the other side does not know the CA of this node's certificate"),
         ("ALERT_CERTIFICATE_EXPIRED", "the other side says that this node's certificate has expired"),
         ("ALERT_CERTIFICATE_REQUIRED", "the other side wants a certificate, and this node has shown none"),
         ("ALERT_BAD_CERTIFICATE", "the other side does not accept this node's certificate"),

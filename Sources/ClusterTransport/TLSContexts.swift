@@ -98,7 +98,7 @@ extension TLSContents {
         switch CertificateAcceptance(ofChain: chain, by: String(decoding: authority, as: UTF8.self)) {
         case .accepted: return
         case .foreign:
-            throw .unusableFile(path: files.certificate, problem: "this certificate was not issued by the authority in \(files.authority)")
+            throw .unusableFile(path: files.certificate, problem: "this certificate was not issued by the CA in \(files.authority)")
         case .refused(let reason):
             throw .unusableFile(path: files.certificate, problem: "other members would refuse it: \(reason)")
         }

@@ -5,7 +5,7 @@ import StatusDocuments
 
 /// The servers that the nodes watch, and the notifications about them.
 extension Demo {
-    static let serversProcess = "the servers' process"
+    static let serversProcess = "the targets' process"
 
     /// How long the servers have to start.
     private static let startSeconds = 20.0
@@ -21,7 +21,7 @@ extension Demo {
         while !FileManager.default.fileExists(atPath: list), StopSignals.count == 0 {
             let hasEnded = !table.reap().isEmpty
             guard !hasEnded, SystemCalls.monotonicSeconds() < deadline else {
-                throw .cannotStart("the servers", reason: LogTail.lines(of: "\(folder)/servers.log").last ?? "they do not answer")
+                throw .cannotStart("the targets", reason: LogTail.lines(of: "\(folder)/servers.log").last ?? "they do not respond")
             }
             usleep(10_000)
         }

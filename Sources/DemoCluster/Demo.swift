@@ -108,8 +108,8 @@ struct Demo {
                 name: member.name, executable: settings.executable, arguments: settings.leadingArguments + ["demo-node"] + flags,
                 logPath: "\(folder)/\(member.name).log")
         }
-        say("Three nodes run on this machine. Their logs and data are in \(folder) until the demo ends.")
-        if servers != nil { say("They watch \(DemoServers.all.count) servers in ten racks. The list is \(folder)/servers.json.") }
+        say("Three nodes run on this machine. Their logs and data are in \(folder) until the demo exits.")
+        if servers != nil { say("They probe \(DemoServers.all.count) targets in ten racks. The list is \(folder)/servers.json.") }
         if let port = settings.prometheusPort { try startPrometheus(in: folder, port: port) }
     }
 

@@ -6,7 +6,7 @@ public struct DemoCommand: ParsableCommand {
     public static let configuration = CommandConfiguration(
         commandName: "demo", abstract: "Starts three nodes on this machine and shows how they agree.",
         discussion: """
-            The nodes listen on loopback only, on the ports of the bundled prometheus.yml, and keep their data in a temporary folder \
+            The nodes listen on loopback only, on the ports of the bundled prometheus.yml, and keep their data in a temporary directory \
             that is removed at the end. Ctrl-C stops them all.
             """)
 
@@ -16,13 +16,13 @@ public struct DemoCommand: ParsableCommand {
     @Option(help: ArgumentHelp("The port of that Prometheus on 127.0.0.1.", valueName: "port"))
     public var prometheusPort = PrometheusPlan.standardPort
 
-    @Flag(help: "Let the nodes watch 200 servers in ten racks, which you break by pressing a key.")
+    @Flag(help: "Let the nodes probe 200 targets in ten racks, which you break by pressing a key.")
     public var watch = false
 
     @Flag(help: "Kill, freeze and restart one member after the other.")
     public var chaos = false
 
-    @Option(help: ArgumentHelp("Ends the demo after this many seconds. Fails if the nodes have not agreed by then.", valueName: "seconds"))
+    @Option(help: ArgumentHelp("Stops the demo after this many seconds. Fails if the nodes have not agreed by then.", valueName: "seconds"))
     public var duration: Int?
 
     @Option(

@@ -15,10 +15,10 @@ enum DemoError: Error, Equatable, CustomStringConvertible {
         case .portsBusy(let ports, let flags):
             return "already in use on 127.0.0.1: \(ports.joined(separator: ", ")). Stop what listens there, or choose other ports with "
                 + flags.joined(separator: " and ")
-        case .cannotMakeFolder(let path, let reason): return "cannot make a folder at \(path): \(reason)"
+        case .cannotMakeFolder(let path, let reason): return "cannot make a directory at \(path): \(reason)"
         case .cannotStart(let path, let reason): return "cannot start \(path): \(reason)"
         case .noPrometheus: return "no prometheus on the PATH; install it, or run the demo without --prometheus"
-        case .nothingRuns(let ends): return (["all three nodes ended by themselves:"] + ends).joined(separator: "\n")
+        case .nothingRuns(let ends): return (["all three nodes exited unexpectedly:"] + ends).joined(separator: "\n")
         case .neverAgreed(let seconds): return "the three did not agree within \(seconds) s"
         }
     }
@@ -41,8 +41,8 @@ enum ProcessEnd: Equatable, Sendable, CustomStringConvertible {
         switch self {
         case .exited(let status): return status == 0 ? "stopped" : "exited with \(status)"
         case .signalled(9): return "killed"
-        case .signalled(let signal): return "ended by signal \(signal)"
-        case .unknown: return "ended"
+        case .signalled(let signal): return "killed by signal \(signal)"
+        case .unknown: return "exited"
         }
     }
 }

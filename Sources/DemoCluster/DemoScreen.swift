@@ -41,14 +41,14 @@ struct DemoScreen {
 
     private func serversLine(_ picture: DemoPicture) -> [String] {
         guard servers != nil else { return [] }
-        guard let seen = picture.servers else { return ["\(DemoServers.all.count) servers: not known at the moment"] }
+        guard let seen = picture.servers else { return ["\(DemoServers.all.count) targets: not known at the moment"] }
         return [colour.text(seen.line.printable, level: seen.level)]
     }
 
     // MARK: Members
 
     private func cells(_ node: DemoPicture.Node, _ picture: DemoPicture, _ nowMilliseconds: Int64) -> [String] {
-        let role = picture.leader == node.member.name ? "leads" : node.status == nil ? "no answer" : "follows"
+        let role = picture.leader == node.member.name ? "leads" : node.status == nil ? "no response" : "follows"
         let state = picture.state(of: node.member.name).map { stateText($0, nowMilliseconds) } ?? "unknown"
         return [node.member.name, state, role, processText(node.process), node.member.url]
     }
@@ -86,22 +86,22 @@ struct DemoScreen {
         let hint: [String]
         if ended.isEmpty {
             guard let leader = running.first(where: { $0.name == picture.leader }), picture.isWell else { return serversHints }
-            hint = ["In another terminal, end the leader and see who takes over:  kill -9 \(leader.pid)"]
+            hint = ["In another terminal, kill the leader and see who takes over:  kill -9 \(leader.pid)"]
         } else {
             let enter = takesEnter ? "Press Enter to start \(Words.list(ended)) again." : ""
             let follower = running.first { $0.name != picture.leader }
-            let next = ended.count == 1 ? follower.map { "Or end a second one, which is one too many:  kill -9 \($0.pid)" } : nil
+            let next = ended.count == 1 ? follower.map { "Or kill a second one, which is one too many:  kill -9 \($0.pid)" } : nil
             hint = [enter, next ?? ""].filter { !$0.isEmpty }
         }
-        return hint + serversHints + ["Ctrl-C ends the demo."]
+        return hint + serversHints + ["Ctrl-C stops the demo."]
     }
 
     private var serversHints: [String] {
         guard let servers, takesEnter else { return [] }
-        let breaking = "Press 7 to break rack r7, or another digit for another rack. Press s to break a single server."
+        let breaking = "Press 7 to break rack r7, or another digit for another rack. Press s to break a single target."
         guard !servers.broken.isEmpty else { return [breaking] }
         let notification = hasNotifications ? " The notification about them takes up to a minute." : ""
-        return [breaking, "Press Enter to mend all servers.\(notification)"]
+        return [breaking, "Press Enter to restore all targets.\(notification)"]
     }
 }
 

@@ -44,7 +44,7 @@ struct DemoServers: Equatable, Sendable {
     mutating func mendAll() -> String? {
         guard !broken.isEmpty else { return nil }
         broken = []
-        return "all servers work again"
+        return "all targets work again"
     }
 
     private mutating func toggle(rack: String) -> String {
@@ -60,6 +60,6 @@ struct DemoServers: Equatable, Sendable {
     private mutating func breakOne(using random: inout some RandomNumberGenerator) -> String? {
         guard let server = DemoServers.all.filter({ !broken.contains($0.name) }).randomElement(using: &random) else { return nil }
         broken.insert(server.name)
-        return "server \(server.name) breaks"
+        return "target \(server.name) breaks"
     }
 }

@@ -8,9 +8,9 @@ import OperatorCommands
 /// It ends with its input.
 public struct DemoServersCommand: ParsableCommand {
     public static let configuration = CommandConfiguration(
-        commandName: "demo-servers", abstract: "The servers that the demo watches.", shouldDisplay: false)
+        commandName: "demo-servers", abstract: "The targets that the demo probes.", shouldDisplay: false)
 
-    @Argument(help: "The file for the list of the servers.")
+    @Argument(help: "The file for the target list.")
     public var list: String
 
     public init() {}

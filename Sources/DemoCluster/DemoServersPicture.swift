@@ -39,7 +39,7 @@ struct DemoServersPicture: Equatable {
         let states = ["up", "down", "maintenance", "unknown"].compactMap { state in
             counts[state].flatMap { $0 == 0 ? nil : "\($0) \(state)" + (state == "down" ? causes : "") }
         }
-        return "\(counts.values.reduce(0, +)) servers: \(states.joined(separator: ", "))"
+        return "\(counts.values.reduce(0, +)) targets: \(states.joined(separator: ", "))"
     }
 
     /// The word of a headline's level.

@@ -41,7 +41,7 @@ struct PrometheusPlan: Equatable {
             (configurationPath, note) = try Self.adapt(home: home, plan, folder, alertmanagerPort)
         } else {
             configurationPath = folder + "/prometheus.yml"
-            note = "without alerts: no prometheus.yml with rules was found here; start the demo in the project's folder for them"
+            note = "without alerts: no prometheus.yml with rules was found here; start the demo in the project's directory for them"
             try Self.write(Self.minimal(plan), to: configurationPath)
         }
     }

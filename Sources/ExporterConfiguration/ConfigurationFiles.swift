@@ -83,7 +83,7 @@ private enum SystemFiles {
         while true {
             var status = stat()
             if unsafe stat(candidate, &status) == 0 {
-                guard status.st_mode & S_IFMT == S_IFDIR else { return "cannot be a folder: \(candidate) is a file" }
+                guard status.st_mode & S_IFMT == S_IFDIR else { return "cannot be a directory: \(candidate) is a file" }
                 guard unsafe access(candidate, W_OK | X_OK) == 0 else {
                     return "cannot be written: \(candidate): \(reason(errno))"
                 }
@@ -98,7 +98,7 @@ private enum SystemFiles {
     private static func newFolderProblem(in folder: String) -> String? {
         var attempt = Array((folder + "/.quorum-XXXXXX").utf8CString)
         guard unsafe mkdtemp(&attempt) != nil else {
-            return "cannot be created in \(folder): " + (errno == ENOENT ? "it takes no new folders" : reason(errno))
+            return "cannot be created in \(folder): " + (errno == ENOENT ? "it allows no new directories" : reason(errno))
         }
         _ = unsafe rmdir(attempt)
         return nil
@@ -115,7 +115,7 @@ private enum SystemFiles {
         }
         let folder = parent(of: path)
         guard unsafe stat(folder, &status) == 0 else {
-            return errno == ENOENT ? "is in a folder that does not exist" : "cannot be used: \(folder): \(reason(errno))"
+            return errno == ENOENT ? "is in a directory that does not exist" : "cannot be used: \(folder): \(reason(errno))"
         }
         guard status.st_mode & S_IFMT == S_IFDIR else { return "cannot be used: \(folder) is a file" }
         return unsafe access(folder, W_OK | X_OK) == 0 ? nil : "cannot be written: \(folder): \(reason(errno))"

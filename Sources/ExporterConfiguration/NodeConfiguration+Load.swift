@@ -75,7 +75,7 @@ extension NodeConfiguration {
     private static func readStoragePath(_ reader: inout SettingsReader, _ files: ConfigurationFiles) -> String? {
         guard let path = reader.value(of: OptionTable.storagePath) else { return nil }
         if let problem = files.folderProblem(path.value) {
-            reader.note(path.place, path.value, problem, allowed: "a folder that can be written or created")
+            reader.note(path.place, path.value, problem, allowed: "a directory that can be written or created")
         }
         return path.value
     }
@@ -83,7 +83,7 @@ extension NodeConfiguration {
     private static func readSocketPath(_ reader: inout SettingsReader, _ files: ConfigurationFiles, storagePath: String) -> String? {
         guard let path = reader.value(of: OptionTable.adminSocket, orElse: adminSocketPath(inStorage: storagePath)) else { return nil }
         if !isInside(storagePath, path.value), let problem = files.fileProblem(path.value, .socket) {
-            reader.note(path.place, path.value, problem, allowed: "a path in a folder that can be written")
+            reader.note(path.place, path.value, problem, allowed: "a path in a directory that can be written")
         }
         return path.value
     }
@@ -93,7 +93,7 @@ extension NodeConfiguration {
         // The former recording is moved to the second path.
         let problem = [path.value, path.value + ".previous"].lazy.compactMap { files.fileProblem($0, .regular) }.first
         if !isInside(storagePath, path.value), let problem {
-            reader.note(path.place, path.value, problem, allowed: "a file in a folder that can be written")
+            reader.note(path.place, path.value, problem, allowed: "a file in a directory that can be written")
         }
         return path.value
     }

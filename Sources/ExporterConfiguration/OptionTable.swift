@@ -28,7 +28,7 @@ public enum OptionTable {
     static let webTelemetryPath = ConfigurationOption(
         "web.telemetry-path", "PATH", default: "/metrics", help: "Path of the metrics.", parse: ValueParsers.telemetryPath)
     static let webMaxRequests = ConfigurationOption(
-        "web.max-requests", "NUMBER", default: "40", help: "Number of requests answered at the same time. Further ones get status 503.",
+        "web.max-requests", "NUMBER", default: "40", help: "Number of requests in flight at the same time. Further ones get status 503.",
         parse: ValueParsers.integer(1...10_000))
 
     static let webEnableLifecycle = ConfigurationOption(
@@ -55,12 +55,12 @@ public enum OptionTable {
         help: "Address at which the other members connect to this one.", parse: HostAndPort.dialled)
     static let clusterInitialMembers = ConfigurationOption(
         "cluster.initial-members", "NAME=HOST:PORT,…", .list, derived: "this member alone",
-        help: "Members that found the cluster together, 1 to 7. Ignored once this node belongs to a cluster.",
+        help: "Members that bootstrap the cluster together, 1 to 7. Ignored once this node belongs to a cluster.",
         parse: ValueParsers.initialMember)
     static let clusterJoin = ConfigurationOption(
         "cluster.join", "HOST:PORT,…", .list,
         help: "Members of a running cluster that this node asks to be added. Ignored once it belongs to one. When this node is "
-            + "also one of the initial members, it asks only if the others have founded the cluster without it.",
+            + "also one of the initial members, it asks only if the others have bootstrapped the cluster without it.",
         parse: HostAndPort.dialled)
     static let clusterTLSCertificate = ConfigurationOption(
         "cluster.tls-certificate", "FILE",
@@ -69,7 +69,7 @@ public enum OptionTable {
     static let clusterTLSKey = ConfigurationOption(
         "cluster.tls-key", "FILE", help: "File with the private key of that certificate (PEM).", parse: ValueParsers.path)
     static let clusterTLSAuthority = ConfigurationOption(
-        "cluster.tls-authority", "FILE", help: "File with the authority that signed the certificates of all members (PEM).",
+        "cluster.tls-authority", "FILE", help: "File with the CA that signed the certificates of all members (PEM).",
         parse: ValueParsers.path)
     static let clusterAllowPlaintext = ConfigurationOption(
         "cluster.allow-plaintext", "", .boolean, default: "false",
@@ -77,7 +77,7 @@ public enum OptionTable {
             + "every machine.", parse: ValueParsers.boolean)
 
     static let storagePath = ConfigurationOption(
-        "storage.path", "FOLDER", default: "data/", help: "Folder for this node's data. It is created if it is missing.",
+        "storage.path", "DIRECTORY", default: "data/", help: "Directory for this node's data. It is created if it is missing.",
         parse: ValueParsers.path)
 
     static let raftHeartbeatInterval = ConfigurationOption(
@@ -95,23 +95,23 @@ public enum OptionTable {
         "health.interval", "DURATION", default: "1s", help: "Time between two updates of the cluster's view.",
         parse: ValueParsers.duration(.milliseconds(100), .seconds(60)))
     static let healthDownAfter = ConfigurationOption(
-        "health.down-after", "DURATION", default: "3s", help: "Time without an answer after which a member is down.",
+        "health.down-after", "DURATION", default: "3s", help: "Time without a response after which a member is down.",
         parse: ValueParsers.duration(.milliseconds(200), .seconds(3_600)))
     static let healthUpAfter = ConfigurationOption(
-        "health.up-after", "DURATION", default: "2s", help: "Time that a member which was down must answer before it is up again.",
+        "health.up-after", "DURATION", default: "2s", help: "Time that a member which was down must respond before it is up again.",
         parse: ValueParsers.duration(.zero, .seconds(3_600)))
     static let healthResourceMetrics = ConfigurationOption(
         "health.resource-metrics", "", .boolean, default: "true",
-        help: "Reports the processors, memory and filesystems of this machine. Turn it off where node_exporter runs.",
+        help: "Reports the CPU, memory and filesystems of this machine. Turn it off where node_exporter runs.",
         parse: ValueParsers.boolean)
 
     static let watchFile = ConfigurationOption(
         "watch.file", "PATTERN", .repeatable,
-        help: "File or pattern, such as `racks/*.json`, with servers to watch, in the format of Prometheus's file_sd_configs. It is "
+        help: "File or pattern, such as `racks/*.json`, with the targets to probe, in the format of Prometheus's file_sd_configs. It is "
             + "read again when it changes.",
         parse: ValueParsers.path)
     static let watchInterval = ConfigurationOption(
-        "watch.interval", "DURATION", default: "5s", help: "Time between two probes of a watched server.",
+        "watch.interval", "DURATION", default: "5s", help: "Time between two probes of a target.",
         parse: ValueParsers.duration(.milliseconds(200), .seconds(3_600)))
 
     static let logLevel = ConfigurationOption(

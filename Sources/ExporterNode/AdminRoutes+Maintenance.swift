@@ -54,7 +54,7 @@ extension AdminRoutes {
         var name: String {
             switch self {
             case .member(let member): member.name
-            case .targets(let names): names.count == 1 ? names[0] : "\(Words.number(names.count)) servers"
+            case .targets(let names): names.count == 1 ? names[0] : "\(Words.number(names.count)) targets"
             }
         }
 
@@ -86,7 +86,7 @@ extension AdminRoutes {
         let roster = driver.snapshot.view.roster
         guard !roster.targets.isEmpty else { return .failure(refusal) }
         if roster.targets.contains(where: { $0.name == name }) { return .success(.targets([name])) }
-        let message = refusal.document.message + "; no watched server has this name either"
+        let message = refusal.document.message + "; no target has this name either"
         return .failure(self.refusal(refusal.status, refusal.document.error, message))
     }
 
@@ -99,7 +99,7 @@ extension AdminRoutes {
         }
         let view = driver.snapshot.view
         let found = RosterOverview(view.roster, at: view.clusterTime ?? ClusterTime(milliseconds: 0)).positions(matching: question.filter)
-        guard !found.isEmpty else { return .failure(refusal(409, "no_such_server", "no watched server has these labels")) }
+        guard !found.isEmpty else { return .failure(refusal(409, "no_such_server", "no target has these labels")) }
         return .success(found.map { view.roster.targets[$0].name })
     }
 

@@ -34,7 +34,7 @@ extension AdminRoutes {
         if request.queryValue("dry-run") == "true" { return try changes(list, at: node) }
         let outcome = await driver.request(command, within: budget(of: request))
         let count = list.targets.count
-        return try answer(outcome, done: count == 1 ? "1 server is watched" : "\(Words.number(count)) servers are watched")
+        return try answer(outcome, done: count == 1 ? "1 target is active" : "\(Words.number(count)) targets are active")
     }
 
     /// The difference that a list would make, or the reason why it would be refused.
@@ -56,7 +56,7 @@ extension AdminRoutes {
         do {
             document = try JSONDecoder().decode(TargetListDocument.self, from: Data(body))
         } catch {
-            return .failure(Mistake(text: "the body is no list of servers, such as {\"targets\":[…]}"))
+            return .failure(Mistake(text: "the body is not a target list, such as {\"targets\":[…]}"))
         }
         var targets: [Target] = []
         targets.reserveCapacity(document.targets.count)
@@ -75,7 +75,7 @@ extension AdminRoutes {
             return .failure(
                 Mistake(
                     text:
-                        "the list is too long; at most \(TargetList.maximumTargets) servers and \(TargetList.maximumBytes) bytes of text"
+                        "the list is too long; at most \(TargetList.maximumTargets) targets and \(TargetList.maximumBytes) bytes of text"
                 ))
         }
         return .success(list)

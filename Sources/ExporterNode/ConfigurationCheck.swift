@@ -53,7 +53,7 @@ extension Exporter {
         do throws(WatchMistakes) {
             let servers = try WatchFiles(patterns: files).read()
             let count = servers.list.targets.count
-            return ", and watches \(count) server\(count == 1 ? "" : "s")" + servers.warnings.map { "\nwarning: \($0)" }.joined()
+            return ", and probes \(count) target\(count == 1 ? "" : "s")" + servers.warnings.map { "\nwarning: \($0)" }.joined()
         } catch {
             throw ConfigurationMistakes(lines: error.lines)
         }
@@ -70,8 +70,8 @@ extension Exporter {
         let others = cluster.initialMembers.map(\.name).filter { $0 != cluster.member }
         let asked = Words.list(cluster.joinAddresses.map(\.description))
         if cluster.initialMembers.isEmpty { return "asks \(asked) to add it" }
-        if others.isEmpty { return "founds a cluster of its own" }
-        return "founds the cluster with \(Words.list(others))" + (asked.isEmpty ? "" : ", or joins it if it exists")
+        if others.isEmpty { return "bootstraps a cluster of its own" }
+        return "bootstraps the cluster with \(Words.list(others))" + (asked.isEmpty ? "" : ", or joins it if it exists")
     }
 
     /// The part of `check` that a node begins with, before it makes any file. It checks its store by opening it.

@@ -162,10 +162,10 @@ extension ProofFailure {
     var explanation: String {
         switch self {
         case .notLeader: "this node does not lead"
-        case .leadershipLost: "this node stopped leading while it proved its leadership"
+        case .leadershipLost: "this node stopped leading during its leadership check"
         case .noRound: "no health round of this leader's term has been applied yet"
         case .stale: "the last applied health round is too old to be shown as the present"
-        case .timeout: "no majority answered in time"
+        case .timeout: "no majority responded in time"
         }
     }
 }

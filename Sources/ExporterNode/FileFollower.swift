@@ -43,7 +43,7 @@ struct FileFollower: Service {
         let reload = files.reload
         switch await lane.run({ Result { try reload() } }) {
         case .returned(let outcome, _): return outcome
-        case .timedOut, .occupied: return .failure(Hanging(description: "\(files.name) cannot be read: the disk does not answer"))
+        case .timedOut, .occupied: return .failure(Hanging(description: "\(files.name) cannot be read: the disk does not respond"))
         }
     }
 

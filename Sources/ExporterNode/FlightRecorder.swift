@@ -94,6 +94,6 @@ final class FlightRecorder: Sendable {
         }
         guard let ending else { return }
         waiting.withLockedValue { $0.isOver = true }
-        logger.warning("recording \(path) ends: \(ending)")
+        logger.warning("recording \(path) stops: \(ending)")
     }
 }

@@ -110,7 +110,7 @@ struct FileWatch {
         let left = expirySeconds - nowSeconds
         let days = left / FileWatch.daySeconds
         let rest = days == 0 ? "less than a day" : days == 1 ? "1 day" : "\(days) days"
-        let end = left > 0 ? "ends in \(rest), at \(date(expirySeconds))" : "has ended at \(date(expirySeconds)), and \(words.consequence)"
+        let end = left > 0 ? "expires in \(rest), at \(date(expirySeconds))" : "expired at \(date(expirySeconds)), and \(words.consequence)"
         return Line(level: .warning, text: "\(words.certificate) \(end); a renewed one is picked up without a restart")
     }
 

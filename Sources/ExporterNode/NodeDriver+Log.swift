@@ -33,8 +33,8 @@ extension NodeDriver {
             let name = words(peer)
             logger.error(
                 """
-                member \(name) has lost entries that it had stored: its log reached entry \(acknowledged) and now ends at \(last). \
-                An older copy of its store was put back, or its disk lost confirmed writes. It no longer counts as a spare. \
+                member \(name) has lost entries that it had stored: its log reached entry \(acknowledged) and now ends at \(last). An \
+                older copy of its store was put back, or its disk lost confirmed writes. It no longer counts toward the failure tolerance. \
                 To bring it back: run "quorum-exporter members remove \(name)", empty its storage path, and start it with --cluster.join
                 """)
         case .departed(let peer): logger.debug("\(words(peer)) knows that it was removed")
@@ -114,7 +114,7 @@ extension NodeDriver {
         case .down: logger.warning("\(name) is down: \(transition.reason?.sentence ?? "the reason is unknown")")
         // Most suspicions are over in a moment. The node tells of one that lasts.
         case .suspect: logger.debug("\(name) is suspect")
-        case .degraded: logger.warning("\(name) is degraded: it answers, and reports a problem of its own")
+        case .degraded: logger.warning("\(name) is degraded: it responds, and reports a problem of its own")
         case .maintenance: logger.info("\(name) is in maintenance")
         case .unknown: logger.info("the state of \(name) is unknown")
         }
@@ -124,7 +124,7 @@ extension NodeDriver {
     func log(_ gap: Unwatched) {
         let (from, to) = (Timestamp(milliseconds: gap.from.milliseconds), Timestamp(milliseconds: gap.to.milliseconds))
         let seconds = gap.milliseconds / 1_000
-        logger.warning("nothing was watched for \(seconds) seconds, from \(from) to \(to): the quorum was lost, or all nodes were down")
+        logger.warning("nothing was monitored for \(seconds) seconds, from \(from) to \(to): the quorum was lost, or all nodes were down")
     }
 
     /// The name of a node, also of one that has only said hello so far.
@@ -143,9 +143,9 @@ extension NodeDriver {
             let first = event.count > 1 ? ", the first one" : ""
             logger.warning("\(event.subject) down\(event.details)\(first): \(event.problem?.label ?? "the reason is unknown")")
         case .up: logger.info("\(event.subject) up\(event.details)")
-        case .blind: logger.error("the state of all watched servers is unknown: too few nodes can judge them")
-        case .sighted: logger.info("enough nodes can judge the watched servers again")
-        case .list: logger.info("a list of \(event.count) watched servers is in force")
+        case .blind: logger.error("the state of all targets is unknown: too few probers are ready")
+        case .sighted: logger.info("enough probers are ready again")
+        case .list: logger.info("a list of \(event.count) targets is active")
         }
     }
 }
@@ -154,7 +154,7 @@ extension RosterEvent {
     /// `db1:5432 is`, or `20 watched servers are`.
     fileprivate var subject: String {
         if count == 1, let name = names.first { return "\(name.printable) is" }
-        return "\(count) watched servers are"
+        return "\(count) targets are"
     }
 
     /// The first names and the common labels of several servers.
@@ -183,9 +183,9 @@ extension DownReason {
     /// What an operator should think of first.
     fileprivate var sentence: String {
         switch self {
-        case .silent: "it does not answer"
-        case .refused: "its machine answers, the process does not"
-        case .closed: "its connections have ended"
+        case .silent: "it does not respond"
+        case .refused: "its machine responds, the process does not"
+        case .closed: "its connections have closed"
         case .stopped: "it was stopped"
         }
     }

@@ -88,7 +88,7 @@ final class Reloader: Sendable {
     /// Neither a request nor the end of the node waits for a disk for ever. The reload itself goes on, and may have ended just now.
     private func hangs(since count: Int) -> Outcome {
         let outcome = Outcome(
-            isSuccessful: false, message: "The configuration is not reloaded yet: the disk with one of its files does not answer")
+            isSuccessful: false, message: "The configuration is not reloaded yet: the disk with one of its files does not respond")
         latest.withLock { if $0.count == count { $0.reload.successful = false } }
         logger.error("\(outcome.message)")
         return outcome
@@ -112,7 +112,7 @@ final class Reloader: Sendable {
         } catch {
             return Outcome(
                 isSuccessful: false,
-                message: "The configuration has mistakes, and the node keeps its settings: \(error.lines.joined(separator: "; "))")
+                message: "The configuration has errors, and the node keeps its settings: \(error.lines.joined(separator: "; "))")
         }
         log.level = new.log.level
         let failures = steps.withLock { $0 }.compactMap { step in

@@ -39,7 +39,7 @@ final class StorageWatch: Sendable {
     private func reasons(_ isMissing: Bool) -> [String] { isMissing ? ["storage"] : [] }
 
     private func log(isMissing: Bool) {
-        guard isMissing else { return logger.notice("\(file) is back in its place") }
+        guard isMissing else { return logger.notice("\(file) is back at its path") }
         logger.error(
             """
             \(file) was deleted, moved or replaced while this node uses it. The node goes on, but after a restart its data is missing. \

@@ -10,7 +10,8 @@ struct WaitingList {
     let peers: [TransportStatistics.Peer]
 
     private static let untried = "not reached yet"
-    static let founds = "it founds the cluster when all of its --cluster.initial-members have answered. Check that this node is among them"
+    static let founds =
+        "it bootstraps the cluster when all of its --cluster.initial-members have responded. Check that this node is among them"
     private static let elsewhere =
         "it belongs to a cluster without this node: --cluster.initial-members is not the same everywhere, or --cluster.join is missing here"
 
@@ -34,7 +35,7 @@ struct WaitingList {
     func joining(through others: [PeerEndpoint], refusal: String?) -> [WaitingDocument] {
         let reached = others.filter { peer(at: $0.address)?.outboundOpen == true }
         return (reached.isEmpty ? others : reached).map { other in
-            document(other) { _ in refusal.map { "not taken in yet: \($0)" } ?? "asked to take this node in" }
+            document(other) { _ in refusal.map { "not added yet: \($0)" } ?? "asked to add this node" }
         }
     }
 

@@ -25,7 +25,7 @@ struct ProbeLane<Value: Sendable>: Sendable {
         case .returned(.success(let value), let duration):
             return Outcome(value: value, result: ProbeResult(name: name, success: true, duration: duration))
         case .returned(.failure(let error), let duration): return failure(error.description, duration: duration)
-        case .timedOut(let duration): return failure("no answer within \(seconds(timeout))", duration: duration)
+        case .timedOut(let duration): return failure("no response within \(seconds(timeout))", duration: duration)
         case .occupied(let duration): return failure("a run begun \(seconds(duration)) ago has not returned", duration: duration)
         }
     }

@@ -29,7 +29,7 @@ struct CPUTimes: Equatable {
             throw .malformed(file.path, expected: "at least 4 numbers after \"cpu\"", found: words.joined(separator: [0x20]))
         }
         var ticks: [UInt64] = []
-        for word in words.prefix(8) { ticks.append(try file.number(word, "processor time")) }
+        for word in words.prefix(8) { ticks.append(try file.number(word, "CPU time")) }
         var idle: UInt64 = 0
         var busy: UInt64 = 0
         for (position, value) in ticks.enumerated() {

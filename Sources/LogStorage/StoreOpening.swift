@@ -104,7 +104,7 @@ struct StoreOpening {
         try StoreRows.forEachLogRow(db) { row in try check.add(row) }
         let held = try check.finish()
         // The rows are right; what SQLite keeps beside them, such as its list of free pages, must not spoil them later.
-        let verdict = try String.fetchOne(db, sql: "PRAGMA quick_check(1)") ?? "no answer"
+        let verdict = try String.fetchOne(db, sql: "PRAGMA quick_check(1)") ?? "no response"
         guard verdict == "ok" else { throw failedCheck(oneLine(verdict)) }
         return (state, held)
     }

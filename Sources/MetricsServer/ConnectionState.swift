@@ -19,8 +19,8 @@ struct ConnectionState {
     enum Verdict: String, Equatable {
         case slowRequest = "the request did not arrive in time"
         case idle = "no request for too long"
-        case stalledAnswer = "the answer is not read"
-        case slowAnswer = "the answer is read too slowly"
+        case stalledAnswer = "the response is not read"
+        case slowAnswer = "the response is read too slowly"
         case lingering = "the client did not close"
     }
 

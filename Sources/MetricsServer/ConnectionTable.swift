@@ -109,7 +109,7 @@ final class ConnectionTable {
             let others = connections.values.filter { $0 !== newest && $0.unsentBytes > 0 }
             guard let slowest = others.min(by: { ($0.state.idleSince ?? .max) < ($1.state.idleSince ?? .max) }) else { return }
             held -= slowest.unsentBytes
-            cutOff(slowest, "too many answers are not read")
+            cutOff(slowest, "too many responses are not read")
         }
     }
 
@@ -126,7 +126,7 @@ final class ConnectionTable {
         guard let most = perHost.max(by: { $0.value < $1.value }) else { return }
         let host = most.key.isEmpty ? "this machine" : most.key
         logger.warning(
-            "more than \(maximumConnections) web connections: the longest idle ones end for new ones; \(most.value) are from \(host)")
+            "more than \(maximumConnections) web connections: the longest idle ones close for new ones; \(most.value) are from \(host)")
     }
 
     private func scheduleCheck() {

@@ -26,7 +26,7 @@ public enum MetricsServerError: Error, Equatable, Sendable, CustomStringConverti
         case .cannotListen(let address, let reason): "cannot listen on \(address): \(reason)"
         case .repeatedRoute(let route): "two handlers for \(route)"
         case .invalidPath(let path): "path \"\(path)\": must start with / and hold no query, fragment or space"
-        case .listenerEnded(let address): "the listener on \(address) ended by itself"
+        case .listenerEnded(let address): "the listener on \(address) closed unexpectedly"
         }
     }
 

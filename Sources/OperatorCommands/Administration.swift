@@ -44,12 +44,12 @@ struct Administration {
         case .failed(let reason): throw CommandFailure(description: "\(node.name): \(reason)\(consequence)")
         case .answered(200, let body):
             guard let document = decoded(type, body) else {
-                throw CommandFailure(description: "\(node.name): something else than quorum-exporter answers there\(consequence)")
+                throw CommandFailure(description: "\(node.name): something other than quorum-exporter responds there\(consequence)")
             }
             return document
         case .answered(let status, let body):
             guard let error = decoded(ErrorDocument.self, body) else {
-                throw CommandFailure(description: "\(node.name): answers with \(status); is it a node of this version?")
+                throw CommandFailure(description: "\(node.name): responds with \(status); is it a node of this version?")
             }
             throw CommandFailure(description: error.message.printable)
         }

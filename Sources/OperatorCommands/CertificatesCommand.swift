@@ -23,7 +23,7 @@ public struct CertificatesCommand: ParsableCommand {
 
 /// Where certificates are, and whether to replace them.
 struct CertificatePlace: ParsableArguments {
-    @Option(help: ArgumentHelp("The folder of the authority and of all that it issues.", valueName: "path"))
+    @Option(help: ArgumentHelp("The directory of the CA and of all that it issues.", valueName: "path"))
     var folder = "."
 
     @Flag(help: "Replaces files that exist.")
@@ -35,7 +35,7 @@ struct CertificatePlace: ParsableArguments {
     init() {}
 
     func validate() throws {
-        guard !folder.isEmpty else { throw ValidationError("--folder is empty; allowed: the path of a folder") }
+        guard !folder.isEmpty else { throw ValidationError("--folder is empty; allowed: the path of a directory") }
     }
 
     func path(_ name: String, _ ending: String) -> String { folder == "." ? "\(name).\(ending)" : "\(folder)/\(name).\(ending)" }
@@ -51,10 +51,10 @@ extension CertificatesCommand {
     /// `certificates create-authority`.
     public struct CreateAuthority: ParsableCommand {
         public static let configuration = CommandConfiguration(
-            abstract: "Makes the authority that signs all certificates of a cluster.",
+            abstract: "Makes the CA that signs all certificates of a cluster.",
             discussion: """
                 Writes authority.pem, which every machine needs, and authority.key, its private key. Keep the key safe: with it, anybody \
-                can make a member of the cluster. A new authority ends the trust in all certificates of the former one.
+                can make a member of the cluster. A new CA invalidates all certificates of the former one.
                 """)
 
         @Option(name: .customLong("cluster.name"), help: ArgumentHelp("The cluster, as 'serve' has it.", valueName: "name"))
@@ -73,7 +73,7 @@ extension CertificatesCommand {
             try place.write(authority.issued, as: CertificatePlace.authority)
             print(
                 """
-                \(place.path(CertificatePlace.authority, "pem")): the authority of cluster \(cluster), valid until \
+                \(place.path(CertificatePlace.authority, "pem")): the CA of cluster \(cluster), valid until \
                 \(CertificateText.day(authority.expirySeconds)); every machine needs a copy
                 \(place.path(CertificatePlace.authority, "key")): its private key; keep it here, and keep it safe
                 Next, for each member: quorum-exporter certificates issue NAME --address HOST
@@ -101,12 +101,12 @@ extension CertificatesCommand {
         @Flag(help: "Makes the certificate of a client of the web port, which cannot be a member.")
         var client = false
 
-        @Option(help: ArgumentHelp("How long it is valid. Default: 365, or as long as the authority.", valueName: "number"))
+        @Option(help: ArgumentHelp("How long it is valid. Default: 365, or as long as the CA.", valueName: "number"))
         var days: Int?
 
         @Option(
             name: .customLong("cluster.name"),
-            help: ArgumentHelp("The cluster. Default: the one that the authority belongs to.", valueName: "name"))
+            help: ArgumentHelp("The cluster. Default: the one that the CA belongs to.", valueName: "name"))
         var cluster: String?
 
         @OptionGroup var place: CertificatePlace
@@ -138,7 +138,7 @@ extension CertificatesCommand {
                 certificate: try PrivateFiles.read(path, missing: "'certificates create-authority' makes it"),
                 key: try PrivateFiles.read(
                     place.path(CertificatePlace.authority, "key"),
-                    missing: "only the machine with the authority's key can issue certificates"))
+                    missing: "only the machine with the CA's key can issue certificates"))
             do throws(CertificateError) {
                 return try CertificateAuthority(issued, cluster: cluster)
             } catch {
@@ -167,7 +167,8 @@ extension CertificatesCommand {
     /// `certificates show`.
     public struct Show: ParsableCommand {
         public static let configuration = CommandConfiguration(
-            abstract: "Says whom certificates speak for and when they end.", discussion: "Exits with 1 when one of them is not valid now.")
+            abstract: "Shows whom certificates are issued to and when they expire.",
+            discussion: "Exits with 1 when one of them is not valid now.")
 
         @Argument(help: "PEM files.") var files: [String]
 
@@ -202,10 +203,10 @@ extension CertificatesCommand {
 /// A certificate in words.
 enum CertificateText {
     static func lines(_ certificate: CertificateDescription, of file: String, now: Int64) -> [String] {
-        let kind = certificate.isAuthority ? "authority" : "certificate"
+        let kind = certificate.isAuthority ? "CA" : "certificate"
         let names = certificate.names.isEmpty ? "nobody" : certificate.names.joined(separator: ", ")
         return [
-            "\(file): \(kind) \"\(certificate.name)\"", "  speaks for  \(names)", "  issued by   \(certificate.issuer)",
+            "\(file): \(kind) \"\(certificate.name)\"", "  issued to   \(names)", "  issued by   \(certificate.issuer)",
             "  valid       \(day(certificate.notBeforeSeconds)) to \(day(certificate.notAfterSeconds)), \(state(certificate, now))",
         ].map(\.printable)
     }

@@ -41,7 +41,7 @@ package enum HTTPFetch {
             guard rest > 0, !isCancelled() else { break }
             advance(&exchanges, atMost: rest)
         }
-        return exchanges.map { $0.outcome ?? .failed("no answer") }
+        return exchanges.map { $0.outcome ?? .failed("no response") }
     }
 
     /// Waits for any socket, and lets each that is ready go on.

@@ -18,21 +18,21 @@ struct HTTPResponseReader {
         bytes += more
         if head == nil {
             guard let end = endOfHead() else {
-                return bytes.count > HTTPResponseReader.maximumHeadBytes ? .failed("the answer's head is too long") : nil
+                return bytes.count > HTTPResponseReader.maximumHeadBytes ? .failed("the response's head is too long") : nil
             }
-            guard let parsed = parseHead(end) else { return .failed("the answer is not HTTP") }
+            guard let parsed = parseHead(end) else { return .failed("the response is not HTTP") }
             head = parsed
         }
         guard let head else { return nil }
         let received = bytes.count - head.bodyStart
-        guard max(head.length ?? 0, received) <= HTTPResponseReader.maximumBodyBytes else { return .failed("the answer is too long") }
+        guard max(head.length ?? 0, received) <= HTTPResponseReader.maximumBodyBytes else { return .failed("the response is too long") }
         guard let length = head.length, received >= length else { return nil }
         return .answered(status: head.status, body: Array(bytes[head.bodyStart..<head.bodyStart + length]))
     }
 
     /// The connection ended.
     func finished() -> HTTPOutcome {
-        guard let head, head.length == nil else { return .failed("the connection ended within the answer") }
+        guard let head, head.length == nil else { return .failed("the connection closed within the response") }
         return .answered(status: head.status, body: Array(bytes[head.bodyStart...]))
     }
 

@@ -6,10 +6,10 @@ import StatusDocuments
 public struct MaintenanceCommand: ParsableCommand {
     public static let configuration = CommandConfiguration(
         commandName: "maintenance",
-        abstract: "Puts members and watched servers aside while they are worked on, so that they raise no alert.",
+        abstract: "Puts members and targets in maintenance while they are worked on, so that they raise no alert.",
         discussion: """
-            A member keeps running. The state becomes "maintenance", and the alerts are silent. Whether it is up stays visible. Run \
-            this on any node.
+            A member keeps running. The state becomes "maintenance", and its alerts do not fire. Whether it is up stays visible. Run this \
+            on any node.
             """,
         subcommands: [On.self, Off.self, List.self], defaultSubcommand: List.self)
 
@@ -20,7 +20,7 @@ extension MaintenanceCommand {
     /// `maintenance on`.
     public struct On: ParsableCommand {
         public static let configuration = CommandConfiguration(
-            abstract: "Puts a member, a watched server or a group of servers aside for a time.",
+            abstract: "Puts a member, a target or a group of targets in maintenance for a time.",
             discussion: "It ends by itself, or by 'maintenance off'. Given again, the new time and reason replace the old ones.")
 
         @OptionGroup var chosen: Chosen
@@ -46,8 +46,8 @@ extension MaintenanceCommand {
 
     /// What a maintenance is about.
     struct Chosen: ParsableArguments {
-        @Argument(help: "The name of the member or server.") var name: String?
-        @Option(help: ArgumentHelp("All servers with this label instead. Can be repeated.", valueName: "name=value")) var label: [String] =
+        @Argument(help: "The name of the member or target.") var name: String?
+        @Option(help: ArgumentHelp("All targets with this label instead. Can be repeated.", valueName: "name=value")) var label: [String] =
             []
 
         func validate() throws {
@@ -64,7 +64,7 @@ extension MaintenanceCommand {
     /// `maintenance off`.
     public struct Off: ParsableCommand {
         public static let configuration = CommandConfiguration(
-            abstract: "Takes a member or a watched server back before its maintenance ends.")
+            abstract: "Ends the maintenance of a member or a target early.")
 
         @OptionGroup var chosen: Chosen
         @OptionGroup var options: NodeOptions
@@ -81,7 +81,7 @@ extension MaintenanceCommand {
     /// `maintenance list`.
     public struct List: ParsableCommand {
         public static let configuration = CommandConfiguration(
-            abstract: "Lists the members and watched servers in maintenance as a node has them.")
+            abstract: "Lists the members and targets in maintenance as a node has them.")
 
         @OptionGroup var options: NodeOptions
 

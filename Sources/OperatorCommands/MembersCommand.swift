@@ -72,7 +72,7 @@ extension MembersCommand {
     public struct Remove: ParsableCommand {
         public static let configuration = CommandConfiguration(
             abstract: "Removes a member, alive or dead.",
-            discussion: "Its process ends by itself. To bring it back, empty its storage path and start it with --cluster.join.")
+            discussion: "Its process exits by itself. To bring it back, empty its storage path and start it with --cluster.join.")
 
         @Argument(help: "The member's name.") var member: String
         @OptionGroup var options: NodeOptions
@@ -91,7 +91,7 @@ extension MembersCommand {
     /// `members add`.
     public struct Add: ParsableCommand {
         public static let configuration = CommandConfiguration(
-            abstract: "Takes in a node that waits, as a learner.",
+            abstract: "Adds a waiting node as a learner.",
             discussion: """
                 The node must run already, with an empty storage path. One that was started with --cluster.join asks for a vote by itself; \
                 if it reaches one of the members, it needs no command at all.
@@ -115,7 +115,7 @@ extension MembersCommand {
     /// `members replace`.
     public struct Replace: ParsableCommand {
         public static let configuration = CommandConfiguration(
-            abstract: "Removes a member and takes in a node that waits, in one step.",
+            abstract: "Removes a member and adds a waiting node, in one step.",
             discussion: "For a member whose disk was lost: start it with an empty storage path and --cluster.join first.")
 
         @Argument(help: "The name of the member that goes.") var member: String

@@ -14,7 +14,7 @@ struct NodeOptions: ParsableArguments {
     @Option(
         name: .customLong("storage.path"),
         help: ArgumentHelp(
-            "The node's storage path. Default: QUORUM_STORAGE_PATH, or data/, or that of the installed service.", valueName: "folder"))
+            "The node's storage path. Default: QUORUM_STORAGE_PATH, or data/, or that of the installed service.", valueName: "directory"))
     var storagePath: String?
 
     init() {}
@@ -90,7 +90,7 @@ struct AskedNode: Sendable {
     func explanation(of reason: String) -> String {
         guard isSocket else {
             let isRefused = reason == SystemCalls.reason(ECONNREFUSED)
-            return isRefused ? "\(name): no node answers there. --url or --storage.path says where another one is" : "\(name): \(reason)"
+            return isRefused ? "\(name): no node responds there. --url or --storage.path says where another one is" : "\(name): \(reason)"
         }
         switch reason {
         case SystemCalls.reason(ENOENT), SystemCalls.reason(ECONNREFUSED):

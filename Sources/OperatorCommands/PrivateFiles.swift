@@ -54,7 +54,7 @@ package enum PrivateFiles {
             try FileManager.default.createDirectory(
                 atPath: folder, withIntermediateDirectories: true, attributes: [.posixPermissions: 0o700])
         } catch {
-            throw CommandFailure(description: "\(folder): the folder cannot be made")
+            throw CommandFailure(description: "\(folder): the directory cannot be made")
         }
     }
 

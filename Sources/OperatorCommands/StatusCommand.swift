@@ -7,7 +7,7 @@ import StatusDocuments
 public struct StatusCommand: ParsableCommand {
     public static let configuration = CommandConfiguration(
         commandName: "status", abstract: "Says whether all is well, as a node sees it.",
-        discussion: "Exits with 1 when the node does not answer or knows of no leader.")
+        discussion: "Exits with 1 when the node does not respond or knows of no leader.")
 
     /// The web port of a node without options.
     package static let defaultPort = 10_310
@@ -68,10 +68,10 @@ struct StatusUnavailable: Error, CustomStringConvertible {
     var description: String {
         switch outcome {
         case .failed(let reason): return node.explanation(of: reason)
-        case .answered(200, _): return "\(node.name): something else than quorum-exporter answers there"
+        case .answered(200, _): return "\(node.name): something other than quorum-exporter responds there"
         case .answered(400, _), .answered(401, _):
             return "\(node.name): wants TLS or a password; on the node's own machine give --storage.path instead"
-        case .answered(let status, _): return "\(node.name): answers with \(status)"
+        case .answered(let status, _): return "\(node.name): responds with \(status)"
         }
     }
 }

@@ -22,7 +22,7 @@ struct TargetsText {
         let targets = found.targets.prefix(TargetsText.shortest - groups.count)
         guard !groups.isEmpty || !targets.isEmpty else { return counts }
         let rows = groups.filter { !$0.isPutAside }.map(row) + targets.map(row) + groups.filter(\.isPutAside).map(row)
-        let lines = TextColumns.lines([["SERVER", "STATE", "NOTE"]] + rows.map { $0.cells.map(\.printable) })
+        let lines = TextColumns.lines([["TARGET", "STATE", "NOTE"]] + rows.map { $0.cells.map(\.printable) })
         let left = found.total - targets.count - groups.reduce(0) { $0 + $1.folded }
         let more = left > 0 ? ["and \(Words.number(left)) more: quorum-exporter watch list"] : []
         return counts + [lines[0]] + zip(lines.dropFirst(), rows).map { colour.text($0, level: $1.level) } + more
@@ -37,7 +37,7 @@ struct TargetsText {
             (counts.down, "down"), (counts.unknown, "unknown"), (counts.flapping, "flapping"), (counts.maintenance, "in maintenance"),
             (counts.up - counts.flapping, "up"),
         ].filter { $0.0 > 0 }
-        let all = "\(Words.number(counts.total)) \(counts.total == 1 ? "server" : "servers")"
+        let all = "\(Words.number(counts.total)) \(counts.total == 1 ? "target" : "targets")"
         return parts.isEmpty ? all : all + ": " + parts.map { "\(Words.number($0)) \($1)" }.joined(separator: ", ")
     }
 
@@ -74,7 +74,7 @@ struct TargetsText {
     func list(_ found: TargetsDocument) -> [String] {
         let old = found.isStale ? ["These are the last known states: the node has no present view.", ""] : []
         if let groups = found.groups { return old + list(groups) }
-        guard !found.targets.isEmpty else { return old + ["no server is found"] }
+        guard !found.targets.isEmpty else { return old + ["no targets found"] }
         let rows = found.targets.map { target in
             [
                 target.name, target.isFlapping && target.state == "up" ? "flapping" : target.state, target.since?.description ?? "-",
@@ -84,11 +84,11 @@ struct TargetsText {
         let lines = TextColumns.lines([["SERVER", "STATE", "SINCE", "ADDRESS", "REASON", "LABELS"]] + rows)
         let isWhole = found.total <= rows.count
         return old + lines
-            + (isWhole ? [] : ["", "\(Words.number(rows.count)) of \(Words.number(found.total)) servers; --limit shows more"])
+            + (isWhole ? [] : ["", "\(Words.number(rows.count)) of \(Words.number(found.total)) targets; --limit shows more"])
     }
 
     private func list(_ groups: [TargetGroupDocument]) -> [String] {
-        guard let label = groups.first?.label else { return ["no server has this label"] }
+        guard let label = groups.first?.label else { return ["no target has this label"] }
         let rows = groups.map { group in
             [group.value]
                 + [group.counts.down, group.counts.unknown, group.counts.maintenance, group.counts.up, group.counts.total].map { "\($0)" }

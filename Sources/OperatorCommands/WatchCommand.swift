@@ -8,8 +8,8 @@ import WatchList
 /// `quorum-exporter watch …`.
 public struct WatchCommand: ParsableCommand {
     public static let configuration = CommandConfiguration(
-        commandName: "watch", abstract: "Lists the servers that the members watch, and changes the list.",
-        discussion: "A watched server needs nothing installed: the members probe it and agree on its state. Run this on any node.",
+        commandName: "watch", abstract: "Lists the targets that the members probe, and changes the list.",
+        discussion: "A target needs nothing installed: the members probe it and agree on its state. Run this on any node.",
         subcommands: [List.self, Apply.self], defaultSubcommand: List.self)
 
     public init() {}
@@ -18,7 +18,7 @@ public struct WatchCommand: ParsableCommand {
 extension WatchCommand {
     /// `watch list`.
     public struct List: ParsableCommand {
-        public static let configuration = CommandConfiguration(abstract: "Lists watched servers as a node has them, worst first.")
+        public static let configuration = CommandConfiguration(abstract: "Lists targets as a node has them, worst first.")
 
         @Option(help: ArgumentHelp("Only those in this state: down, unknown, flapping, maintenance or up.", valueName: "state"))
         var state: String?
@@ -26,7 +26,7 @@ extension WatchCommand {
         var search: String?
         @Option(help: ArgumentHelp("Only those with this label. Can be repeated.", valueName: "name=value"))
         var label: [String] = []
-        @Option(help: ArgumentHelp("Counts the servers for each value of a label, such as rack.", valueName: "label"))
+        @Option(help: ArgumentHelp("Counts the targets for each value of a label, such as rack.", valueName: "label"))
         var group: String?
         @Option(help: ArgumentHelp("The most to list.", valueName: "number")) var limit = 100
         @OptionGroup var options: NodeOptions
@@ -58,15 +58,15 @@ extension WatchCommand {
     /// `watch apply`.
     public struct Apply: ParsableCommand {
         public static let configuration = CommandConfiguration(
-            abstract: "Watches the servers of a list, instead of those before.",
+            abstract: "Replaces the active target list.",
             discussion: """
-                The files have the format of Prometheus's file_sd_configs, in YAML or JSON. They are read here. The new list stays in \
-                force until another one is applied, or until the content of a file changes that a node has as --watch.file.
+                The files have the format of Prometheus's file_sd_configs, in YAML or JSON. They are read here. The new list stays active \
+                until another one is applied, or until the content of a file changes that a node has as --watch.file.
                 """)
 
         @Argument(help: "The files with the whole list. Patterns such as 'racks/*.yml' are allowed.") var files: [String]
         @Flag(name: .customLong("dry-run"), help: "Only says what would change.") var isDryRun = false
-        @Flag(name: .customLong("empty"), help: "Allows an empty list, which ends the watching of all servers.") var allowsEmpty = false
+        @Flag(name: .customLong("empty"), help: "Allows an empty list, which removes all targets.") var allowsEmpty = false
         @OptionGroup var options: NodeOptions
         @OptionGroup var limit: TimeLimit
 
@@ -102,7 +102,7 @@ extension WatchCommand {
         }
         guard allowsEmpty || !servers.list.targets.isEmpty else {
             throw CommandFailure(
-                description: "\(files.joined(separator: ", ")): the list is empty. --empty ends the watching of all servers")
+                description: "\(files.joined(separator: ", ")): the list is empty. --empty removes all targets")
         }
         return (TargetListDocument(servers.list), servers.warnings)
     }

@@ -155,10 +155,11 @@ private struct Headline {
         let spare = spare
         switch (voters.count, spare) {
         case (...1, _): return HeadlineDocument(level: "ok", title: title)
-        case (2, _): return HeadlineDocument(level: "ok", title: title, detail: "Both are needed: two voters have no spare.")
+        case (2, _): return HeadlineDocument(level: "ok", title: title, detail: "Both are needed: two voters have no failure tolerance.")
         case (_, 0):
             return HeadlineDocument(
-                level: "warning", title: title, detail: "No spare left: too few of them hold the log.", runbook: "QuorumNoSpare")
+                level: "warning", title: title, detail: "No failure tolerance left: too few of them hold the log.", runbook: "QuorumNoSpare"
+            )
         default: return HeadlineDocument(level: "ok", title: title, detail: "\(spare) of them may fail without harm.")
         }
     }
@@ -167,9 +168,9 @@ private struct Headline {
 
     private var spareLeft: String {
         switch spare {
-        case 0: "No spare left."
-        case 1: "1 spare left."
-        case let count: "\(count) spares left."
+        case 0: "No failure tolerance left."
+        case 1: "1 more voter may fail."
+        case let count: "\(count) more voters may fail."
         }
     }
 

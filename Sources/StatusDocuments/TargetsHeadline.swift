@@ -3,7 +3,7 @@ struct TargetsHeadline {
     let targets: TargetsSummaryDocument
 
     private var counts: TargetCountsDocument { targets.counts }
-    private var servers: String { counts.total == 1 ? "server" : "servers" }
+    private var servers: String { counts.total == 1 ? "target" : "targets" }
 
     /// Nil when no server is watched.
     var document: HeadlineDocument? {
@@ -16,7 +16,7 @@ struct TargetsHeadline {
     private var headline: HeadlineDocument? {
         guard counts.total > 0 else { return nil }
         if targets.isBlind {
-            let title = "Too few members can judge the \(Words.number(counts.total)) \(servers), so their state is unknown."
+            let title = "Too few probers are ready, so the state of the \(Words.number(counts.total)) \(servers) is unknown."
             return HeadlineDocument(level: "critical", title: title, runbook: "QuorumServersUnwatched")
         }
         if counts.down > 0 {
@@ -24,21 +24,21 @@ struct TargetsHeadline {
         }
         if counts.flapping > 0 {
             return HeadlineDocument(
-                level: "warning", title: part(counts.flapping, "keeps going up and down", "keep going up and down"),
+                level: "warning", title: part(counts.flapping, "is flapping", "are flapping"),
                 runbook: "QuorumServerFlapping")
         }
         if counts.unknown > 0, counts.unknown == counts.total - counts.maintenance {
-            return HeadlineDocument(level: "unknown", title: "The \(Words.number(counts.total)) \(servers) have not been judged yet.")
+            return HeadlineDocument(level: "unknown", title: "The \(Words.number(counts.total)) \(servers) have no verdict yet.")
         }
         if counts.unknown > 0 {
-            return HeadlineDocument(level: "notice", title: part(counts.unknown, "has not been judged yet", "have not been judged yet"))
+            return HeadlineDocument(level: "notice", title: part(counts.unknown, "has no verdict yet", "have no verdict yet"))
         }
         if counts.maintenance > 0 {
             return HeadlineDocument(level: "notice", title: part(counts.maintenance, "is in maintenance", "are in maintenance"))
         }
         let all =
             counts.total == 1
-            ? "The watched server is" : counts.total == 2 ? "Both servers are" : "All \(Words.number(counts.total)) servers are"
+            ? "The target is" : counts.total == 2 ? "Both targets are" : "All \(Words.number(counts.total)) targets are"
         return HeadlineDocument(level: "ok", title: "\(all) up.")
     }
 
@@ -50,7 +50,7 @@ struct TargetsHeadline {
     }
 
     private var down: String {
-        if counts.down == counts.total, counts.total > 2 { return "All \(Words.number(counts.total)) servers are down." }
+        if counts.down == counts.total, counts.total > 2 { return "All \(Words.number(counts.total)) targets are down." }
         return part(counts.down, "is down", "are down", place ?? names)
     }
 

@@ -59,7 +59,7 @@ enum Trouble: Int, CaseIterable {
         case .down: "\(be) down"
         case .unknown: "\(be) in an unknown state"
         case .suspect: "may be down"
-        case .flapping: isPlural ? "keep going up and down" : "keeps going up and down"
+        case .flapping: isPlural ? "are flapping" : "is flapping"
         case .degraded: "\(be) degraded"
         case .behind: isPlural ? "lack recent data" : "lacks recent data"
         case .maintenance: "\(be) in maintenance"
@@ -81,10 +81,10 @@ enum Trouble: Int, CaseIterable {
 
     private static func explanation(ofReason reason: String?) -> String {
         switch reason {
-        case "refused": "Its machine answers, the process does not."
-        case "closed": "Its connections ended, and it has not come back."
+        case "refused": "Its machine responds, the process does not."
+        case "closed": "Its connections closed, and it has not come back."
         case "stopped": "It was stopped on purpose."
-        default: "It does not answer: its machine is off or cut off, or its process hangs."
+        default: "It does not respond: its machine is off or cut off, or its process hangs."
         }
     }
 

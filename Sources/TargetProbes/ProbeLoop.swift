@@ -161,7 +161,7 @@ public enum ProbeNotice: Equatable, Sendable, CustomStringConvertible {
         case .echoesNotPermitted:
             "this machine's kernel does not permit icmp probes: add this process's group to the sysctl net.ipv4.ping_group_range, "
                 + "or give the process CAP_NET_RAW"
-        case .noAuthorities: "no certificate authorities are installed, so https targets cannot be probed: install ca-certificates"
+        case .noAuthorities: "no CA certificates are installed, so https targets cannot be probed: install ca-certificates"
         case .localTrouble(let reason): "this node cannot probe some targets, and does not vote on them: \(reason)"
         }
     }

@@ -49,7 +49,7 @@ enum ListFile {
         guard unsafe fstat(descriptor, &status) == 0 else { throw ListProblem(text: "cannot be read: \(reason(errno))") }
         switch status.st_mode & S_IFMT {
         case S_IFREG: break
-        case S_IFDIR: throw ListProblem(text: "is a folder; allowed: a file, or a pattern such as \(path)/*.yml")
+        case S_IFDIR: throw ListProblem(text: "is a directory; allowed: a file, or a pattern such as \(path)/*.yml")
         default: throw ListProblem(text: "is a pipe or a device; allowed: a file")
         }
         let before = FileStamp(path: path, descriptor: descriptor)

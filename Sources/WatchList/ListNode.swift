@@ -47,7 +47,7 @@ struct ListBudget {
     mutating func add(_ values: Int = 1, at place: TextPlace) throws(ListProblem) {
         used += values
         guard used <= Self.maximumValues else {
-            throw ListProblem(place: place, text: "is the place where the file exceeds \(Self.maximumValues) values; allowed: fewer")
+            throw ListProblem(place: place, text: "is where the file exceeds \(Self.maximumValues) values; allowed: fewer")
         }
     }
 

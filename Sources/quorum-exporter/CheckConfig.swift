@@ -9,9 +9,9 @@ struct CheckConfig: ParsableCommand {
         commandName: "check-config", abstract: "Checks the configuration without starting a node.",
         usage: "quorum-exporter check-config [--flag=value …]",
         discussion: """
-            Takes the same flags, variables and configuration file as 'serve', and also checks the certificates, the store and the \
-            lists of watched servers. Prints every mistake, and then exits with 2. It does not check whether the ports are free, and \
-            can be used beside a running node.
+            Takes the same flags, variables and configuration file as 'serve', and also checks the certificates, the store and the target \
+            lists. Prints every error, and then exits with 2. It does not check whether the ports are free, and can be used beside a \
+            running node.
             """)
 
     @Argument(parsing: .captureForPassthrough, help: .hidden)

@@ -343,7 +343,7 @@ import WireFormat
 
     @Test func aCopyThatNobodyHasMadeIsFound() throws {
         var simulator = try Forged.simulator()
-        let line = NodeEffect.tell(.error, "two processes speak for \"m1\"")
+        let line = NodeEffect.tell(.error, "two processes claim to be \"m1\"")
         #expect(try objection { try simulator.carryOut([line], on: 0) } == "twins")
         simulator.hasClones = true
         #expect(try objection { try simulator.carryOut([line], on: 0) } == nil)

@@ -227,7 +227,7 @@ import WireFormat
         _ = try await a.start()
         let peer = PeerEndpoint(name: "b", address: "\(place.ipAddress ?? ""):\(place.port ?? 0)")
         a.transport.setPeers([peer])
-        try await a.events.await("no answer") { $0 == .dialFailed(peer, problem: "no answer") }
+        try await a.events.await("no response") { $0 == .dialFailed(peer, problem: "no response") }
         await TestNode.shutdown([a])
         for channel in waiting + [listener] { try await channel.close() }
     }

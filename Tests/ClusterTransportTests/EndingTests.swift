@@ -103,7 +103,7 @@ import WireFormat
         a.transport.setPeers([server.endpoint])
         try await a.awaitRejection(.garbage)
         try await a.events.await("closed", where: EndingTests.isClosed)
-        #expect(a.log.warnings(containing: "a frame out of place") > 0)
+        #expect(a.log.warnings(containing: "an unexpected frame") > 0)
         #expect(!a.events.all.contains { if case .frame = $0 { true } else { false } })
         await TestNode.shutdown([a])
         try await server.close()

@@ -85,7 +85,7 @@ struct NameBookTests {
             #expect(try await find("dead-\(number).test", within: .microseconds(1)) == answer([], .noAnswer))
         }
         names.set("b.test", ["127.0.0.2"])
-        #expect(try await find("b.test") == answer([], .failed("64 others are under way")))
+        #expect(try await find("b.test") == answer([], .failed("64 others are in flight")))
         names.release()
         // There is room again once the others have ended.
         let began = ContinuousClock.now

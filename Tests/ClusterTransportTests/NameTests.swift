@@ -44,7 +44,7 @@ struct NameTests {
         var position = 0
         for _ in 0..<5 {
             position = try await a.events.await(
-                "a dial without an answer", from: position, where: failure(with: "no answer from the name server"))
+                "a dial without an answer", from: position, where: failure(with: "no response from the name server"))
         }
         #expect(names.lookups == ["dead.test"])
         await TestNode.shutdown([a])

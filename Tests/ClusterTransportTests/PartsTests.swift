@@ -75,7 +75,7 @@ struct ProblemWordsTests {
     @Test(
         "A failed dial is told in plain words, and only a refusal counts as one",
         arguments: [
-            (ECONNREFUSED, "connection refused"), (ETIMEDOUT, "no answer"), (EHOSTUNREACH, "its machine cannot be reached"),
+            (ECONNREFUSED, "connection refused"), (ETIMEDOUT, "no response"), (EHOSTUNREACH, "its machine cannot be reached"),
             (ENETUNREACH, "its network cannot be reached"), (ECONNRESET, "connection lost"), (EPIPE, "connection lost"),
             (EACCES, "Permission denied"),
         ])
@@ -87,14 +87,14 @@ struct ProblemWordsTests {
 
     @Test func `a dial that took too long had no answer, and is no refusal`() {
         let error = ChannelError.connectTimeout(.seconds(1))
-        #expect(dialProblem(error) == "no answer" && !isConnectionRefused(error))
+        #expect(dialProblem(error) == "no response" && !isConnectionRefused(error))
     }
 
     @Test(
         "A failed handshake is told in plain words, which say whose certificate is at fault",
         arguments: [
-            ("CERTIFICATE_VERIFY_FAILED", "the other side's certificate has expired or does not come from this node's authority"),
-            ("TLSV1_ALERT_UNKNOWN_CA", "the other side does not know the authority of this node's certificate"),
+            ("CERTIFICATE_VERIFY_FAILED", "the other side's certificate has expired or does not come from this node's CA"),
+            ("TLSV1_ALERT_UNKNOWN_CA", "the other side does not know the CA of this node's certificate"),
             ("SSLV3_ALERT_CERTIFICATE_EXPIRED", "the other side says that this node's certificate has expired"),
             ("TLSV1_ALERT_CERTIFICATE_REQUIRED", "the other side wants a certificate, and this node has shown none"),
             ("SSLV3_ALERT_BAD_CERTIFICATE", "the other side does not accept this node's certificate"),
@@ -117,7 +117,7 @@ struct ProblemWordsTests {
     @Test(
         "A name without an address is told from name servers that do not answer",
         arguments: [
-            (EAI_NONAME, "name not found"), (-5, "name not found"), (EAI_AGAIN, "no answer from the name server"),
+            (EAI_NONAME, "name not found"), (-5, "name not found"), (EAI_AGAIN, "no response from the name server"),
             (EAI_FAIL, "name lookup failed: Non-recoverable failure in name resolution"),
         ])
     func lookups(status: CInt, words: String) { #expect(SystemNames.failure(status).description == words) }

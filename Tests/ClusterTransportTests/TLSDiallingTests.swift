@@ -48,7 +48,7 @@ import WireFormat
             try await a.events.await("open") { if case .linkOpened(NodeID(2), _, .outbound) = $0 { true } else { false } }
         } else {
             try await a.awaitRejection(.certificate)
-            let words = "certificate refused: the certificate speaks for \(uri), not for quorum://test/node/b"
+            let words = "certificate refused: the certificate is for \(uri), not for quorum://test/node/b"
             #expect(try await problem(of: a) == words)
             #expect(!a.events.all.contains { if case .linkOpened = $0 { true } else { false } })
         }
@@ -110,8 +110,8 @@ import WireFormat
         // Each of the two trusts its own authority only, or the other's as well.
         let tolerant = TransportSecurity.TLSFiles(certificate: foreign.certificate, key: foreign.key, authority: own.authority)
         for (files, isReversed, words) in [
-            (foreign, false, "the other side's certificate has expired or does not come from this node's authority"),
-            (tolerant, true, "the other side does not know the authority of this node's certificate"),
+            (foreign, false, "the other side's certificate has expired or does not come from this node's CA"),
+            (tolerant, true, "the other side does not know the CA of this node's certificate"),
         ] {
             let (a, b) = (try node("a", own), try node("b", files, incarnation: 2))
             let (server, dialler) = isReversed ? (a, b) : (b, a)
@@ -147,7 +147,7 @@ import WireFormat
         // A file with such a certificate is not taken while the node runs either.
         let before = b.transport.certificateExpirySeconds
         _ = try member("b", from: now - 20 * day)
-        #expect { try b.transport.reloadCertificates() } throws: { "\($0)" == "\(files.certificate): has expired, or its authority has" }
+        #expect { try b.transport.reloadCertificates() } throws: { "\($0)" == "\(files.certificate): has expired, or its CA has" }
         #expect(b.transport.certificateExpirySeconds == before)
         await TestNode.shutdown([a, b])
     }

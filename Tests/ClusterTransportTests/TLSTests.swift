@@ -111,7 +111,7 @@ import WireFormat
             return
         }
         #expect(rejection.reason == .certificateMismatch)
-        #expect(rejection.text == "the certificate speaks for \(uri), not for quorum://test/node/b")
+        #expect(rejection.text == "the certificate is for \(uri), not for quorum://test/node/b")
         try await a.awaitRejection(.certificate)
         #expect(neverOpened([a]))
         await TestNode.shutdown([a])
@@ -138,7 +138,7 @@ import WireFormat
         nodes[0].transport.setPeers([endpoint])
         try await nodes[1].awaitRejection(.unexpectedTLS)
         try await nodes[0].events.await("dial failed") {
-            if case .dialFailed(_, let problem) = $0 { return problem == "it ended the TLS handshake, as a node without TLS does" }
+            if case .dialFailed(_, let problem) = $0 { return problem == "it aborted the TLS handshake, as a node without TLS does" }
             return false
         }
         #expect(neverOpened(nodes))
@@ -210,7 +210,7 @@ import WireFormat
         let before = a.transport.certificateExpirySeconds
         try fixture.makeAuthority("stranger")
         _ = try fixture.issue("a", uri: "quorum://test/node/a", by: "stranger", days: 20)
-        #expect { try a.transport.reloadCertificates() } throws: { "\($0)".contains("was not issued by the authority in ") }
+        #expect { try a.transport.reloadCertificates() } throws: { "\($0)".contains("was not issued by the CA in ") }
         #expect(a.transport.certificateExpirySeconds == before)
         _ = try fixture.issue("a", uri: "quorum://test/node/a", by: "authority", days: 20)
         #expect(try a.transport.reloadCertificates())

@@ -77,7 +77,7 @@ import Testing
         expectOrder(rack)
         demo.mendServers()
         expectOrder([])
-        #expect(said(&demo) == ["rack r3 works again", "all servers work again"])
+        #expect(said(&demo) == ["rack r3 works again", "all targets work again"])
         demo.mendServers()
         demo.press(Array("s".utf8)[...])
         expectOrder((demo.servers?.broken).map(Array.init) ?? [])
@@ -93,9 +93,9 @@ import Testing
         for shown in [seen("200 unknown"), seen("200 up"), picture(), seen("200 up"), seen("1 unknown", "199 up")] {
             demo.noteServers(shown)
         }
-        #expect(said(&demo) == ["200 servers: 200 up"])
+        #expect(said(&demo) == ["200 targets: 200 up"])
         demo.noteServers(seen("180 up", "20 maintenance"))
-        #expect(said(&demo) == ["200 servers: 180 up, 20 maintenance"])
+        #expect(said(&demo) == ["200 targets: 180 up, 20 maintenance"])
 
         let notifications = try DemoNotifications()
         demo.notifications = notifications

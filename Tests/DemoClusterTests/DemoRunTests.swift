@@ -122,7 +122,7 @@ import Testing
                 return seen?.leader == "b" && seen?.servers != nil && seen?.nodes.contains { $0.status == nil } == false
             }, "\(String(describing: seen))")
         #expect(seen?.nodes.map(\.status?.node.member) == ["a", "b", "c"])
-        #expect(seen?.servers?.line == "1 servers: 1 up")
+        #expect(seen?.servers?.line == "1 targets: 1 up")
         #expect(DemoPoll.picture(plan, table, withServers: false) { false }.servers == nil)
     }
 
@@ -131,7 +131,7 @@ import Testing
         let error = #expect(throws: DemoError.self) { try Demo.run(settings) }
         #expect(
             error?.description == """
-                all three nodes ended by themselves:
+                all three nodes exited unexpectedly:
                   a: the disk is full
                   b: the disk is full
                   c: the disk is full
@@ -142,7 +142,7 @@ import Testing
     @Test mutating func `servers that cannot start end the demo with their last words`() throws {
         settings.hasServers = true
         settings.leadingArguments[0] = try scratch.script("node", "echo \"$1 has no port\"; exit 1")
-        #expect(throws: DemoError.cannotStart("the servers", reason: "demo-servers has no port")) { try Demo.run(settings) }
+        #expect(throws: DemoError.cannotStart("the targets", reason: "demo-servers has no port")) { try Demo.run(settings) }
         #expect(try leftFolders().isEmpty)
     }
 

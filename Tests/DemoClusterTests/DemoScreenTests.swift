@@ -28,7 +28,7 @@ import Testing
                 "  b  up  leads    pid 101  http://127.0.0.1:10320/",
                 "  c  up  follows  pid 102  http://127.0.0.1:10330/", "",
                 "Open the leader's page: http://127.0.0.1:10320/",
-                "In another terminal, end the leader and see who takes over:  kill -9 101", "Ctrl-C ends the demo.",
+                "In another terminal, kill the leader and see who takes over:  kill -9 101", "Ctrl-C stops the demo.",
             ])
     }
 
@@ -38,10 +38,10 @@ import Testing
             picture.view?.members[2] = member("c", state: "down", reason: "refused", since: 5_000)
         }
         let lines = screen.lines(now, nowMilliseconds: 9_000)
-        #expect(lines[4] == "  c  down for 4 s  no answer  killed   http://127.0.0.1:10330/")
+        #expect(lines[4] == "  c  down for 4 s  no response  killed   http://127.0.0.1:10330/")
         #expect(
             lines.suffix(3) == [
-                "Press Enter to start c again.", "Or end a second one, which is one too many:  kill -9 100", "Ctrl-C ends the demo.",
+                "Press Enter to start c again.", "Or kill a second one, which is one too many:  kill -9 100", "Ctrl-C stops the demo.",
             ])
         #expect(!DemoScreen(colour: screen.colour, takesEnter: false).lines(now, nowMilliseconds: 0).contains { $0.contains("Enter") })
     }
@@ -57,7 +57,7 @@ import Testing
             for leadership in [shown.view, nil] {
                 shown.view = leadership
                 let lines = screen.lines(shown, nowMilliseconds: 0)
-                #expect(lines.suffix(2) == ["Press Enter to start \(names) again.", "Ctrl-C ends the demo."])
+                #expect(lines.suffix(2) == ["Press Enter to start \(names) again.", "Ctrl-C stops the demo."])
                 #expect(!lines.contains { $0.contains("kill -9") }, "\(lines)")
             }
         }
@@ -105,7 +105,7 @@ import Testing
 
     @Test(arguments: [
         (ProcessTable.State.frozen(7), "frozen, pid 7"), (.stopping(7), "stopping, pid 7"), (.ended(.exited(2)), "exited with 2"),
-        (.ended(.signalled(11)), "ended by signal 11"), (.ended(.unknown), "ended"),
+        (.ended(.signalled(11)), "killed by signal 11"), (.ended(.unknown), "exited"),
     ])
     func `a process that does not simply run is no reason for chaos, and is shown`(state: ProcessTable.State, text: String) {
         let shown = picture("") {
@@ -191,14 +191,14 @@ import Testing
         #expect(ProcessEnd(waitStatus: 2 << 8).description == "exited with 2")
         #expect(ProcessEnd(waitStatus: 9).description == "killed")
         #expect(ProcessEnd(waitStatus: 11 | 0x80) == .signalled(11 | 0x80 & 0x7F))
-        #expect(ProcessEnd(waitStatus: 255 << 8) == .exited(255) && ProcessEnd(waitStatus: 15).description == "ended by signal 15")
+        #expect(ProcessEnd(waitStatus: 255 << 8) == .exited(255) && ProcessEnd(waitStatus: 15).description == "killed by signal 15")
     }
 
     @Test func `a demo that cannot start says why, and what to do`() {
         #expect(
             DemoError.portsBusy(["1 (x)", "2 (y)"], flags: ["--a", "--b"]).description
                 == "already in use on 127.0.0.1: 1 (x), 2 (y). Stop what listens there, or choose other ports with --a and --b")
-        #expect(DemoError.cannotMakeFolder("/x", reason: "no space").description == "cannot make a folder at /x: no space")
+        #expect(DemoError.cannotMakeFolder("/x", reason: "no space").description == "cannot make a directory at /x: no space")
         #expect(DemoError.cannotStart("/bin/x", reason: "no file").description == "cannot start /bin/x: no file")
         #expect(DemoError.noPrometheus.description == "no prometheus on the PATH; install it, or run the demo without --prometheus")
         #expect(DemoError.neverAgreed(seconds: 7).description == "the three did not agree within 7 s")

@@ -29,19 +29,19 @@ import Testing
         #expect(press("7") == "rack r7 works again")
         #expect(servers.broken.count == 20 && servers.broken.contains("r10-01"))
         #expect(press("x") == nil)
-        #expect(servers.mendAll() == "all servers work again")
+        #expect(servers.mendAll() == "all targets work again")
         #expect(servers.broken.isEmpty && servers.mendAll() == nil)
     }
 
     @Test mutating func `s breaks a server that works, and the digit of its rack mends it`() throws {
         let event = try #require(press("s"))
         let name = try #require(servers.broken.first)
-        #expect(event == "server \(name) breaks" && servers.broken.count == 1)
+        #expect(event == "target \(name) breaks" && servers.broken.count == 1)
         for _ in 1..<200 { _ = press("s") }
         #expect(servers.broken.count == 200 && press("s") == nil)
         #expect(press("1") == "rack r1 works again")
         #expect(servers.broken == Set(DemoServers.all.filter { $0.rack != "r1" }.map(\.name)))
-        #expect(press("s")?.hasPrefix("server r1-") == true, "only they still work")
+        #expect(press("s")?.hasPrefix("target r1-") == true, "only they still work")
     }
 
     @Test mutating func `each digit is a rack of its own`() {
@@ -67,22 +67,22 @@ import Testing
 
     @Test func `racks that are down are named as such, and servers by their names`() {
         let rack = (1...20).map { down("r7-\($0)", "r7") }
-        #expect(line(up: 200, down: []) == "200 servers: 200 up")
-        #expect(line(up: 180, down: rack) == "200 servers: 180 up, 20 down (rack r7: refused)")
+        #expect(line(up: 200, down: []) == "200 targets: 200 up")
+        #expect(line(up: 180, down: rack) == "200 targets: 180 up, 20 down (rack r7: refused)")
         #expect(
             line(up: 178, down: rack + [down("r1-05", "r1"), down("r2-06", "r2", "silent")])
-                == "200 servers: 178 up, 22 down (rack r7, r1-05: refused; r2-06: silent)")
+                == "200 targets: 178 up, 22 down (rack r7, r1-05: refused; r2-06: silent)")
         #expect(
             line(up: 181, down: Array(rack.dropLast()))
-                == "200 servers: 181 up, 19 down (r7-1, r7-2, r7-3, r7-4, r7-5 and 14 more: refused)")
+                == "200 targets: 181 up, 19 down (r7-1, r7-2, r7-3, r7-4, r7-5 and 14 more: refused)")
         for (count, names) in [(5, "r3-1, r3-2, r3-3, r3-4, r3-5"), (6, "r3-1, r3-2, r3-3, r3-4, r3-5 and 1 more")] {
             let some = (1...count).map { down("r3-\($0)", "r3") }
-            #expect(line(up: 1, down: some) == "\(count + 1) servers: 1 up, \(count) down (\(names): refused)")
+            #expect(line(up: 1, down: some) == "\(count + 1) targets: 1 up, \(count) down (\(names): refused)")
         }
         let racks = (1...10).map { rack in (1...20).map { down("r\(rack)-\($0)", "r\(rack)") } }
-        #expect(line(up: 160, down: racks[0] + racks[1]) == "200 servers: 160 up, 40 down (racks r1, r2: refused)")
-        #expect(line(up: 0, down: racks.flatMap(\.self)) == "200 servers: 200 down (all racks: refused)")
-        #expect(line(up: 0, down: [], unknown: 200) == "200 servers: 200 unknown")
+        #expect(line(up: 160, down: racks[0] + racks[1]) == "200 targets: 160 up, 40 down (racks r1, r2: refused)")
+        #expect(line(up: 0, down: racks.flatMap(\.self)) == "200 targets: 200 down (all racks: refused)")
+        #expect(line(up: 0, down: [], unknown: 200) == "200 targets: 200 unknown")
     }
 
     @Test(arguments: [
@@ -108,27 +108,27 @@ import Testing
         var screen = DemoScreen(colour: TextColour(isOn: false), takesEnter: true, servers: servers)
         let seen = picture { $0.servers = DemoServersPicture(metrics: Array("quorum_targets{state=\"up\"} 200\n".utf8)) }
         let lines = screen.lines(seen, nowMilliseconds: 0)
-        #expect(lines.contains("200 servers: 200 up"))
+        #expect(lines.contains("200 targets: 200 up"))
         #expect(lines.contains { $0.hasPrefix("Press 7 to break rack r7") })
-        #expect(screen.plainLine(seen).contains("c up (pid 102). 200 servers: 200 up. Open the leader's page"))
-        #expect(screen.lines(picture(), nowMilliseconds: 0).contains("200 servers: not known at the moment"))
+        #expect(screen.plainLine(seen).contains("c up (pid 102). 200 targets: 200 up. Open the leader's page"))
+        #expect(screen.lines(picture(), nowMilliseconds: 0).contains("200 targets: not known at the moment"))
         _ = press("7")
         screen.servers = servers
-        #expect(screen.lines(seen, nowMilliseconds: 0).contains("Press Enter to mend all servers."))
+        #expect(screen.lines(seen, nowMilliseconds: 0).contains("Press Enter to restore all targets."))
         screen.hasNotifications = true
-        let hint = "Press Enter to mend all servers. The notification about them takes up to a minute."
+        let hint = "Press Enter to restore all targets. The notification about them takes up to a minute."
         #expect(screen.lines(seen, nowMilliseconds: 0).contains(hint))
         let unwatched = DemoScreen(colour: TextColour(isOn: false), takesEnter: true).lines(seen, nowMilliseconds: 0)
-        #expect(!unwatched.contains { $0.contains("servers") || $0.contains("rack") }, "\(unwatched)")
+        #expect(!unwatched.contains { $0.contains("targets") || $0.contains("rack") }, "\(unwatched)")
         let deaf = DemoScreen(colour: TextColour(isOn: false), takesEnter: false, servers: servers).lines(seen, nowMilliseconds: 0)
-        #expect(deaf.contains("200 servers: 200 up") && !deaf.contains { $0.contains("Press") }, "\(deaf)")
+        #expect(deaf.contains("200 targets: 200 up") && !deaf.contains { $0.contains("Press") }, "\(deaf)")
         screen.servers = DemoServers()
         #expect(!screen.lines(seen, nowMilliseconds: 0).contains { $0.contains("Press Enter") }, "all of them work")
         let oneDown = picture {
             $0.servers = DemoServersPicture(metrics: Array("quorum_targets{state=\"down\"} 1\n\(down("x", "r1"))\n".utf8))
         }
         let coloured = DemoScreen(colour: TextColour(isOn: true), takesEnter: true, servers: servers).lines(oneDown, nowMilliseconds: 0)
-        #expect(coloured.contains("\u{1B}[31m1 servers: 1 down (x: refused)\u{1B}[0m"), "\(coloured)")
+        #expect(coloured.contains("\u{1B}[31m1 targets: 1 down (x: refused)\u{1B}[0m"), "\(coloured)")
     }
 }
 

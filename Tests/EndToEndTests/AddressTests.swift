@@ -43,8 +43,8 @@ extension EndToEnd {
                 }
                 expectNone(HistoryChecks.neverDown(["a", "b", "c"], in: watch.observations))
                 #expect(watch.observations.last { $0.view != nil }?.view?.members["d"] == nil)
-                #expect(!leader.log.contains("answers where"), "\(leader.lastLogLines)")
-                #expect(!others[1].log.contains("answers where"), "\(others[1].lastLogLines)")
+                #expect(!leader.log.contains("responds where"), "\(leader.lastLogLines)")
+                #expect(!others[1].log.contains("responds where"), "\(others[1].lastLogLines)")
             }
         }
 

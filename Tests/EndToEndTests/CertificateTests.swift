@@ -96,7 +96,7 @@ extension EndToEnd {
                 return process.log
             }
             let made = try await run("create-authority", "--cluster.name=test")
-            #expect(made.contains("/authority.pem: the authority of cluster test, valid until 20"), "\(made)")
+            #expect(made.contains("/authority.pem: the CA of cluster test, valid until 20"), "\(made)")
             for name in ["a", "b", "c"] {
                 let said = try await run("issue", name, "--address=\(name).example").split(whereSeparator: \.isWhitespace)
                 for check in ["sslserver -verify_hostname \(name).example", "sslclient"] {
@@ -123,7 +123,7 @@ extension EndToEnd {
             defer { cluster.tearDown() }
             try await cluster.startAll()
             let node = cluster.nodes[0]
-            _ = try await eventually("a reminder", within: .hangLimit) { node.log.contains("certificate ends in ") ? true : nil }
+            _ = try await eventually("a reminder", within: .hangLimit) { node.log.contains("certificate expires in ") ? true : nil }
             _ = try certificates.issue("a", uri: "quorum://test/node/a", by: "ours", days: 20)
             _ = try await eventually("the new end", within: .hangLimit) { try await daysLeft(node) == 20 ? true : nil }
             #expect(node.log.contains("certificates renewed"), "\(node.lastLogLines)")

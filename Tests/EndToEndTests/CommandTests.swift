@@ -47,7 +47,7 @@ extension EndToEnd {
             try await withSocket { node, socket in
                 for (words, paths) in Commands.questions {
                     let result = try await run(words, "--admin.socket=\(socket)")
-                    #expect(result.status == 1 && result.text.contains("something else than quorum-exporter"), "\(words): \(result.text)")
+                    #expect(result.status == 1 && result.text.contains("something other than quorum-exporter"), "\(words): \(result.text)")
                     #expect(node.takeRequests().map(\.line).sorted() == paths.map { "GET /api/v1/\($0)" }.sorted(), "\(words)")
                 }
             }
@@ -117,7 +117,7 @@ extension EndToEnd {
             defer { node.stop() }
             for command in ["status", "members list"] {
                 let result = try await run(command, "--url=http://127.0.0.1:\(node.port)/behind/a/proxy/")
-                #expect(result.status == 1 && result.text.contains("something else than quorum-exporter answers there"), "\(result.text)")
+                #expect(result.status == 1 && result.text.contains("something other than quorum-exporter responds there"), "\(result.text)")
                 let paths = node.takeRequests().map { $0.line.prefix { $0 != "?" } }.sorted()
                 #expect(paths == ["status", "targets", "view"].map { "GET /behind/a/proxy/api/v1/\($0)" })
             }

@@ -27,13 +27,13 @@ extension EndToEnd {
 
         @Test func aKeyBreaksARackOfWatchedServersAndEnterMendsIt() async throws {
             try await withDemo("--watch") { terminal in
-                try await terminal.shows("200 servers: 200 up")
+                try await terminal.shows("200 targets: 200 up")
                 try terminal.type("7")
                 try await terminal.shows("s: rack r7 breaks")
-                try await terminal.shows("200 servers: 180 up, 20 down (rack r7: refused)")
+                try await terminal.shows("200 targets: 180 up, 20 down (rack r7: refused)")
                 try terminal.type("\n")
-                let last = try await terminal.shows(/all servers work again(?s:.*)s: (200 servers: 200 up)/)
-                #expect(last == "200 servers: 200 up")
+                let last = try await terminal.shows(/all targets work again(?s:.*)s: (200 targets: 200 up)/)
+                #expect(last == "200 targets: 200 up")
                 try terminal.type("\u{3}")
                 #expect(try await terminal.process.waitForEnd(within: .hangLimit) == .exited(0))
                 #expect(terminal.process.log.contains(" icanon "), "the terminal still hands over each key")
@@ -74,7 +74,7 @@ extension EndToEnd {
     @Test func aRackThatBreaksIsOneNotificationThatNamesIt() async throws {
         let port = try FreePorts.take(1)[0]
         try await withDemo("--watch --prometheus --prometheus-port \(port)") { terminal in
-            try await terminal.shows("200 servers: 200 up")
+            try await terminal.shows("200 targets: 200 up")
             try terminal.type("7")
             try await terminal.shows("notification: 20 targets are down: rack r7", within: .seconds(90))
             #expect(terminal.process.log.matches(of: /notification:/).count == 1)

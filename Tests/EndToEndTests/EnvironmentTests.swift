@@ -57,7 +57,7 @@ extension EndToEnd {
                 let foreign = try certificates.issue("b", uri: "quorum://test/node/b", by: "ours")
                 let base = ["check-config", "--cluster.name=test"]
                 let good = try await node.command(base + ["--cluster.member=a"] + files.flags)
-                #expect(good.status == 0 && good.text == "ok: member a of test founds a cluster of its own\n", "\(good.text)")
+                #expect(good.status == 0 && good.text == "ok: member a of test bootstraps a cluster of its own\n", "\(good.text)")
                 #expect(!FileManager.default.fileExists(atPath: node.storagePath), "a check makes no store")
                 let bad = try await node.command(base + ["--cluster.member=a"] + foreign.flags)
                 #expect(bad.status == 2)
@@ -89,11 +89,11 @@ extension EndToEnd.Environment {
             try Data("tls_server_config:\n  cert_file: \(own.certificate)\n  key_file: \(foreign.key)".utf8).write(to: URL(filePath: web))
             let wrongKey = ["--cluster.tls-certificate=\(own.certificate)", "--cluster.tls-key=\(foreign.key)", own.flags[2]]
             let rows: [(flags: [String], words: [String])] = [
-                (foreign.flags, ["\(foreign.certificate): ", "was not issued by the authority in \(foreign.authority)"]),
+                (foreign.flags, ["\(foreign.certificate): ", "was not issued by the CA in \(foreign.authority)"]),
                 (wrongKey, ["\(foreign.key): ", "does not belong to the certificate in \(own.certificate)"]),
                 (["--web.config.file=\(web)"], ["\(foreign.key) does not belong to the certificate in \(own.certificate)"]),
-                (["--admin.socket=\(cluster.folder)/none/socket"], ["--admin.socket: ", "is in a folder that does not exist"]),
-                (["--debug.record=\(cluster.folder)/none/record"], ["--debug.record: ", "is in a folder that does not exist"]),
+                (["--admin.socket=\(cluster.folder)/none/socket"], ["--admin.socket: ", "is in a directory that does not exist"]),
+                (["--debug.record=\(cluster.folder)/none/record"], ["--debug.record: ", "is in a directory that does not exist"]),
                 (["--web.listen-address=192.0.2.1:1"], ["192.0.2.1:1: the address is not this machine's"]),
                 (["--storage.path=/proc/x"], ["--storage.path: ", "cannot be created in /proc"]),
             ]

@@ -18,7 +18,7 @@ extension EndToEnd {
                     "f", try peer(says: greeting("f", cluster: "other")),
                     #"belongs to another cluster: member of cluster "other", this is "test""#
                 ),
-                ("g", try peer(says: greeting("x")), #""x" answers where "g" was dialled"#),
+                ("g", try peer(says: greeting("x")), #""x" responds where "g" was dialled"#),
             ]
             defer { for (_, peer, _) in peers { peer?.stop() } }
             try await expectReasons(peers.map { ($0, $1?.port ?? 1, $2) }, flags: []) { _ in
@@ -47,17 +47,17 @@ extension EndToEnd {
             defer { for peer in [plain, closing] { peer.stop() } }
             let refused = "certificate refused: "
             let peers = [
-                ("b", ports[0], refused + "the other side's certificate has expired or does not come from this node's authority"),
-                ("c", ports[1], refused + "the other side does not know the authority of this node's certificate"),
+                ("b", ports[0], refused + "the other side's certificate has expired or does not come from this node's CA"),
+                ("c", ports[1], refused + "the other side does not know the CA of this node's certificate"),
                 ("d", plain.port, refused + "the other side does not speak TLS"),
-                ("e", closing.port, "it ended the TLS handshake, as a node without TLS does"),
+                ("e", closing.port, "it aborted the TLS handshake, as a node without TLS does"),
             ]
             try await expectReasons(peers, flags: own.flags) { node in
                 for (more, reason) in [
                     ([], "the other side has shown no certificate"),
                     (
                         ["-cert", foreign.certificate, "-key", foreign.key],
-                        "the other side's certificate has expired or does not come from this node's authority"
+                        "the other side's certificate has expired or does not come from this node's CA"
                     ),
                 ] {
                     _ = try await Tool.run("/usr/bin/openssl", ["s_client", "-connect", node.clusterAddress] + more)

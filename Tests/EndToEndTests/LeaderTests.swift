@@ -17,7 +17,7 @@ extension EndToEnd {
                 try await watch.first("\(leader.name) down", askedAfter: killed, within: .hangLimit) { $0.shows(leader.name, up: false) }
                 await cluster.node(next.node).expectLine("info", "this node leads the cluster")
                 await cluster.node(next.node).expectLine("info", "lost the leader \(leader.name)")
-                await cluster.expectLine("warn", "\(leader.name) is down: its machine answers, the process does not")
+                await cluster.expectLine("warn", "\(leader.name) is down: its machine responds, the process does not")
                 for name in survivors where name != next.node {
                     await cluster.node(name).expectLine("info", "\(next.node) leads the cluster")
                 }

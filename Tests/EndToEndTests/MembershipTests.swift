@@ -15,7 +15,7 @@ extension EndToEnd {
                 try newcomer.start()
                 try await watch.first("d up", askedAfter: started, within: .hangLimit) { $0.shows("d", up: true) }
                 try await cluster.node("a").waitForVote(of: "d")
-                #expect(newcomer.log.contains("taken in by cluster"))
+                #expect(newcomer.log.contains("added to cluster"))
                 #expect(try await newcomer.request("/-/ready").status == 200)
                 expectNone(HistoryChecks.neverDown(["a", "b", "c", "d"], in: watch.observations))
 

@@ -16,7 +16,7 @@ extension EndToEnd {
 
                 victim.kill()
                 for node in [leader, follower] {
-                    try await expect("critical", "1 of 3 members is down: \(victim.name).", "No spare left.", on: node)
+                    try await expect("critical", "1 of 3 members is down: \(victim.name).", "No failure tolerance left.", on: node)
                 }
 
                 leader.kill()

@@ -50,7 +50,7 @@ extension EndToEnd {
                 #expect(after.members[victim.name]?.state == "degraded")
                 let transfer = try await leader.command(["transfer-leadership", "--to", victim.name])
                 #expect(transfer.status == 1 && transfer.text.contains("did not take over within an election timeout"), "\(transfer.text)")
-                await cluster.expectLine("warn", "\(victim.name) is degraded: it answers, and reports a problem of its own")
+                await cluster.expectLine("warn", "\(victim.name) is degraded: it responds, and reports a problem of its own")
                 await victim.expectLine("error", "the disk is too slow: one write has taken longer than an election timeout")
                 try disk.thaw()
                 try await awaitState("up", of: victim.name, in: cluster)

@@ -105,7 +105,7 @@ extension EndToEnd {
                 try listed.start()
                 try missing.start()
                 _ = try await eventually("a warning", within: .hangLimit) {
-                    listed.log.contains("the cluster was founded without c") && missing.log.contains("waiting for a (it ")
+                    listed.log.contains("the cluster was bootstrapped without c") && missing.log.contains("waiting for a (it ")
                         ? true : nil
                 }
             }
@@ -144,7 +144,7 @@ extension EndToEnd {
             let files = try certificates.issue("a", uri: "quorum://test/node/a", by: "ours")
             try await withCluster(of: 1, flags: files.flags) { cluster in
                 let node = cluster.nodes[0]
-                let options = OptionTable.all.filter { ["FILE", "FOLDER"].contains($0.placeholder) }
+                let options = OptionTable.all.filter { ["FILE", "DIRECTORY"].contains($0.placeholder) }
                 #expect(options.count >= 8)
                 for option in options {
                     // A file is no folder.

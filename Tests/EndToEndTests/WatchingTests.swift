@@ -106,7 +106,7 @@ extension EndToEnd {
                 _ = try? await eventually("a line at each node", within: .hangLimit) { told().contains([]) ? nil : true }
                 let lines = told()
                 #expect(lines.allSatisfy { $0.count == 1 }, "\(lines)")
-                #expect(lines[0].first?.contains("10 watched servers are down (") == true, "\(lines)")
+                #expect(lines[0].first?.contains("10 targets are down (") == true, "\(lines)")
                 #expect(lines[0].first?.contains("rack=r1") == true, "\(lines)")
             }
         }
@@ -117,7 +117,7 @@ extension EndToEnd {
                 let follower = try #require(cluster.nodes.first { $0 !== leader })
                 let aside = try await follower.command(
                     ["maintenance", "on", "--label", "rack=r2", "--for", "1h", "--reason", "new switch"])
-                #expect(aside.status == 0 && aside.text.hasPrefix("3 servers are in maintenance until "), "\(aside.text)")
+                #expect(aside.status == 0 && aside.text.hasPrefix("3 targets are in maintenance until "), "\(aside.text)")
                 _ = try await eventually("a rack in maintenance", within: .hangLimit) {
                     try Samples(parsing: try await leader.request("/metrics").body).value("quorum_targets", ["state": "maintenance"]) == 3
                         ? () : nil
@@ -129,7 +129,7 @@ extension EndToEnd {
                 let fewer = Array(servers.names.dropLast(2))
                 try servers.write(fewer, for: "operator")
                 let applied = try await follower.command(["watch", "apply", servers.path("operator")])
-                #expect(applied.status == 0 && applied.text.contains("4 servers are watched"), "\(applied.text)")
+                #expect(applied.status == 0 && applied.text.contains("4 targets are active"), "\(applied.text)")
                 try await expectStates(cluster, of: fewer)
             }
         }
@@ -151,7 +151,7 @@ extension EndToEnd {
                 try await expectStates(cluster, of: fewer)
                 // A list with a mistake changes nothing, and the log names the place.
                 try Data("- targets: [1:2:3]\n".utf8).write(to: URL(filePath: servers.path("b")), options: .atomic)
-                await b.expectLine("error", "the list of servers has mistakes, so the last good one stays in force")
+                await b.expectLine("error", "the target list has errors, so the last good one stays active")
                 try await expectStates(cluster, of: fewer)
             }
         }

@@ -127,7 +127,7 @@ import Testing
     @Test func `the storage folder can be written`() {
         #expect(
             mistakes(["--storage.path=/ro"], files: files(readOnly: "/ro")) == [
-                "--storage.path: \"/ro\" cannot be written: /ro: Permission denied; allowed: a folder that can be written or created"
+                "--storage.path: \"/ro\" cannot be written: /ro: Permission denied; allowed: a directory that can be written or created"
             ])
     }
 
@@ -151,7 +151,7 @@ import Testing
         #expect(lines("--admin.socket=/tmp/quorum-a", "--debug.record=/tmp/quorum-b").isEmpty)
         let found = lines("--admin.socket=/tmp/quorum-none/a", "--debug.record=/tmp/quorum-none/b")
         #expect(found.map { $0.prefix { $0 != ":" } } == ["--admin.socket", "--debug.record"])
-        #expect(found.allSatisfy { $0.contains(" is in a folder that does not exist; allowed: ") }, "\(found)")
+        #expect(found.allSatisfy { $0.contains(" is in a directory that does not exist; allowed: ") }, "\(found)")
         #expect(lines("--admin.socket=/dev/null").first?.contains("exists and is not a socket") == true)
         #expect(lines("--debug.record=/dev/null").first?.contains("exists and is not a regular file") == true)
         #expect(lines("--debug.record=/dev/null/x").first?.contains("/dev/null is a file") == true)
@@ -159,7 +159,7 @@ import Testing
 
     @Test func `on this machine a file is no folder, and a folder below one that exists can be made`() {
         let system = ConfigurationFiles.system
-        #expect(system.folderProblem("/dev/null") == "cannot be a folder: /dev/null is a file")
+        #expect(system.folderProblem("/dev/null") == "cannot be a directory: /dev/null is a file")
         #expect(system.folderProblem("/dev/null/x") == "cannot be used: /dev/null/x: Not a directory")
         #expect(system.folderProblem("/tmp/quorum-not-there/a/b/") == nil)
         #expect(system.folderProblem("/proc/x/y")?.hasPrefix("cannot be created in /proc: ") == true)

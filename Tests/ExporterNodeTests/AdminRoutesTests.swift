@@ -167,8 +167,8 @@ import Testing
             let list = #"{"targets":[\#(servers.joined(separator: ","))]}"#
             #expect(try await pages.answer("/api/v1/targets", method: .post, body: list).status == 200)
             for (query, names, subject) in [
-                ("member=s2", ["s2"], "s2 is"), ("label=rack:r1", ["s1", "s2"], "2 servers are"),
-                ("label=job:db:main", ["s1", "s3"], "2 servers are"), ("label=job:db:main&label=rack:r1", ["s1"], "s1 is"),
+                ("member=s2", ["s2"], "s2 is"), ("label=rack:r1", ["s1", "s2"], "2 targets are"),
+                ("label=job:db:main", ["s1", "s3"], "2 targets are"), ("label=job:db:main&label=rack:r1", ["s1"], "s1 is"),
             ] {
                 let path = "/api/v1/members/maintenance?" + query
                 let begun = try await pages.answer(path + "&for=600&reason=new%20switch", method: .post)
@@ -201,7 +201,7 @@ import Testing
             let before: TargetsDocument = try document(try await pages.answer("/api/v1/targets"))
             #expect(before.total == 0)
             let applied = try await pages.answer("/api/v1/targets?dry-run=false", method: .post, body: list)
-            #expect(applied.text.contains("3 servers are watched"), "\(applied.text)")
+            #expect(applied.text.contains("3 targets are active"), "\(applied.text)")
             let found: TargetsDocument = try document(try await pages.answer("/api/v1/targets"))
             let texts = found.targets.map { "\($0.name) \($0.probe) \($0.address) \($0.labels.text)" }.sorted()
             #expect(texts == ["box icmp b.invalid ", "db tcp 127.0.0.1:1 ", "web http http://w.invalid:1/x job=web rack=r1"])

@@ -58,7 +58,7 @@ import WireFormat
         try issue(by: authority)
         #expect(try mistakes() == [[], []])
         try issue(by: try CertificateAuthority(cluster: "test", days: 100, now: now))
-        let foreign = "\(folder)/a.pem: this certificate was not issued by the authority in \(folder)/authority.pem"
+        let foreign = "\(folder)/a.pem: this certificate was not issued by the CA in \(folder)/authority.pem"
         #expect(try mistakes() == [[foreign], [foreign]])
         try issue(by: authority, name: "b")
         #expect(try mistakes().allSatisfy { $0.count == 1 && $0[0].contains("quorum://test/node/a") })

@@ -19,10 +19,10 @@ import Testing
     private static let three = "--cluster.initial-members=c=127.0.0.1:3,a=127.0.0.1:10311,b=127.0.0.1:2"
 
     @Test(arguments: [
-        ([], "founds a cluster of its own"), ([three], "founds the cluster with c and b"),
-        ([three, "--cluster.join=127.0.0.1:2"], "founds the cluster with c and b, or joins it if it exists"),
+        ([], "bootstraps a cluster of its own"), ([three], "bootstraps the cluster with c and b"),
+        ([three, "--cluster.join=127.0.0.1:2"], "bootstraps the cluster with c and b, or joins it if it exists"),
         (["--cluster.join=127.0.0.1:2,127.0.0.1:3"], "asks 127.0.0.1:2 and 127.0.0.1:3 to add it"),
-        (["--web.listen-address=0.0.0.0:1", "--web.listen-address=[::]:1"], "founds a cluster of its own"),
+        (["--web.listen-address=0.0.0.0:1", "--web.listen-address=[::]:1"], "bootstraps a cluster of its own"),
     ])
     func aNodeWithoutAStoreFollowsItsFlags(flags: [String], start: String) throws { #expect(try check(flags) == start) }
 
@@ -68,12 +68,12 @@ import Testing
         let file = folder + ".yml"
         defer { try? FileManager.default.removeItem(atPath: file) }
         for (list, end) in [
-            ("[x]", "1 server"), ("[x, y]", "2 servers"),
-            ("[x]\n- targets: [x]\n  labels: {rack: r1}", "1 server\nwarning: \(file):2:13: \"x\" is also at"),
+            ("[x]", "1 target"), ("[x, y]", "2 targets"),
+            ("[x]\n- targets: [x]\n  labels: {rack: r1}", "1 target\nwarning: \(file):2:13: \"x\" is also at"),
         ] {
             try Data("- targets: \(list)\n".utf8).write(to: URL(filePath: file))
             let text = try check(["--watch.file=\(file)"])
-            #expect(text.hasPrefix("founds a cluster of its own, and watches \(end)"), "\(text)")
+            #expect(text.hasPrefix("bootstraps a cluster of its own, and probes \(end)"), "\(text)")
         }
         try Data("- targets: [1:2:3]\n".utf8).write(to: URL(filePath: file))
         // Addresses that are set aside for documentation, and files that are no certificates.

@@ -136,7 +136,7 @@ import WireFormat
             let rejection = try await voter.first("a refusal") { event in
                 if case .refusedByPeer(_, let rejection) = event { rejection } else { nil }
             }
-            #expect(rejection.reason == .nameTaken && rejection.text == "another process speaks for \"b\" from 127.0.0.1")
+            #expect(rejection.reason == .nameTaken && rejection.text == "another process claims to be \"b\" from 127.0.0.1")
             await twin.transport?.shutdown()
         }
     }

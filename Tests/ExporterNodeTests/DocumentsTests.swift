@@ -137,7 +137,7 @@ import Testing
         var snapshot = snapshot()
         for (failure, words) in [
             (ProofFailure.notLeader, "does not lead"), (.leadershipLost, "stopped leading"), (.noRound, "no health round"),
-            (.stale, "too old"), (.timeout, "no majority answered"),
+            (.stale, "too old"), (.timeout, "no majority responded"),
         ] {
             let error = documents.error(failure, snapshot)
             #expect(error.error == failure.rawValue && error.message.contains(words) && error.leader?.member == "a", "\(error)")

@@ -90,7 +90,7 @@ import WireFormat
     @Test func aNodeThatJoinsTellsWhatItDoes() async throws {
         let lines = LogLines()
         try await withNewNode(.joining, peers: ["x:1", "y:1"], logger: lines.logger) { _ in
-            #expect(lines.all == ["notice asking to be taken in by the cluster at x:1, y:1"])
+            #expect(lines.all == ["notice asking to be added to the cluster at x:1, y:1"])
         }
     }
 

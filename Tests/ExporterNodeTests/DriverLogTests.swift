@@ -63,9 +63,9 @@ import Testing
     @Test func eachChangeOfAMemberHasItsLineAndLevel() async throws {
         let changes: [(from: MemberState, to: MemberState, reason: DownReason?, line: String?)] = [
             (.unknown, .up, nil, "info b is up"), (.down, .up, nil, "info b is up again"), (.suspect, .up, nil, nil),
-            (.up, .suspect, nil, nil), (.up, .down, .silent, "warning b is down: it does not answer"),
-            (.up, .down, .refused, "warning b is down: its machine answers, the process does not"),
-            (.up, .down, .closed, "warning b is down: its connections have ended"),
+            (.up, .suspect, nil, nil), (.up, .down, .silent, "warning b is down: it does not respond"),
+            (.up, .down, .refused, "warning b is down: its machine responds, the process does not"),
+            (.up, .down, .closed, "warning b is down: its connections have closed"),
             (.up, .down, .stopped, "warning b is down: it was stopped"), (.up, .down, nil, "warning b is down: the reason is unknown"),
             (.up, .degraded, nil, "warning b is degraded"), (.up, .maintenance, nil, "info b is in maintenance"),
             (.up, .unknown, nil, "info the state of b is unknown"),
@@ -78,7 +78,7 @@ import Testing
         }
         try await expect(table) { $0.log($1) }
         let gap = try #require(Unwatched(from: WallTime(milliseconds: 0), to: WallTime(milliseconds: 65_000)))
-        let line = "warning nothing was watched for 65 seconds, from 1970-01-01T00:00:00.000Z to 1970-01-01T00:01:05.000Z"
+        let line = "warning nothing was monitored for 65 seconds, from 1970-01-01T00:00:00.000Z to 1970-01-01T00:01:05.000Z"
         try await expect([(event: gap, line: line)]) { $0.log($1) }
     }
 
@@ -96,19 +96,19 @@ import Testing
             (event(.down, ["s1"], ["rack"], .silent), "warning s1 is down: silent"), (event(.up, ["s1"]), "info s1 is up"),
             (
                 event(.down, seven, ["rack", "row"], .refused),
-                "warning 7 watched servers are down (s1, s2, s3, s4, s5 and 2 more; rack=1, row=1), the first one: refused"
+                "warning 7 targets are down (s1, s2, s3, s4, s5 and 2 more; rack=1, row=1), the first one: refused"
             ),
-            (event(.up, ["s1", "s2"]), "info 2 watched servers are up (s1, s2)"),
-            (event(.up, Array(seven.prefix(5)), ["rack"]), "info 5 watched servers are up (s1, s2, s3, s4, s5; rack=1)"),
-            (event(.up, Array(seven.prefix(6))), "info 6 watched servers are up (s1, s2, s3, s4, s5 and 1 more)"),
+            (event(.up, ["s1", "s2"]), "info 2 targets are up (s1, s2)"),
+            (event(.up, Array(seven.prefix(5)), ["rack"]), "info 5 targets are up (s1, s2, s3, s4, s5; rack=1)"),
+            (event(.up, Array(seven.prefix(6))), "info 6 targets are up (s1, s2, s3, s4, s5 and 1 more)"),
             (
                 event(.down, many, [], .silent),
-                "warning 1000 watched servers are down (s1, s2, s3, s4, s5 and 995 more), the first one: silent"
+                "warning 1000 targets are down (s1, s2, s3, s4, s5 and 995 more), the first one: silent"
             ),
-            (event(.down, ["s1", "s2"]), "warning 2 watched servers are down (s1, s2), the first one: the reason is unknown"),
-            (event(.blind, []), "error the state of all watched servers is unknown"),
-            (event(.sighted, []), "info enough nodes can judge the watched servers again"),
-            (event(.list, seven), "info a list of 7 watched servers is in force"),
+            (event(.down, ["s1", "s2"]), "warning 2 targets are down (s1, s2), the first one: the reason is unknown"),
+            (event(.blind, []), "error the state of all targets is unknown"),
+            (event(.sighted, []), "info enough probers are ready again"),
+            (event(.list, seven), "info a list of 7 targets is active"),
         ]
         try await expect(table) { $0.log($1) }
     }

@@ -28,7 +28,7 @@ import Testing
         await group.triggerGracefulShutdown()
         try await end
         #expect(reads.withLock { $0 } == 1)
-        #expect(lines.all.contains("error web.yml cannot be read: the disk does not answer; the former ones stay"), "\(lines.all)")
+        #expect(lines.all.contains("error web.yml cannot be read: the disk does not respond; the former ones stay"), "\(lines.all)")
     }
 
     /// The first certificate ends on 1 January 2001. From the third look on there is another one, which ends in 2100.
@@ -54,7 +54,7 @@ import Testing
         let help = "a renewed one is picked up without a restart"
         #expect(
             lines.all.filter { !$0.contains("shutdown") } == [
-                "warning the certificate has ended at 2001-01-01T00:00:00.000Z, and it is refused; \(help)",
+                "warning the certificate expired at 2001-01-01T00:00:00.000Z, and it is refused; \(help)",
                 "notice renewed; the certificate is valid until 2100-01-01T00:00:00.000Z",
             ])
     }

@@ -36,13 +36,13 @@ import Testing
         let ended = watch.reminder(expirySeconds: end * 2, nowSeconds: end * 2)
         #expect(renewed == nil)
         let help = "; a renewed one is picked up without a restart"
-        #expect(last?.text == "this member's certificate ends in 2 days, at 1970-03-02T00:00:00.000Z" + help)
+        #expect(last?.text == "this member's certificate expires in 2 days, at 1970-03-02T00:00:00.000Z" + help)
         #expect([last, ended].allSatisfy { $0?.level == .warning })
         for (left, words) in [(7 * day - 1, "6 days"), (2 * day - 1, "1 day"), (day - 1, "less than a day")] {
             var watch = FileWatch(words: self.words)
             let line = watch.reminder(expirySeconds: end, nowSeconds: end - left)
-            #expect(line?.text.contains(" ends in \(words), at ") == true, "\(left) s")
+            #expect(line?.text.contains(" expires in \(words), at ") == true, "\(left) s")
         }
-        #expect(ended?.text == "this member's certificate has ended at 1970-03-02T00:00:00.000Z, and others refuse it" + help)
+        #expect(ended?.text == "this member's certificate expired at 1970-03-02T00:00:00.000Z, and others refuse it" + help)
     }
 }

@@ -33,7 +33,7 @@ import Testing
             #expect(try await command("members/demote?member=b", at: a).message == "b is a learner")
 
             let list = #"{"targets":[{"name":"s1","address":"127.0.0.1:1","probe":"tcp","labels":{}}]}"#
-            #expect(try await command("targets", at: b, body: list).message == "1 server is watched")
+            #expect(try await command("targets", at: b, body: list).message == "1 target is active")
             let watched = try await status(of: a) { $0.targets?.list != nil }.targets
             #expect(watched?.list?.source == "b" && watched?.list?.isByHand == true, "the node that was asked")
 

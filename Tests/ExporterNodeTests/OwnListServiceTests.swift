@@ -40,10 +40,10 @@ import WatchList
             let service = OwnListService(
                 driver: driver, files: files, logger: lines.informed, interval: .milliseconds(10), patience: .milliseconds(1))
             let task = Task { try await service.run() }
-            while !lines.all.contains("info read a list of 5000 servers to watch") { try await Task.sleep(for: .milliseconds(10)) }
+            while !lines.all.contains("info read a list of 5000 targets") { try await Task.sleep(for: .milliseconds(10)) }
             task.cancel()
             try await task.value
         }
-        #expect(lines.all.first == "error the list of servers cannot be read: the disk does not answer")
+        #expect(lines.all.first == "error the target list cannot be read: the disk does not respond")
     }
 }

@@ -54,12 +54,12 @@ import Testing
         (.delete, "members/maintenance?member=learner", 200, "learner is no longer in maintenance"),
         (.post, "members/maintenance?member=learner&for=0&reason=disk", 400, "for: 0 is not"),
         (.post, "members/maintenance?member=s1&for=60&reason=disk", 200, "s1 is in maintenance until 20"),
-        (.post, "members/maintenance?label=rack:r1&for=60&reason=disk", 200, "2 servers are in maintenance until 20"),
-        (.delete, "members/maintenance?label=rack:r1", 200, "2 servers are no longer in maintenance"),
-        (.delete, "members/maintenance?label=rack:r1&label=rack:r2", 409, "no watched server has these labels"),
+        (.post, "members/maintenance?label=rack:r1&for=60&reason=disk", 200, "2 targets are in maintenance until 20"),
+        (.delete, "members/maintenance?label=rack:r1", 200, "2 targets are no longer in maintenance"),
+        (.delete, "members/maintenance?label=rack:r1&label=rack:r2", 409, "no target has these labels"),
         (.delete, "members/maintenance?label=rack", 400, "label is \\\"rack\\\""),
         (.delete, "members/maintenance?label=rack:r1&member=s1", 400, "member and label cannot be combined"),
-        (.delete, "members/maintenance?member=s3", 409, "no watched server has this name either"),
+        (.delete, "members/maintenance?member=s3", 409, "no target has this name either"),
         (.delete, "members?member=learner", 200, "learner is removed"),
         (.get, "targets?state=dead", 400, "state is \\\"dead\\\""),
     ]
@@ -68,8 +68,8 @@ import Testing
         try await withLonePages(others: [learner]) { pages in
             let servers = (1...2).map { #"{"name":"s\#($0)","address":"s:\#($0)","probe":"tcp","labels":{"rack":"r1"}}"# }
             for (list, status, text) in [
-                (servers[0], 200, "1 server is watched"), (servers.joined(separator: ","), 200, "2 servers are watched"),
-                ("1", 400, "the body is no list of servers"),
+                (servers[0], 200, "1 target is active"), (servers.joined(separator: ","), 200, "2 targets are active"),
+                ("1", 400, "the body is not a target list"),
             ] {
                 let answer = try await pages.answer("/api/v1/targets", method: .post, body: #"{"targets":[\#(list)]}"#)
                 #expect(answer.status == status && answer.text.contains(text), "\(answer.text)")

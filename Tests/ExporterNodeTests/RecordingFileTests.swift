@@ -54,7 +54,7 @@ import Testing
             }
             recorder.finish(within: .seconds(120))
             #expect(
-                lines.all.count == 1 && lines.all[0].hasPrefix("warning recording \(path) ends: it cannot be written: "), "\(lines.all)")
+                lines.all.count == 1 && lines.all[0].hasPrefix("warning recording \(path) stops: it cannot be written: "), "\(lines.all)")
             #expect(try size(path) == before)
         }
     }

@@ -148,7 +148,7 @@ import Testing
         let text = try await withReloader(then: [], steps: steps, patience: .milliseconds(200)) { reloader, _ in
             for _ in 0..<2 {
                 let outcome = await reloader.reload()
-                #expect(!outcome.isSuccessful && outcome.message.contains("does not answer"), "\(outcome.message)")
+                #expect(!outcome.isSuccessful && outcome.message.contains("does not respond"), "\(outcome.message)")
             }
             #expect(!reloader.state.successful)
             disk.release()

@@ -73,7 +73,7 @@ import Testing
             try FileManager.default.removeItem(atPath: store.file)
             try FileManager.default.moveItem(atPath: store.file + ".away", toPath: store.file)
             #expect(await watch.degradedReasons() == [])
-            #expect(lines.all.count == 2 && lines.all.last == "notice \(store.file) is back in its place", "\(lines.all)")
+            #expect(lines.all.count == 2 && lines.all.last == "notice \(store.file) is back at its path", "\(lines.all)")
         }
     }
 

@@ -38,15 +38,15 @@ import WireFormat
         let waiting = WaitingList(own: member("a", 1), peers: [peer("b", out: true), peer("c", problem: "connection refused"), peer("d")])
         #expect(lines(waiting.founding(bootstrap, others: others)) == ["c c:1 connection refused", "d d:1 not reached yet"])
         bootstrap.take(hello("c", 3, cluster: ClusterID(high: 1, low: 1)))
-        let elsewhere = WaitingList(own: member("a", 1), peers: [peer("c", out: true), peer("d", problem: "no answer")])
+        let elsewhere = WaitingList(own: member("a", 1), peers: [peer("c", out: true), peer("d", problem: "no response")])
         let reasons = elsewhere.founding(bootstrap, others: others).map(\.reason)
-        #expect(reasons.first?.hasPrefix("it belongs to a cluster without this node") == true && reasons.last == "no answer")
+        #expect(reasons.first?.hasPrefix("it belongs to a cluster without this node") == true && reasons.last == "no response")
     }
 
     @Test func theOthersWaitForTheFounderAtLast() {
         var bootstrap = Bootstrap(own: member("b", 2), initialNames: ["a", "b", "c"])
         for (name, id) in [("a", UInt64(1)), ("c", 3)] { bootstrap.take(hello(name, id)) }
-        let waiting = WaitingList(own: member("b", 2), peers: [peer("a", out: true), peer("c", problem: "no answer")])
+        let waiting = WaitingList(own: member("b", 2), peers: [peer("a", out: true), peer("c", problem: "no response")])
         let others = ["a", "c"].map { (name: String) in PeerEndpoint(name: name, address: "\(name):1") }
         #expect(lines(waiting.founding(bootstrap, others: others)) == ["a a:1 \(WaitingList.founds)"])
     }
@@ -71,11 +71,11 @@ import WireFormat
     @Test func aNodeThatJoinsSaysWhyItWasNotTakenIn() {
         let others = ["x:1", "y:1"].map { PeerEndpoint(name: nil, address: $0) }
         let own = member("d", 9)
-        let unreached = WaitingList(own: own, peers: [peer("x", problem: "name not found"), peer("y", problem: "no answer")])
-        #expect(lines(unreached.joining(through: others, refusal: nil)) == ["x x:1 name not found", "y y:1 no answer"])
-        let asked = WaitingList(own: own, peers: [peer("x", out: true), peer("y", problem: "no answer")])
-        #expect(lines(asked.joining(through: others, refusal: nil)) == ["x x:1 asked to take this node in"])
-        #expect(lines(asked.joining(through: others, refusal: "no leader")) == ["x x:1 not taken in yet: no leader"])
+        let unreached = WaitingList(own: own, peers: [peer("x", problem: "name not found"), peer("y", problem: "no response")])
+        #expect(lines(unreached.joining(through: others, refusal: nil)) == ["x x:1 name not found", "y y:1 no response"])
+        let asked = WaitingList(own: own, peers: [peer("x", out: true), peer("y", problem: "no response")])
+        #expect(lines(asked.joining(through: others, refusal: nil)) == ["x x:1 asked to add this node"])
+        #expect(lines(asked.joining(through: others, refusal: "no leader")) == ["x x:1 not added yet: no leader"])
     }
 
     @Test func theLogSaysItOnceAndAgainWhenItChanges() {

@@ -10,7 +10,7 @@ import Testing
         let runner = ProbeRunner(folder: "/", procRoot: proc.path, timeout: .seconds(3))
         let round = await runner.measure()
         let load = try #require(round.results.first { $0.name == "load" })
-        #expect(!load.success && load.error?.hasPrefix("no answer within 3") == true)
+        #expect(!load.success && load.error?.hasPrefix("no response within 3") == true)
         #expect(load.duration >= .seconds(3))
         #expect(round.resources.load1Thousandths == nil)
         #expect(round.results.filter { $0.name != "load" }.allSatisfy { $0.success })

@@ -106,7 +106,7 @@ import Testing
         try await withServer([Self.largeRoute], limits: limits) { server async throws in
             var client = try await server.connect(readsItself: false)
             try await client.send("GET /large HTTP/1.1\r\nHost: x\r\n\r\n")
-            await server.hasCutOff("the answer is not read")
+            await server.hasCutOff("the response is not read")
             try await client.readAll()
             #expect(await client.everything().count < Self.large.count)
         }
@@ -141,7 +141,7 @@ import Testing
                 await server.reports.added.wait(for: slow.count + 1)
                 slow.append(client)
             }
-            await server.hasCutOff("too many answers are not read")
+            await server.hasCutOff("too many responses are not read")
             #expect(try await server.get("/large").body.count == Self.large.count)
             try await slow[0].readAll()
             #expect(await slow[0].everything().count < Self.large.count, "the first to stop reading is the first to go")
@@ -178,7 +178,7 @@ import Testing
                     try await Task.sleep(for: .milliseconds(50))
                 }
             }
-            await server.hasCutOff("the answer is read too slowly")
+            await server.hasCutOff("the response is read too slowly")
             reading.cancel()
             try await client.close()
         }

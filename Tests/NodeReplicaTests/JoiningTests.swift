@@ -76,7 +76,7 @@ import WireFormat
             _ = joining.next(sequence: sequence, governing: nil, applied: nil)
             return joining.received(JoinReply(sequence: sequence, outcome: wait), from: NodeID(1))
         }
-        #expect(news == [.line("not taken in yet: wait"), .nothing])
+        #expect(news == [.line("not added yet: wait"), .nothing])
         #expect(joining.next(sequence: 3, governing: nil, applied: nil) != nil)
         _ = joining.received(JoinReply(sequence: 3, outcome: .refused("full", retry: false)), from: NodeID(1))
         #expect(joining.next(sequence: 4, governing: nil, applied: nil) == nil)
@@ -112,7 +112,7 @@ import WireFormat
         _ = joining.next(sequence: 1, governing: nil, applied: nil)
         guard case .line(let line) = joining.received(JoinReply(sequence: 1, outcome: .joined(membership(with: .learner))), from: NodeID(1))
         else { return #expect(Bool(false), "nothing is told") }
-        #expect(line.contains("taken in by cluster"))
+        #expect(line.contains("added to cluster"))
     }
 
     @Test func silenceIsExplainedOnce() {

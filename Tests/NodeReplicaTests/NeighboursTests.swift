@@ -43,7 +43,7 @@ import WireFormat
             neighbours.accept(ConnectionID(UInt64(turn)), Guests.inbound(boots[turn % 2]), at: now).twins
         }
         #expect(told.count { $0 != nil } == 1)
-        #expect(told.compactMap { $0 }.first?.hasPrefix("two processes speak for \"b\", at 10.0.0.") == true)
+        #expect(told.compactMap { $0 }.first?.hasPrefix("two processes claim to be \"b\", at 10.0.0.") == true)
     }
 
     /// Each time, it is back before the others notice that the old connection has ended.

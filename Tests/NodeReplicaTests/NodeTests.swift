@@ -175,7 +175,7 @@ import WireFormat
             Issue.record("\(effects)")
             return
         }
-        #expect(rejection.reason == .nameTaken && rejection.text.contains("another process speaks for \"b\""))
+        #expect(rejection.reason == .nameTaken && rejection.text.contains("another process claims to be \"b\""))
         #expect(effects.contains(.accept(ConnectionID(90), isTrusted: true)))
         #expect(node.take(.network(.closed(older))).isEmpty, "its end is no news")
     }

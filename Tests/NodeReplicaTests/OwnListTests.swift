@@ -50,7 +50,7 @@ import WireFormat
         let effects = tested.take(.ownList(wrong)) + tested.pass(.seconds(30))
         let lines = effects.compactMap { if case .tell(.error, let line) = $0 { line } else { nil } }
         #expect(lines.count == 1)
-        #expect(lines.first?.contains("the list has a server named a, and so is a member of the cluster") == true)
+        #expect(lines.first?.contains("the list has a target named a, which is the name of a member") == true)
         tested.take(.ownList(one))
         tested.pass(.seconds(1))
         #expect(tested.node.published.view.roster.targets == one.targets)
@@ -69,7 +69,7 @@ import WireFormat
         tested.take(.network(.frame(.raft(Message(term: Term(2), body: .append(append)), nil), on: connection)))
         #expect(tested.node.published.status.leader == leader.id)
         let effects = tested.take(.command(.changeRoster(.apply(one, at: "a")), ticket: 1, within: .seconds(60)))
-        let reason = "the program of member b is too old to watch servers. Install this version there first"
+        let reason = "the program of member b is too old to probe targets. Install this version there first"
         #expect(effects == [.answerCommand(ticket: 1, .refused(reason))])
     }
 
@@ -94,7 +94,7 @@ import WireFormat
         tested.take(.command(.changeRoster(.apply(one, at: "a")), ticket: 1, within: .seconds(5)))
         tested.pass(.seconds(1))
         func warnings(_ effects: [NodeEffect]) -> Int {
-            effects.count { if case .tell(.warning, let line) = $0 { line.contains("another one is in force") } else { false } }
+            effects.count { if case .tell(.warning, let line) = $0 { line.contains("another one is active") } else { false } }
         }
         #expect(warnings(tested.take(.ownList(two)) + tested.pass(.seconds(60))) == 1)
         #expect(tested.node.published.view.roster.targets == one.targets)

@@ -52,7 +52,7 @@ import WireFormat
         var leader = try Leader(isFollowed: false)
         let effects = leader.node.take(.stopping)
         #expect(effects.contains(.stopAnnounced))
-        #expect(warnings(effects) == ["cannot hand over leadership: no other voter answers"])
+        #expect(warnings(effects) == ["cannot hand over leadership: no other voter responds"])
     }
 
     /// An operator has moved leadership a moment before.

@@ -29,11 +29,11 @@ import Testing
 
     @Test func `a refusal is the node's own line`() throws {
         #expect(try failure(answer(409, #"{"error":"refused","message":"c is a voter already"}"#)) == "c is a voter already")
-        #expect(try failure(answer(404, "not found")) == "/s: answers with 404; is it a node of this version?")
+        #expect(try failure(answer(404, "not found")) == "/s: responds with 404; is it a node of this version?")
     }
 
     @Test(arguments: [
-        "no answer", "the connection ended within the answer", "Connection reset by peer", "Broken pipe",
+        "no response", "the connection closed within the response", "Connection reset by peer", "Broken pipe",
     ]) func `when the request may have arrived, it is not known whether it was done`(reason: String) throws {
         #expect(try failure(.failed(reason)) == "/s: \(reason); \(Administration.unknown)")
     }
@@ -52,7 +52,7 @@ import Testing
         let socket = try socket()
         let url = AskedNode(name: "http://a", endpoint: .loopback(port: 1), path: "", isSocket: false)
         let running = "/s: no node listens there; is it running, and are --storage.path or --admin.socket those of 'serve'?"
-        let elsewhere = "http://a: no node answers there. --url or --storage.path says where another one is"
+        let elsewhere = "http://a: no node responds there. --url or --storage.path says where another one is"
         let reasons = [
             ("No such file or directory", running, "http://a: No such file or directory"), ("Connection refused", running, elsewhere),
             (
@@ -103,7 +103,7 @@ import Testing
     }
 
     @Test func `a question that is not answered changes nothing, so no outcome is unknown`() throws {
-        for outcome in [HTTPOutcome.failed("no answer"), answer(200, "hello")] {
+        for outcome in [HTTPOutcome.failed("no response"), answer(200, "hello")] {
             let failure = try #require(
                 #expect(throws: CommandFailure.self) { try Administration.document(StatusDocument.self, outcome, of: try socket()) })
             #expect(failure.description.hasPrefix("/s: ") && !failure.description.contains("unknown"), "\(failure)")

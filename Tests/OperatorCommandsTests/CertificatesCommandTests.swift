@@ -123,7 +123,7 @@ import Testing
         #expect(place.problem("issue", "a").contains("'certificates create-authority' makes it"))
         #expect(place.problem("create-authority", "--cluster.name", "a b").contains("\"a b\" is not a name"))
         try place.run("create-authority", "--days", "10")
-        #expect(place.problem("issue", "a", "--days", "11").contains("the authority expires in 10 days"))
+        #expect(place.problem("issue", "a", "--days", "11").contains("the CA expires in 10 days"))
         for days in ["0", "3651"] { #expect(place.problem("issue", "a", "--days", days).contains("--days: \(days) is out of range")) }
         for days in ["0", "36501"] {
             #expect(place.problem("create-authority", "--force", "--days", days).contains("--days: \(days) is out of range"))
@@ -135,9 +135,9 @@ import Testing
         }
         #expect(place.problem("issue", "a", "--address", "a.example:10311").contains("is given without a port"))
         #expect(place.problem("issue", "a", "--address", "x,URI:quorum://default/node/b").contains("is neither a host name"))
-        #expect(place.problem("issue", "a", "--cluster.name", "other").contains("it is the authority of cluster default, not of other"))
+        #expect(place.problem("issue", "a", "--cluster.name", "other").contains("it is the CA of cluster default, not of other"))
         try Data(try place.text("authority.pem").utf8).write(to: URL(filePath: place.folder + "/authority.key"))
-        #expect(place.problem("issue", "a").contains("the authority's key cannot be read"))
+        #expect(place.problem("issue", "a").contains("the CA's key cannot be read"))
         #expect(try FileManager.default.contentsOfDirectory(atPath: place.folder).sorted() == ["authority.key", "authority.pem"])
     }
 
@@ -178,13 +178,13 @@ import Testing
         (certificate.notBeforeSeconds, certificate.notAfterSeconds) = (86_400, 3 * 86_400)
         #expect(
             CertificateText.lines(certificate, of: "a.pem", now: 2 * 86_400) == [
-                "a.pem: certificate \"a\"", "  speaks for  quorum://default/node/a, a", "  issued by   authority of default",
+                "a.pem: certificate \"a\"", "  issued to   quorum://default/node/a, a", "  issued by   authority of default",
                 "  valid       1970-01-02 to 1970-01-04, 1 day left",
             ])
         #expect(CertificateText.lines(certificate, of: "a.pem", now: 9 * 86_400).last?.hasSuffix("expired 6 days ago") == true)
         #expect(CertificateText.lines(certificate, of: "a.pem", now: 0).last?.hasSuffix("not valid yet") == true)
         (certificate.names, certificate.isAuthority) = ([], true)
-        #expect(CertificateText.lines(certificate, of: "x", now: 0).prefix(2) == ["x: authority \"a\"", "  speaks for  nobody"])
+        #expect(CertificateText.lines(certificate, of: "x", now: 0).prefix(2) == ["x: CA \"a\"", "  issued to   nobody"])
     }
 
     @Test func oneCertificateThatHasEndedIsEnoughForTheExitStatus() throws {
@@ -212,7 +212,7 @@ import Testing
         #expect((8...10).contains((try only(try place.text("a.pem")).notAfterSeconds - now + 100) / 86_400))
         #expect(abs(try only(try place.text("prometheus.pem")).notAfterSeconds - now - 2 * 86_400) < 100)
         try FileManager.default.removeItem(atPath: place.folder + "/authority.key")
-        #expect(place.problem("issue", "b").contains("only the machine with the authority's key can issue certificates"))
+        #expect(place.problem("issue", "b").contains("only the machine with the CA's key can issue certificates"))
     }
 
     @Test func newFilesAreForThoseWhoNeedThem() throws {

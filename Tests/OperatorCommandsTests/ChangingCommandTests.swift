@@ -40,6 +40,6 @@ import Testing
         let nobody = try await typed(promote)
         #expect(nobody.count == 2 && nobody[0].hasPrefix("\(socket): no node listens there") && nobody[1] == "ends with 1", "\(nobody)")
         _ = try AnsweringNode(at: socket, [:], requests: 1)
-        #expect(try await typed(promote) == ["\(socket): answers with 404; is it a node of this version?", "ends with 1"])
+        #expect(try await typed(promote) == ["\(socket): responds with 404; is it a node of this version?", "ends with 1"])
     }
 }

@@ -27,9 +27,9 @@ import Testing
     @Test func `a status begins with the headline and has the worst member first`() {
         #expect(
             oneDown.summary == [
-                "1 of 3 members is down: c. No spare left.", "",
+                "1 of 3 members is down: c. No failure tolerance left.", "",
                 "MEMBER  STATE             ROLE          NOTE",
-                "c       down for 5 s      voter         Its machine answers, the process does not. Address: c.example:10311",
+                "c       down for 5 s      voter         Its machine responds, the process does not. Address: c.example:10311",
                 "a       up for 1 min 5 s  voter",
                 "b       up for 1 min 5 s  voter, leads", "",
                 "Seen from b of cluster demo, version 1.2.3. Its view is 1 s old.", "Leader: b",
@@ -41,7 +41,7 @@ import Testing
     @Test func `the list has a word in each column that programs read`() {
         #expect(
             oneDown.list == [
-                "1 of 3 members is down: c. No spare left.", "",
+                "1 of 3 members is down: c. No failure tolerance left.", "",
                 "MEMBER  ROLE          STATE  ADDRESS          WEB       ID",
                 "c       voter         down   c.example:10311  http://c  c",
                 "a       voter         up     a.example:10311  http://a  a",
@@ -74,7 +74,7 @@ import Testing
         let coloured = ClusterText(
             status: oneDown.status, view: oneDown.view, colour: TextColour(isOn: true), nowMilliseconds: 65_000
         ).list
-        #expect(coloured[0] == "\u{1B}[1m\u{1B}[31m1 of 3 members is down: c. No spare left.\u{1B}[0m\u{1B}[0m")
+        #expect(coloured[0] == "\u{1B}[1m\u{1B}[31m1 of 3 members is down: c. No failure tolerance left.\u{1B}[0m\u{1B}[0m")
         #expect(coloured[3].hasPrefix("\u{1B}[31mc ") && coloured[4].hasPrefix("a "))
     }
 
@@ -87,7 +87,7 @@ import Testing
         let lines = ClusterText(status: shown, view: seen, colour: TextColour(isOn: true), nowMilliseconds: 65_000).summary
         #expect(
             lines[3..<6] == [
-                "\u{1B}[31mc       down for 5 s               voter         Its machine answers, the process does not. "
+                "\u{1B}[31mc       down for 5 s               voter         Its machine responds, the process does not. "
                     + "Address: c.example:10311\u{1B}[0m",
                 "\u{1B}[33mb       suspect                    voter, leads  Only 2 of 2 other members reach it.\u{1B}[0m",
                 "\u{1B}[34ma       maintenance for 1 min 5 s  voter         Until 1970-01-01T00:00:00.000Z: new disk. It is down. "

@@ -28,25 +28,25 @@ import Testing
 
     @Test func `without a length the answer ends with the connection, with one it must be complete`() {
         #expect(outcome(["HTTP/1.0 200 OK\r\n\r\nhe", "llo"], isClosed: true) == .answered(status: 200, body: Array("hello".utf8)))
-        let cut = HTTPOutcome.failed("the connection ended within the answer")
+        let cut = HTTPOutcome.failed("the connection closed within the response")
         #expect(outcome(["HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nhello"], isClosed: true) == cut)
         #expect(outcome(["HTTP/1.1 200 OK\r\nCont"], isClosed: true) == cut)
         #expect(outcome([], isClosed: true) == cut)
     }
 
     @Test func `what is no answer, or too long, fails`() {
-        #expect(outcome(["SSH-2.0-x\r\n\r\n"]) == .failed("the answer is not HTTP"))
-        for status in ["abc", "100", "600"] { #expect(outcome(["HTTP/1.1 \(status)\r\n\r\n"]) == .failed("the answer is not HTTP")) }
-        #expect(outcome(["HTTP/1.1 200 OK\r\nContent-Length: -1\r\n\r\n"]) == .failed("the answer is not HTTP"))
-        #expect(outcome(["HTTP/1.1 200 OK\r\nContent-Length: 8388609\r\n\r\n"]) == .failed("the answer is too long"))
+        #expect(outcome(["SSH-2.0-x\r\n\r\n"]) == .failed("the response is not HTTP"))
+        for status in ["abc", "100", "600"] { #expect(outcome(["HTTP/1.1 \(status)\r\n\r\n"]) == .failed("the response is not HTTP")) }
+        #expect(outcome(["HTTP/1.1 200 OK\r\nContent-Length: -1\r\n\r\n"]) == .failed("the response is not HTTP"))
+        #expect(outcome(["HTTP/1.1 200 OK\r\nContent-Length: 8388609\r\n\r\n"]) == .failed("the response is too long"))
         #expect(outcome(["HTTP/1.1 200 OK\r\nContent-Length: 8388608\r\n\r\n"]) == nil, "the longest one may still come")
-        #expect(outcome([String(repeating: "x", count: 20_000)]) == .failed("the answer's head is too long"))
+        #expect(outcome([String(repeating: "x", count: 20_000)]) == .failed("the response's head is too long"))
         let long = "HTTP/1.1 200 OK\r\nX: \(String(repeating: "x", count: 15_000))\r\nContent-Length: 2\r\n\r\nok"
         #expect(outcome([long]) == .answered(status: 200, body: Array("ok".utf8)))
         let longer = "HTTP/1.1 200 OK\r\nX: \(String(repeating: "x", count: 17_000))\r\nContent-Length: 2\r\n\r\nok"
-        #expect(outcome([longer]) == .failed("the answer's head is too long"))
+        #expect(outcome([longer]) == .failed("the response's head is too long"))
         let endless = String(repeating: "x", count: 1 << 20)
-        #expect(outcome(["HTTP/1.1 200 OK\r\n\r\n"] + Array(repeating: endless, count: 9)) == .failed("the answer is too long"))
+        #expect(outcome(["HTTP/1.1 200 OK\r\n\r\n"] + Array(repeating: endless, count: 9)) == .failed("the response is too long"))
     }
 
     @Test func `several are fetched at once, and who refuses or is silent does not hold up the others`() throws {
@@ -60,7 +60,7 @@ import Testing
             [silent.port, answering.port, LoopbackSocket.port(of: refusing)].map {
                 HTTPRequest(endpoint: .loopback(port: $0), path: "/x")
             }, within: 2)
-        #expect(outcomes == [.failed("no answer"), .answered(status: 200, body: Array("ok".utf8)), .failed("Connection refused")])
+        #expect(outcomes == [.failed("no response"), .answered(status: 200, body: Array("ok".utf8)), .failed("Connection refused")])
         let head = [
             "GET /x HTTP/1.1", "Host: 127.0.0.1:\(answering.port)", "Accept: application/json", "X-Prometheus-Scrape-Timeout-Seconds: 2.0",
             "Connection: close",
@@ -102,7 +102,7 @@ import Testing
         let silent = try Listener()
         let began = SystemCalls.monotonicSeconds()
         let outcomes = HTTPFetch.all([HTTPRequest(endpoint: .loopback(port: silent.port), path: "/")], within: 240) { true }
-        #expect(outcomes == [.failed("no answer")])
+        #expect(outcomes == [.failed("no response")])
         #expect(SystemCalls.monotonicSeconds() - began < 240)
     }
 

@@ -23,9 +23,9 @@ import Testing
     }
 
     @Test(arguments: [
-        (HTTPOutcome.failed("Connection refused"), "no node answers there. --url or --storage.path says where another one is"),
-        (.failed("no answer"), "no answer"), (.answered(status: 200, body: []), "something else than quorum-exporter answers there"),
-        (.answered(status: 503, body: []), "answers with 503"),
+        (HTTPOutcome.failed("Connection refused"), "no node responds there. --url or --storage.path says where another one is"),
+        (.failed("no response"), "no response"), (.answered(status: 200, body: []), "something other than quorum-exporter responds there"),
+        (.answered(status: 503, body: []), "responds with 503"),
     ]) func `a node that gives no status is named as it was typed`(outcome: HTTPOutcome, text: String) throws {
         let node = try AskedNode.at(url: "127.0.0.1:10310")
         #expect(StatusUnavailable(node: node, outcome: outcome).description == "127.0.0.1:10310: " + text)

@@ -86,7 +86,7 @@ import Testing
         #expect(lines.count == 2 && lines.last?.hasPrefix("c ") == true, "\(lines)")
         _ = try AnsweringNode(at: scratch.path + "/none", [:], requests: 2)
         let failure = try await typed(["maintenance", "list", "--admin.socket", scratch.path + "/none"])
-        #expect(failure == ["\(scratch.path)/none: answers with 404", "ends with 1"])
+        #expect(failure == ["\(scratch.path)/none: responds with 404", "ends with 1"])
     }
 
     @Test func `watched servers are listed`() async throws {
@@ -100,12 +100,12 @@ import Testing
     @Test func `a new list of servers is tried, then applied`() async throws {
         try scratch.file("list.yml", "- targets: [db1:5432]\n- targets: [db2:5432]\n")
         let changes = TargetChangesDocument(added: 2, removed: 1, changed: 0)
-        let answers: [String: any Encodable] = ["targets?dry-run=true": changes, "targets HTTP": ["message": "2 servers are watched"]]
+        let answers: [String: any Encodable] = ["targets?dry-run=true": changes, "targets HTTP": ["message": "2 targets are active"]]
         let bodyBytes = try JSONEncoder().encode(WatchCommand.read([scratch.path + "/list.yml"], allowsEmpty: false).list).count
         let node = try AnsweringNode(at: socket, answers, requests: 2, bodyBytes: bodyBytes)
         let files = ["list.yml", "more-*.yml"].map { scratch.path + "/" + $0 }
         let lines = try await typed(["watch", "apply"] + files + ["--timeout", "17", "--admin.socket", socket])
-        #expect(lines == ["warning: \(files[1]): no file has this name", "adds 2, removes 1", "2 servers are watched"])
+        #expect(lines == ["warning: \(files[1]): no file has this name", "adds 2, removes 1", "2 targets are active"])
         #expect(node.asked == ["POST /api/v1/targets", "POST /api/v1/targets?dry-run=true"] && node.patience == ["17.0", "17.0"])
     }
 
@@ -114,14 +114,14 @@ import Testing
         let words = ["watch", "apply", scratch.path + "/list.yml", "--admin.socket", socket]
         #expect(
             try await typed(words) == [
-                "\(scratch.path)/list.yml: the list is empty. --empty ends the watching of all servers", "ends with 1",
+                "\(scratch.path)/list.yml: the list is empty. --empty removes all targets", "ends with 1",
             ])
         let answers: [String: any Encodable] = [
             "targets?dry-run=true": TargetChangesDocument(added: 0, removed: 3, changed: 0),
-            "targets HTTP": ["message": "no server is watched"],
+            "targets HTTP": ["message": "no target is watched"],
         ]
         let node = try AnsweringNode(at: socket, answers, requests: 2, bodyBytes: #"{"targets":[]}"#.utf8.count)
-        #expect(try await typed(words + ["--empty"]) == ["removes 3", "no server is watched"])
+        #expect(try await typed(words + ["--empty"]) == ["removes 3", "no target is watched"])
         #expect(node.patience == ["10.0", "10.0"])
     }
 
@@ -143,7 +143,7 @@ import Testing
         let path = scratch.path
         #expect(
             made == [
-                "\(path)/authority.pem: the authority of cluster production, valid until \(try end("authority.pem")); "
+                "\(path)/authority.pem: the CA of cluster production, valid until \(try end("authority.pem")); "
                     + "every machine needs a copy",
                 "\(path)/authority.key: its private key; keep it here, and keep it safe",
                 "Next, for each member: quorum-exporter certificates issue NAME --address HOST",
@@ -167,7 +167,7 @@ import Testing
         let heads = try await typed(["certificates", "show"] + files).filter { !$0.hasPrefix(" ") }
         #expect(
             heads == [
-                "\(files[0]): certificate \"a\"", "\(files[0]): authority \"authority of default\"", "\(files[1]): certificate \"a\"",
+                "\(files[0]): certificate \"a\"", "\(files[0]): CA \"authority of default\"", "\(files[1]): certificate \"a\"",
             ], "\(heads)")
     }
 }

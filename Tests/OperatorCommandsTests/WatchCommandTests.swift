@@ -35,8 +35,8 @@ import Testing
         let lines = summary(TargetCountsDocument(up: 9_861, down: 139), found)
         #expect(
             lines.prefix(5) == [
-                "", "10,000 servers: 139 down, 9,861 up",
-                "SERVER   STATE                        NOTE",
+                "", "10,000 targets: 139 down, 9,861 up",
+                "TARGET   STATE                        NOTE",
                 "rack r7  39 of 40 down for 1 min 5 s  silent",
                 "web1     down for 1 min               silent, web1:80 rack=r1",
             ])
@@ -58,15 +58,15 @@ import Testing
     }
 
     @Test func `a cluster without servers has no line for them, and healthy ones have one`() {
-        #expect(!summary(TargetCountsDocument(), TargetsDocument(total: 0, targets: [])).contains { $0.contains("server") })
+        #expect(!summary(TargetCountsDocument(), TargetsDocument(total: 0, targets: [])).contains { $0.contains("target") })
         let lines = summary(TargetCountsDocument(up: 10_000), TargetsDocument(total: 0, groups: [], targets: []))
-        #expect(lines.filter { $0.contains("server") || $0.contains("SERVER") } == ["10,000 servers: 10,000 up"])
+        #expect(lines.filter { $0.contains("target") || $0.contains("TARGET") } == ["10,000 targets: 10,000 up"])
     }
 
     @Test func `old states are not shown as the present`() {
         let lines = summary(TargetCountsDocument(up: 9, down: 1), TargetsDocument(total: 1, targets: [target("web1")]), isStale: true)
         #expect(!lines.contains { $0.contains("web1") })
-        #expect(lines.filter { $0.contains("server") } == ["Last known states of 10 servers: 1 down, 9 up"])
+        #expect(lines.filter { $0.contains("target") } == ["Last known states of 10 targets: 1 down, 9 up"])
     }
 
     @Test func `a server that is named by its address has its reason alone`() {
@@ -85,7 +85,7 @@ import Testing
                 #"SERVER    STATE     SINCE                     ADDRESS      REASON      LABELS"#,
                 #"web1      down      1970-01-01T00:00:05.000Z  web1:80      status-503  rack=r1"#,
                 #"db\u001b  flapping  1970-01-01T00:00:05.000Z  db\u001b:80  -           rack=r1"#, "",
-                "2 of 7 servers; --limit shows more",
+                "2 of 7 targets; --limit shows more",
             ])
         #expect(
             text.list(TargetsDocument(total: 40, groups: [rack], targets: [])) == [
@@ -127,7 +127,7 @@ import Testing
         }
         #expect(failure("good.yml") == "read 2")
         #expect(failure("bad.yml").contains("bad.yml:3:"), "\(failure("bad.yml"))")
-        #expect(failure("empty.yml") == "empty.yml: the list is empty. --empty ends the watching of all servers")
+        #expect(failure("empty.yml") == "empty.yml: the list is empty. --empty removes all targets")
         #expect(failure("good.yml", "gone.yml") == "gone.yml: there is no such file")
         #expect(try WatchCommand.read([scratch.path + "/empty.yml"], allowsEmpty: true).list.targets.isEmpty)
         let list = try WatchCommand.read([scratch.path + "/good.yml"], allowsEmpty: false).list
@@ -153,8 +153,8 @@ import Testing
 
     @Test func `each state is counted once`() {
         let all = TargetCountsDocument(up: 1_010, down: 1, unknown: 2, maintenance: 3, flapping: 4)
-        #expect(TargetsText.counts(all) == "1,016 servers: 1 down, 2 unknown, 4 flapping, 3 in maintenance, 1,006 up")
-        #expect(TargetsText.counts(TargetCountsDocument(up: 1)) == "1 server: 1 up")
+        #expect(TargetsText.counts(all) == "1,016 targets: 1 down, 2 unknown, 4 flapping, 3 in maintenance, 1,006 up")
+        #expect(TargetsText.counts(TargetCountsDocument(up: 1)) == "1 target: 1 up")
     }
 
     @Test func `each server has its state, its colour and what is known of it`() {
@@ -188,8 +188,8 @@ import Testing
 
     @Test func `a list without servers, or of former states, says so`() {
         let text = TargetsText(colour: TextColour(isOn: true), nowMilliseconds: 0)
-        #expect(text.list(TargetsDocument(total: 0, targets: [])) == ["no server is found"])
-        #expect(text.list(TargetsDocument(total: 0, groups: [], targets: [])) == ["no server has this label"])
+        #expect(text.list(TargetsDocument(total: 0, targets: [])) == ["no targets found"])
+        #expect(text.list(TargetsDocument(total: 0, groups: [], targets: [])) == ["no target has this label"])
         var well = rack
         well.counts = TargetCountsDocument(up: 40)
         let old = text.list(TargetsDocument(isStale: true, total: 80, groups: [rack, well], targets: []))

@@ -52,23 +52,23 @@ import Testing
     }
 
     @Test(arguments: [
-        (1, "a is up. It is the only member."), (2, "Both members are up. Both are needed: two voters have no spare."),
+        (1, "a is up. It is the only member."), (2, "Both members are up. Both are needed: two voters have no failure tolerance."),
         (3, "All 3 members are up. 1 of them may fail without harm."), (7, "All 7 members are up. 3 of them may fail without harm."),
     ]) func `when all are up it says how many may fail`(count: Int, line: String) { Situation(count).expect("ok", line) }
 
     @Test func `members that are down are named, with why and what is left`() {
         var three = Situation()
         three.set("c", "down", reason: "refused")
-        three.expect("critical", "1 of 3 members is down: c. No spare left.")
+        three.expect("critical", "1 of 3 members is down: c. No failure tolerance left.")
         #expect(
             HeadlineDocument(three.status, three.view).concerns == [
-                ConcernDocument(member: "c", id: "c", level: "critical", text: "Its machine answers, the process does not.")
+                ConcernDocument(member: "c", id: "c", level: "critical", text: "Its machine responds, the process does not.")
             ])
         var seven = Situation(7)
         seven.set("c", "down", reason: "silent")
-        seven.expect("critical", "1 of 7 members is down: c. 2 spares left.")
+        seven.expect("critical", "1 of 7 members is down: c. 2 more voters may fail.")
         seven.set("e", "down", reason: "stopped")
-        seven.expect("critical", "2 of 7 members are down: c, e. 1 spare left.")
+        seven.expect("critical", "2 of 7 members are down: c, e. 1 more voter may fail.")
     }
 
     @Test func `members without their stores are not to be started but replaced`() {
@@ -99,17 +99,17 @@ import Testing
     @Test func `the worst state makes the headline, and the worst members come first`() {
         var situation = Situation(7)
         situation.set("a", "maintenance")
-        situation.expect("notice", "1 of 7 members is in maintenance: a. 3 spares left.")
+        situation.expect("notice", "1 of 7 members is in maintenance: a. 3 more voters may fail.")
         situation.set("b", "degraded")
-        situation.expect("warning", "1 of 7 members is degraded: b. 3 spares left.")
+        situation.expect("warning", "1 of 7 members is degraded: b. 3 more voters may fail.")
         situation.view.members[2].isFlapping = true
-        situation.expect("warning", "1 of 7 members keeps going up and down: c. 3 spares left.")
+        situation.expect("warning", "1 of 7 members is flapping: c. 3 more voters may fail.")
         situation.set("d", "suspect")
-        situation.expect("warning", "1 of 7 members may be down: d. 3 spares left.")
+        situation.expect("warning", "1 of 7 members may be down: d. 3 more voters may fail.")
         situation.set("e", "unknown")
-        situation.expect("warning", "1 of 7 members is in an unknown state: e. 3 spares left.")
+        situation.expect("warning", "1 of 7 members is in an unknown state: e. 3 more voters may fail.")
         situation.set("f", "down")
-        situation.expect("critical", "1 of 7 members is down: f. 2 spares left.")
+        situation.expect("critical", "1 of 7 members is down: f. 2 more voters may fail.")
         let concerns = HeadlineDocument(situation.status, situation.view).concerns
         #expect(concerns.map(\.member) == ["f", "e", "d", "c", "b", "a"])
         #expect(concerns.map(\.level) == ["critical", "warning", "warning", "warning", "warning", "notice"])
@@ -125,13 +125,13 @@ import Testing
         situation.view.members[1].sample = sample(at: 990)
         situation.expect("ok", "All 3 members are up. 1 of them may fail without harm.")
         situation.view.members[1].sample = sample(at: 12)
-        situation.expect("warning", "1 of 3 members lacks recent data: b. No spare left.")
+        situation.expect("warning", "1 of 3 members lacks recent data: b. No failure tolerance left.")
     }
 
     @Test func `a leader that has lost contact with a voter has no spare, whatever the view says`() {
         var situation = Situation()
         situation.status.failureTolerance = 0
-        situation.expect("warning", "All 3 members are up. No spare left: too few of them hold the log.")
+        situation.expect("warning", "All 3 members are up. No failure tolerance left: too few of them hold the log.")
     }
 
     @Test func `without a leader it says who does not answer and what to start`() {

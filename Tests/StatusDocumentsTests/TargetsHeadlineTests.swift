@@ -44,25 +44,25 @@ import Testing
 
     @Test func `the rack in which most are down is named`() {
         let one = headline(summary(23, [rack("r7", down: 20, of: 40)]))
-        #expect(one.title == "23 of 10,000 servers are down, 20 of them in rack r7.")
+        #expect(one.title == "23 of 10,000 targets are down, 20 of them in rack r7.")
         #expect(one.level == "critical" && one.detail == well)
-        #expect(headline(summary(20, [rack("r7", down: 20, of: 40)])).title == "20 of 10,000 servers are down, all of them in rack r7.")
+        #expect(headline(summary(20, [rack("r7", down: 20, of: 40)])).title == "20 of 10,000 targets are down, all of them in rack r7.")
         let two = [rack("r7", down: 20, of: 20), rack("r9", down: 19, of: 20), rack("r1", down: 3, of: 5)]
-        #expect(headline(summary(42, two)).title == "42 of 10,000 servers are down, 39 of them in rack r7 and r9.")
-        #expect(headline(summary(90, two)).title == "90 of 10,000 servers are down.", "most of them are elsewhere")
+        #expect(headline(summary(42, two)).title == "42 of 10,000 targets are down, 39 of them in rack r7 and r9.")
+        #expect(headline(summary(90, two)).title == "90 of 10,000 targets are down.", "most of them are elsewhere")
     }
 
     @Test func `a few are named, and all together are not counted twice`() {
-        #expect(headline(summary(1, names: ["db1"])).title == "1 of 10,000 servers is down: db1.")
-        #expect(headline(summary(9, names: ["db1", "db2"])).title == "9 of 10,000 servers are down.")
-        #expect(headline(summary(10_000)).title == "All 10,000 servers are down.")
+        #expect(headline(summary(1, names: ["db1"])).title == "1 of 10,000 targets is down: db1.")
+        #expect(headline(summary(9, names: ["db1", "db2"])).title == "9 of 10,000 targets are down.")
+        #expect(headline(summary(10_000)).title == "All 10,000 targets are down.")
     }
 
     @Test func `the worse of members and servers comes first`() {
         let both = headline(summary(1, names: ["db1"]), memberDown: true)
-        #expect(both.line == "1 of 3 members is down: b. No spare left. 1 of 10,000 servers is down: db1.")
-        #expect(headline(summary(0), memberDown: true).line == "1 of 3 members is down: b. No spare left.")
-        #expect(headline(summary(0)).line == "All 10,000 servers are up. " + well)
+        #expect(both.line == "1 of 3 members is down: b. No failure tolerance left. 1 of 10,000 targets is down: db1.")
+        #expect(headline(summary(0), memberDown: true).line == "1 of 3 members is down: b. No failure tolerance left.")
+        #expect(headline(summary(0)).line == "All 10,000 targets are up. " + well)
         #expect(headline(summary(0)).level == "ok")
     }
 
@@ -73,11 +73,11 @@ import Testing
         }
         #expect(
             headline(TargetCountsDocument(unknown: 1_200), isBlind: true)
-                == "critical: Too few members can judge the 1,200 servers, so their state is unknown.")
-        #expect(headline(TargetCountsDocument(unknown: 12)) == "unknown: The 12 servers have not been judged yet.")
-        #expect(headline(TargetCountsDocument(up: 9, unknown: 1)) == "notice: 1 of 10 servers has not been judged yet.")
-        #expect(headline(TargetCountsDocument(up: 9, maintenance: 2)) == "notice: 2 of 11 servers are in maintenance.")
-        #expect(headline(TargetCountsDocument(up: 9, flapping: 1)) == "warning: 1 of 9 servers keeps going up and down.")
+                == "critical: Too few probers are ready, so the state of the 1,200 targets is unknown.")
+        #expect(headline(TargetCountsDocument(unknown: 12)) == "unknown: The 12 targets have no verdict yet.")
+        #expect(headline(TargetCountsDocument(up: 9, unknown: 1)) == "notice: 1 of 10 targets has no verdict yet.")
+        #expect(headline(TargetCountsDocument(up: 9, maintenance: 2)) == "notice: 2 of 11 targets are in maintenance.")
+        #expect(headline(TargetCountsDocument(up: 9, flapping: 1)) == "warning: 1 of 9 targets is flapping.")
     }
 
     @Test func `servers that this node cannot probe have the reason, whatever comes first`() {
@@ -85,11 +85,13 @@ import Testing
         var targets = TargetsSummaryDocument(counts: TargetCountsDocument(unknown: 2))
         targets.obstacle = obstacle
         let unknown = headline(targets)
-        #expect(unknown.line == "The 2 servers have not been judged yet. The kernel does not permit icmp probes. " + well)
+        #expect(unknown.line == "The 2 targets have no verdict yet. The kernel does not permit icmp probes. " + well)
         #expect(unknown.runbook == "QuorumServersNotProbed")
         targets.counts = TargetCountsDocument(down: 1, unknown: 1)
         let down = headline(targets, memberDown: true)
-        #expect(down.line.hasSuffix("No spare left. 1 of 2 servers is down. The kernel does not permit icmp probes."), "\(down.line)")
+        #expect(
+            down.line.hasSuffix("No failure tolerance left. 1 of 2 targets is down. The kernel does not permit icmp probes."),
+            "\(down.line)")
         #expect(down.runbook == "QuorumNodeDown")
     }
 

@@ -33,7 +33,7 @@ import Testing
             let names = page.matches(of: /class="name"[^>]*><a[^>]*>(\w)<\/a>/).map { String($0.output.1) }
             #expect(names == ["f", "a", "b", "c", "d", "e", "g"])
             #expect(page.contains("down for 1 min in the last hour"))
-            #expect(page.contains("It does not answer: its machine is off or cut off, or its process hangs. Address: f.example:10311"))
+            #expect(page.contains("It does not respond: its machine is off or cut off, or its process hangs. Address: f.example:10311"))
             #expect(page.contains("c went down: connection refused"))
             #expect(page.contains("Leader: <a href=\"http://g.example:10310/\""))
         }
@@ -73,8 +73,8 @@ import Testing
         cluster.killRack("r7", of: 200, secondsAgo: 252)
         try await cluster.served { url in
             let page = try await Browser.page(at: url)
-            #expect(page.contains("203 of 10,000 servers are down, 200 of them in rack r7."))
-            #expect(page.contains(#"<h2 id="servers-title">10,000 servers</h2>"#))
+            #expect(page.contains("203 of 10,000 targets are down, 200 of them in rack r7."))
+            #expect(page.contains(#"<h2 id="servers-title">10,000 targets</h2>"#))
             let rows = page.matches(of: /class="target[^"]*" data-level="(\w+)">.*?class="name">([^<]+)<.*?class="state">([^<]+)</)
             #expect(
                 rows.prefix(2).map { "\($0.output.1) \($0.output.2) \($0.output.3)" } == [
@@ -82,7 +82,7 @@ import Testing
                 ])
             #expect(rows.last.map { "\($0.output.1) \($0.output.2) \($0.output.3)" } == "notice rack r5 all 20 in maintenance")
             #expect(page.contains(": new switch.</p>"))
-            #expect(page.contains("200 servers (rack r7) went down, the first one: no answer"))
+            #expect(page.contains("200 targets (rack r7) went down, the first one: timed out"))
         }
     }
 
@@ -94,7 +94,7 @@ import Testing
         try await cluster.served { url in
             let page = try await Browser.page(at: url + "#search=db+r3")
             #expect(page.contains(#"<span class="name">&lt;b&gt;db1&lt;/b&gt;</span>"#))
-            #expect(page.contains("1 server matches."))
+            #expect(page.contains("1 target matches."))
         }
     }
 
@@ -105,8 +105,8 @@ import Testing
             if isLost { cluster.lose(["a", "c"], secondsAgo: 98) }
             try await cluster.served { url in
                 let page = try await Browser.page(at: url)
-                #expect(page.contains(#"aria-label="Show only servers in one state" class="old">"#) == isLost)
-                #expect(page.contains(#"<p id="legend" class="quiet">Grey: no node was watching.</p>"#) == isLost)
+                #expect(page.contains(#"aria-label="Show only targets in one state" class="old">"#) == isLost)
+                #expect(page.contains(#"<p id="legend" class="quiet">Grey: no data.</p>"#) == isLost)
             }
         }
     }
@@ -122,7 +122,7 @@ import Testing
         try await ExampleCluster().served(answersQuestions: false) { url in
             let page = try await Browser.page(at: url, after: 8)
             #expect(page.contains(#"<body data-level="unknown">"#))
-            #expect(page.contains("This node does not answer."))
+            #expect(page.contains("This node does not respond."))
         }
     }
 }

@@ -75,7 +75,7 @@ import Testing
     @Test func whatIsNoFileIsNamed() throws {
         let folder = try ListFolder()
         try FileManager.default.createDirectory(at: folder.url.appending(path: "d.yml"), withIntermediateDirectories: false)
-        #expect(folder.read("d.yml").mistakes == ["d.yml: is a folder; allowed: a file, or a pattern such as d.yml/*.yml"])
+        #expect(folder.read("d.yml").mistakes == ["d.yml: is a directory; allowed: a file, or a pattern such as d.yml/*.yml"])
         #expect(unsafe mkfifo(folder.path("p.yml"), 0o600) == 0)
         #expect(folder.read("p.yml").mistakes == ["p.yml: is a pipe or a device; allowed: a file"])
         try FileManager.default.createSymbolicLink(atPath: folder.path("l.yml"), withDestinationPath: "nowhere")

@@ -68,7 +68,7 @@ import Testing
             let aliases = Array(repeating: "*a\(level - 1)", count: 10).joined(separator: ", ")
             text += "- &a\(level) [\(aliases)]\n"
         }
-        #expect(try read(text).mistakes == ["a.yml:7:8: is the place where the file exceeds 2000000 values; allowed: fewer"])
+        #expect(try read(text).mistakes == ["a.yml:7:8: is where the file exceeds 2000000 values; allowed: fewer"])
     }
 
     @Test(arguments: ["[", "- ", "? ", "{a: "]) func deepNestingIsRefused(opening: String) throws {

@@ -35,7 +35,7 @@ struct OwnListService: Service {
                 switch await lane.run({ files.poll() }) {
                 case .returned: isHanging = false
                 case .timedOut, .occupied:
-                    if !isHanging, !Task.isCancelled { logger.error("the list of servers cannot be read: the disk does not answer") }
+                    if !isHanging, !Task.isCancelled { logger.error("the target list cannot be read: the disk does not respond") }
                     isHanging = true
                 }
                 // Also of a reading that took longer than the lane waits for.
@@ -53,11 +53,11 @@ struct OwnListService: Service {
         switch result {
         case .success(let servers):
             for line in servers.warnings { logger.warning("\(line)") }
-            logger.info("read a list of \(servers.list.targets.count) servers to watch")
+            logger.info("read a list of \(servers.list.targets.count) targets")
             await driver.perform(.ownList(servers.list))
         case .failure(let mistakes):
             for line in mistakes.lines { logger.error("\(line)") }
-            logger.error("the list of servers has mistakes, so the last good one stays in force")
+            logger.error("the target list has errors, so the last good one stays active")
         }
     }
 }

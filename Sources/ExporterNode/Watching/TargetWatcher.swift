@@ -137,11 +137,11 @@ final class TargetWatcher: Sendable {
         do throws(ProbeLoopError) {
             try start(loop)
         } catch {
-            if !wasWaiting { logger.error("this node cannot probe the watched servers, and tries again every ten seconds: \(error)") }
+            if !wasWaiting { logger.error("this node cannot probe the targets, and tries again every ten seconds: \(error)") }
             state.waiting = order
             return nil
         }
-        if wasWaiting { logger.notice("this node probes the watched servers now") }
+        if wasWaiting { logger.notice("this node probes the targets now") }
         state.loop = loop
         return loop
     }

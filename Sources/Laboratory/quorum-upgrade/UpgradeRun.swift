@@ -134,7 +134,7 @@ extension UpgradeRun {
     /// While a member has the former program, no list can come into force.
     private func expectNoList(at node: HarnessNode) async throws {
         let refused = try await applyList(at: node)
-        guard refused.status == 1, refused.text.contains("is too old to watch servers") else {
+        guard refused.status == 1, refused.text.contains("is too old to probe targets") else {
             throw HarnessError("watch apply with older members, status \(refused.status): \(refused.text)")
         }
     }
@@ -157,7 +157,7 @@ extension UpgradeRun {
         guard applied.status == 0 else { throw HarnessError("watch apply: \(applied.text)") }
         node.install(former)
         let refused = try node.start()
-        try await expectLine("does not know watched servers, and this cluster watches some", of: node)
+        try await expectLine("does not support targets, and this cluster has some", of: node)
         refused.signal(SIGTERM)
         _ = try await refused.waitForEnd(within: .seconds(20))
         try await returnWithNew(node)

@@ -60,7 +60,7 @@ struct HelloCheck {
         }
         return Refusal(
             cause: .protocolVersion,
-            text: "version \(hello.programVersion) does not know watched servers, and this cluster watches some. Install version "
+            text: "version \(hello.programVersion) does not support targets, and this cluster has some. Install version "
                 + "\(own.programVersion) there")
     }
 
@@ -72,7 +72,7 @@ struct HelloCheck {
             return Refusal(cause: .memberName, text: "\"\(hello.memberName)\" is this node's own name, two processes use it")
         }
         if let name = expected?.name, name != hello.memberName {
-            return Refusal(cause: .memberName, text: "\"\(hello.memberName)\" answers where \"\(name)\" was dialled")
+            return Refusal(cause: .memberName, text: "\"\(hello.memberName)\" responds where \"\(name)\" was dialled")
         }
         return nil
     }
@@ -84,7 +84,7 @@ struct HelloCheck {
                 cause: .incarnation,
                 text:
                     "\"\(hello.memberName)\" is known as incarnation \(known), this one is \(hello.incarnation): its store was wiped or is "
-                    + "another one. To take it in anew: 'quorum-exporter members remove \(hello.memberName)' at a node of the cluster, "
+                    + "another one. To add it again: 'quorum-exporter members remove \(hello.memberName)' at a node of the cluster, "
                     + "then start this one with --cluster.join and an empty --storage.path")
         }
         if known == nil, let other = members.first(where: { $0.id == hello.incarnation })?.name {

@@ -200,8 +200,8 @@ struct Neighbours: Equatable, Sendable {
         for older in news.replaced where older.greeting.hello.boot != hello.boot {
             guard twins.replaced(hello.incarnation, boot: older.greeting.hello.boot, by: hello.boot, at: now) else { continue }
             news.twins =
-                "two processes speak for \"\(hello.memberName)\", at \(older.greeting.host) and \(greeting.host): one of them runs with a "
-                + "copy of the other's store. Stop the copy, empty its --storage.path, and start it with --cluster.join and another name"
+                "two processes claim to be \"\(hello.memberName)\", at \(older.greeting.host) and \(greeting.host): one of them runs with "
+                + "a copy of the other's store. Stop the copy, empty its --storage.path, and start it with --cluster.join and another name"
         }
         let peer = PeerPolicy.Peer(id: hello.incarnation, name: hello.memberName, address: hello.listenAddress)
         news.hasNewPeers = policy.greeted(by: peer)

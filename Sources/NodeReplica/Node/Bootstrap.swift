@@ -37,7 +37,7 @@ public struct Bootstrap: Equatable, Sendable {
             guard initialNames.first == own.name else { return }
             refusal =
                 "\(hello.memberName) already belongs to cluster \(hello.clusterID?.description ?? "of another time"): this node will "
-                + "not found another; if its disk was wiped, remove the member \(own.name) from the cluster and add it again"
+                + "not bootstrap another; if its disk was wiped, remove the member \(own.name) from the cluster and add it again"
             return
         }
         answered.removeAll { $0.name == hello.memberName }

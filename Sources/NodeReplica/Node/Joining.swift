@@ -90,7 +90,7 @@ struct Joining: Sendable {
         guard unanswered >= Joining.patience, let lastAsked else { return nil }
         unanswered = 0
         return once(
-            "\(contacts[lastAsked] ?? "\(lastAsked)") does not answer the request to join: can the members dial this node at "
+            "\(contacts[lastAsked] ?? "\(lastAsked)") does not respond to the request to join: can the members dial this node at "
                 + "\(own.address)? See --cluster.advertise-address")
     }
 
@@ -103,11 +103,11 @@ struct Joining: Sendable {
         switch reply.outcome {
         case .joined(let membership):
             let names = membership.members.map(\.name).sorted().joined(separator: ", ")
-            return once("taken in by cluster \(membership.clusterID) of \(names)").map { .line($0) } ?? .nothing
+            return once("added to cluster \(membership.clusterID) of \(names)").map { .line($0) } ?? .nothing
         case .refused(let reason, let retry):
             if !retry { isOver = true }
             latestRefusal = reason
-            return once("\(hasBelonged ? "not a voter yet" : "not taken in yet"): \(reason)").map { .line($0) } ?? .nothing
+            return once("\(hasBelonged ? "not a voter yet" : "not added yet"): \(reason)").map { .line($0) } ?? .nothing
         case .removed:
             isOver = true
             return .removed

@@ -75,7 +75,7 @@ extension Node {
         emit(
             .tell(
                 .warning,
-                "the cluster was founded without \(missing.joined(separator: ", ")): --cluster.initial-members is not the same on all "
-                    + "nodes. To take in a node that is missing, start it with --cluster.join"))
+                "the cluster was bootstrapped without \(missing.joined(separator: ", ")): --cluster.initial-members is not the same on all "
+                    + "nodes. To add a node that is missing, start it with --cluster.join"))
     }
 }

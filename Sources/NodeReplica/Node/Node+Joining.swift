@@ -15,7 +15,7 @@ extension Node {
     mutating func beginJoining() {
         guard admission.joining != nil else { return }
         let addresses = neighbours.firstPeers.map(\.address).joined(separator: ", ")
-        emit(.tell(.notice, "asking to be taken in by the cluster at \(addresses)"))
+        emit(.tell(.notice, "asking to be added to the cluster at \(addresses)"))
         timers.set(.askToJoin, at: now + Joining.interval)
     }
 

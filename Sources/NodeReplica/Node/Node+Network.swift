@@ -45,7 +45,7 @@ extension Node {
     private mutating func replaced(_ older: Neighbours.Neighbour, by greeting: Greeting) {
         let hello = greeting.hello
         // Should the older process still live, it hears why, and waits before it dials again.
-        let text = "another process speaks for \"\(hello.memberName)\" from \(greeting.host)"
+        let text = "another process claims to be \"\(hello.memberName)\" from \(greeting.host)"
         let isOther = older.greeting.hello.boot != hello.boot && greeting.direction == .inbound
         emit(.close(older.connection, saying: isOther ? Rejection(reason: .nameTaken, text: text) : nil))
         hand(.linkClosed(older.id, boot: older.greeting.hello.boot, direction: older.greeting.direction))

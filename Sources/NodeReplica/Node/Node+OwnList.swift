@@ -64,7 +64,7 @@ extension Node {
     mutating func ownListAnswered(_ outcome: OperatorOutcome) {
         ownList.isBeingSent = false
         if case .refused(let reason) = outcome {
-            if ownList.refused(reason) { emit(.tell(.error, "this node's list of servers to watch does not take effect: \(reason)")) }
+            if ownList.refused(reason) { emit(.tell(.error, "this node's target list does not take effect: \(reason)")) }
         } else {
             ownList.answered()
         }
@@ -82,7 +82,7 @@ extension Node {
         emit(
             .tell(
                 .warning,
-                "this node's list of servers to watch does not take effect, because another one is in force; "
+                "this node's target list does not take effect, because another one is active; "
                     + "a change of the files replaces it, and so does 'quorum-exporter watch apply'"))
     }
 }

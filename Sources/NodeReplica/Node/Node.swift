@@ -183,7 +183,7 @@ public struct Node: Sendable {
             hand(.requestAbandoned(ticket: ticket))
             finish(ticket, nil)
         case .commandForwarded(let sequence): giveUp(sequence)
-        case .lookup(let ticket): end(ticket, .nothing("no answer from there"))
+        case .lookup(let ticket): end(ticket, .nothing("no response from there"))
         case .checkAddresses: checkAddresses()
         case .suspicion(let member): tellSuspicion(of: member)
         case .tellOwnList: tellOwnList()
@@ -294,7 +294,7 @@ public struct Node: Sendable {
     /// A leader that stops finds no successor. A cluster of one has none to find.
     private mutating func cannotHandOver(_ refusal: TransferRefusal) {
         if refusal == .noSuchVoter, replica.membership?.voters.count ?? 0 > 1 {
-            emit(.tell(.warning, "cannot hand over leadership: no other voter answers"))
+            emit(.tell(.warning, "cannot hand over leadership: no other voter responds"))
         }
         emit(.stopAnnounced)
     }

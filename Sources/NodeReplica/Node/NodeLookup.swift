@@ -35,7 +35,7 @@ public struct NodeLookup: Equatable, Sendable {
         if let refusal, ![.incarnation, .memberName, .clusterID].contains(refusal.cause) { return .nothing(refusal.text) }
         guard hello.memberName == name else { return .nothing("the node there calls itself \(hello.memberName)") }
         if let cluster = hello.clusterID {
-            return .nothing("it belongs to cluster \(cluster) already; only a node with an empty storage path can be taken in")
+            return .nothing("it belongs to cluster \(cluster) already; only a node with an empty storage path can be added")
         }
         return .node(
             Membership.Member(id: hello.incarnation, name: name, role: .learner, address: address, webURL: hello.webURL))

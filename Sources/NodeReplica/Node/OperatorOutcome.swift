@@ -43,7 +43,7 @@ public struct OperatorWords: Equatable, Sendable {
     public static let tooMany = "too many requests at once; nothing was changed, try again in a moment"
     static let seeList = "the change may still happen. Run 'quorum-exporter status' before you try again"
     static let timeIsUp = "no outcome in time; " + seeList
-    public static let leaderLost = "the leader was lost before it answered; " + seeList
+    public static let leaderLost = "the leader was lost before it responded; " + seeList
 
     /// - Parameter outcome: nil when the time was up.
     func outcome(_ outcome: RequestOutcome?, of command: OperatorRequest.Command) -> OperatorOutcome {
@@ -85,8 +85,8 @@ public struct OperatorWords: Equatable, Sendable {
         case .addressTaken: addressTaken(name, address)
         case .notLearner: "\(name) is a voter already"
         case .notVoter: "\(name) is a learner already"
-        case .behind: "\(name) has not caught up with the log yet, or does not answer the leader; try again once it has"
-        case .lastVoter: "\(name) is the only voter, and a cluster needs one. To end the cluster, stop the process"
+        case .behind: "\(name) has not caught up with the log yet, or does not respond to the leader; try again once it has"
+        case .lastVoter: "\(name) is the only voter, and a cluster needs one. To shut down the cluster, stop the process"
         case .tooManyVoters: "the cluster already has \(Membership.maximumVoters) voters, the maximum; \(name) stays a learner"
         case .tooManyMembers: "the cluster has \(Membership.maximumMembers) members, the most there can be"
         case .quorumAtRisk:
@@ -100,14 +100,14 @@ public struct OperatorWords: Equatable, Sendable {
         switch refusal {
         case .notLeader: OperatorWords.noLeader
         case .tooMany: OperatorWords.tooMany
-        case .noSuchTarget(let name): "no watched server is named \(name): see 'quorum-exporter watch list'"
+        case .noSuchTarget(let name): "no target is named \(name): see 'quorum-exporter watch list'"
         case .notInMaintenance(let name): "\(name) is not in maintenance"
         case .nameOfMember(let name):
-            "the list has a server named \(name), and so is a member of the cluster. Give the server another name by the label 'member'"
-        case .tooLarge: "the list is too long for one entry of the log. Shorten its labels, or watch fewer servers"
+            "the list has a target named \(name), which is the name of a member. Give the target another name by the label 'member'"
+        case .tooLarge: "the list is too long for one entry of the log. Shorten its labels, or list fewer targets"
         case .unreadable(let flaw): "the list does not fit the format of the log: \(flaw)"
         case .memberTooOld(let name):
-            "the program of member \(name) is too old to watch servers. Install this version there first"
+            "the program of member \(name) is too old to probe targets. Install this version there first"
         }
     }
 
@@ -133,8 +133,8 @@ public struct OperatorWords: Equatable, Sendable {
         case .changeMembership(.promote(let node)), .changeMembership(.demote(let node)), .changeMembership(.remove(let node)),
             .changeMembership(.relocate(let node, _, _)), .changeMembership(.maintain(let node, _)):
             name(of: node)
-        case .changeRoster(.maintain(let targets, _)): targets.count == 1 ? targets[0] : "a group of \(targets.count) servers"
-        case .changeRoster(.apply), .changeRoster(.file): "the list of watched servers"
+        case .changeRoster(.maintain(let targets, _)): targets.count == 1 ? targets[0] : "a group of \(targets.count) targets"
+        case .changeRoster(.apply), .changeRoster(.file): "the target list"
         }
     }
 

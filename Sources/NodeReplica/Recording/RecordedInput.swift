@@ -161,7 +161,7 @@ public enum RecordedInput: Sendable {
             self = .input(.targetsObserved(report))
         case .changeRoster:
             let ticket = try cursor.number("ticket")
-            guard case .changeRoster(let command) = try RecordedInput.command(&cursor) else { throw .malformed("change of the roster") }
+            guard case .changeRoster(let command) = try RecordedInput.command(&cursor) else { throw .malformed("change of the target set") }
             self = .input(.changeRoster(command, ticket: ticket))
         }
     }

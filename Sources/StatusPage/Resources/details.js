@@ -1,7 +1,7 @@
 "use strict";
 // What happened lately, and the tables behind "Raft details".
 
-const reasons = { refused: "connection refused", closed: "connections closed", silent: "no answer", stopped: "stopped on purpose" };
+const reasons = { refused: "connection refused", closed: "connections closed", silent: "timed out", stopped: "stopped on purpose" };
 
 function eventText(names, { from, to, reason }) {
   const be = names.length > 1 ? "are" : "is";
@@ -17,16 +17,16 @@ function eventText(names, { from, to, reason }) {
 
 /** A rack that died is one line. */
 function targetEventText({ event, count, names, labels, reason }) {
-  const who = count <= 3 ? names.join(", ") : `${number(count)} servers`;
+  const who = count <= 3 ? names.join(", ") : `${number(count)} targets`;
   const where = count > 1 && count <= 3 ? "" : Object.entries(labels).slice(0, 3).map(([name, value]) => `${name} ${value}`).join(", ");
   const place = count > 1 && where ? ` (${where})` : "";
   switch (event) {
     case "up": return `${who}${place} ${count > 1 ? "are" : "is"} up`;
     // The others may be down for other reasons.
     case "down": return `${who}${place} went down${count > 1 ? ", the first one" : ""}: ${reasonText(reason)}`;
-    case "blind": return "Too few members could judge the servers";
-    case "sighted": return "Enough members can judge the servers again";
-    case "list": return `A list of ${number(count)} ${count === 1 ? "server" : "servers"} came into force`;
+    case "blind": return "Too few probers were ready";
+    case "sighted": return "Enough probers are ready again";
+    case "list": return `A list of ${number(count)} ${count === 1 ? "target" : "targets"} became active`;
     default: return `${who}${place}: ${event}`;
   }
 }
@@ -43,7 +43,7 @@ function eventLines({ events, unwatched, targets }) {
   }));
   for (const gap of unwatched || []) {
     const [from, to] = [Date.parse(gap.from), Date.parse(gap.to)];
-    lines.push({ at: to, state: "gap", text: `No node was watching for ${span(to - from)}` });
+    lines.push({ at: to, state: "gap", text: `No data for ${span(to - from)}` });
   }
   for (const event of targets || []) {
     lines.push({ at: Date.parse(event.at), state: event.event === "blind" ? "gap" : event.event, text: targetEventText(event) });
@@ -81,7 +81,7 @@ function showDetails({ status, view }) {
   fill("Who reaches whom", ["From ↓ to →", ...view.members.map(name)], view.members.map(from => [name(from), ...view.members.map(to => {
     const found = view.links.find(one => one.from === name(from) && one.to === name(to));
     if (from === to) return "";
-    return !found ? "no word" : found.up ? "yes" : `no: ${reasons[found.reason] || "lost"}`;
+    return !found ? "no data" : found.up ? "yes" : `no: ${reasons[found.reason] || "lost"}`;
   })]));
   fill("Connections of this node", ["To", "Connected", "Round trip", "Version"],
     status.peers.map(peer => [name(peer), peer.link_up ? "yes" : "no", milliseconds(peer.rtt_seconds), peer.version || "–"]));

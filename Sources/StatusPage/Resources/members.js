@@ -52,7 +52,7 @@ function showMember(row, member, concern, { status, view, record }, now, seen) {
 /** Without a present view, a node can only tell who answers it. */
 function contact(member, { node, peers }) {
   const answers = member.id === node.id || peers.some(peer => peer.id === member.id && peer.link_up);
-  return answers ? "answers" : "no answer";
+  return answers ? "responds" : "no response";
 }
 
 function nameAndLink(node, member) {

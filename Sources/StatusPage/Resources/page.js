@@ -103,10 +103,11 @@ function watchSilence() {
   const others = answer ? answer.status.members.filter(member => member.id !== answer.status.node.id && webAddress(member.web_url)) : [];
   const links = others.flatMap((member, at) => [at === 0 ? " Look at " : at === others.length - 1 ? " or " : ", ",
     link(member.member, member.web_url)]);
-  banner("unknown", `${name} does not answer.`, `The last answer came ${span(silence())} ago.`.replace(/^.*$/, text => answer ? text : ""),
+  banner("unknown", `${name} does not respond.`,
+    `The last response came ${span(silence())} ago.`.replace(/^.*$/, text => answer ? text : ""),
     ...links, links.length ? "." : "");
   $("guide").hidden = true;
-  document.title = `? ${name} does not answer`;
+  document.title = `? ${name} does not respond`;
   $("main").classList.add("old");
   say($("source"), "");
 }

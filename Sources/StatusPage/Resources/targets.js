@@ -8,11 +8,11 @@ const answerLife = 10_000;
 
 const targetStates = {
   down: { word: "down", level: "critical" }, unknown: { word: "not known yet", level: "warning" },
-  flapping: { word: "unstable", level: "warning" }, maintenance: { word: "in maintenance", level: "notice" }, up: { word: "up", level: "ok" },
+  flapping: { word: "flapping", level: "warning" }, maintenance: { word: "in maintenance", level: "notice" }, up: { word: "up", level: "ok" },
 };
 const targetReasons = {
-  ...reasons, closed: "connection closed", unreachable: "no way to the machine", "name server silent": "the name servers do not answer",
-  certificate: "the certificate is not valid", "no HTTP": "the answer is not HTTP",
+  ...reasons, closed: "connection closed", unreachable: "host unreachable", "name server silent": "the DNS lookup timed out",
+  certificate: "the certificate is not valid", "no HTTP": "the response is not HTTP",
 };
 
 const wanted = { text: new URLSearchParams(location.hash.slice(1)).get("search") || "", state: "" };
@@ -28,7 +28,7 @@ function showTargets({ status, view }, now) {
   if ($("servers").hidden) return;
   latest = { summary, isStale: view.stale, now, at: performance.now() };
   const { total } = summary.counts;
-  say($("servers-title"), `${number(total)} ${total === 1 ? "server" : "servers"}`);
+  say($("servers-title"), `${number(total)} ${total === 1 ? "target" : "targets"}`);
   showStates(summary);
   for (const id of ["states", "targets"]) $(id).classList.toggle("old", Boolean(view.stale));
   askTargets();
@@ -119,9 +119,9 @@ function arrangeTargets() {
 /** What the rows leave out. */
 function foundText(total, rows) {
   if (latest.isStale) return "These are the last known states.";
-  if (latest.summary.blind && !wanted.text) return "Too few members can judge the servers at the moment.";
-  if (total > rows) return `${number(rows)} of ${number(total)} servers are shown. A search finds the others.`;
-  if (wanted.text) return total === 0 ? "No server matches." : `${number(total)} ${total === 1 ? "server matches" : "servers match"}.`;
+  if (latest.summary.blind && !wanted.text) return "Too few probers are ready at the moment.";
+  if (total > rows) return `${number(rows)} of ${number(total)} targets are shown. A search finds the others.`;
+  if (wanted.text) return total === 0 ? "No target matches." : `${number(total)} ${total === 1 ? "target matches" : "targets match"}.`;
   return "";
 }
 

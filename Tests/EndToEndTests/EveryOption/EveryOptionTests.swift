@@ -307,7 +307,7 @@ extension EndToEnd {
             }
             expectNone(lines.filter { $0.1?["msg"] == nil }.map { "no JSON: \($0.0)" })
             for (level, message) in [
-                ("info", "this node leads the cluster"), ("warn", "c is down: it does not answer"), ("info", "c is up again"),
+                ("info", "this node leads the cluster"), ("warn", "c is down: it does not respond"), ("info", "c is up again"),
                 ("info", "stopping"), ("info", "stopped"),
             ] {
                 #expect(lines.contains { $0.1?["msg"] == message && $0.1?["level"] == level }, "not at the level \(level): \(message)")

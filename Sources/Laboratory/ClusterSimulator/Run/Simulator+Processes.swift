@@ -239,7 +239,7 @@ extension Simulator {
         case .end(.storeWentBack(_, let loss)): try wentBack(slot, loss)
         case .tell(_, let line):
             tell(slot, line)
-            guard line.hasPrefix("two processes speak for") else { break }
+            guard line.hasPrefix("two processes claim to be") else { break }
             twinsTold += 1
             guard !hasClones, !isShowingTwins else { break }
             throw Violation("twins", "\(machines[slot].name) says without a reason: \(line)")
