@@ -49,7 +49,6 @@ let pure: [Module] = [
     Module("CZlib", kind: .systemLibrary),
     Module("Zlib", ["CZlib"]),
     Module("ScrapeRendering", ["MetricCatalog", "ClusterHealth", "RaftCore", "Exposition", "Zlib"]),
-    Module("quorum-bench-scrapes", ["ScrapeRendering", "MetricCatalog", "ClusterHealth", "RaftCore", "Exposition"], kind: .executable),
     Module("CCrypt", kind: .systemLibrary),
     // Scenarios as text: their commands, and the transcripts that are compared.
     Module("ScenarioFiles"),
@@ -117,7 +116,6 @@ let heavy: [Module] = [
         products: nio + tls + log, kind: .test),
     Module("HealthProbesTests", ["HealthProbes", "ClusterHealth"], kind: .test),
     Module("TargetProbesTests", ["TargetProbes", "Certificates", "ClusterHealth", "RaftCore"], kind: .test),
-    Module("quorum-bench-probes", ["TargetProbes", "ClusterHealth", "RaftCore"], kind: .executable),
     Module(
         "MetricsServerTests", ["MetricsServer", "Exposition", "Zlib"],
         products: nio + log + lifecycle, kind: .test),
@@ -158,17 +156,15 @@ let heavy: [Module] = [
     Module("ClusterHarness", ["ScrapeHistory"]),
     // Apart from the harness so that programs need no testing library.
     Module("TestTraits", ["ClusterHarness"]),
-    Module("Benchmarking", ["ClusterHarness"]),
-    Module("quorum-bench", ["Benchmarking", "ClusterHarness", "ScrapeHistory"], kind: .executable),
-    Module("quorum-bench-watch", ["Benchmarking", "ClusterHarness"], kind: .executable),
-    Module(
-        "quorum-bench-commits", ["ClusterHarness", "ClusterTransport", "LogStorage", "NodeReplica", "WireFormat", "RaftCore"],
-        products: nio + log, kind: .executable),
     Module("StatusPageTests", ["StatusPage", "StatusDocuments", "ClusterHarness"], kind: .test),
-    // Apart from the harness so that the benchmark needs no SQLite.
     Module("FlippedStores", ["ClusterHarness", "ScrapeHistory"], products: [("GRDB", "GRDB.swift")]),
-    Module("quorum-soak", ["FlippedStores", "ClusterHarness", "ScrapeHistory"], kind: .executable),
-    Module("quorum-upgrade", ["ClusterHarness", "ScrapeHistory"], kind: .executable),
+    Module(
+        "quorum-lab",
+        [
+            "ClusterHarness", "FlippedStores", "ScrapeHistory", "ClusterTransport", "LogStorage", "NodeReplica", "WireFormat", "RaftCore",
+            "ClusterHealth", "TargetProbes", "ScrapeRendering", "MetricCatalog", "Exposition",
+        ],
+        products: nio + log + [("ArgumentParser", "swift-argument-parser")], kind: .executable),
     Module(
         "EndToEndTests",
         [
@@ -182,8 +178,7 @@ let entryPoint = Module("EntryPointTests", kind: .test)
 /// Targets that are no part of the program. Their sources are in `Sources/Laboratory`.
 let laboratory: Set = [
     "HealthTwin", "ScenarioFiles", "ClusterSimulator", "RealStoreSimulation", "quorum-simulator", "CFaultyFileSystem", "FaultyFileSystem",
-    "FlippedStores", "ScrapeHistory", "ClusterHarness", "TestTraits", "Benchmarking", "quorum-bench", "quorum-bench-commits",
-    "quorum-bench-probes", "quorum-bench-scrapes", "quorum-bench-watch", "quorum-soak", "quorum-upgrade", "CommandFixtures",
+    "FlippedStores", "ScrapeHistory", "ClusterHarness", "TestTraits", "quorum-lab", "CommandFixtures",
 ]
 
 /// The reason for each package in one sentence. The pure targets need none.

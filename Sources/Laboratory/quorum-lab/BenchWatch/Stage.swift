@@ -1,0 +1,72 @@
+import ClusterHarness
+import Foundation
+
+/// The network, the listener, and a folder that goes with this process, however it ends.
+final class Stage {
+    let options: WatchOptions
+    let binary: String
+    let folder: String
+    let watchdog: Watchdog
+
+    /// Builds the network that this process was started in.
+    init(_ options: WatchOptions) throws {
+        self.options = options
+        binary = URL(filePath: options.binary).path
+        try Network.build()
+        folder = try TemporaryFolder.make()
+        watchdog = try Watchdog(folder: folder)
+        _ = try start("/proc/self/exe", [WatchListenerCommand.name, folder])
+    }
+
+    /// - Parameter arguments: must contain the folder, so that the watchdog knows the process.
+    func start(_ executable: String, _ arguments: [String]) throws -> NodeProcess {
+        let process = try NodeProcess(executable: executable, arguments: arguments, logPath: "\(folder)/log")
+        watchdog.watch(process.pid)
+        processes.append(process)
+        return process
+    }
+
+    private var processes: [NodeProcess] = []
+
+    func tearDown() {
+        for process in processes { process.killAndWait() }
+        try? FileManager.default.removeItem(atPath: folder)
+        watchdog.dismiss()
+    }
+
+    /// Starts three nodes that watch servers, and ends them afterwards.
+    /// - Parameters:
+    ///   - count: of the servers.
+    ///   - interval: a value of `--watch.interval`; nil for the standard one.
+    func withCluster<Result>(
+        watching count: Int, every interval: String? = nil, _ body: (WatchingCluster) async throws -> Result
+    ) async throws -> Result {
+        try Network.heal()
+        let watching = try WatchingCluster(self, count: count, interval: interval)
+        defer { watching.cluster.tearDown() }
+        do {
+            for node in watching.cluster.nodes { try node.start() }
+            try await watching.ready()
+            return try await body(watching)
+        } catch {
+            throw HarnessError("\(error)\n\(watching.cluster.logs)")
+        }
+    }
+}
+
+/// The servers by number: an address of loopback for each.
+enum Server {
+    static func address(_ number: Int) -> String { "127.1.\(number / 250).\(1 + number % 250)" }
+    static func name(_ number: Int) -> String { "\(address(number)):\(Listener.port)" }
+
+    /// Writes a list of the first ones, 40 in a rack.
+    static func writeList(of count: Int, to path: String) throws {
+        let groups = stride(from: 0, to: count, by: 40).map { first in
+            [
+                "targets": (first..<min(first + 40, count)).map(name),
+                "labels": ["job": "database", "rack": "r\(first / 40)"],
+            ] as [String: Any]
+        }
+        try JSONSerialization.data(withJSONObject: groups).write(to: URL(filePath: path), options: .atomic)
+    }
+}

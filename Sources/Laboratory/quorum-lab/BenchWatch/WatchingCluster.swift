@@ -1,0 +1,112 @@
+import ClusterHarness
+import Foundation
+
+/// Three nodes with a list of servers.
+final class WatchingCluster {
+    let cluster: HarnessCluster
+    let count: Int
+
+    /// Writes the list; starts nothing.
+    init(_ stage: Stage, count: Int, interval: String?) throws {
+        self.count = count
+        var settings = try HarnessCluster.Settings(count: 3, binary: stage.binary)
+        settings.clusterName = "bench"
+        settings.flags = interval.map { ["--watch.interval=\($0)"] } ?? []
+        if count > 0 {
+            let list = "\(stage.folder)/servers-\(count).json"
+            try Server.writeList(of: count, to: list)
+            settings.flags.append("--watch.file=\(list)")
+        }
+        for node in ["a", "b", "c"] {
+            settings.launchers[node] = ["/usr/bin/setpriv", "--regid=\(Network.group(of: node))", "--clear-groups"]
+        }
+        cluster = try HarnessCluster(settings)
+    }
+
+    /// Waits until every node can judge, and all servers but these are shown up.
+    func ready(down: Int = 0) async throws {
+        try await eventually(
+            "\(count - down) targets up, and three ready probers", within: .seconds(60), every: .milliseconds(250)
+        ) { () -> Void? in
+            var picture: TargetPicture?
+            for node in cluster.nodes {
+                guard let scrape = try? await scrape(node), scrape.isFit || count == 0 else { return nil }
+                picture = scrape.hasView ? scrape : picture
+            }
+            return picture?.up == count - down ? () : nil
+        }
+    }
+
+    /// The node that serves the view. A busy machine may have none for some seconds.
+    func leader() async throws -> HarnessNode { try await cluster.leader(within: .seconds(60)) }
+
+    /// One scrape of one node.
+    func scrape(_ node: HarnessNode, for wanted: Set<String> = TargetPicture.states) async throws -> TargetPicture {
+        TargetPicture(try Samples(parsing: try await node.request("/metrics", timeout: .seconds(5)).body, only: wanted))
+    }
+
+    /// A scrape of the node that serves the view; nil while none does.
+    func picture(of wanted: Set<String> = TargetPicture.states) async -> TargetPicture? {
+        for node in cluster.nodes where node.isRunning {
+            if let picture = try? await scrape(node, for: wanted), picture.hasView { return picture }
+        }
+        return nil
+    }
+
+    /// Waits until scrapes show exactly these servers down.
+    ///
+    /// Scrapes only when a node has logged something, and once a second, so that asking costs the nodes little.
+    /// - Returns: when the first such scrape had ended; nil when there is none in time.
+    func shown(down names: Set<String>, within limit: Duration = .seconds(30)) async -> ContinuousClock.Instant? {
+        let end = ContinuousClock.now + limit
+        var (size, scraped) = (logSize, ContinuousClock.now)
+        while ContinuousClock.now < end {
+            let newSize = logSize
+            if newSize != size || scraped.duration(to: .now) > .seconds(1) {
+                (size, scraped) = (newSize, .now)
+                if let picture = await picture(), picture.down == names { return .now }
+            }
+            await pause(for: .milliseconds(10))
+        }
+        return nil
+    }
+
+    private var logSize: Int {
+        cluster.nodes.map { node in
+            let attributes = try? FileManager.default.attributesOfItem(atPath: node.logPath)
+            return (attributes?[.size] as? Int) ?? 0
+        }.reduce(0, +)
+    }
+
+    /// The lines of a node's log that tell of servers that went down.
+    func deaths(toldBy node: HarnessNode) -> [Substring] {
+        node.log.split(separator: "\n").filter { $0.contains(" is down: ") || $0.contains(" are down: ") }
+    }
+}
+
+/// What a scrape says about the servers.
+struct TargetPicture {
+    let hasView: Bool
+    /// Whether this node can judge the servers.
+    let isFit: Bool
+    let up: Int
+    let down: Set<String>
+    /// Changes of state of each server that had any since its first one.
+    let transitions: [String: Int]
+
+    /// The families that tell everything but `transitions`.
+    static let states: Set<String> = ["quorum_view_term", "quorum_place_fit", "quorum_targets", "quorum_member_down_info"]
+    static let everything = states.union(["quorum_member_transitions_total"])
+
+    init(_ samples: Samples) {
+        hasView = samples.value("quorum_view_term") != nil
+        isFit = samples.value("quorum_place_fit") == 1
+        up = Int(samples.value("quorum_targets", ["state": "up"]) ?? 0)
+        down = Set(samples.matching("quorum_member_down_info", ["role": "target"]).compactMap { $0.labels["member"] })
+        var transitions: [String: Int] = [:]
+        for sample in samples.matching("quorum_member_transitions_total", ["role": "target"]) {
+            transitions[sample.labels["member"] ?? "", default: 0] += Int(sample.value)
+        }
+        self.transitions = transitions
+    }
+}
