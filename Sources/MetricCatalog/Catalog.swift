@@ -1,16 +1,63 @@
-import Exposition
+import ClusterHealth
+public import Exposition
 
-/// Every metric this program has. Its name, type, unit, labels and help stand here and nowhere else.
+/// Every metric this program has. Each is one `Metric` entry in one of the `*Metrics.swift` files.
 ///
 /// `nodeFamilies` and `viewFamilies` turn a node's state into families. What is not known is left out: never NaN, never 0 for "don't
 /// know". There is no registry: a family is built from the state at hand, so a removed member's series end at once.
 public enum Catalog {
     /// All definitions, in the order of a scrape: first the view, which the proven leader adds, then what every node exports of itself.
     /// Both begin with the families that people look for.
-    public static let all: [MetricDefinition] =
-        MemberMetrics.all + ViewMetrics.all + TargetMetrics.all + ResourceMetrics.all + MemberRaftMetrics.all + TrackingMetrics.all
-        + ClusterMetrics.all + RaftMetrics.all + StorageMetrics.all + SnapshotMetrics.all + TransportMetrics.all + ProbeMetrics.all
-        + TargetProbeMetrics.all + ProgramMetrics.all
+    public static let all: [MetricDefinition] = (committed + tracked).map(\.definition) + node.map(\.definition)
+
+    private static let committed = states + view + targets + reports
+    private static let node = [cluster, raft, storage, transport, host, prober, program].flatMap { $0 }
+
+    /// The families that every node exports, in the order of `all`. Families without series are among them and leave no trace.
+    public static func nodeFamilies(_ facts: NodeFacts) -> [MetricFamily] { node.map { $0.family(facts) } }
+
+    /// All families that the proven leader adds, in the order of `all`: `committedFamilies`, with the series of `targetFamilies` behind
+    /// theirs, then `trackedFamilies`.
+    ///
+    /// A scrape of thousands of targets is faster when the parts are rendered on their own.
+    public static func viewFamilies(_ facts: ViewFacts) -> [MetricFamily] {
+        let targets = TargetsState(facts).targets(in: facts)
+        var families = committedFamilies(facts, targets)
+        for more in targetFamilies(targets[...]) {
+            for position in families.indices where families[position].name == more.name { families[position].points.append(more.points) }
+        }
+        return families + trackedFamilies(facts)
+    }
+
+    /// The families that change only when an entry is applied or a place reports on targets. The series of single targets are missing.
+    ///
+    /// Linear in the number of members and targets, except for the sorting of members and the link matrix.
+    /// - Parameter targets: those of `TargetsState.targets(in:)`.
+    public static func committedFamilies(_ facts: ViewFacts, _ targets: [TargetFacts]) -> [MetricFamily] {
+        let view = ScrapedView(facts, targets: targets)
+        return committed.map { $0.family(view) }
+    }
+
+    /// The series of single targets: for any targets the same families in the same order, some without series.
+    ///
+    /// In a scrape they stand behind the members' series of the same families. Linear in the number of targets.
+    public static func targetFamilies(_ targets: ArraySlice<TargetFacts>) -> [MetricFamily] {
+        let metrics = committed.filter { $0.targets != nil }
+        let appends = metrics.compactMap { $0.targets?.append }
+        var samples: [[Sample]] = metrics.map { _ in [] }
+        for position in samples.indices { samples[position].reserveCapacity(targets.count) }
+        for facts in targets {
+            let labels = Labels(("member", facts.target.name), ("role", "target"))
+            for position in appends.indices { appends[position](facts, labels, &samples[position]) }
+        }
+        return zip(metrics, samples).map { $0.family(ofTargets: $1) }
+    }
+
+    /// The families from the leader's own tracking, which changes with every heartbeat.
+    public static func trackedFamilies(_ facts: ViewFacts) -> [MetricFamily] {
+        let view = ScrapedView(facts, targets: [])
+        return tracked.map { $0.family(view) }
+    }
 
     /// All definitions as a Markdown table, for `docs/metrics.md`; ends in a line feed. Linear in the number of definitions.
     ///

@@ -1,0 +1,89 @@
+import ClusterHealth
+import Exposition
+import RaftCore
+
+extension Catalog {
+    /// What the members report of their machines and their consensus.
+    static let reports: [Metric<ScrapedView>] = [
+        .gauge(
+            "quorum_member_cpu_usage_ratio", help: "Share of all processors' time that was not idle: 0 to 1",
+            .perMember { $0.report?.resources.cpuUsageMillionths.map { MetricValue.decimal(Int64($0), places: 6) } }),
+        .gauge(
+            "quorum_member_memory_total_bytes", help: "Memory of the member's machine",
+            .perMember { $0.report?.resources.memoryTotalBytes }),
+        .gauge(
+            "quorum_member_memory_available_bytes", help: "Memory that programs can still get without swapping",
+            .perMember { $0.report?.resources.memoryAvailableBytes }),
+        .gauge(
+            "quorum_member_filesystem_size_bytes", help: "Size of the filesystem that holds the data",
+            .perMember(by: "mountpoint") { $0.filesystems.map { ($0.mountpoint, $0.sizeBytes) } }),
+        .gauge(
+            "quorum_member_filesystem_available_bytes",
+            help: "Space left on the filesystem that holds the data, for a user without privileges",
+            .perMember(by: "mountpoint") { $0.filesystems.map { ($0.mountpoint, $0.availableBytes) } }),
+        .gauge(
+            "quorum_member_load1", help: "One-minute load average",
+            .perMember { $0.report?.resources.load1Thousandths.map { MetricValue.decimal(Int64(clamping: $0), places: 3) } }),
+        .gauge(
+            "quorum_member_boot_timestamp_seconds", help: "When the member's machine booted", .perMember { $0.report?.resources.bootTime }),
+        .gauge(
+            "quorum_member_raft_term", help: "The node's term, as last reported to the leader; do not sum with quorum_raft_*",
+            .perMember { $0.report?.raft?.term }),
+        .counter(
+            "quorum_member_raft_elections_started_total",
+            help: "Elections in which the node stood, as last reported to the leader; do not sum with quorum_raft_*",
+            .perMember { $0.report?.raft?.electionsStarted }),
+        .counter(
+            "quorum_member_raft_elections_won_total",
+            help: "Elections that the node won, as last reported to the leader; do not sum with quorum_raft_*",
+            .perMember { $0.report?.raft?.electionsWon }),
+        .gauge(
+            "quorum_member_raft_applied_index",
+            help: "Highest log index the node has applied, as last reported to the leader; do not sum with quorum_raft_*",
+            .perMember { $0.report?.raft?.appliedIndex }),
+    ]
+
+    /// What the leader alone knows; not replicated. Only these metrics may read `tracking`, because a renderer caches the others.
+    static let tracked: [Metric<ScrapedView>] = [
+        .gauge(
+            "quorum_member_last_contact_timestamp_seconds", help: "When the leader last heard from the member",
+            .perMember { $0.tracking.lastContact[$0.id] }),
+        .gauge(
+            "quorum_member_raft_match_index", help: "Highest log index known to be durable on the node",
+            .perMember { $0.current(\.progress)?.matchIndex.rawValue }),
+        .gauge(
+            "quorum_member_raft_lag_entries", help: "Log entries of the leader that are not yet on the node",
+            .perMember { $0.current(\.progress)?.lagEntries }),
+        .gauge(
+            "quorum_member_raft_lag_seconds", help: "Age of the oldest log entry that is not yet on the node, 0 when it is level",
+            .perMember { $0.current(\.progress)?.lag }),
+        .gauge(
+            "quorum_heartbeat_rtt_seconds", help: "Latest round trip of a heartbeat from the leader",
+            .perMember { $0.current(\.heartbeatRoundTrip) }),
+        .counter(
+            "quorum_heartbeats_total", help: "Heartbeats this node sent as leader since its process started",
+            .perMember { $0.count(\.heartbeats) }),
+        .counter(
+            "quorum_heartbeat_failures_total", help: "Heartbeats whose answer did not come within one interval",
+            .perMember { $0.count(\.heartbeatFailures) }),
+    ]
+}
+
+extension NamedMember {
+    /// How many of a member's filesystems are exported: what a member reports is bounded, whatever it says.
+    private static let maximumFilesystems = 16
+
+    fileprivate var filesystems: [HealthSample.Filesystem] {
+        report?.resources.filesystems.prefix(NamedMember.maximumFilesystems).unique(by: \.mountpoint) ?? []
+    }
+
+    /// Nil for the leader, and for a member that is down, because an old value would pass for the present.
+    fileprivate func current<Value>(_ values: (ViewFacts.LeaderTracking) -> NodeMap<Value>) -> Value? {
+        id == tracking.leader || row.isUp == false ? nil : values(tracking)[id]
+    }
+
+    /// A leader sends itself no heartbeats. The counters of every other member start at 0.
+    fileprivate func count(_ counts: (ViewFacts.LeaderTracking) -> NodeMap<UInt64>) -> UInt64? {
+        id == tracking.leader ? nil : counts(tracking)[id] ?? 0
+    }
+}

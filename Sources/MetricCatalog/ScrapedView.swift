@@ -1,0 +1,65 @@
+import ClusterHealth
+import Exposition
+import RaftCore
+
+/// The view as the leader's metrics read it.
+struct ScrapedView: MetricFacts {
+    static let scope = MetricDefinition.Scope.provenLeader
+
+    let facts: ViewFacts
+    /// Sorted by name. Of rows with the same name only the first counts, because one repeated series would fail the scrape.
+    let members: [NamedMember]
+    let targets: [TargetFacts]
+
+    init(_ facts: ViewFacts, targets: [TargetFacts]) {
+        self.facts = facts
+        let sorted = facts.view.rows.map { NamedMember($0.id, $0.value, in: facts) }.sorted { $0.name < $1.name }
+        members = sorted.reduce(into: []) { if $0.last?.name != $1.name { $0.append($1) } }
+        self.targets = targets
+    }
+}
+
+/// A member of the view with its label rendered once, for all of its series. A class, because a row is costly to copy.
+final class NamedMember: Sendable {
+    let id: NodeID
+    let labels: Labels
+    let row: MemberRow
+    let since: WallTime?
+    let maintenance: (reason: String, end: WallTime?)?
+    let tracking: ViewFacts.LeaderTracking
+
+    init(_ id: NodeID, _ row: MemberRow, in facts: ViewFacts) {
+        self.id = id
+        labels = Labels(("member", row.name))
+        self.row = row
+        since = row.sinceWall.milliseconds == 0 ? nil : row.sinceWall
+        maintenance = facts.view.maintenance(of: row).map { ($0.reason, facts.view.end(of: $0)) }
+        tracking = facts.tracking
+    }
+
+    var name: String { row.name }
+
+    /// Nil while the member is down, because its last report would pass for the present.
+    var report: HealthSample? { row.isUp == false ? nil : row.sample }
+}
+
+extension Series<ScrapedView> {
+    /// For a metric that only targets have.
+    static let noMembers = Series(labels: ["member"]) { _ in [] }
+
+    static func perMember(_ read: @escaping @Sendable (NamedMember) -> (some SampleValue)?) -> Series {
+        Series(labels: ["member"]) { $0.members.compactMap { member in read(member).map { Sample(member.labels, $0.metricValue) } } }
+    }
+
+    /// `read` returns the value of `label` and the sample's value for each series of a member.
+    static func perMember(by label: String, _ read: @escaping @Sendable (NamedMember) -> [(String, some SampleValue)]) -> Series {
+        Series(labels: ["member", label]) { view in
+            view.members.flatMap { member in read(member).map { Sample(member.labels.adding(label, $0), $1.metricValue) } }
+        }
+    }
+
+    /// A series with the value 1. `read` returns the value of `label`.
+    static func constantPerMember(_ label: String, _ read: @escaping @Sendable (NamedMember) -> String?) -> Series {
+        perMember(by: label) { read($0).map { [($0, true)] } ?? [] }
+    }
+}

@@ -1,0 +1,60 @@
+import ClusterHealth
+import Exposition
+import RaftCore
+
+extension Catalog {
+    /// What only targets have; no series until a list is active. The state of each target is in `states`.
+    static let targets: [Metric<ScrapedView>] = [
+        .gauge(
+            "quorum_targets", help: "Targets in each state",
+            .by("state") { view in
+                var counts = TargetFacts.states.map { _ in UInt64(0) }
+                for position in view.targets.indices { counts[view.targets[position].statePosition] += 1 }
+                return view.list == nil ? [] : zip(TargetFacts.states, counts).map { ([$0.label], $1) }
+            }),
+        .gauge(
+            "quorum_targets_blind", help: "Whether too few places can judge targets, so that the states of all of them are unknown",
+            .value { $0.list == nil ? nil : $0.facts.view.roster.isBlind }),
+        .info(
+            "quorum_target_list_info",
+            help: "A constant 1 labelled by the list of targets in force, the node that it came from, and whether by file or by hand",
+            .constant("digest", "source", "by") { $0.list.map { [$0.digest.hexadecimal, $0.source, $0.isByHand ? "hand" : "file"] } }),
+        .gauge("quorum_target_list_timestamp_seconds", help: "When the list of targets came into force", .value { $0.list?.wallTime }),
+        .gauge(
+            "quorum_member_certificate_expiry_timestamp_seconds",
+            help: "When the certificate of a target ends; only for targets that are probed by HTTPS",
+            .noMembers, targets: .value { $0.certificateExpiry }),
+        .gauge(
+            "quorum_target_incident_timestamp_seconds",
+            help: "When the incident began in which the target went down; absent while it is not down",
+            .noMembers, targets: .value { $0.incident }),
+        .gauge(
+            "quorum_target_labels_checksum",
+            help:
+                "Checksum of the target's labels, each repeated as label_NAME; only for targets that are down, flapping or probed by HTTPS",
+            .noMembers,
+            targets: .samples { facts, labels, samples in
+                // Only the targets that an alert can be about.
+                guard facts.problem != nil || facts.isFlapping || facts.target.address.hasPrefix("https://") else { return }
+                // The prefix keeps the labels apart from those that Prometheus gives to the node.
+                let prefixed = Labels(facts.target.labels.map { ("label_" + $0.name, $0.value) })
+                samples.append(Sample(labels.adding(prefixed), .unsigned(facts.target.labelsChecksum)))
+            }),
+    ]
+}
+
+extension ScrapedView {
+    fileprivate var list: RosterChange.ListMark? { facts.view.roster.list }
+}
+
+extension Target {
+    /// 32 bits, which a sample holds exactly.
+    fileprivate var labelsChecksum: UInt64 {
+        var checksum = WordChecksum(purpose: 0x6c61_6265_6c73)
+        for label in labels {
+            checksum.add(Array(label.name.utf8))
+            checksum.add(Array(label.value.utf8))
+        }
+        return checksum.value >> 32
+    }
+}

@@ -1,0 +1,38 @@
+import ClusterHealth
+import Exposition
+import RaftCore
+
+extension Catalog {
+    /// The view as a whole.
+    static let view: [Metric<ScrapedView>] = [
+        .gauge("quorum_view_term", help: "Term of the last log entry applied to the view", .value { $0.facts.term.rawValue }),
+        .gauge("quorum_view_index", help: "Index of the last log entry applied to the view", .value { $0.facts.index.rawValue }),
+        .counter(
+            "quorum_unwatched_seconds_total",
+            help:
+                "Time since the founding during which no view existed, beyond ordinary changes of leader; replicated, so it survives leaders",
+            .value { MetricValue.seconds(milliseconds: Int64(clamping: $0.facts.view.unwatchedMilliseconds)) }),
+        .gauge(
+            "quorum_cluster_link_up",
+            help: "Whether the observer `from` had contact with the member `to`; absent while it has no opinion and in large clusters",
+            Series(labels: ["from", "to"]) { $0.linkSamples + LostTargets($0.facts.targetReports, $0.members, $0.targets).samples }),
+    ]
+}
+
+extension ScrapedView {
+    /// Only links between members; an observer says nothing of itself.
+    fileprivate var linkSamples: [Sample] {
+        guard members.count <= facts.linkMatrixMaximumMembers else { return [] }
+        var samples: [Sample] = []
+        for observer in members {
+            guard let report = facts.view.links[observer.id] else { continue }
+            let from = Labels(("from", observer.name))
+            for member in members where member.id != observer.id {
+                guard let observation = report.observations[member.id] else { continue }
+                if observation == .noOpinion { continue }
+                samples.append(Sample(from.adding("to", member.name), .flag(!observation.isLost)))
+            }
+        }
+        return samples
+    }
+}
