@@ -63,13 +63,13 @@ public enum Catalog {
     ///
     /// Labels that only targets have are in brackets.
     public static func markdownTable() -> String {
-        var table = "| metric | type | labels | by | what it says |\n| --- | --- | --- | --- | --- |\n"
+        var table = "| metric | type | labels | exported by | description |\n| --- | --- | --- | --- | --- |\n"
         for definition in all {
             let labels = (definition.labels.map { "`\($0)`" } + definition.targetLabels.map { "(`\($0)`)" }).joined(separator: " ")
             let scope =
                 switch definition.scope {
                 case .everyNode: "every node"
-                case .provenLeader: "proven leader"
+                case .provenLeader: "leader"
                 }
             table += "| `\(definition.name)` | \(definition.type.rawValue) | \(labels) | \(scope) | \(escaped(definition.help)) |\n"
         }

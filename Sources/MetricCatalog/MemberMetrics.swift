@@ -6,20 +6,19 @@ extension Catalog {
     /// What the members report of their machines and their consensus.
     static let reports: [Metric<ScrapedView>] = [
         .gauge(
-            "quorum_member_cpu_usage_ratio", help: "Share of all processors' time that was not idle: 0 to 1",
+            "quorum_member_cpu_usage_ratio", help: "Non-idle share of CPU time across all CPUs, from 0 to 1",
             .perMember { $0.report?.resources.cpuUsageMillionths.map { MetricValue.decimal(Int64($0), places: 6) } }),
         .gauge(
-            "quorum_member_memory_total_bytes", help: "Memory of the member's machine",
+            "quorum_member_memory_total_bytes", help: "Total memory of the member's machine",
             .perMember { $0.report?.resources.memoryTotalBytes }),
         .gauge(
-            "quorum_member_memory_available_bytes", help: "Memory that programs can still get without swapping",
+            "quorum_member_memory_available_bytes", help: "Memory available without swapping",
             .perMember { $0.report?.resources.memoryAvailableBytes }),
         .gauge(
-            "quorum_member_filesystem_size_bytes", help: "Size of the filesystem that holds the data",
+            "quorum_member_filesystem_size_bytes", help: "Size of the data directory's filesystem",
             .perMember(by: "mountpoint") { $0.filesystems.map { ($0.mountpoint, $0.sizeBytes) } }),
         .gauge(
-            "quorum_member_filesystem_available_bytes",
-            help: "Space left on the filesystem that holds the data, for a user without privileges",
+            "quorum_member_filesystem_available_bytes", help: "Space available to non-root users on the data directory's filesystem",
             .perMember(by: "mountpoint") { $0.filesystems.map { ($0.mountpoint, $0.availableBytes) } }),
         .gauge(
             "quorum_member_load1", help: "One-minute load average",
@@ -31,7 +30,7 @@ extension Catalog {
             .perMember { $0.report?.raft?.term }),
         .counter(
             "quorum_member_raft_elections_started_total",
-            help: "Elections in which the node stood, as last reported to the leader; do not sum with quorum_raft_*",
+            help: "Elections that the node started, as last reported to the leader; do not sum with quorum_raft_*",
             .perMember { $0.report?.raft?.electionsStarted }),
         .counter(
             "quorum_member_raft_elections_won_total",
@@ -52,19 +51,20 @@ extension Catalog {
             "quorum_member_raft_match_index", help: "Highest log index known to be durable on the node",
             .perMember { $0.current(\.progress)?.matchIndex.rawValue }),
         .gauge(
-            "quorum_member_raft_lag_entries", help: "Log entries of the leader that are not yet on the node",
+            "quorum_member_raft_lag_entries", help: "Log entries of the leader that are not yet replicated to the node",
             .perMember { $0.current(\.progress)?.lagEntries }),
         .gauge(
-            "quorum_member_raft_lag_seconds", help: "Age of the oldest log entry that is not yet on the node, 0 when it is level",
+            "quorum_member_raft_lag_seconds",
+            help: "Age of the oldest log entry that is not yet replicated to the node, 0 when it has caught up",
             .perMember { $0.current(\.progress)?.lag }),
         .gauge(
-            "quorum_heartbeat_rtt_seconds", help: "Latest round trip of a heartbeat from the leader",
+            "quorum_heartbeat_rtt_seconds", help: "Round-trip time of the latest heartbeat from the leader",
             .perMember { $0.current(\.heartbeatRoundTrip) }),
         .counter(
             "quorum_heartbeats_total", help: "Heartbeats this node sent as leader since its process started",
             .perMember { $0.count(\.heartbeats) }),
         .counter(
-            "quorum_heartbeat_failures_total", help: "Heartbeats whose answer did not come within one interval",
+            "quorum_heartbeat_failures_total", help: "Heartbeats without a response within one interval",
             .perMember { $0.count(\.heartbeatFailures) }),
     ]
 }

@@ -16,7 +16,7 @@ extension Catalog {
         .gauge(
             "quorum_raft_role", help: "1 for the role this node has, 0 for every other",
             .by("role") { node in RaftStatus.RoleName.allCases.map { ([$0.label], $0 == node.status.role) } }),
-        .gauge("quorum_raft_is_leader", help: "Whether this node takes itself for the leader", .value { $0.status.role == .leader }),
+        .gauge("quorum_raft_is_leader", help: "Whether this node considers itself the leader", .value { $0.status.role == .leader }),
         .gauge("quorum_raft_has_leader", help: "Whether this node leads or follows a leader", .value { $0.status.leader != nil }),
         .info(
             "quorum_raft_leader_info", help: "A constant 1 labelled by the leader that this node follows or is",
@@ -26,30 +26,30 @@ extension Catalog {
                 return (node.membership?.member(id) ?? node.status.membership?.member(id)).map { [$0.name] }
             }),
         .counter(
-            "quorum_raft_leader_changes_total", help: "Changes of leader that this node has seen",
+            "quorum_raft_leader_changes_total", help: "Leader changes that this node has seen",
             .value { $0.status.counters.leaderChanges }),
         .counter(
-            "quorum_raft_elections_started_total", help: "Elections in which this node stood, not counting pre-votes",
+            "quorum_raft_elections_started_total", help: "Elections that this node started, excluding pre-votes",
             .value { $0.status.counters.electionsStarted }),
         .counter("quorum_raft_elections_won_total", help: "Elections that this node won", .value { $0.status.counters.electionsWon }),
         .counter(
-            "quorum_raft_prevotes_refused_total", help: "Pre-votes that other nodes refused this node, by reason",
+            "quorum_raft_prevotes_refused_total", help: "Pre-vote requests of this node that other nodes refused, by reason",
             .by("reason") { zip(VoteRefusal.allCases, $0.status.counters.preVotesRefused).map { ([$0.label], $1) } }),
         .counter(
-            "quorum_raft_leader_stepdowns_total", help: "Times this node ceased to lead, by reason",
+            "quorum_raft_leader_stepdowns_total", help: "Times this node stepped down as leader, by reason",
             .by("reason") { zip(StepDownReason.allCases, $0.status.counters.stepDowns).map { ([$0.label], $1) } }),
         .gauge(
-            "quorum_raft_failure_tolerance", help: "Voters that may still be lost before the quorum is, as the leader sees it; leader only",
+            "quorum_raft_failure_tolerance", help: "Voters that can still fail without loss of quorum, as the leader sees it; leader only",
             .value { $0.status.failureTolerance }),
         .counter("quorum_raft_proposals_total", help: "Proposals made to this node", .value { $0.status.counters.proposals }),
         .counter(
             "quorum_raft_proposals_failed_total", help: "Proposals made to this node that failed, by reason",
             .by("reason") { zip(ProposalRefusal.allCases, $0.status.counters.proposalsFailed).map { ([$0.label], $1) } }),
         .gauge(
-            "quorum_raft_proposals_pending", help: "Proposals of this node that wait for commitment",
+            "quorum_raft_proposals_pending", help: "Proposals of this node that are not yet committed",
             .value { $0.status.proposalsPending }),
         .histogram(
-            "quorum_raft_commit_duration_seconds", help: "Time from a proposal to its commitment, on the node that proposed it",
+            "quorum_raft_commit_duration_seconds", help: "Commit latency of proposals, measured on the proposing node",
             { $0.commitDuration }),
     ]
 
@@ -63,21 +63,22 @@ extension Catalog {
         .gauge(
             "quorum_storage_snapshot_last_timestamp_seconds", help: "When this node last took or received a snapshot; absent without one",
             .value { $0.storage.snapshotTime }),
-        .histogram("quorum_storage_sync_duration_seconds", help: "Time from the start of a write to its durability", { $0.syncDuration }),
+        .histogram(
+            "quorum_storage_sync_duration_seconds", help: "Latency of a write to the store, until it is durable", { $0.syncDuration }),
         .counter(
             "quorum_snapshots_taken_total", help: "Snapshots that this node took of its view",
             .value { $0.status.counters.snapshotsTaken }),
         .counter(
-            "quorum_snapshots_taken_failures_total", help: "Snapshots that this node could not take, being larger than allowed",
+            "quorum_snapshots_taken_failures_total", help: "Snapshots that this node could not take because they exceeded the size limit",
             .value { $0.status.counters.snapshotsTakenFailed }),
         .counter(
             "quorum_snapshots_sent_total", help: "Snapshots that this node sent and a follower has stored",
             .value { $0.status.counters.snapshotsSent }),
         .counter(
-            "quorum_snapshots_sent_failures_total", help: "Times that a follower had to be sent a snapshot from its beginning again",
+            "quorum_snapshots_sent_failures_total", help: "Snapshot transfers to a follower that had to restart",
             .value { $0.status.counters.snapshotsSentFailed }),
         .counter(
-            "quorum_snapshots_received_total", help: "Snapshots that this node got from a leader",
+            "quorum_snapshots_received_total", help: "Snapshots that this node received from a leader",
             .value { $0.status.counters.snapshotsReceived }),
         .counter(
             "quorum_snapshots_received_failures_total", help: "Snapshots from a leader whose checksum did not match",

@@ -13,25 +13,23 @@ extension Catalog {
                 return view.list == nil ? [] : zip(TargetFacts.states, counts).map { ([$0.label], $1) }
             }),
         .gauge(
-            "quorum_targets_blind", help: "Whether too few places can judge targets, so that the states of all of them are unknown",
+            "quorum_targets_blind", help: "Whether too few probers are ready, so that the state of every target is unknown",
             .value { $0.list == nil ? nil : $0.facts.view.roster.isBlind }),
         .info(
             "quorum_target_list_info",
-            help: "A constant 1 labelled by the list of targets in force, the node that it came from, and whether by file or by hand",
+            help: "A constant 1 labelled by the active target list, its source node, and whether it was set by file or by hand",
             .constant("digest", "source", "by") { $0.list.map { [$0.digest.hexadecimal, $0.source, $0.isByHand ? "hand" : "file"] } }),
-        .gauge("quorum_target_list_timestamp_seconds", help: "When the list of targets came into force", .value { $0.list?.wallTime }),
+        .gauge("quorum_target_list_timestamp_seconds", help: "When the target list became active", .value { $0.list?.wallTime }),
         .gauge(
-            "quorum_member_certificate_expiry_timestamp_seconds",
-            help: "When the certificate of a target ends; only for targets that are probed by HTTPS",
+            "quorum_member_certificate_expiry_timestamp_seconds", help: "When the target's TLS certificate expires; HTTPS targets only",
             .noMembers, targets: .value { $0.certificateExpiry }),
         .gauge(
             "quorum_target_incident_timestamp_seconds",
-            help: "When the incident began in which the target went down; absent while it is not down",
+            help: "Start of the incident in which the target went down; absent while it is not down",
             .noMembers, targets: .value { $0.incident }),
         .gauge(
             "quorum_target_labels_checksum",
-            help:
-                "Checksum of the target's labels, each repeated as label_NAME; only for targets that are down, flapping or probed by HTTPS",
+            help: "Checksum of the target's labels, each repeated as label_NAME; only for down, flapping and HTTPS targets",
             .noMembers,
             targets: .samples { facts, labels, samples in
                 // Only the targets that an alert can be about.

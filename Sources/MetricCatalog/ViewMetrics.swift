@@ -9,12 +9,11 @@ extension Catalog {
         .gauge("quorum_view_index", help: "Index of the last log entry applied to the view", .value { $0.facts.index.rawValue }),
         .counter(
             "quorum_unwatched_seconds_total",
-            help:
-                "Time since the founding during which no view existed, beyond ordinary changes of leader; replicated, so it survives leaders",
+            help: "Time without a view since bootstrap, excluding ordinary leader changes; replicated, so it survives them",
             .value { MetricValue.seconds(milliseconds: Int64(clamping: $0.facts.view.unwatchedMilliseconds)) }),
         .gauge(
             "quorum_cluster_link_up",
-            help: "Whether the observer `from` had contact with the member `to`; absent while it has no opinion and in large clusters",
+            help: "Whether the observer `from` reached the member `to`; absent without data and in large clusters",
             Series(labels: ["from", "to"]) { $0.linkSamples + LostTargets($0.facts.targetReports, $0.members, $0.targets).samples }),
     ]
 }

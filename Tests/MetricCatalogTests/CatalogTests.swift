@@ -74,7 +74,7 @@ import Testing
             #expect(row.hasSuffix(" | \(definition.help) |"))
         }
         #expect(rows.contains { $0.contains("| `peer` | every node |") })
-        #expect(rows.contains { $0.contains("| `member` `state` (`role`) | proven leader |") })
+        #expect(rows.contains { $0.contains("| `member` `state` (`role`) | leader |") })
     }
 }
 
