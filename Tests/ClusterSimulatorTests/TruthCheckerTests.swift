@@ -292,6 +292,7 @@ import WireFormat
         #expect(try objection { try guards.refused(Forged.b, .alreadyTransferring, by: leader, ProofRounds()) } == "refusal")
     }
 
+    /// A time without a view may continue under the next leader. The checker must not take it for a second one.
     @Test func aTimeWithoutAViewThatIsNotToldIsFound() throws {
         /// - Parameter goesOn: whether the round before told of such a time too.
         func propose(after gap: Int64, tells told: Int64?, hasTrueClocks: Bool = true, goesOn: Bool = false) throws -> String? {

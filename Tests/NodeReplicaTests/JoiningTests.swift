@@ -32,6 +32,17 @@ import WireFormat
         #expect(request == JoinRequest(sequence: 5, incarnation: own.id, name: "d", address: "d:1", webURL: "http://d:2"))
     }
 
+    /// The entry that added it may have been overwritten. If it came back as a member, the leader would tell it that it was removed.
+    @Test func aNodeThatRestartsWithoutAVoteKeepsAsking() {
+        func start(as role: Membership.Role?, mayJoin: Bool = true) -> NodeSettings.Start {
+            .returning(own.id, to: membership(with: role), mayJoin: mayJoin)
+        }
+        #expect(start(as: nil) == .joining)
+        #expect(start(as: .learner) == .joining)
+        #expect(start(as: .voter) == .member)
+        #expect(start(as: .learner, mayJoin: false) == .member)
+    }
+
     @Test func itGoesOnAsALearnerAndEndsAsAVoterOnceThatIsCommitted() {
         var joining = Joining(own: own)
         joining.greeted(by: hello("a", id: 1))

@@ -96,6 +96,19 @@ import WireFormat
         #expect(neighbours.endpoints(looks: []).map(\.address) == ["c:1", "new:1"])
     }
 
+    /// A member restarts at a new address while the connection to its old process is half open. The leader must not store the old address.
+    @Test func aConnectionToAnEarlierProcessConfirmsNoAddress() {
+        var neighbours = neighbours()
+        var moved = Guests.hello("c", incarnation: 3, boot: 31)
+        moved.listenAddress = "new:1"
+        _ = neighbours.accept(ConnectionID(1), Guests.outbound(Guests.hello("c", incarnation: 3, boot: 30)), at: now)
+        _ = neighbours.accept(ConnectionID(2), Guests.inbound(moved), at: now)
+        #expect(neighbours.answer(of: NodeID(3)) == nil)
+        _ = neighbours.closed(ConnectionID(1))
+        _ = neighbours.accept(ConnectionID(3), Guests.outbound(moved), at: now)
+        #expect(neighbours.answer(of: NodeID(3))?.listenAddress == "new:1")
+    }
+
     @Test func aMemberCannotMoveToTheAddressOfAnother() {
         var neighbours = neighbours()
         var hello = Guests.hello("c", incarnation: 3)
