@@ -112,7 +112,7 @@ extension Replica {
     /// round's leader and this node's own.
     private func timeWithoutView() -> Unwatched? {
         guard let lastRound = view.wallTime else { return nil }
-        let age = lastView.map { (now - $0).wholeNanoseconds / 1_000_000 } ?? moment.wall.milliseconds &- lastRound.milliseconds
+        let age = lastView.map { (now - $0.at).wholeNanoseconds / 1_000_000 } ?? moment.wall.milliseconds &- lastRound.milliseconds
         guard age > configuration.unwatchedAfter.wholeNanoseconds / 1_000_000 else { return nil }
         // A leader that died right after its first round may have told of a part already.
         let began = max(moment.wall.milliseconds &- age, view.unwatched.last?.to.milliseconds ?? .min)
@@ -164,6 +164,8 @@ extension Replica {
         } else {
             lastRound = (entry.term, now)
         }
-        if isNews, entry.term == raft.currentTerm { lastView = lastRound?.at }
+        if isNews, entry.term == raft.currentTerm {
+            lastView = LastView(round, arrival: lastRound?.at ?? now, after: isOwn ? nil : lastView)
+        }
     }
 }

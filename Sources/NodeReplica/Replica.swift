@@ -29,7 +29,7 @@ public struct Replica: Sendable {
     /// The last round applied: its term, and when it was proposed here or applied here.
     var lastRound: (term: Term, at: MonotonicInstant)?
     /// When a view last existed as far as this process knows: a round was applied while its own leader led.
-    var lastView: MonotonicInstant?
+    var lastView: LastView?
     var proofs = ProofTable()
     var requests = RequestTable()
     var digests = DigestTable()

@@ -99,6 +99,24 @@ import Testing
         #expect(cluster.divergences.isEmpty)
     }
 
+    @Test func roundsThatArriveAfterAnOutageDoNotHideIt() throws {
+        var cluster = try settled()
+        _ = cluster.run(for: .seconds(3))
+        let leader = try #require(cluster.leader)
+        let others = cluster.members.map(\.id).filter { $0 != leader }
+        // The paused follower's backlog holds the leader's last rounds. It has the lower rank, so it leads next.
+        cluster.freeze(others[0])
+        _ = cluster.run(for: .milliseconds(2_500))
+        cluster.freeze(others[1])
+        cluster.kill(leader)
+        _ = cluster.run(for: .seconds(30))
+        for id in others { cluster.thaw(id) }
+        _ = cluster.run(for: .seconds(5))
+        #expect(cluster.leader == others[0])
+        #expect(gaps(cluster).count == 1)
+        #expect((29_000...33_000).contains(gaps(cluster).first?.milliseconds ?? 0), "\(gaps(cluster))")
+    }
+
     // MARK: What is left of peers
 
     @Test func aRemovedMembersHeartbeatsAreForgotten() throws {
