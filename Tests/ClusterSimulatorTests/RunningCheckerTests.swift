@@ -49,6 +49,27 @@ import WireFormat
         #expect(try end(isPutBack: false) == "store-went-back")
     }
 
+    /// A process that was paused takes a command from its backlog before the news that its write is done.
+    @Test func aLeaderMayBeOverloadedUntilItIsToldOfItsWrite() throws {
+        var checkers = try Forged.simulator().checkers
+        let node = try ForgedReplica([Forged.entry(1, 1)], Forged.membership([Forged.a, Forged.b, Forged.c]))
+        let level = Forged.leading(1, last: 1, commit: 1)
+        func step(_ input: ReplicaInput, _ effects: [ReplicaEffect]) throws -> String? {
+            try objection {
+                try checkers.answered(
+                    input, effects, by: Forged.a, from: level, to: level, node, local: MonotonicInstant(nanoseconds: 0), writing: nil)
+            }
+        }
+        func refuse() throws -> String? {
+            try step(.changeMembership(.remove(Forged.b), ticket: 1), [.answerRequest(ticket: 1, .membershipRefused(.overloaded))])
+        }
+        #expect(try refuse() == "refusal")
+        #expect(try step(.proofRequested(ticket: 2), [.write(StorageBatch(number: WriteNumber(1), writes: []))]) == nil)
+        #expect(try refuse() == nil)
+        #expect(try step(.written(WriteNumber(1), duration: .zero), []) == nil)
+        #expect(try refuse() == "refusal")
+    }
+
     @Test func electionsOfOneProcessAreCounted() throws {
         var simulator = try Forged.simulator()
         func start(on slot: Int) throws -> String? {

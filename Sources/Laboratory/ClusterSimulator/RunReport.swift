@@ -21,10 +21,11 @@ public struct RunReport: Equatable, Sendable {
     public var violation: Violation?
 
     /// What is counted beside faults; `alarms amid faults` are members called down whose process ran, with a fault that touched them.
+    /// Needless elections are the `elections` beyond `leaders`, and `leaders deposed`: running leaders that a higher term ended.
     public static let outcomeNames = [
         "leaders", "committed", "scrapes served", "scrapes refused", "restarts", "stores refused", "snapshots taken", "snapshots installed",
         "transitions", "alarms amid faults", "wiped disks refused", "removed nodes stopped", "strangers refused",
-        "real stores opened", "old stores noticed",
+        "real stores opened", "old stores noticed", "elections", "leaders deposed",
     ]
 
     public init(seed: UInt64, plan: String) {

@@ -43,7 +43,9 @@ extension Checkers {
         let isRestored = after.applied > before.applied && after.first > before.applied.next
         let came = after.applied > before.applied && planted == nil ? views.news(after: before.applied, through: after.applied) : []
         if planted == nil { try news.stepped(id, effects, news: came, isRestored: isRestored, through: after.applied) }
-        try refusals(of: input, effects, by: id, after, node, local, isWriting: writing != nil)
+        if case .written = input { awaitingWrite.remove(id) }
+        for case .write in effects { awaitingWrite.insert(id) }
+        try refusals(of: input, effects, by: id, after, node, local, isWriting: writing != nil || awaitingWrite.contains(id))
     }
 
     private func refusals(

@@ -49,6 +49,8 @@ struct Checkers {
     var planted: NodeID?
     /// The wall clock of the process that takes an input.
     var wall = WallTime(milliseconds: 0)
+    /// Processes that have not been told of the end of their write. After a pause, the disk may have finished it long ago.
+    var awaitingWrite: Set<NodeID> = []
     var bounds: Bounds
     var detector: DetectorOracle
 
@@ -218,6 +220,7 @@ struct Checkers {
         stickyVote.started(identity.id)
         logMatching.started(identity, ledger.disks[identity.number].entries.map(\.term))
         bounds.started(identity.id)
+        awaitingWrite.remove(identity.id)
         news.started(identity.id)
         samples.started(identity.id)
         namedLeader.started(identity.id)

@@ -264,7 +264,11 @@ extension Simulator {
                 try checkers.becameLeader(id, term: term, replica, at: report.events, local: local(slot))
             }
             expectHaste(slot)
-        case .startedElection: try checkers.bounds.startedElection(id, at: now)
+        case .startedElection:
+            elections += 1
+            try checkers.bounds.startedElection(id, at: now)
+        case .steppedDown(_, .higherTerm):
+            if hasRun(slot, machines[slot].boot, since: now - plan.timing.electionTimeout) { leadersDeposed += 1 }
         case .malformedMessage(let sender, let reason): try checkers.peerCorrectness.malformed(id, from: sender, reason)
         default: break
         }

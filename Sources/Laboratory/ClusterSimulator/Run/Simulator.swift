@@ -51,6 +51,8 @@ struct Simulator {
     var strangersRefused = 0
     var realOpenings = 0
     var rollbacksNoticed = 0
+    var elections = 0
+    var leadersDeposed = 0
     /// Connections that no simulated machine stands behind.
     var strangeConnections: UInt32 = 0
     /// What the node that was greeted last has answered on such a connection.
@@ -134,7 +136,7 @@ struct Simulator {
             checkers.electionSafety.leaders.count, checkers.ledger.committed.count, checkers.scrapes.served, checkers.scrapes.refused,
             restarts, refusedStores, checkers.snapshots.taken, checkers.snapshots.installed, checkers.detector.transitions,
             checkers.detector.alarmsAmidFaults, wipedRefused, removedStopped, strangersRefused, realOpenings,
-            rollbacksNoticed,
+            rollbacksNoticed, elections, leadersDeposed,
         ]
         for time in checkers.liveness.times { report.recoveryDelays.add(time / RunPlan.millisecond) }
         for time in checkers.detector.falseDownTimes { report.falseDownDurations.add(time / RunPlan.millisecond) }
