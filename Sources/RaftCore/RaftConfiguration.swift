@@ -2,7 +2,7 @@
 public struct RaftConfiguration: Equatable, Sendable {
     /// How often a leader asserts itself.
     public let heartbeatInterval: Duration
-    /// How long silence must last before a follower campaigns; the actual wait is drawn from [1, 2) times this.
+    /// How long silence must last before a follower campaigns; the actual wait lies in [1, 2) times this.
     public let electionTimeout: Duration
     public let limits: Limits
 

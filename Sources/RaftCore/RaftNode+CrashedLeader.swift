@@ -13,8 +13,7 @@ extension RaftNode {
     /// Sets the deadline to this node's turn among the voters that may campaign.
     mutating func campaignInTurn(slot: Duration) {
         guard mayCampaign else { return }
-        let rank = voters.filter { $0 != leader && $0 < id }.count
-        electionDeadline = min(electionDeadline, now + slot * rank)
+        electionDeadline = min(electionDeadline, now + slot * campaignRank)
     }
 
     /// A leader was heard from: whatever was believed of its end is wrong.

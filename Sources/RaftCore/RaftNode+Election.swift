@@ -84,6 +84,7 @@ extension RaftNode {
             refusal = .storageStalled
         } else {
             refusal = nil
+            yieldTurn()
         }
         // A refusal carries this node's term, so that a candidate behind it catches up instead of asking for ever.
         send(.preVoteReply(VoteReply(refusal: refusal)), term: refusal == nil ? candidateTerm : term, to: sender)
@@ -228,7 +229,7 @@ extension RaftNode {
 
     /// When silence from now on means something: who may campaign does so then, any other node only stops naming the leader it had.
     mutating func deadlineForSilence() -> MonotonicInstant {
-        if mayCampaign { return now + randomTimeout() }
+        if mayCampaign { return now + (leader == nil ? randomTimeout() : turnTimeout()) }
         return leader == nil ? .never : now + configuration.electionTimeout * 2
     }
 

@@ -136,7 +136,7 @@ import Testing
         var bench = follower()
         var waits: [Duration] = []
         for _ in 0..<500 {
-            bench.hear(2, term: 1)
+            bench.fire()
             waits.append(bench.node.nextDeadline - bench.now)
         }
         #expect(waits.allSatisfy { $0 >= electionTimeout && $0 < electionTimeout * 2 })

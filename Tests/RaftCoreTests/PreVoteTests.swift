@@ -11,7 +11,9 @@ import Testing
         asked.sent = []
         asked.receive(.preVoteRequest(request), term: term, from: 3)
         #expect(asked.node.hardState == bench.node.hardState, "a pre-vote changes nothing")
-        #expect(asked.node.nextDeadline == bench.node.nextDeadline, "a pre-vote postpones nothing")
+        if bench.node.currentLeader == nil || bench.node.isLeaderAlive {
+            #expect(asked.node.nextDeadline == bench.node.nextDeadline, "a pre-vote postpones only the turn after a silent leader")
+        }
         #expect(asked.writes.count == bench.writes.count)
         return asked.sent.to(3).first { $0.body.preVoteReply != nil }
     }

@@ -53,10 +53,10 @@ struct Report {
         [
             Comparison(
                 what: "leader frozen: next one's first commit", series: disturbances.frozen.commit,
-                target: .init(median: 1.35, p95: 2.2)),
+                target: .init(median: 1.2, p95: 2.2)),
             Comparison(
                 what: "leader frozen: next one's first view", series: disturbances.frozen.view,
-                target: .init(median: 1.35, p95: 2.2)),
+                target: .init(median: 1.2, p95: 2.2)),
         ]
     }
 
@@ -128,6 +128,9 @@ extension Report {
             "Three nodes on loopback, heartbeat 100 ms, election timeout 1 s. Takeovers are polled every 5 ms, downs every 20 ms,",
             "a stopping leader's cluster every 100 ms; each figure is the time at which the response arrived.",
         ]
+        if parts.contains(.freeze) {
+            notes.append("A frozen leader (SIGSTOP) stands for one that loses power: it sends nothing and closes no connection.")
+        }
         if parts.contains(.commit) {
             notes.append(
                 "Commits and writes come from histograms with doubling buckets: a quantile is given as the bounds it lies between.")
