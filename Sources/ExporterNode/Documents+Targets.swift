@@ -50,7 +50,8 @@ extension Documents {
                 return document
             }
         }
-        document.targets = positions.prefix(question.limit).map { self.document(at: $0, overview, view) }
+        let resumedAt = view.targetsResumedAt
+        document.targets = positions.prefix(question.limit).map { self.document(at: $0, overview, view, resumedAt) }
         return document
     }
 
@@ -63,13 +64,13 @@ extension Documents {
         }
     }
 
-    private func document(at position: Int, _ overview: RosterOverview, _ view: ClusterHealthView) -> TargetDocument {
+    private func document(at position: Int, _ overview: RosterOverview, _ view: ClusterHealthView, _ resumed: WallTime?) -> TargetDocument {
         let (row, target, state) = (view.roster.rows[position], view.roster.targets[position], overview.states[position])
         let isUp = view.roster.isBlind || row.hasNoData ? nil : row.isUp
         let maintenance = view.clusterTime.flatMap { view.roster.maintenance(of: row.id, at: $0) }
         return TargetDocument(
             name: target.name, address: Redaction.text(target.address), probe: target.probe.label, labels: document(target.labels),
-            state: state.label, isUp: isUp, since: isUp == nil ? nil : timestamp(row.sinceWall),
+            state: state.label, isUp: isUp, since: isUp == nil ? nil : timestamp(row.shownSince(resumedAt: resumed)),
             reason: isUp == false ? row.problem?.label : nil,
             isFlapping: view.clusterTime.map(row.isFlapping) ?? false,
             transitions: [

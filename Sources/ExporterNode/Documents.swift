@@ -129,7 +129,8 @@ struct Documents: Sendable {
         let counts = zip(MemberState.allCases, row.transitionsTo).map { TransitionCountDocument(to: $0.label, count: $1) }
         return MemberStateDocument(
             member: row.name, id: id.description, role: row.role.label, address: row.address, webURL: row.webURL, state: row.state.label,
-            isUp: row.isUp, since: row.sinceWall.milliseconds > 0 ? timestamp(row.sinceWall) : nil, downReason: row.downReason?.label,
+            isUp: row.isUp, since: row.sinceWall.milliseconds > 0 ? timestamp(view.shownSince(row)) : nil,
+            downReason: row.downReason?.label,
             isFlapping: row.flapping, observersReaching: row.observersReaching, transitions: counts,
             // The last numbers of a member that is down would pass for the present.
             sample: row.isUp == false ? nil : row.sample.map(document), matchIndex: row.isUp == false ? nil : matchIndex,

@@ -32,7 +32,7 @@ final class NamedMember: Sendable {
         self.id = id
         labels = Labels(("member", row.name))
         self.row = row
-        since = row.sinceWall.milliseconds == 0 ? nil : row.sinceWall
+        since = row.sinceWall.milliseconds == 0 ? nil : facts.view.shownSince(row)
         maintenance = facts.view.maintenance(of: row).map { ($0.reason, facts.view.end(of: $0)) }
         tracking = facts.tracking
     }

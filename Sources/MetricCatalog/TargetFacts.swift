@@ -23,7 +23,7 @@ public struct TargetFacts: Equatable, Sendable {
 
     fileprivate init(
         _ target: Target, _ row: TargetRow, isBlind: Bool, isFlapping: Bool, _ maintenance: TargetsState.Maintenance?,
-        certificateExpiry: WallTime?
+        certificateExpiry: WallTime?, resumedAt: WallTime?
     ) {
         id = row.id
         self.target = target
@@ -31,7 +31,7 @@ public struct TargetFacts: Equatable, Sendable {
         problem = isBlind ? nil : row.problem
         state = maintenance != nil ? .maintenance : isUp.map { $0 ? .up : .down } ?? .unknown
         // The row holds when the target last went up or down. That began neither its maintenance nor the blindness.
-        since = isBlind || maintenance != nil ? nil : row.sinceWall
+        since = isBlind || maintenance != nil ? nil : row.shownSince(resumedAt: resumedAt)
         incident = problem == nil ? nil : row.incident
         timesUp = row.timesUp
         timesDown = row.timesDown
@@ -51,6 +51,7 @@ public struct TargetsState: Equatable, Sendable {
     let certificates: [ViewFacts.TargetCertificate]
     /// The members' names. A target with one of them has no series, because a repeated series would cost the scrape.
     let members: [String]
+    let resumedAt: WallTime?
 
     struct Maintenance: Equatable, Sendable {
         let target: TargetID
@@ -70,6 +71,7 @@ public struct TargetsState: Equatable, Sendable {
         flapping = view.roster.rows.filter { $0.isFlapping(at: time) }.map(\.id)
         certificates = facts.targetCertificates.sorted { $0.target < $1.target }
         members = view.roster.rows.isEmpty ? [] : view.rows.map { $0.value.name }
+        resumedAt = view.targetsResumedAt
     }
 
     /// The targets that have series, ascending by number.
@@ -95,7 +97,7 @@ public struct TargetsState: Equatable, Sendable {
                     target, row, isBlind: roster.isBlind || row.hasNoData,
                     isFlapping: nextFlapping < flapping.count && flapping[nextFlapping] == row.id,
                     isMaintained ? maintained[nextMaintained] : nil,
-                    certificateExpiry: hasCertificate ? certificates[nextCertificate].expiry : nil))
+                    certificateExpiry: hasCertificate ? certificates[nextCertificate].expiry : nil, resumedAt: resumedAt))
         }
         return targets
     }

@@ -65,6 +65,11 @@ extension EndToEnd {
                 let from = try Date(
                     try #require(unwatched.first?["from"]), strategy: Date.ISO8601FormatStyle(includingFractionalSeconds: true))
                 #expect(abs(from.timeIntervalSince(killed)) < 3, "\(from), killed \(killed)")
+                let view = try await cluster.nodes[0].request("/api/v1/view?proven=false")
+                let members = (try JSONSerialization.jsonObject(with: Data(view.body)) as? [String: Any])?["members"] as? [[String: Any]]
+                let starts = try #require(members).compactMap { $0["since"] as? String }
+                let end = try #require(unwatched.first?["to"])
+                #expect(starts.count == 3 && starts.allSatisfy { $0 >= end }, "no member was up before \(end): \(starts)")
                 let times = "from \(unwatched[0]["from"] ?? "?") to \(unwatched[0]["to"] ?? "?"): the quorum was lost"
                 #expect(cluster.nodes.contains { $0.log.contains(times) }, "\(times)\n\(cluster.logs)")
             }

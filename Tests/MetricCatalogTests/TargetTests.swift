@@ -17,6 +17,17 @@ import Testing
             ])
     }
 
+    @Test func aTargetIsUpSinceTheLastTimeWithoutAViewAndDownSinceItWentDown() {
+        var facts = ExampleFacts.watchingView()
+        let (view, state, end) = (facts.view, TargetsState(facts), WallTime(milliseconds: 1_772_366_399_500))
+        facts.view = ClusterHealthView(
+            membership: view.membership, rows: view.rows, clusterTime: view.clusterTime, wallTime: view.wallTime, transitions: [],
+            unwatched: [Unwatched(from: WallTime(milliseconds: 0), to: end)].compactMap { $0 }, roster: view.roster)
+        #expect(lines(facts).contains(#"quorum_member_state_since_timestamp_seconds{member="db1:5432",role="target"} 1772366399.5"#))
+        #expect(lines(facts).contains(#"quorum_member_state_since_timestamp_seconds{member="db2:5432",role="target"} 1772366399.25"#))
+        #expect(TargetsState(facts) != state, "rendered series are not reused")
+    }
+
     @Test func aTargetThatIsDownSaysWhyAndWhere() {
         let down =
             #"quorum_member_down_info{member="db2:5432",role="target",reason="refused",address="10.0.0.2:5432",job="db",rack="r7"} 1"#
