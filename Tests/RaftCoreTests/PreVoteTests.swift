@@ -11,7 +11,7 @@ import Testing
         asked.sent = []
         asked.receive(.preVoteRequest(request), term: term, from: 3)
         #expect(asked.node.hardState == bench.node.hardState, "a pre-vote changes nothing")
-        if bench.node.currentLeader == nil || bench.node.isLeaderAlive {
+        if bench.node.currentLeader == nil || asked.node.isLeaderAlive {
             #expect(asked.node.nextDeadline == bench.node.nextDeadline, "a pre-vote postpones only the turn after a silent leader")
         }
         #expect(asked.writes.count == bench.writes.count)
