@@ -1,83 +1,37 @@
-/// The arrows of the target graph and what follows from them, as rules over one file's text.
+/// What SwiftPM cannot check about the modules, as rules over one file's text.
 enum Architecture {
-    /// What each target may import of the project's own modules; nothing else.
-    static let arrows: [String: Set<String>] = {
-        let node: Set = [
-            "MetricsServer", "ClusterTransport", "LogStorage", "HealthProbes", "HealthChecks", "TargetProbes", "NodeReplica", "WireFormat",
-            "MetricCatalog",
-            "ClusterHealth", "RaftCore", "Exposition", "ScrapeRendering", "StatusDocuments", "StatusPage", "ExporterConfiguration",
-            "WebSecurity", "WatchList", "Redaction",
-        ]
-        return [
-            "quorum-exporter": ["ExporterNode", "OperatorCommands", "ExporterConfiguration", "CProcessStart", "Redaction"],
-            "CProcessStart": [],
-            "OperatorCommands": ["Certificates", "StatusDocuments", "ExporterConfiguration", "WatchList", "ClusterHealth"],
-            "Certificates": ["CCertificates"], "CCertificates": [],
-            "ExporterNode": node, "ExporterConfiguration": ["Redaction"], "WatchList": ["ClusterHealth", "Redaction"], "Redaction": [],
-            "MetricsServer": ["Exposition", "WebSecurity"], "WebSecurity": ["CCrypt", "ExporterConfiguration"], "CCrypt": [],
-            "ClusterTransport": ["Certificates", "NodeReplica", "WireFormat", "RaftCore"], "LogStorage": ["WireFormat", "RaftCore"],
-            "TargetProbes": ["CProbes", "ClusterHealth", "RaftCore"], "CProbes": [],
-            "HealthProbes": ["ClusterHealth"], "HealthChecks": ["ClusterHealth"],
-            "NodeReplica": ["RaftCore", "ClusterHealth", "WireFormat"],
-            "WireFormat": ["RaftCore", "ClusterHealth", "Zlib"],
-            "MetricCatalog": ["ClusterHealth", "RaftCore", "Exposition", "Redaction"],
-            "ScrapeRendering": ["MetricCatalog", "ClusterHealth", "RaftCore", "Exposition", "Zlib"],
-            "ClusterHealth": ["RaftCore"], "Zlib": ["CZlib"], "CZlib": [],
-            "ClusterSimulator": [
-                "NodeReplica", "WireFormat", "RaftCore", "ClusterHealth", "HealthTwin", "ScenarioFiles", "ScrapeHistory",
-            ],
-            "ScenarioFiles": [],
-            "HealthTwin": ["ClusterHealth", "RaftCore"],
-            "FaultyFileSystem": ["CFaultyFileSystem", "LogStorage", "RaftCore"], "CFaultyFileSystem": [],
-            "RealStoreSimulation": ["ClusterSimulator", "FaultyFileSystem", "LogStorage", "NodeReplica", "RaftCore"],
-            "RaftCore": [], "Exposition": [], "StatusDocuments": [], "StatusPage": [], "ScrapeHistory": [],
-        ]
-    }()
-
-    /// Programs of the laboratory: they may import what they measure.
-    static func isLaboratory(_ target: String) -> Bool {
-        ["quorum-simulator", "Benchmarking", "Fuzzers", "ClusterHarness", "TestTraits", "FlippedStores", "quorum-soak", "quorum-upgrade"]
-            .contains(target)
-            || target.hasPrefix("quorum-bench") || target.hasSuffix("Benchmark") || target.hasSuffix("Benchmarks")
-    }
-
     /// No clock, no randomness, no disk, no network, no log: values in, values out.
-    static let pure: Set = ["RaftCore", "ClusterHealth", "NodeReplica", "Exposition", "MetricCatalog", "StatusDocuments"]
+    static let pure: Set = [
+        "RaftCore", "ClusterHealth", "ProbeScheduling", "NodeReplica", "Exposition", "MetricCatalog", "StatusDocuments", "Redaction",
+    ]
 
     /// Who may write log lines.
     static let logging: Set = ["ClusterTransport", "MetricsServer", "LogStorage", "ExporterNode", "OperatorCommands", "quorum-exporter"]
 
     /// A module outside the project that only these targets may see.
     static let guarded: [String: Set<String>] = [
-        "CZlib": ["Zlib"], "CCrypt": ["WebSecurity"], "CFaultyFileSystem": ["FaultyFileSystem"], "CCertificates": ["Certificates"],
+        "CZlib": ["Zlib"], "CCrypt": ["WebSecurity"], "CCertificates": ["Certificates"],
         "CProbes": ["TargetProbes"],
         "GRDB": ["LogStorage"], "SQLite3": [],
         "SwiftProtobuf": ["WireFormat"], "Yams": ["ExporterConfiguration"], "CYaml": ["WatchList"],
-        "ArgumentParser": ["OperatorCommands", "quorum-exporter"], "NIOSSL": ["ClusterTransport", "WebSecurity", "ExporterNode"],
+        "ArgumentParser": ["OperatorCommands", "DemoCluster", "quorum-exporter"],
+        "NIOSSL": ["ClusterTransport", "WebSecurity", "ExporterNode"],
         "NIOCore": ["ClusterTransport", "MetricsServer", "WebSecurity", "ExporterNode"],
         "NIOPosix": ["ClusterTransport", "MetricsServer", "WebSecurity", "ExporterNode"], "NIOHTTP1": ["MetricsServer"],
         "Logging": logging,
     ]
 
-    /// Every import follows an arrow.
-    static func importsFollowArrows(_ file: SourceFile) -> [Finding] {
-        guard file.isProgram, let target = file.target, !isLaboratory(target) else { return [] }
-        guard let allowed = arrows[target] else { return [Finding(file, "the target \(target) stands in no arrow")] }
-        return file.imports.filter { arrows[$0] != nil && $0 != target && !allowed.contains($0) }
-            .map { Finding(file, "\(target) may not import \($0)") }
-    }
-
     /// Libraries stay behind the one target that was made for them.
     static func librariesStayBehindTheirTarget(_ file: SourceFile) -> [Finding] {
-        guard file.isProgram, let target = file.target, !isLaboratory(target) else { return [] }
+        guard file.isProgram, let target = file.target, !file.isLaboratory else { return [] }
         return file.imports.filter { guarded[$0].map { !$0.contains(target) } ?? false }
             .map { Finding(file, "\(target) may not see \($0)") }
     }
 
-    /// A pure target imports nothing from outside the project.
+    /// A pure target imports only pure ones, and the wire format.
     static func pureTargetsImportOnlyPureOnes(_ file: SourceFile) -> [Finding] {
         guard isPure(file) else { return [] }
-        return file.imports.filter { arrows[$0] == nil }.map { Finding(file, "a pure target may not import \($0)") }
+        return file.imports.filter { !pure.contains($0) && $0 != "WireFormat" }.map { Finding(file, "a pure target may not import \($0)") }
     }
 
     /// Order of hashing differs from process to process, so pure code holds sorted collections.
@@ -105,7 +59,7 @@ enum Architecture {
 
     /// Log lines are written where bytes move, never where decisions are made.
     static func logLinesOnlyInTargetsThatDoInputAndOutput(_ file: SourceFile) -> [Finding] {
-        guard file.isProgram, let target = file.target, !logging.contains(target), !isLaboratory(target) else { return [] }
+        guard file.isProgram, let target = file.target, !logging.contains(target), !file.isLaboratory else { return [] }
         return file.findings(of: pattern(#"\bLogger\b|\blogger\."#), "\(target) may not log")
     }
 
@@ -118,7 +72,7 @@ enum Architecture {
 
     /// Only the composition root starts what outlives a call.
     static func onlyTheNodeStartsTasks(_ file: SourceFile) -> [Finding] {
-        guard file.isProgram, let target = file.target, target != "ExporterNode", !isLaboratory(target) else { return [] }
+        guard file.isProgram, let target = file.target, target != "ExporterNode", !file.isLaboratory else { return [] }
         let start = pattern(#"\bTask\s*(<[^>]*>)?\s*(\([^)]*\))?\s*\{|\bTask\.(detached|immediate)\b|\bTask\.init\b"#)
         return file.findings(of: start, "starts a task that outlives its call")
     }

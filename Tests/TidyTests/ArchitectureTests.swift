@@ -2,7 +2,6 @@ import Testing
 
 /// Each rule holds for the project, and each finds what is planted for it.
 struct ArchitectureTests {
-    @Test func importsFollowTheArrowsOfTheDesign() throws { try expectClean(Architecture.importsFollowArrows) }
     @Test func librariesStayBehindTheirTarget() throws { try expectClean(Architecture.librariesStayBehindTheirTarget) }
     @Test func pureTargetsImportOnlyPureOnes() throws { try expectClean(Architecture.pureTargetsImportOnlyPureOnes) }
     @Test func pureTargetsHoldNoHashedCollection() throws { try expectClean(Architecture.pureTargetsHoldNoHashedCollection) }
@@ -15,12 +14,6 @@ struct ArchitectureTests {
     @Test func onlyTheNodeStartsTasks() throws { try expectClean(Architecture.onlyTheNodeStartsTasks) }
 
     @Test func plantedImportsAreFound() {
-        let arrows = Architecture.importsFollowArrows
-        expectFound(arrows, "Sources/RaftCore/A.swift", "import ClusterHealth")
-        expectFound(arrows, "Sources/MetricsServer/A.swift", "@testable public import RaftCore")
-        expectFound(arrows, "Sources/ClusterHealth/A.swift", "internal import struct Exposition.Sample")
-        expectFound(arrows, "Sources/Unheard/A.swift", "let a = 1")
-        expectQuiet(arrows, "Sources/ClusterHealth/A.swift", "// import Exposition\npublic import RaftCore")
         let libraries = Architecture.librariesStayBehindTheirTarget
         expectFound(libraries, "Sources/WireFormat/A.swift", "import CZlib")
         expectFound(libraries, "Sources/ExporterNode/A.swift", "import GRDB")

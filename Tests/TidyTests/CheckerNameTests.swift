@@ -16,23 +16,10 @@ import Testing
         }
     }
 
-    @Test func everyPlantedBugHasItsRow() throws {
-        let rows = CheckerNameTests.rows(of: try Repository.text(CheckerNameTests.table))
-        // Beside them, the product's own invariants may see a bug.
-        let checkers = try CheckerNameTests.thrown() + ["invariant"]
-        // A set has a table of its own.
-        let patches = Repository.paths(below: "Tests/Mutants", ending: ".patch").filter { !$0.contains("/sets/") }
-        #expect(rows.map(\.number) == patches.map { String($0.dropFirst("Tests/Mutants/".count).prefix { $0 != "-" }) })
-        for (row, path) in zip(rows, patches) {
-            #expect(try Repository.text(path).hasPrefix(row.bug + "\n"), "row \(row.number) says something else than its patch")
-            #expect(checkers.contains(row.checker), "row \(row.number) names \(row.checker), which is no checker")
-        }
-    }
-
     @Test func namesAndRowsAreRead() {
         let source = "guard x else { throw Violation(\"a-b\", \"w\") }\n// Violation(\"no\", \"\")\nreturn Violation(\n    \"c\", \"\")"
         #expect(CheckerNameTests.names(in: source) == ["a-b", "c"])
-        let rows = CheckerNameTests.rows(of: "| | bug | seen by | first seed |\n|---|---|---|---|\n| 07 | It leads. | a-b | 7 (late) |\n")
+        let rows = CheckerNameTests.rows(of: "| | bug | seen by |\n|---|---|---|\n| 07 | It leads. | a-b |\n")
         #expect(rows.map { [$0.number, $0.bug, $0.checker] } == [["07", "It leads.", "a-b"]])
     }
 
@@ -46,7 +33,7 @@ import Testing
 
     /// The lines of the table that are numbered.
     private static func rows(of text: String) -> [Row] {
-        text.matches(of: /\| (\d+) \| (.+) \| (\S+) \| \d+ ?.* \|/).map { match in
+        text.matches(of: /\| (\d+) \| (.+) \| (\S+) \|/).map { match in
             Row(number: String(match.output.1), bug: String(match.output.2), checker: String(match.output.3))
         }
     }

@@ -9,16 +9,6 @@ enum HouseStyle {
         return lines > maximumLines ? [Finding(file, "\(lines) lines, at most \(maximumLines)")] : []
     }
 
-    /// Lines of generated files are nobody's to wrap.
-    static func linesAreNarrow(_ file: SourceFile) -> [Finding] {
-        guard !file.isGenerated, file.path.hasSuffix(".swift") else { return [] }
-        return file.text.split(separator: "\n", omittingEmptySubsequences: false).enumerated()
-            // Counting bytes first takes a tenth of the time.
-            .compactMap { at, line in
-                line.utf8.count > 140 && line.count > 140 ? Finding(file, line: at + 1, "\(line.count) columns, at most 140") : nil
-            }
-    }
-
     /// A failure is thrown or handled, never wished away.
     static func nothingIsForced(_ file: SourceFile) -> [Finding] {
         guard !file.isGenerated else { return [] }

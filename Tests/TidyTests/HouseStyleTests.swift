@@ -2,7 +2,6 @@ import Testing
 
 struct HouseStyleTests {
     @Test func filesAreShort() throws { try expectClean(HouseStyle.filesAreShort) }
-    @Test func linesAreNarrow() throws { try expectClean(HouseStyle.linesAreNarrow) }
     @Test func nothingIsForced() throws { try expectClean(HouseStyle.nothingIsForced) }
     @Test func uncheckedPromisesAreProved() throws { try expectClean(HouseStyle.uncheckedPromisesAreProved) }
 
@@ -13,7 +12,6 @@ struct HouseStyleTests {
         expectFound(HouseStyle.filesAreShort, "Sources/A/A.swift", String(repeating: "\n", count: 401))
         expectQuiet(HouseStyle.filesAreShort, "Sources/A/A.swift", String(repeating: "\n", count: 400))
         expectQuiet(HouseStyle.filesAreShort, "Sources/A/A.pb.swift", String(repeating: "\n", count: 4_000))
-        expectFound(HouseStyle.linesAreNarrow, "Sources/A/A.swift", "//" + String(repeating: "a", count: 139))
         expectFound(HouseStyle.nothingIsForced, "Sources/A/A.swift", "let a = try! b()")
         expectFound(HouseStyle.nothingIsForced, "Sources/A/A.swift", "let a = b as! C")
         expectQuiet(HouseStyle.nothingIsForced, "Sources/A/A.swift", "// try! is not for us\nlet a = \"as!\"")

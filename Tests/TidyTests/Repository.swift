@@ -64,6 +64,9 @@ struct SourceFile: Sendable {
 
     var isProgram: Bool { path.hasPrefix("Sources/") }
 
+    /// The laboratory may import what it measures.
+    var isLaboratory: Bool { path.hasPrefix("Sources/Laboratory/") }
+
     var isGenerated: Bool { path.hasSuffix(".pb.swift") }
 
     var codeLines: [Substring] { code.split(separator: "\n", omittingEmptySubsequences: false) }
