@@ -1,5 +1,6 @@
 import ClusterHealth
 import NodeReplica
+import ProbeScheduling
 import RaftCore
 
 /// The watched servers, the ways to them, and the places that probe them.

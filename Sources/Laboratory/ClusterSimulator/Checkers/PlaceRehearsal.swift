@@ -1,5 +1,6 @@
 import ClusterHealth
 import HealthTwin
+import ProbeScheduling
 import RaftCore
 
 /// A place probes three servers for longer than a run lasts, and says of each what its outcomes mean.

@@ -1,5 +1,6 @@
 import ClusterHealth
 import NodeReplica
+import ProbeScheduling
 import RaftCore
 import WireFormat
 

@@ -11,7 +11,7 @@ public import ScenarioFiles
 ///     _ = try story.perform("kill m1")
 ///     let news = try story.perform("run 5s")
 ///
-/// `Tests/ClusterSimulatorTests/Stories/README.md` describes the commands.
+/// `Tests/Laboratory/ClusterSimulatorTests/Stories/README.md` describes the commands.
 public struct Story {
     var simulator: Simulator?
     /// The parts of each subject as they were shown last, by their paths.

@@ -1,0 +1,70 @@
+import ClusterHealth
+
+/// Turns the outcomes of one target's probes into a lasting state, as one place sees it. Eight bytes, because thousands are kept.
+///
+/// - Two failures in a row lose a target, and two answers in a row bring it back.
+/// - One that is lost again soon after it came back is unsteady. Each return makes the next change harder, up to 8 failures and 16 answers
+///   in a row. So a target that loses packets ends in one state: in which one depends on how many it loses.
+/// - After 64 answers in a row, that is forgotten.
+struct TargetHistory: Equatable, Sendable {
+    private(set) var stage = Stage.unprobed
+    /// Of the last probe that failed.
+    private(set) var problem = TargetProblem.silent
+    private var hasFailedLast = false
+    /// Equal outcomes at the end, at most 255.
+    private var run: UInt8 = 0
+    /// How often the target came back and was not steady afterwards.
+    private var returns: UInt8 = 0
+
+    enum Stage: UInt8, Sendable {
+        case unprobed, reached, failing, wavering, lost
+    }
+
+    /// As many answers in a row make the next failure a surprise.
+    static let steadyRun: UInt8 = 16
+    /// As many answers in a row make earlier returns irrelevant.
+    static let forgetfulRun: UInt8 = 64
+
+    /// Failures in a row that lose the target.
+    private var failuresNeeded: UInt8 { returns < 2 ? 2 : returns == 2 ? 4 : 8 }
+    /// Answers in a row that bring it back.
+    private var answersNeeded: UInt8 { returns == 0 ? 2 : returns == 1 ? 8 : 16 }
+
+    /// Whether the last outcome speaks against the stage, so that the next probe should not wait for long.
+    var isUndecided: Bool {
+        switch stage {
+        case .unprobed, .reached: false
+        case .failing, .wavering: true
+        case .lost: !hasFailedLast
+        }
+    }
+
+    mutating func answered() {
+        run = hasFailedLast ? 1 : min(run, .max - 1) + 1
+        hasFailedLast = false
+        switch stage {
+        case .unprobed:
+            // The past is unknown. A target that answers is taken for a steady one.
+            run = TargetHistory.steadyRun
+            stage = .reached
+        case .reached, .failing, .wavering: stage = .reached
+        case .lost:
+            guard run >= answersNeeded else { return }
+            returns = min(returns, .max - 1) + 1
+            stage = .reached
+        }
+        if run >= TargetHistory.forgetfulRun { returns = 0 }
+    }
+
+    mutating func failed(_ problem: TargetProblem) {
+        self.problem = problem
+        let wasSteady = stage == .unprobed || (!hasFailedLast && run >= TargetHistory.steadyRun)
+        run = hasFailedLast ? min(run, .max - 1) + 1 : 1
+        hasFailedLast = true
+        switch stage {
+        case .unprobed, .reached: stage = wasSteady && failuresNeeded == 2 ? .failing : .wavering
+        case .failing, .wavering: if run >= failuresNeeded { stage = .lost }
+        case .lost: break
+        }
+    }
+}

@@ -1,0 +1,66 @@
+import ProbeScheduling
+import RaftCore
+
+@testable import ClusterHealth
+
+/// Real probers, a leader's planner and the view, in virtual time. Targets are numbered from 1.
+struct ProbingCluster {
+    var leader: RosterFixture
+    var dead: Set<Int> = []
+    /// Probers without an uplink.
+    var cutOff: Set<Int> = []
+    var stopped: Set<Int> = []
+    /// Targets whose probes end without a result.
+    var withoutResult: Set<Int> = []
+    /// Whether the leader drops what 5d63a4d does not know of a report.
+    var ignoresProvisional = false
+    /// What any view has shown so far.
+    private(set) var everDown: Set<Int> = []
+    private(set) var wasBlind = false
+    private var probers: [ProbedWorld]
+    private let failure: TargetProblem
+
+    /// - Parameter phase: seconds into the probing interval at which the test begins.
+    init(voters: Int = 3, targets: Int, failure: TargetProblem = .silent, phase: Double = 0) {
+        leader = RosterFixture(voters: voters, targets: targets)
+        probers = (0..<voters).map { ProbedWorld(count: UInt32(targets), turn: $0, of: voters) }
+        self.failure = failure
+        run(seconds: 10 + phase)
+    }
+
+    func targets(_ state: TargetState) -> Set<Int> {
+        let states = RosterOverview(leader.view.roster, at: ClusterTime(milliseconds: 0)).states
+        return Set(states.indices.filter { states[$0] == state }.map { $0 + 1 })
+    }
+
+    mutating func start(_ number: Int) {
+        stopped.remove(number)
+        probers[number].prober = Prober(timing: .standard, startedAt: probers[number].now)
+        probers[number].watch(count: UInt32(leader.view.roster.rows.count), turn: number, of: leader.voters.count)
+    }
+
+    mutating func changeLeader() { leader.planner = RosterPlanner(leadingSince: leader.now, lastView: leader.now) }
+
+    mutating func run(seconds: Double) {
+        for _ in 0..<Int(seconds * 4) {
+            leader.pass(seconds: 0.25)
+            for number in probers.indices { probe(from: number) }
+            guard let round = leader.planner.plan(leader.view.roster, voters: leader.voters, at: leader.now) else { continue }
+            leader.apply(round)
+            everDown.formUnion(targets(.down))
+            wasBlind = wasBlind || leader.view.roster.isBlind
+        }
+    }
+
+    private mutating func probe(from number: Int) {
+        probers[number].answer = { [dead, cutOff, failure] target, _ in
+            cutOff.contains(number) || dead.contains(Int(target.rawValue)) ? (failure, failure == .silent ? 1_250 : 1) : (nil, 1)
+        }
+        probers[number].isPermitted = { [withoutResult] target, _ in !withoutResult.contains(Int(target.rawValue)) }
+        probers[number].run(seconds: 0.25)
+        var report = probers[number].report
+        report.observer = leader.voters[number]
+        if ignoresProvisional { report.isProvisional = false }
+        if !stopped.contains(number) { leader.planner.received(report, at: leader.now) }
+    }
+}

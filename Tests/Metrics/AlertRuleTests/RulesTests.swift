@@ -1,0 +1,97 @@
+import TestSupport
+import Testing
+
+struct RulesTests {
+    @Test func promtoolAcceptsTheConfigurationAndItsRules() throws {
+        let configuration = try Promtool.run(["check", "config", "prometheus.yml"])
+        #expect(configuration.succeeded, "\(configuration.output)")
+        let rules = try Promtool.run(["check", "rules", "rules/quorum.rules.yml"])
+        #expect(rules.succeeded, "\(rules.output)")
+    }
+
+    @Test func everyAlertExplainsItselfAndHasARunbook() throws {
+        let alerts = try RulesFile.ours().alerts
+        #expect(alerts.count > 15)
+        for alert in alerts {
+            for field in ["summary", "description"] { #expect(alert.fields[field]?.isEmpty == false, "\(alert.name) lacks \(field)") }
+            #expect(alert.fields["severity"]?.contains(#/critical|warning|none/#) == true, "\(alert.name)")
+            // The address comes from the first rule, the one place to change it.
+            let link = "{{ with query \"quorum:runbooks:info\" }}{{ . | first | label \"url\" }}#\(alert.name.lowercased()){{ e"
+            #expect(alert.fields["runbook_url"]?.contains(link) == true, "\(alert.name)")
+        }
+        let headings = try Repository.text("docs/runbooks.md").matches(of: #/\n## (Quorum[A-Za-z]+)\n/#).map { String($0.1) }
+        #expect(headings.sorted() == alerts.map(\.name).sorted())
+    }
+
+    @Test func noAlertReadsTheViewOfAnInstance() throws {
+        for alert in try RulesFile.ours().alerts {
+            let raw = Query(text: alert.expression).metrics.filter { $0.hasPrefix("quorum_member_") }
+            #expect(raw.isEmpty, "\(alert.name) reads \(raw), whose instance changes with the leader")
+        }
+    }
+
+    @Test func everyNameInTheRulesExists() throws {
+        let catalog = CatalogNames.ours
+        let file = try RulesFile.ours()
+        #expect(file.rules.allSatisfy { !$0.expression.isEmpty })
+        for rule in file.rules {
+            let mistakes = Query(text: rule.expression).mistakes(catalog, records: file.records)
+            #expect(mistakes.isEmpty, "\(rule.name): \(mistakes)")
+        }
+    }
+
+    /// The texts of the alerts ask Prometheus, too.
+    @Test func everyQueryInTheTextsIsUnderstood() throws {
+        let catalog = CatalogNames.ours
+        let file = try RulesFile.ours()
+        var queries: [String] = []
+        for alert in file.alerts {
+            let texts = ["summary", "description", "runbook_url"].compactMap { alert.fields[$0] }.joined(separator: "\n")
+            for match in texts.matches(of: #/(?:printf|query) "([^"]+)"/#) {
+                queries.append(String(match.1).replacing("%q", with: "\"x\""))
+            }
+        }
+        #expect(queries.count > 20)
+        for query in Set(queries) {
+            let mistakes = Query(text: query).mistakes(catalog, records: file.records)
+            #expect(mistakes.isEmpty, "\(query): \(mistakes)")
+        }
+        let mistake = try Promtool.mistake(in: Set(queries).sorted())
+        #expect(mistake == nil, "\(mistake ?? "")")
+    }
+
+    @Test func wrongNamesAreFound() {
+        let catalog = CatalogNames(entries: [
+            .init(name: "quorum_a", isHistogram: false, labels: ["member"]), .init(name: "quorum_b_seconds", isHistogram: true, labels: []),
+        ])
+        func mistakes(_ text: String) -> [String] { Query(text: text).mistakes(catalog, records: ["job:quorum_a:sum"]) }
+        #expect(mistakes("sum(quorum_a{member=\"quorum_z\",job=\"b\"}) + job:quorum_a:sum + rate(quorum_b_seconds_bucket[5m])").isEmpty)
+        #expect(mistakes("quorum_z") == ["no metric is called quorum_z"])
+        #expect(mistakes("quorum_b_seconds") == ["no metric is called quorum_b_seconds"])
+        #expect(mistakes("job:quorum_z:sum") == ["no rule records job:quorum_z:sum"])
+        #expect(mistakes("quorum_a{peer=\"b\"}") == ["quorum_a has no label peer"])
+    }
+
+    @Test func theAlertmanagerExampleNamesOnlyAlertsThatExist() throws {
+        let text = try Repository.text("rules/alertmanager.example.yml")
+        let named = text.matches(of: #/Quorum[A-Za-z]+/#).map { String($0.0) }
+        #expect(!named.isEmpty)
+        let alerts = try RulesFile.ours().alerts.map(\.name)
+        for name in named { #expect(alerts.contains(name), "\(name)") }
+    }
+
+    @Test func theDocumentationNamesEveryMetricAndNoOther() throws {
+        let catalog = CatalogNames.ours
+        let table = try Repository.text("docs/metrics.md")
+        for entry in catalog.entries { #expect(table.contains("`\(entry.name)`"), "docs/metrics.md does not mention \(entry.name)") }
+        for path in ["README.md"] + Repository.paths(below: "docs", ending: ".md") {
+            // Names with a colon are recorded series, and a star stands for several metrics.
+            for match in try Repository.text(path).matches(of: #/[a-z0-9_:*]+(?:\.py)?/#) where match.0.hasPrefix("quorum_") {
+                let name = String(match.0)
+                guard !name.contains(":"), !name.hasSuffix("*"), !name.hasSuffix(".py") else { continue }
+                let exists = catalog.entries.contains { $0.name == name } || catalog.entry(ofSeries: name) != nil
+                #expect(exists, "\(path) mentions \(name)")
+            }
+        }
+    }
+}

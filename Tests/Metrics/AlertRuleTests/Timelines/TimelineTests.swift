@@ -1,0 +1,65 @@
+import Foundation
+import TestSupport
+import Testing
+
+/// The alerts fire when they should and stay quiet when they should, by promtool's own evaluation of the rules.
+struct TimelineTests {
+    /// What happens to everybody sooner or later.
+    static let everyday: Set = [
+        "steady", "leader-change", "leader-killed", "quorum-lost-and-back", "quorum-lost-with-failed-scrapes", "rolling-restart-of-three",
+        "restart-and-a-failed-scrape", "failed-scrapes", "all-targets-fail",
+    ]
+
+    @Test(arguments: [15, 30, 60])
+    func theAlertsFireAsTheTimelinesSay(interval: Int) throws {
+        var timelines = Timeline.all.filter { $0.isShared && (interval == 30 || TimelineTests.everyday.contains($0.name)) }
+        // Restarts and scrapes are both a minute apart, so every scrape for three minutes finds a voter down.
+        if interval == 60, let restart = timelines.firstIndex(where: { $0.name == "rolling-restart-of-three" }) {
+            timelines[restart].fires(Timeline.Alert("QuorumAtRisk"))
+        }
+        try expectSuccess(timelines.map(\.withOwnClusters), every: interval)
+    }
+
+    @Test("timelines that need a Prometheus of their own", arguments: Timeline.all.filter { !$0.isShared }.map(\.name))
+    func theRest(name: String) throws { try expectSuccess(Timeline.all.filter { $0.name == name }, every: 30) }
+
+    private func expectSuccess(_ timelines: [Timeline], every interval: Int) throws {
+        try #require(!timelines.isEmpty)
+        var rules = try Repository.text("rules/quorum.rules.yml")
+        // What the header of the file tells those who scrape more slowly.
+        if interval > 30 { rules = rules.replacing("35s", with: "\(interval + 5)s") }
+        try withTemporaryFolder { folder in
+            try RulesFile.withoutTexts(RulesFile(rules).rules).write(
+                to: folder.appending(path: "rules.yml"), atomically: true, encoding: .utf8)
+            let checks = ["    promql_expr_test:"] + timelines.flatMap { $0.expectations(every: interval) }
+            let text = Timeline.text(timelines, rules: "rules.yml", every: interval, checks: checks)
+            try text.write(to: folder.appending(path: "test.yml"), atomically: true, encoding: .utf8)
+            let result = try Promtool.run(["test", "rules", "test.yml"], in: folder)
+            #expect(result.succeeded, "\(result.output)")
+        }
+    }
+
+    @Test func theHeaderSaysWhatToChangeForSlowerScrapes() throws {
+        let rules = try Repository.text("rules/quorum.rules.yml")
+        #expect(rules.contains("at 60 s, write `65s`"))
+        #expect(rules.components(separatedBy: "35s").count > 3, "nothing is left to change")
+    }
+
+    @Test("a readable example", arguments: Repository.paths(below: "rules/tests", ending: ".yml"))
+    func theExampleHolds(path: String) throws {
+        let result = try Promtool.run(["test", "rules", path])
+        #expect(result.succeeded, "\(result.output)")
+    }
+
+    @Test func everyAlertFiresInOneTimelineAndIsQuietInAnother() throws {
+        let fired = Timeline.all.map { Set($0.starts.keys.map(\.name)) }
+        for alert in try RulesFile.ours().alerts.map(\.name) where alert != "QuorumWatchdog" {
+            #expect(fired.contains { $0.contains(alert) }, "\(alert) fires nowhere")
+            #expect(fired.contains { !$0.contains(alert) }, "\(alert) is quiet nowhere")
+        }
+    }
+
+    @Test func theNotationIsPromtools() {
+        #expect(Timeline.notation([(0, .value(1)), (1, .value(2)), (3, .gone), (6, .value(-3))]) == "1 2 _ stale _x2 -3")
+    }
+}

@@ -1,0 +1,110 @@
+"""Real nodes and a real Prometheus, each stopped when its `ExitStack` closes."""
+
+import json
+import shutil
+import socket
+import subprocess
+import time
+import urllib.error
+import urllib.parse
+import urllib.request
+from contextlib import ExitStack
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[3]
+WITHOUT_PROXY = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+
+
+def fetch(url, body=None, headers=None):
+    try:
+        with WITHOUT_PROXY.open(urllib.request.Request(url, body, headers or {}), timeout=150) as response:
+            return response.read().decode()
+    except urllib.error.HTTPError as error:
+        raise OSError(f"{url}: {error.code} {error.read().decode()}") from None
+
+
+def eventually(check, seconds=120, pause=0.5):
+    """Repeats `check` until it stops failing, and returns its result. After `seconds`, its failure is raised."""
+    deadline = time.monotonic() + seconds
+    while time.monotonic() < deadline:
+        try:
+            return check()
+        except (AssertionError, OSError):
+            time.sleep(pause)
+    return check()
+
+
+def free_addresses(count):
+    """On a loopback address of their own, so that the connections of other tests do not take the ports."""
+    with ExitStack() as stack:
+        sockets = [stack.enter_context(socket.create_server(("127.0.3.1", 0))) for _ in range(count)]
+        return ["{}:{}".format(*one.getsockname()) for one in sockets]
+
+
+def start(stack, directory, name, *command):
+    with open(directory / f"{name}.log", "ab") as log:
+        process = stack.enter_context(subprocess.Popen(command, cwd=directory, stdout=log, stderr=log))
+    stack.callback(process.kill)
+    return process
+
+
+def bundled(path, changes):
+    """A bundled file as a user completes it."""
+    text = (ROOT / path).read_text()
+    for old, new in changes.items():
+        assert old in text, f"{path} no longer contains {old}"
+        text = text.replace(old, new)
+    return text
+
+
+class Prometheus:
+    """Its configuration finds the bundled rules in `rules/`."""
+
+    def __init__(self, stack, directory, configuration, *flags):
+        (address,) = free_addresses(1)
+        self.url = f"http://{address}"
+        shutil.copytree(ROOT / "rules", directory / "rules")
+        (directory / "prometheus.yml").write_text(configuration)
+        start(stack, directory, "prometheus", "prometheus", "--config.file=prometheus.yml", "--storage.tsdb.path=data",
+              f"--web.listen-address={address}", *flags)
+        eventually(lambda: fetch(f"{self.url}/-/ready"), pause=0.1)
+
+    def ask(self, route, **parameters):
+        return json.loads(fetch(f"{self.url}/api/v1/{route}", urllib.parse.urlencode(parameters).encode()))["data"]["result"]
+
+
+class Cluster:
+    """The nodes a, b and c."""
+
+    def __init__(self, stack, directory, binary, *flags):
+        self.stack, self.directory, self.command = stack, directory, [Path(binary).resolve(), "serve", *flags]
+        addresses = free_addresses(6)
+        self.web, self.peers = dict(zip("abc", addresses[:3], strict=True)), dict(zip("abc", addresses[3:], strict=True))
+        self.running = {}
+        for name in self.web:
+            self.start(name)
+
+    def start(self, name):
+        self.running[name] = start(
+            self.stack, self.directory, name, *self.command, "--cluster.member", name, "--storage.path", name,
+            "--admin.socket", f"{name}.socket", "--web.listen-address", self.web[name], "--cluster.listen-address", self.peers[name],
+            "--cluster.initial-members", ",".join(map("=".join, self.peers.items())), "--cluster.allow-plaintext")
+
+    def kill(self, name):
+        process = self.running.pop(name)
+        process.kill()
+        process.wait()
+
+    def views(self):
+        """The scrapes that contain a view, by node."""
+        scrapes = {name: fetch(f"http://{self.web[name]}/metrics") for name in self.running}
+        return {name: text for name, text in scrapes.items() if "\nquorum_view_term " in text}
+
+    def leader(self):
+        leaders = list(self.views())
+        assert len(leaders) == 1
+        return leaders[0]
+
+    def prometheus_configuration(self, changes):
+        demo = '["127.0.0.1:10310", "127.0.0.1:10320", "127.0.0.1:10330"]'
+        return bundled("prometheus.yml", {demo: json.dumps(list(self.web.values())), **changes})
