@@ -11,9 +11,9 @@ TEST_PACKAGES  := $(BUILD_PACKAGES) prometheus prometheus-alertmanager curl open
 
 # A debug build for less CPU time: whole modules, no debug information, and no index of C or system modules. SwiftPM needs the index of
 # Swift sources to find tests, and the threads to find the objects. Other flags would rebuild everything, so it has its own directory.
-QUICK = --scratch-path .build-quick -debug-info-format none --disable-index-store $(addprefix -Xswiftc ,$(QUICK_SWIFTC))
-QUICK_SWIFTC = -use-ld=lld -whole-module-optimization -num-threads 2 -disable-batch-mode -index-ignore-system-modules \
-	-index-store-path "$$(swift build --scratch-path .build-quick --show-bin-path)/index/store" $(WARNINGS)
+QUICK = --scratch-path .build-quick -debug-info-format none --disable-index-store $(addprefix -Xswiftc ,$(QUICK_SWIFTC) $(WARNINGS)) \
+	-Xswiftc -index-store-path -Xswiftc "$$(swift build --scratch-path .build-quick --show-bin-path)/index/store"
+QUICK_SWIFTC := -use-ld=lld -whole-module-optimization -num-threads 2 -disable-batch-mode -index-ignore-system-modules
 DEBUG := .build-quick/debug
 BUNDLE := $(DEBUG)/quorum-exporterPackageTests.xctest
 RUN_TESTS := $(BUNDLE) --testing-library swift-testing --filter

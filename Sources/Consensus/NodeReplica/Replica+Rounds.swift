@@ -23,7 +23,7 @@ extension Replica {
 
     private mutating func startLeading() {
         planner = RoundPlanner(configuration: configuration.rounds, settings: configuration.verdict, leadingSince: now)
-        rosterPlanner = RosterPlanner(timing: configuration.roster, leadingSince: now, lastView: lastView)
+        rosterPlanner = RosterPlanner(timing: configuration.roster, leadingSince: now, lastView: lastView?.at)
         roundInFlight = nil
         digests.forgetOthers()
         if let sample { planner?.note(sample, of: id) }

@@ -6,7 +6,7 @@ from programs import ROOT
 
 
 def pytest_addoption(parser):
-    parser.addoption("--binary", default=ROOT / ".build/debug/quorum-exporter", help="the quorum-exporter that runs the real nodes")
+    parser.addoption("--binary", default=ROOT / ".build-quick/debug/quorum-exporter", help="the quorum-exporter that runs the real nodes")
 
 
 @pytest.fixture(scope="module")
