@@ -1079,15 +1079,22 @@ groups:
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumserverdown{{ end }}'
 
       - alert: QuorumServersUnwatched
+        # Too few probers are ready, or most targets are unknown because their probes have no result.
         expr: |
           job:quorum_servers:blind == 1
+          or
+          (
+            job:quorum_servers:count > 2 * sum by (cluster, job) (state:quorum_servers:last)
+            and on (cluster, job)
+            (increase(quorum_target_probes_total{result="none"}[5m]) > 0 or ALERTS{alertname="QuorumServersUnwatched",alertstate="firing"})
+          )
         for: 2m
         labels:
           severity: critical
         annotations:
           summary: Cluster {{ or $labels.cluster $labels.job }} has no data about its targets
           description: |-
-            Too few probers are ready. A target that fails now is not noticed.
+            Too few probers are ready, or their probes have no result. A target that fails now is not noticed.
             A prober is not ready while it reaches almost no targets, or lacks the CPU for its probes.
             Not ready:
             {{- range $at, $_ := printf "instance:quorum_node:up and on (cluster, job, instance) quorum_place_fit{cluster=%q,job=%q} == 0"

@@ -28,10 +28,10 @@ struct TargetsHeadline {
                 runbook: "QuorumServerFlapping")
         }
         if counts.unknown > 0, counts.unknown == counts.total - counts.maintenance {
-            return HeadlineDocument(level: "unknown", title: "The \(Words.number(counts.total)) \(servers) have no verdict yet.")
+            return HeadlineDocument(level: "unknown", title: "The \(Words.number(counts.total)) \(servers) have no data.")
         }
         if counts.unknown > 0 {
-            return HeadlineDocument(level: "notice", title: part(counts.unknown, "has no verdict yet", "have no verdict yet"))
+            return HeadlineDocument(level: "notice", title: part(counts.unknown, "has no data", "have no data"))
         }
         if counts.maintenance > 0 {
             return HeadlineDocument(level: "notice", title: part(counts.maintenance, "is in maintenance", "are in maintenance"))

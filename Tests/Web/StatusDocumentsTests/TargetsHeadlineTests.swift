@@ -74,8 +74,8 @@ import Testing
         #expect(
             headline(TargetCountsDocument(unknown: 1_200), isBlind: true)
                 == "critical: Too few probers are ready, so the state of the 1,200 targets is unknown.")
-        #expect(headline(TargetCountsDocument(unknown: 12)) == "unknown: The 12 targets have no verdict yet.")
-        #expect(headline(TargetCountsDocument(up: 9, unknown: 1)) == "notice: 1 of 10 targets has no verdict yet.")
+        #expect(headline(TargetCountsDocument(unknown: 12)) == "unknown: The 12 targets have no data.")
+        #expect(headline(TargetCountsDocument(up: 9, unknown: 1)) == "notice: 1 of 10 targets has no data.")
         #expect(headline(TargetCountsDocument(up: 9, maintenance: 2)) == "notice: 2 of 11 targets are in maintenance.")
         #expect(headline(TargetCountsDocument(up: 9, flapping: 1)) == "warning: 1 of 9 targets is flapping.")
     }
@@ -85,7 +85,7 @@ import Testing
         var targets = TargetsSummaryDocument(counts: TargetCountsDocument(unknown: 2))
         targets.obstacle = obstacle
         let unknown = headline(targets)
-        #expect(unknown.line == "The 2 targets have no verdict yet. The kernel does not permit icmp probes. " + well)
+        #expect(unknown.line == "The 2 targets have no data. The kernel does not permit icmp probes. " + well)
         #expect(unknown.runbook == "QuorumServersNotProbed")
         targets.counts = TargetCountsDocument(down: 1, unknown: 1)
         let down = headline(targets, memberDown: true)

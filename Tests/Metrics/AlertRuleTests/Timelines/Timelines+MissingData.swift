@@ -95,6 +95,13 @@ extension Timeline {
             for alert in ofTroubledTargets + [Alert("QuorumServersUnwatched")] { $0.fires(alert) }
             $0.moments = [(960, ofTroubledTargets), (1_080, [])]
         },
+        Timeline("no-results", "New targets wait for their first verdict. Later, no probe has a result.", cluster) { timeline in
+            timeline.at(0) { $0.servers.set(.unknown, World.rack("r1")) }
+            for minute in 6...12 { timeline.at(60 * minute) { $0.change { $0.probesWithoutResult += 36 } } }
+            timeline.at(780) { $0.servers.set(.up, World.rack("r1")) }
+            timeline.fires(Alert("QuorumServersUnwatched"))
+            timeline.moments = [(300, []), (660, [Alert("QuorumServersUnwatched")]), (900, [])]
+        },
         Timeline("older-leader", "Leaders of an older version and of this one take turns.", cluster) { timeline in
             timeline.at(0) { troubleTargets(&$0) }
             for (turn, leader) in ["a", "b", "c"].enumerated() {
