@@ -671,7 +671,7 @@ groups:
 
       - alert: QuorumServersNotProbed
         expr: |
-          (sum without (result) (increase(quorum_target_probes_total{result="none"}[10m])) > 0)
+          (sum without (result) (increase(quorum_target_probes_total{result=~"none|name server silent"}[10m])) > 0)
           * on (cluster, job, instance) group_left (member) instance:quorum_node:up
           or ignoring (alertname) alert:quorum_alerts:held{alertname="QuorumServersNotProbed"}
         for: 15m
@@ -1054,7 +1054,8 @@ groups:
           incident: '{{ ($labels.incident | toTime).Format "2006-01-02 15:04:05 UTC" }}'
         annotations:
           summary: >-
-            {{ $labels.member }}{{ if ne $labels.member $labels.address }} at {{ $labels.address }}{{ end }} is down:
+            {{ if and (ne $labels.member $labels.address) (not (match "://" $labels.member)) }}{{ $labels.member }} at {{ end -}}
+            {{ $labels.address }} is down:
             {{ if eq $labels.reason "silent" }}the probe timed out
             {{- else if eq $labels.reason "refused" }}connection refused
             {{- else if eq $labels.reason "closed" }}connection closed without a response
@@ -1086,7 +1087,10 @@ groups:
           (
             job:quorum_servers:count > 2 * sum by (cluster, job) (state:quorum_servers:last)
             and on (cluster, job)
-            (increase(quorum_target_probes_total{result="none"}[5m]) > 0 or ALERTS{alertname="QuorumServersUnwatched",alertstate="firing"})
+            (
+              increase(quorum_target_probes_total{result=~"none|name server silent"}[5m]) > 0
+              or ALERTS{alertname="QuorumServersUnwatched",alertstate="firing"}
+            )
           )
         for: 2m
         labels:

@@ -51,6 +51,7 @@ public struct Prober: Sendable {
     private var isBlind = false
     /// The last disturbance was only the end of a blindness, so the report goes on.
     private var isRecovering = false
+    private var lastShortage: MonotonicInstant?
 
     /// Enough for 20,000 silent targets that are all probed twice an interval.
     public static let standardMaximumAtOnce = 10_000
@@ -177,7 +178,11 @@ public struct Prober: Sendable {
     }
 
     /// A probe has ended without a result, because of trouble at the prober. The prober has no opinion of this one target until the next.
-    public mutating func endedWithoutResult(_ target: TargetID, at now: MonotonicInstant) {
+    ///
+    /// - Parameter isShortage: the machine lacks descriptors or the like. The report is then provisional for a while, because a leader of
+    ///   an earlier version cannot mark single targets unknown, and would keep their last state.
+    public mutating func endedWithoutResult(_ target: TargetID, isShortage: Bool = false, at now: MonotonicInstant) {
+        if isShortage { lastShortage = now }
         guard let position = endProbe(of: target) else { return }
         let former = statement(at: position)
         beginHistory(at: position)
@@ -307,7 +312,8 @@ public struct Prober: Sendable {
     public func report(observer: NodeID, at now: MonotonicInstant) -> TargetReport {
         var report = TargetReport(observer: observer, isFit: isFit && !isLate(at: now), knownThrough: knownThrough)
         guard isReady, !isLate(at: now) else { return report }
-        report.isProvisional = !isFit
+        if let lastShortage, now < lastShortage + timing.interval * 2 { report.isFit = false }
+        report.isProvisional = !report.isFit
         for position in targets.indices {
             guard let stage = stage(at: position) else { continue }
             let since = stage == .unprobed ? targets[position].noResultSince ?? now : targets[position].silentSince

@@ -280,13 +280,13 @@ extension ProbeEngine {
     }
 
     private func end(_ key: ProbeKey, _ problem: TargetProblem?) {
-        guard problem?.kind != .nameServer else {
-            tell(.localTrouble("the DNS resolver does not respond, or fails"))
-            return endWithoutResult(key)
-        }
         let probe = release(key)
         let duration = max(1_000, now - probe.began)
         results.statistics.ended(problem, afterNanoseconds: duration)
+        guard problem?.kind != .nameServer else {
+            tell(.localTrouble("the DNS resolver does not respond, or fails"))
+            return prober.endedWithoutResult(probe.target, at: MonotonicInstant(nanoseconds: now))
+        }
         if let position = ids.position(of: probe.target) {
             results.measurements.durations[position] = UInt32(clamping: duration / 1_000)
             if problem != nil {
@@ -310,12 +310,12 @@ extension ProbeEngine {
 
     private func endWithoutResult(_ key: ProbeKey, error: Int32) {
         tell(.localTrouble(systemReason(error)))
-        endWithoutResult(key)
+        endWithoutResult(key, isShortage: true)
     }
 
-    private func endWithoutResult(_ key: ProbeKey) {
+    private func endWithoutResult(_ key: ProbeKey, isShortage: Bool = false) {
         results.statistics.withoutResult += 1
-        prober.endedWithoutResult(release(key).target, at: MonotonicInstant(nanoseconds: now))
+        prober.endedWithoutResult(release(key).target, isShortage: isShortage, at: MonotonicInstant(nanoseconds: now))
     }
 
     /// The target is not on the list any more.

@@ -29,6 +29,30 @@ import Testing
         #expect(cluster.targets(.down) == cluster.dead)
     }
 
+    @Test(arguments: 1...8, [false, true])
+    func aNodeThatDiesJustAfterAllTargetsDelaysLittle(seconds: Int, wasLeader: Bool) {
+        var cluster = ProbingCluster(targets: 20)
+        cluster.dead = Set(1...20)
+        cluster.run(seconds: Double(seconds))
+        cluster.stopped = [2]
+        if wasLeader { cluster.changeLeader() }
+        cluster.run(seconds: 12)
+        #expect(cluster.targets(.down) == cluster.dead && !cluster.wasBlind)
+    }
+
+    @Test(arguments: [5, 20], [1.0, 30])
+    func uplinksMayReturnWhileTheGoodProberIsAway(targets: Int, seconds: Double) {
+        var cluster = ProbingCluster(targets: targets)
+        cluster.cutOff = [0, 1]
+        cluster.run(seconds: 30)
+        cluster.stopped = [2]
+        for (cutOff, seconds) in [([0, 1], 10), ([], seconds), ([0, 1], seconds == 1 ? 30 : 0)] {
+            cluster.cutOff = Set(cutOff)
+            cluster.run(seconds: seconds)
+        }
+        #expect(cluster.everDown.isEmpty)
+    }
+
     @Test func anOutageStaysDownThroughRestartsAndLeaderChanges() {
         var cluster = ProbingCluster(targets: 20)
         cluster.dead = Set(1...20)
@@ -67,7 +91,7 @@ import Testing
         }
     }
 
-    @Test(arguments: [(1.0, 1.0), (8, 60), (30, 60)], [0, 12, 19])
+    @Test(arguments: [(1.0, 1.0), (7, 5), (12, 60), (30, 60)], [0, 12, 19])
     func theOneGoodProberMayRestart(seconds: (before: Double, away: Double), dead: Int) {
         for wasLeader in [false, true] {
             var cluster = ProbingCluster(targets: 20)

@@ -166,9 +166,10 @@ import Testing
         let soon = world.now.moved(byNanoseconds: 1_000_000_000)
         let targets = world.prober.takeDue(at: soon, wall: world.wall)
         #expect(!targets.isEmpty)
-        for target in targets { world.prober.endedWithoutResult(target, at: soon) }
-        #expect(world.report.isFit && world.report.exceptions == targets.sorted().map { TargetException(target: $0, stage: .unprobed) })
-        world.run(seconds: 7)
+        for target in targets { world.prober.endedWithoutResult(target, isShortage: true, at: soon) }
+        #expect(!world.report.isFit && world.report.isProvisional)
+        #expect(world.report.exceptions == targets.sorted().map { TargetException(target: $0, stage: .unprobed) })
+        world.run(seconds: 12)
         #expect(world.report.isFit && world.report.exceptions.isEmpty)
     }
 

@@ -2087,7 +2087,7 @@ nonisolated struct WireTargetReport: Sendable {
 
   var silenceTenths: [UInt32] = []
 
-  /// The prober is not fit only because it reaches almost no target, or did until just now. Its results are valid, and count
+  /// The prober is not fit only because it has lately reached almost no target, or lacked a resource. Its results are valid, and count
   /// unless another prober reaches clearly more. A leader that does not know this field ignores the report.
   var provisional: Bool = false
 

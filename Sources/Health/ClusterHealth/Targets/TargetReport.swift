@@ -8,8 +8,8 @@ public struct TargetReport: Equatable, Sendable {
     /// Whether the place can judge. It cannot before it has probed each target once, after it missed its own deadlines, and while it
     /// reaches almost no target.
     public var isFit: Bool
-    /// The prober is not fit only because it reaches almost no target, or did until just now. Its results are valid, and `ProberPanel`
-    /// decides whether they count. Apart from `isFit`, because a leader of an earlier version believes every fit report.
+    /// The prober is not fit only because it has lately reached almost no target, or lacked a resource. Its results are valid, and
+    /// `ProberPanel` decides whether they count. Apart from `isFit`, because a leader of an earlier version believes every fit report.
     public var isProvisional: Bool
     /// The last target that the place knows. It has no opinion of later ones.
     public var knownThrough: TargetID

@@ -8,8 +8,9 @@ import RaftCore
 /// A prober without results is awaited, and counts with its last reach, in two cases:
 ///
 /// - It runs and is not ready, for at most `RosterTiming.warmUp`.
-/// - It still reached more an interval after the isolated one was cut off, for at most `RosterTiming.restartGrace`. So its restart causes
-///   no false "down", and a prober that died together with the targets delays nothing.
+/// - It still reached more after the isolated one was cut off, so that its restart causes no false "down". It may also have died with the
+///   targets. So the wait depends on how long it outlived the cut: none within an interval, `RosterTiming.warmUp` within two, and
+///   `RosterTiming.restartGrace` after that, when targets that had really died would be down already.
 struct ProberPanel: Equatable, Sendable {
     private let timing: RosterTiming
     /// When the former leader last judged. Any prober may have been ready until then.
@@ -23,6 +24,8 @@ struct ProberPanel: Equatable, Sendable {
         /// The first report without results after that.
         var notReadySince: MonotonicInstant?
         var isolatedAt: MonotonicInstant?
+        /// How long after `readyAt` isolated probers wait for it. It never shrinks, because a new target shortens their silence.
+        var grace = Duration.zero
     }
 
     /// A report, and when it reached the leader.
@@ -42,7 +45,7 @@ struct ProberPanel: Equatable, Sendable {
     mutating func voting(_ fresh: [Arrival], of voters: [NodeID], _ roster: Roster, at now: MonotonicInstant) -> [RosterRule.Place] {
         seats.keep { node, _ in voters.contains(node) }
         var ready: [(bit: UInt8, arrival: Arrival, reach: ProberReach)] = []
-        var absent: [(seat: Seat, reach: ProberReach)] = []
+        var absent: [(voter: NodeID, reach: ProberReach)] = []
         for (position, voter) in voters.prefix(UInt8.bitWidth).enumerated() {
             var seat = seats[voter] ?? Seat(readyAt: lastView, isolatedAt: lastView)
             let arrival = fresh.first { $0.report.observer == voter }
@@ -52,25 +55,38 @@ struct ProberPanel: Equatable, Sendable {
                 ready.append((1 << UInt8(position), arrival, reach))
             } else {
                 seat.notReadySince = seat.notReadySince ?? arrival?.at
-                absent.append((seat, seat.reach ?? ProberReach(presumedFrom: roster)))
+                absent.append((voter, seat.reach ?? ProberReach(presumedFrom: roster)))
             }
             seats[voter] = seat
         }
+        for (voter, lastReach) in absent {
+            for (_, arrival, reach) in ready where reach.isIsolated && lastReach.reached > reach.reached {
+                extendGrace(of: voter, by: arrival, silenceTenths: reach.silenceTenths)
+            }
+        }
         return ready.compactMap { bit, arrival, reach in
-            let awaited = absent.filter { $0.reach.reached > reach.reached && awaits($0.seat, against: reach, of: arrival, at: now) }
-            let others = ready.map(\.reach) + awaited.map(\.reach)
-            if reach.isIsolated, others.contains(where: { $0.isClearlyMore(than: reach) }) { return nil }
             // After its uplink has returned, a prober needs a round of probes to learn that the targets are there.
             let wasIsolated = seats[arrival.report.observer]?.isolatedAt.map { now < $0 + timing.warmUp } ?? false
+            let awaited = absent.filter { $0.reach.reached > reach.reached && awaits($0.voter, isolated: wasIsolated, at: now) }
+            let others = ready.map(\.reach) + awaited.map(\.reach)
+            if reach.isIsolated, others.contains(where: { $0.isClearlyMore(than: reach) }) { return nil }
             return RosterRule.Place(
                 bit: bit, report: arrival.report, ageTenths: (now - arrival.at).tenths, mayBeCutOff: wasIsolated,
                 awaitsAnother: !awaited.isEmpty)
         }
     }
 
-    private func awaits(_ seat: Seat, against reach: ProberReach, of arrival: Arrival, at now: MonotonicInstant) -> Bool {
+    private mutating func extendGrace(of voter: NodeID, by isolated: Arrival, silenceTenths: UInt32) {
+        guard let seat = seats[voter], let readyAt = seat.readyAt else { return }
+        let outlived = Duration.milliseconds(100 * Int64(silenceTenths)) - (isolated.at - readyAt)
+        guard outlived > timing.interval else { return }
+        let grace = outlived > timing.interval * 2 ? timing.restartGrace : timing.warmUp
+        seats[voter]?.grace = max(seat.grace, grace)
+    }
+
+    private func awaits(_ voter: NodeID, isolated: Bool, at now: MonotonicInstant) -> Bool {
+        guard let seat = seats[voter] else { return false }
         if let since = seat.notReadySince, now < since + timing.warmUp { return true }
-        guard reach.isIsolated, let readyAt = seat.readyAt, now < readyAt + timing.restartGrace else { return false }
-        return reach.silenceTenths > (arrival.at - readyAt + timing.interval).tenths
+        return isolated && seat.readyAt.map { now < $0 + seat.grace } ?? false
     }
 }
