@@ -88,8 +88,8 @@ test-notifications: test-bundle
 	Tests/Metrics/Notifications/watched-servers --interval 30
 	QUORUM_MEASURE_NOTIFICATIONS=1 $(RUN_TESTS) aNotificationArrivesWithin90Seconds
 
-# The last commit before watched servers. Before you change a format, name the commit before your change.
-FORMER ?= ba520722
+# The last release. Before you change a format, name the commit before your change.
+FORMER ?= 5d63a4d
 FORMER_FOLDER = .build-former/$(or $(shell git rev-parse --verify --quiet $(FORMER)^0),$(error FORMER=$(FORMER) is no commit))
 
 # Two minutes once both programs are built. The former one is kept for the next time.

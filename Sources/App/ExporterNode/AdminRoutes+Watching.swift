@@ -67,7 +67,7 @@ extension AdminRoutes {
             guard let probe = Target.Probe.allCases.first(where: { $0.label == item.probe }) else {
                 return .failure(Mistake(text: "\(item.name): the probe is \"\(item.probe)\"; allowed are tcp, http and icmp"))
             }
-            let labels = item.labels.labels.map { Target.Label(name: $0.name, value: Redaction.text($0.value)) }
+            let labels = item.labels.labels.map { Target.Label(name: $0.name, value: $0.value) }
             targets.append(Target(name: item.name, address: item.address, probe: probe, labels: labels))
         }
         let list = TargetList(targets)

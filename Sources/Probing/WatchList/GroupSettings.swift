@@ -53,10 +53,11 @@ struct GroupSettings {
         for entry in entries {
             switch entry.value.content {
             case .text(let text) where !text.isEmpty:
-                // Labels with two underscores are not shown, and the probe needs its path as written.
-                let shown = entry.key.hasPrefix("__") ? text : Redaction.text(text)
-                if shown != text { notes.warn(entry.place, "the label \(entry.key.quoted) has credentials, which are masked") }
-                texts[entry.key] = Text(text: shown, place: entry.place)
+                // Masking would change released label values, and make an unchanged file count as a new list after an upgrade.
+                if !entry.key.hasPrefix("__"), Redaction.text(text) != text {
+                    notes.warn(entry.place, "the label \(entry.key.quoted) seems to have credentials, and labels are published as written")
+                }
+                texts[entry.key] = Text(text: text, place: entry.place)
             case .text, .nothing: texts[entry.key] = nil
             case .list, .map:
                 notes.refuse(entry.value.place, "the label \(entry.key.quoted) has several values; allowed: one text")

@@ -7,7 +7,9 @@ public enum Redaction {
     private static let schemeEnd = Array("://".utf8)
     private static let (at, colon, equals) = (UInt8(ascii: "@"), UInt8(ascii: ":"), UInt8(ascii: "="))
     private static let secretNames = ["key", "pass", "pw", "pwd", "auth", "sig", "jwt"]
-    private static let secretSuffixes = ["token", "secret", "password", "passwd", "signature", "credential", "apikey", "_key", "-key"]
+    private static let secretSuffixes = [
+        "token", "secret", "password", "passwd", "signature", "credential", "apikey", "accesskey", "secretkey", "_key", "-key",
+    ]
 
     /// Masks the credentials of well-formed URLs anywhere in a text: user and password, and query parameters such as `token`.
     ///
