@@ -103,8 +103,8 @@ let otherTargets: [Target] = [
     .testTarget(
         name: "ClusterTransportTests",
         dependencies: [
-            "Certificates", "ClusterHarness", "ClusterTransport", "NodeReplica", "RaftCore", "TestTraits", "WireFormat", logging,
-            nioConcurrencyHelpers, nioCore, nioPosix, nioSSL,
+            "Certificates", "ClusterHarness", "ClusterTransport", "NodeReplica", "RaftCore", "TestSupport", "TestTraits", "WireFormat",
+            logging, nioConcurrencyHelpers, nioCore, nioPosix, nioSSL,
         ], path: "Tests/Consensus/ClusterTransportTests", swiftSettings: strict),
     .testTarget(
         name: "LogStorageTests", dependencies: ["ClusterHealth", "FaultyFileSystem", "LogStorage", "RaftCore", "WireFormat", "Zlib", grdb],
@@ -131,7 +131,7 @@ let otherTargets: [Target] = [
     .target(
         name: "WatchList", dependencies: ["ClusterHealth", "Redaction", yams], path: "Sources/Probing/WatchList", swiftSettings: strict),
     .testTarget(
-        name: "TargetProbesTests", dependencies: ["Certificates", "ClusterHealth", "RaftCore", "TargetProbes"],
+        name: "TargetProbesTests", dependencies: ["Certificates", "ClusterHealth", "RaftCore", "TargetProbes", "TestSupport"],
         path: "Tests/Probing/TargetProbesTests", swiftSettings: strict),
     .testTarget(
         name: "WatchListTests", dependencies: ["ClusterHealth", "WatchList"], path: "Tests/Probing/WatchListTests", swiftSettings: strict),
@@ -157,8 +157,8 @@ let otherTargets: [Target] = [
             "Exposition", "MetricsServer", "TestSupport", "Zlib", logging, nioConcurrencyHelpers, nioCore, nioPosix, serviceLifecycle,
         ], path: "Tests/Web/MetricsServerTests", swiftSettings: strict),
     .testTarget(
-        name: "StatusPageTests", dependencies: ["ClusterHarness", "StatusDocuments", "StatusPage"], path: "Tests/Web/StatusPageTests",
-        swiftSettings: strict),
+        name: "StatusPageTests", dependencies: ["ClusterHarness", "StatusDocuments", "StatusPage", "TestSupport"],
+        path: "Tests/Web/StatusPageTests", swiftSettings: strict),
     .testTarget(
         name: "WebSecurityTests", dependencies: ["ExporterConfiguration", "WebSecurity"], path: "Tests/Web/WebSecurityTests",
         swiftSettings: strict),

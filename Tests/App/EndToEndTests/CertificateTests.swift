@@ -1,5 +1,6 @@
 import ClusterHarness
 import Foundation
+import TestSupport
 import Testing
 
 extension EndToEnd {
@@ -37,7 +38,7 @@ extension EndToEnd {
             return Int(((expiry - Date().timeIntervalSince1970) / 86_400).rounded())
         }
 
-        @Test func theyAgreeElectAnewAndTakeInAnother() async throws {
+        @Test(.needs("openssl")) func theyAgreeElectAnewAndTakeInAnother() async throws {
             try await withCertifiedCluster { cluster in
                 try await cluster.startAll()
                 for (node, days) in zip(cluster.nodes, [11, 12, 13]) { #expect(try await daysLeft(node) == days) }
@@ -62,7 +63,7 @@ extension EndToEnd {
             }
         }
 
-        @Test func aReplacedMemberGetsItsVoteByItselfAndTheOperatorIsToldSo() async throws {
+        @Test(.needs("openssl")) func aReplacedMemberGetsItsVoteByItselfAndTheOperatorIsToldSo() async throws {
             try await withCertifiedCluster { cluster in
                 try await cluster.startAll()
                 let leader = try await cluster.leader()
@@ -83,7 +84,7 @@ extension EndToEnd {
         }
 
         /// As a user does it: two commands, the printed flags, and OpenSSL's opinion of the files.
-        @Test func theProgramsOwnCertificatesFormACluster() async throws {
+        @Test(.needs("openssl")) func theProgramsOwnCertificatesFormACluster() async throws {
             let folder = try TemporaryFolder.make()
             defer { try? FileManager.default.removeItem(atPath: folder) }
             var settings = try HarnessCluster.Settings(count: 3)
@@ -114,7 +115,7 @@ extension EndToEnd {
             for node in cluster.nodes { #expect(try await daysLeft(node) == 365) }
         }
 
-        @Test func aRenewedCertificateIsPickedUpWithoutARestart() async throws {
+        @Test(.needs("openssl")) func aRenewedCertificateIsPickedUpWithoutARestart() async throws {
             let certificates = try CertificateFolder()
             try certificates.makeAuthority("ours")
             var settings = try HarnessCluster.Settings(count: 1)
@@ -130,7 +131,7 @@ extension EndToEnd {
             withExtendedLifetime(certificates) {}
         }
 
-        @Test func aStrangersCertificateGetsNobodyIn() async throws {
+        @Test(.needs("openssl")) func aStrangersCertificateGetsNobodyIn() async throws {
             try await withCertifiedCluster(by: ["d": "theirs"]) { cluster in
                 try await cluster.startAll()
                 let newcomer = cluster.node("d")

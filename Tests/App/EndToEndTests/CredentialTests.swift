@@ -1,5 +1,6 @@
 import ClusterHarness
 import Foundation
+import TestSupport
 import Testing
 
 extension EndToEnd {
@@ -26,7 +27,7 @@ extension EndToEnd {
             }
         }
 
-        @Test func aRunningNodeShowsNone() async throws {
+        @Test(.needs("/usr/bin/curl")) func aRunningNodeShowsNone() async throws {
             // Responds with 503 only to a probe that still has its token.
             let server = try LocalListener { connection in
                 let hasToken = String(decoding: LocalListener.receive(from: connection), as: UTF8.self).contains("?token=hunter ")

@@ -1,11 +1,12 @@
 import ClusterHarness
 import Foundation
+import TestSupport
 import Testing
 
 extension EndToEnd {
     /// A node's ports among clients that hold connections and want nothing.
     @Suite(.serialized) struct Crowds {
-        @Test func aRealPrometheusMissesNoScrapeBeside400SlowClients() async throws {
+        @Test(.needs("/usr/bin/prometheus")) func aRealPrometheusMissesNoScrapeBeside400SlowClients() async throws {
             try await withCluster(of: 1) { cluster in
                 try await cluster.startAll()
                 let node = cluster.nodes[0]

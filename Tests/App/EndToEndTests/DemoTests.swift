@@ -1,13 +1,14 @@
 import ClusterHarness
 import Foundation
 import Glibc
+import TestSupport
 import TestTraits
 import Testing
 
 extension EndToEnd {
     /// `make demo`'s own program, in a terminal.
     @Suite(.serialized) struct Demo {
-        @Test func theLeaderIsKilledStartedAgainByEnterAndCtrlCEndsAll() async throws {
+        @Test(.needs("script")) func theLeaderIsKilledStartedAgainByEnterAndCtrlCEndsAll() async throws {
             try await withDemo { terminal in
                 try await terminal.shows("Open the leader's page: http://127.0.0.1:")
                 try await terminal.shows("All 3 members are up.")
@@ -25,7 +26,7 @@ extension EndToEnd {
             }
         }
 
-        @Test func aKeyBreaksARackOfWatchedServersAndEnterMendsIt() async throws {
+        @Test(.needs("script")) func aKeyBreaksARackOfWatchedServersAndEnterMendsIt() async throws {
             try await withDemo("--watch") { terminal in
                 try await terminal.shows("200 targets: 200 up")
                 try terminal.type("7")
@@ -44,7 +45,7 @@ extension EndToEnd {
 
 /// All that the demo can do, without a terminal. It only waits, beside the other tests.
 @Suite(.ownThreads) struct WholeDemoTests {
-    @Test func withoutATerminalItEndsByItselfAndTellsWhatHappened() async throws {
+    @Test(.needs("prometheus", "prometheus-alertmanager")) func withoutATerminalItEndsByItselfAndTellsWhatHappened() async throws {
         let folder = try TemporaryFolder.make()
         defer { try? FileManager.default.removeItem(atPath: folder) }
         let port = try FreePorts.take(1)[0]
@@ -71,7 +72,7 @@ extension EndToEnd {
     }
 
     /// With the bundled rules and the bundled example for Alertmanager, at their own pace.
-    @Test func aRackThatBreaksIsOneNotificationThatNamesIt() async throws {
+    @Test(.needs("script")) func aRackThatBreaksIsOneNotificationThatNamesIt() async throws {
         let port = try FreePorts.take(1)[0]
         try await withDemo("--watch --prometheus --prometheus-port \(port)") { terminal in
             try await terminal.shows("200 targets: 200 up")

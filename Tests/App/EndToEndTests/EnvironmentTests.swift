@@ -1,6 +1,7 @@
 import ClusterHarness
 import Foundation
 import Glibc
+import TestSupport
 import Testing
 
 extension EndToEnd {
@@ -48,7 +49,7 @@ extension EndToEnd {
             }
         }
 
-        @Test func aCheckOfTheConfigurationFindsWhatAStartWould() async throws {
+        @Test(.needs("openssl")) func aCheckOfTheConfigurationFindsWhatAStartWould() async throws {
             try await withCluster(of: 1) { cluster in
                 let node = cluster.nodes[0]
                 let certificates = try CertificateFolder()
@@ -78,7 +79,7 @@ extension EndToEnd {
 
 extension EndToEnd.Environment {
     /// Each row would otherwise end the start, or worse, not end it.
-    @Test func aStartRefusesWhatACheckFindsInTheSameWords() async throws {
+    @Test(.needs("openssl")) func aStartRefusesWhatACheckFindsInTheSameWords() async throws {
         try await withCluster(of: 1) { cluster in
             let node = cluster.nodes[0]
             let certificates = try CertificateFolder()

@@ -2,6 +2,7 @@ import ClusterHarness
 import Foundation
 import RaftCore
 import StatusDocuments
+import TestSupport
 import Testing
 import WireFormat
 
@@ -27,7 +28,7 @@ extension EndToEnd {
             }
         }
 
-        @Test func everyCertificateThatIsRefusedHasItsReason() async throws {
+        @Test(.needs("/usr/bin/openssl", "openssl")) func everyCertificateThatIsRefusedHasItsReason() async throws {
             let certificates = try CertificateFolder()
             for name in ["ours", "theirs"] { try certificates.makeAuthority(name) }
             let own = try certificates.issue("a", uri: "quorum://test/node/a", by: "ours")

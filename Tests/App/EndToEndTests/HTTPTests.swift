@@ -1,5 +1,6 @@
 import ClusterHarness
 import Foundation
+import TestSupport
 import Testing
 
 extension EndToEnd {
@@ -52,7 +53,7 @@ extension EndToEnd {
             }
         }
 
-        @Test func promtoolAcceptsTheScrapeOfEveryNodeAndNoSeriesComesTwice() async throws {
+        @Test(.needs("/usr/bin/promtool")) func promtoolAcceptsTheScrapeOfEveryNodeAndNoSeriesComesTwice() async throws {
             try await withCluster(of: 3) { cluster in
                 try await cluster.startAll()
                 for node in cluster.nodes {

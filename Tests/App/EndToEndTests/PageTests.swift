@@ -1,11 +1,12 @@
 import ClusterHarness
 import Foundation
+import TestSupport
 import Testing
 
 extension EndToEnd {
     /// The status page of real nodes in a real browser, and the API that it reads.
     @Suite(.serialized) struct Page {
-        @Test func thePageSaysTheSameOnEveryNodeWhetherAllIsWellOrNot() async throws {
+        @Test(.needs("/usr/bin/chromium")) func thePageSaysTheSameOnEveryNodeWhetherAllIsWellOrNot() async throws {
             try await withCluster(of: 3) { cluster in
                 try await cluster.startAll()
                 let leader = try await cluster.leader()
@@ -27,7 +28,7 @@ extension EndToEnd {
             }
         }
 
-        @Test func everyNodeAnswersWithItsViewWhenNoProofIsAskedFor() async throws {
+        @Test(.needs("/usr/bin/chromium")) func everyNodeAnswersWithItsViewWhenNoProofIsAskedFor() async throws {
             try await withCluster(of: 3) { cluster in
                 try await cluster.startAll()
                 let leader = try await cluster.leader()

@@ -2,12 +2,14 @@ import ClusterHarness
 import Foundation
 import Glibc
 import ScrapeHistory
+import TestSupport
 import Testing
 
 extension EndToEnd {
     /// The bundled configuration, rules and routes, with a real Prometheus and a real Alertmanager.
     @Suite struct Alerting {
-        @Test func eachProblemIsOneNotification() async throws {
+        @Test(.needs("/usr/bin/curl", "/usr/bin/prometheus", "/usr/bin/prometheus-alertmanager", "/usr/bin/python3"))
+        func eachProblemIsOneNotification() async throws {
             try await withWatchedTrio { cluster, _ in
                 let alertmanager = try await AlertmanagerServer(in: cluster.folder)
                 defer { alertmanager.stop() }
@@ -37,7 +39,7 @@ extension EndToEnd {
             }
         }
 
-        @Test func aDeadLeaderIsOneAlertThatSurvivesLeaderChangesAndEndsOnce() async throws {
+        @Test(.needs("/usr/bin/prometheus")) func aDeadLeaderIsOneAlertThatSurvivesLeaderChangesAndEndsOnce() async throws {
             try await withWatchedTrio { cluster, watch in
                 let prometheus = try await PrometheusServer(cluster)
                 defer { prometheus.stop() }
@@ -70,7 +72,9 @@ extension EndToEnd {
         }
 
         /// `make test-notifications`: the rules as they are, at three scrape intervals at once. It takes six minutes.
-        @Test(.enabled(if: ProcessInfo.processInfo.environment["QUORUM_MEASURE_NOTIFICATIONS"] != nil))
+        @Test(
+            .needs("/usr/bin/curl", "/usr/bin/prometheus", "/usr/bin/prometheus-alertmanager", "/usr/bin/python3"),
+            .enabled(if: ProcessInfo.processInfo.environment["QUORUM_MEASURE_NOTIFICATIONS"] != nil))
         func aNotificationArrivesWithin90Seconds() async throws {
             let intervals = [5, 15, 30]
             let limit = Duration.seconds(90)
@@ -167,7 +171,8 @@ extension EndToEnd {
 
     /// The bundled routes, with alerts that no cluster has to cause.
     @Suite struct Routing {
-        @Test func severityDecidesWhoIsNotifiedAndNothingWaitsBehindAnOlderProblem() async throws {
+        @Test(.needs("/usr/bin/curl", "/usr/bin/prometheus-alertmanager", "/usr/bin/python3"))
+        func severityDecidesWhoIsNotifiedAndNothingWaitsBehindAnOlderProblem() async throws {
             let folder = try TemporaryFolder.make()
             defer { try? FileManager.default.removeItem(atPath: folder) }
             let alertmanager = try await AlertmanagerServer(in: folder)

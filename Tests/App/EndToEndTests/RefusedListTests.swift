@@ -1,10 +1,11 @@
 import ClusterHarness
 import Foundation
+import TestSupport
 import Testing
 
 extension EndToEnd {
     @Suite struct RefusedList {
-        @Test func itIsAWarningWithFileAndLineUntilItIsCorrected() async throws {
+        @Test(.needs("/usr/bin/chromium")) func itIsAWarningWithFileAndLineUntilItIsCorrected() async throws {
             try await withCluster(of: 2) { cluster in
                 let (node, path) = (cluster.node("a"), cluster.folder + "/targets.yml")
                 let good = "- targets: ['127.0.0.1:\(node.webPort)']\n"

@@ -1,6 +1,7 @@
 import ClusterHarness
 import Foundation
 import Glibc
+import TestSupport
 import Testing
 
 extension EndToEnd {
@@ -46,7 +47,9 @@ extension EndToEnd {
         }
 
         /// Every file that a node reads, with a web port and members' connections that speak TLS.
-        @Test func aReloadNamesTheFileThatCannotBeUsedAndSucceedsOnceItIsRepaired() async throws {
+        @Test(.needs("/usr/bin/curl", "/usr/bin/openssl", "openssl")) func aReloadNamesTheFileThatCannotBeUsedAndSucceedsOnceItIsRepaired()
+            async throws
+        {
             let certificates = try CertificateFolder()
             try certificates.makeAuthority("ours")
             func issueAll() throws -> (member: CertificateFolder.Files, web: CertificateFolder.Files) {

@@ -1,5 +1,6 @@
 import ClusterHarness
 import Foundation
+import TestSupport
 import Testing
 
 extension EndToEnd {
@@ -9,7 +10,9 @@ extension EndToEnd {
         private static let secret = "$2y$10$abcdefghijklmnopqrstuuqflPDzB6gcMhKa1rZqKiun2YGL5sa2u"
         private static let other = "$2y$04$abcdefghijklmnopqrstuu0HtfOlPbTiymk5tcV.3TsFPDd3SYZqu"
 
-        @Test func aRealPrometheusScrapesWithCertificateAndPassword() async throws {
+        @Test(.needs("/usr/bin/curl", "/usr/bin/prometheus", "openssl")) func aRealPrometheusScrapesWithCertificateAndPassword()
+            async throws
+        {
             try await withCluster(of: 1) { cluster in
                 let certificates = try CertificateFolder()
                 try certificates.makeAuthority("web")

@@ -1,11 +1,12 @@
 import ClusterHarness
 import Foundation
+import TestSupport
 import Testing
 
 extension EndToEnd {
     @Suite struct ServiceDiscovery {
         /// Prometheus asks only a. The others share a proxy, and no two nodes have the same telemetry path.
-        @Test func prometheusScrapesEachNodeAtItsOwnPath() async throws {
+        @Test(.needs("/usr/bin/prometheus")) func prometheusScrapesEachNodeAtItsOwnPath() async throws {
             try await withCluster(of: 3) { cluster in
                 let (a, b, c) = (cluster.node("a"), cluster.node("b"), cluster.node("c"))
                 let proxy = try proxy(["/b": b.webPort, "/node%20c": c.webPort])

@@ -1,5 +1,6 @@
 import ClusterHarness
 import ScrapeHistory
+import TestSupport
 import Testing
 
 extension EndToEnd {
@@ -35,7 +36,7 @@ extension EndToEnd {
             }
         }
 
-        @Test func aFollowerWhoseDiskHangsIsDegradedAndTheOthersGoOn() async throws {
+        @Test(.needs("mkfs.ext4")) func aFollowerWhoseDiskHangsIsDegradedAndTheOthersGoOn() async throws {
             try await withFreezableTrio { cluster, disks, _ in
                 let leader = try await cluster.leader()
                 let victim = cluster.nodes(except: leader)[0]
@@ -58,7 +59,7 @@ extension EndToEnd {
             }
         }
 
-        @Test func aLeaderWhoseDiskHangsHandsOver() async throws {
+        @Test(.needs("mkfs.ext4")) func aLeaderWhoseDiskHangsHandsOver() async throws {
             try await withFreezableTrio { cluster, disks, watch in
                 let leader = try await cluster.leader()
                 let disk = try #require(disks[leader.name])

@@ -3,6 +3,7 @@ import ExporterConfiguration
 import Foundation
 import Glibc
 import ScrapeHistory
+import TestSupport
 import Testing
 
 extension EndToEnd {
@@ -138,7 +139,7 @@ extension EndToEnd {
         }
 
         /// Every option that names a file or a folder, with a place where there can be none.
-        @Test func anOptionWhoseFileCannotBeUsedEndsTheStartWithItsPath() async throws {
+        @Test(.needs("openssl")) func anOptionWhoseFileCannotBeUsedEndsTheStartWithItsPath() async throws {
             let certificates = try CertificateFolder()
             try certificates.makeAuthority("ours")
             let files = try certificates.issue("a", uri: "quorum://test/node/a", by: "ours")

@@ -3,6 +3,7 @@ import NIOConcurrencyHelpers
 import NIOCore
 import NodeReplica
 import RaftCore
+import TestSupport
 import TestTraits
 import Testing
 import WireFormat
@@ -35,7 +36,7 @@ import WireFormat
     }
 
     /// The system closes its sockets. Nothing says goodbye in TLS then.
-    @Test func `the end of a process that used TLS is told at once`() async throws {
+    @Test(.needs("openssl")) func `the end of a process that used TLS is told at once`() async throws {
         let fixture = try CertificateFolder()
         try fixture.makeAuthority("authority")
         var timing = TestNode.fastTiming

@@ -5,6 +5,7 @@ import Foundation
 import NIOCore
 import NodeReplica
 import RaftCore
+import TestSupport
 import TestTraits
 import Testing
 import WireFormat
@@ -29,6 +30,7 @@ import WireFormat
     }
 
     @Test(
+        .needs("openssl"),
         "A peer has to show the certificate of the member that it says it is",
         arguments: [
             ("quorum://test/node/b", true), ("quorum://test/node/c", false), ("quorum://other/node/b", false),
@@ -56,7 +58,9 @@ import WireFormat
         try await server.close()
     }
 
-    @Test func `a member with a certificate of an intermediate authority reaches the others, and they reach it`() async throws {
+    @Test(.needs("openssl")) func `a member with a certificate of an intermediate authority reaches the others, and they reach it`()
+        async throws
+    {
         try fixture.makeAuthority("below", signedBy: "authority")
         let issued = try fixture.member("b", by: "below")
         try fixture.join(["b", "below"], as: "b")
@@ -74,7 +78,7 @@ import WireFormat
     }
 
     /// The fixture's authorities have 30 days.
-    @Test func `a certificate ends with the intermediate authority that it comes from`() throws {
+    @Test(.needs("openssl")) func `a certificate ends with the intermediate authority that it comes from`() throws {
         try fixture.makeAuthority("below", signedBy: "authority")
         var files = try fixture.member("b", by: "below", days: 90)
         try fixture.join(["b", "below"], as: "b")
@@ -87,7 +91,7 @@ import WireFormat
     }
 
     /// So the certificates of all members can be replaced one after the other.
-    @Test func `an authority that is added while a node runs is trusted from then on`() async throws {
+    @Test(.needs("openssl")) func `an authority that is added while a node runs is trusted from then on`() async throws {
         try fixture.makeAuthority("next")
         try fixture.join(["authority"], as: "own")
         try fixture.join(["authority", "next"], as: "both")
@@ -103,7 +107,7 @@ import WireFormat
         await TestNode.shutdown([a, b])
     }
 
-    @Test func `the words for a failed handshake say whose certificate is at fault`() async throws {
+    @Test(.needs("openssl")) func `the words for a failed handshake say whose certificate is at fault`() async throws {
         try fixture.makeAuthority("stranger")
         let own = try fixture.member("a")
         let foreign = try fixture.member("b", by: "stranger")
@@ -123,7 +127,7 @@ import WireFormat
         }
     }
 
-    @Test func `an expired certificate is refused, and both sides say whose it is`() async throws {
+    @Test(.needs("openssl")) func `an expired certificate is refused, and both sides say whose it is`() async throws {
         let day: Int64 = 86_400
         let now = Int64(Date().timeIntervalSince1970)
         let authority = try CertificateAuthority(cluster: "test", days: 100, now: now - 50 * day)

@@ -7,6 +7,7 @@ import NIOPosix
 import NIOSSL
 import NodeReplica
 import RaftCore
+import TestSupport
 import TestTraits
 import Testing
 import WireFormat
@@ -21,7 +22,7 @@ import WireFormat
         right = try fixture.security("a", uri: "quorum://test/node/a", by: "authority")
     }
 
-    @Test func `members with certificates of one authority exchange frames`() async throws {
+    @Test(.needs("openssl")) func `members with certificates of one authority exchange frames`() async throws {
         let fixture = fixture
         let securities = ["a": right, "b": try fixture.security("b", uri: "quorum://test/node/b", by: "authority")]
         let nodes = try await TestNode.cluster(of: 2) { securities[$0] ?? .plaintext(beyondLoopback: false) }
@@ -36,7 +37,7 @@ import WireFormat
         await TestNode.shutdown(nodes)
     }
 
-    @Test func `certificates of the program's own authority let members talk, and clients not`() async throws {
+    @Test(.needs("openssl")) func `certificates of the program's own authority let members talk, and clients not`() async throws {
         let folder = try TemporaryFolder.make()
         defer { try? FileManager.default.removeItem(atPath: folder) }
         let now = Int64(Date().timeIntervalSince1970)
@@ -78,7 +79,7 @@ import WireFormat
         nodes.allSatisfy { node in !node.events.all.contains { if case .linkOpened = $0 { true } else { false } } }
     }
 
-    @Test func `a certificate of another authority is refused`() async throws {
+    @Test(.needs("openssl")) func `a certificate of another authority is refused`() async throws {
         try fixture.makeAuthority("stranger")
         // It trusts the right authority, so that only its own certificate is at fault.
         let nodes = try await meet(try fixture.security("b", uri: "quorum://test/node/b", by: "stranger", trusting: "authority"))
@@ -87,7 +88,7 @@ import WireFormat
         await TestNode.shutdown(nodes)
     }
 
-    @Test func `a server whose authority is not trusted is refused by the dialler`() async throws {
+    @Test(.needs("openssl")) func `a server whose authority is not trusted is refused by the dialler`() async throws {
         try fixture.makeAuthority("stranger")
         let nodes = try await meet(try fixture.security("b", uri: "quorum://test/node/b", by: "authority", trusting: "stranger"))
         try await nodes[1].awaitRejection(.certificate)
@@ -96,6 +97,7 @@ import WireFormat
     }
 
     @Test(
+        .needs("openssl"),
         "A certificate that speaks for somebody else is refused",
         arguments: [
             "quorum://test/node/c", "quorum://other/node/b", "quorum://test/agent/b", "quorum://test/node/b/x", "https://test/node/b",
@@ -117,7 +119,7 @@ import WireFormat
         await TestNode.shutdown([a])
     }
 
-    @Test func `a dialler without a certificate is refused`() async throws {
+    @Test(.needs("openssl")) func `a dialler without a certificate is refused`() async throws {
         let a = try TestNode(hello: TestNode.hello("a", incarnation: 1), security: right)
         let address = try await a.start().address
         guard case .mutualTLS(let files) = right else { return }
@@ -127,7 +129,7 @@ import WireFormat
         await TestNode.shutdown([a])
     }
 
-    @Test func `plaintext against TLS is refused, in both directions`() async throws {
+    @Test(.needs("openssl")) func `plaintext against TLS is refused, in both directions`() async throws {
         let nodes = try await meet(.plaintext(beyondLoopback: false))
         try await nodes[0].awaitRejection(.plaintext)
         try await nodes[1].events.await("told what is missing") {
@@ -145,7 +147,7 @@ import WireFormat
         await TestNode.shutdown(nodes)
     }
 
-    @Test func `renewed certificates are used for new connections, and those that stand go on`() async throws {
+    @Test(.needs("openssl")) func `renewed certificates are used for new connections, and those that stand go on`() async throws {
         let securities = ["a": right, "b": try fixture.security("b", uri: "quorum://test/node/b", by: "authority")]
         let nodes = try await TestNode.cluster(of: 2) { securities[$0] ?? .plaintext(beyondLoopback: false) }
         for node in nodes { _ = try await node.awaitOpen(.outbound, to: nodes.first { $0 !== node } ?? node) }
@@ -176,7 +178,7 @@ import WireFormat
         await TestNode.shutdown(nodes + [c])
     }
 
-    @Test func `files that are broken when they are read again leave the former ones in force`() async throws {
+    @Test(.needs("openssl")) func `files that are broken when they are read again leave the former ones in force`() async throws {
         let a = try TestNode(hello: TestNode.hello("a", incarnation: 1), security: right)
         let b = try TestNode(
             hello: TestNode.hello("b", incarnation: 2), security: try fixture.security("b", uri: "quorum://test/node/b", by: "authority"))
@@ -205,7 +207,7 @@ import WireFormat
     }
 
     /// Each of them fits its key and speaks for this member.
-    @Test func `a renewed certificate that the others would refuse is not taken`() async throws {
+    @Test(.needs("openssl")) func `a renewed certificate that the others would refuse is not taken`() async throws {
         let a = try TestNode(hello: TestNode.hello("a", incarnation: 1), security: right)
         let before = a.transport.certificateExpirySeconds
         try fixture.makeAuthority("stranger")
@@ -217,7 +219,7 @@ import WireFormat
         await TestNode.shutdown([a])
     }
 
-    @Test func `the end that counts is the authority's when it comes first`() async throws {
+    @Test(.needs("openssl")) func `the end that counts is the authority's when it comes first`() async throws {
         let a = try TestNode(
             hello: TestNode.hello("a", incarnation: 1),
             security: try fixture.security("a", uri: "quorum://test/node/a", by: "authority", days: 90))
@@ -234,7 +236,7 @@ import WireFormat
         await TestNode.shutdown([a, b])
     }
 
-    @Test func `a stranger that says nothing is cut off`() async throws {
+    @Test(.needs("openssl")) func `a stranger that says nothing is cut off`() async throws {
         let a = try TestNode(hello: TestNode.hello("a", incarnation: 1), security: right, timing: TestNode.impatientTiming)
         let stranger = try await RawPeer.dial(try await a.start().address, saying: [])
         try await a.awaitRejection(.helloTimeout)
@@ -242,7 +244,7 @@ import WireFormat
         await TestNode.shutdown([a])
     }
 
-    @Test func `each file that cannot be used is named with what is wrong with it`() throws {
+    @Test(.needs("openssl")) func `each file that cannot be used is named with what is wrong with it`() throws {
         let (files, other) = (try fixture.member("a"), try fixture.member("z"))
         let locked = files.key + ".locked"
         try SystemCommand.run(["openssl", "ec", "-aes256", "-passout", "pass:secret", "-in", files.key, "-out", locked])
@@ -265,7 +267,7 @@ import WireFormat
         }
     }
 
-    @Test func `files that cannot be used are named`() throws {
+    @Test(.needs("openssl")) func `files that cannot be used are named`() throws {
         guard case .mutualTLS(var files) = right else { return }
         let hello = TestNode.hello("a", incarnation: 1)
         let elsewhere = TestNode.hello("z", incarnation: 1)

@@ -140,7 +140,7 @@ struct RuleMutantTests {
     ]
 
     /// All at once: each has a name of its own, and is judged as if it were ours.
-    @Test func naiveAlertsAreCaught() throws {
+    @Test(.needs("promtool")) func naiveAlertsAreCaught() throws {
         let records = try RulesFile.ours().rules.filter { $0.kind == "record" }
         let stood = RuleMutantTests.alerts.enumerated().map { at, mutant in
             let fields = mutant.hold.map { ["for": $0] } ?? [:]
@@ -159,7 +159,7 @@ struct RuleMutantTests {
         }
     }
 
-    @Test("a naive record is caught", arguments: records)
+    @Test(.needs("promtool"), "a naive record is caught", arguments: records)
     func aNaiveRecordIsCaught(mutant: Mutant) throws {
         var rules = try RulesFile.ours().rules
         let at = try #require(rules.firstIndex { $0.name == mutant.rule }, "no rule \(mutant.rule)")

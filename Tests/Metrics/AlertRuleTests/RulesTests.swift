@@ -2,7 +2,7 @@ import TestSupport
 import Testing
 
 struct RulesTests {
-    @Test func promtoolAcceptsTheConfigurationAndItsRules() throws {
+    @Test(.needs("promtool")) func promtoolAcceptsTheConfigurationAndItsRules() throws {
         let configuration = try Promtool.run(["check", "config", "prometheus.yml"])
         #expect(configuration.succeeded, "\(configuration.output)")
         let rules = try Promtool.run(["check", "rules", "rules/quorum.rules.yml"])
@@ -41,7 +41,7 @@ struct RulesTests {
     }
 
     /// The texts of the alerts ask Prometheus, too.
-    @Test func everyQueryInTheTextsIsUnderstood() throws {
+    @Test(.needs("promtool")) func everyQueryInTheTextsIsUnderstood() throws {
         let catalog = CatalogNames.ours
         let file = try RulesFile.ours()
         var queries: [String] = []

@@ -4,7 +4,9 @@ import Testing
 
 struct ServerNotificationTests {
     /// With a real Prometheus and a real Alertmanager; the nodes are made up.
-    @Test(.timeLimit(.minutes(5)), arguments: ["rack", "owners", "released-routing"])
+    @Test(
+        .needs("prometheus", "prometheus-alertmanager", "python3"), .timeLimit(.minutes(5)),
+        arguments: ["rack", "owners", "released-routing"])
     func eachOwnerGetsOneGroupForEachIncident(story: String) throws {
         let process = Process()
         let pipe = Pipe()

@@ -1,6 +1,7 @@
 import Exposition
 import Foundation
 import MetricCatalog
+import TestSupport
 import Testing
 
 /// Whole scrapes of fixed facts, byte for byte. `QUORUM_WRITE_GOLDEN=1 swift test …` writes them anew, for a diff to be read.
@@ -25,16 +26,18 @@ import Testing
         try expect(TextFormat.text.render(families), isGolden: "newcomer.text")
     }
 
-    @Test(arguments: ["leader.text", "newcomer.text", "watching.text"])
+    @Test(.needs("promtool"), arguments: ["leader.text", "newcomer.text", "watching.text"])
     func `promtool accepts the scrape without a complaint`(name: String) throws {
         let answer = try promtoolCheck(try golden(name))
         #expect(answer.status == 0 && answer.output.isEmpty, "\(answer.output)")
     }
 
-    @Test(arguments: [
-        "# HELP quorum_things Things\n# TYPE quorum_things counter\nquorum_things 1\n",
-        "# TYPE quorum_a gauge\nquorum_a 1\n", "quorum_a{member=\"un\"escaped\"} 1\n",
-    ])
+    @Test(
+        .needs("promtool"),
+        arguments: [
+            "# HELP quorum_things Things\n# TYPE quorum_things counter\nquorum_things 1\n",
+            "# TYPE quorum_a gauge\nquorum_a 1\n", "quorum_a{member=\"un\"escaped\"} 1\n",
+        ])
     func `promtool would complain`(scrape: String) throws {
         #expect(try promtoolCheck(Array(scrape.utf8)).status != 0)
     }

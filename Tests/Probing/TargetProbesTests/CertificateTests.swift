@@ -2,6 +2,7 @@ import Certificates
 import ClusterHealth
 import Foundation
 import TargetProbes
+import TestSupport
 import Testing
 
 /// Targets behind TLS, served by the `openssl` program.
@@ -62,14 +63,14 @@ import Testing
         return (problem, end)
     }
 
-    @Test func aPageBehindAValidCertificateIsReachedAndItsEndIsKnown() async throws {
+    @Test(.needs("/usr/bin/openssl", "openssl")) func aPageBehindAValidCertificateIsReachedAndItsEndIsKnown() async throws {
         let (problem, end) = try await verdict(ofServerFor: "127.0.0.1", trusting: authority)
         #expect(problem == nil)
         #expect(end == CertificateTests.now + 30 * 86_400)
     }
 
     /// The server may have a new certificate by then, which only other places see.
-    @Test func anEndThatWasNotSeenForSomeTimeIsForgotten() async throws {
+    @Test(.needs("/usr/bin/openssl", "openssl")) func anEndThatWasNotSeenForSomeTimeIsForgotten() async throws {
         let (_, end) = try await verdict(ofServerFor: "127.0.0.1", trusting: authority) { place, server in
             kill(server, SIGSTOP)
             _ = try await place.report { _ in place.loop.measurements.certificateEnd(of: TargetID(1)) == nil }
@@ -77,12 +78,14 @@ import Testing
         #expect(end != nil)
     }
 
-    @Test func aServerWithANameHasToProveThatName() async throws {
+    @Test(.needs("/usr/bin/openssl", "openssl")) func aServerWithANameHasToProveThatName() async throws {
         #expect(try await verdict(ofServerFor: "localhost", at: "localhost", trusting: authority).problem == nil)
     }
 
     /// As on machines at home: each has its own, and the list of authorities holds them all.
-    @Test(arguments: ["ED25519", "EC -pkeyopt ec_paramgen_curve:P-521", "RSA -pkeyopt rsa_keygen_bits:2048"])
+    @Test(
+        .needs("/usr/bin/openssl", "openssl"),
+        arguments: ["ED25519", "EC -pkeyopt ec_paramgen_curve:P-521", "RSA -pkeyopt rsa_keygen_bits:2048"])
     func aCertificateThatSignsItselfIsTrustedWhenItIsInstalled(key: String) async throws {
         for name in ["other", "certificate"] {
             let maker = Process()
@@ -102,19 +105,19 @@ import Testing
         #expect(problem == nil)
     }
 
-    @Test func aCertificateForAnotherNameIsNamed() async throws {
+    @Test(.needs("/usr/bin/openssl", "openssl")) func aCertificateForAnotherNameIsNamed() async throws {
         let (problem, end) = try await verdict(ofServerFor: "other.example", at: "localhost", trusting: authority)
         #expect(problem == TargetProblem(.certificate))
         #expect(end == CertificateTests.now + 30 * 86_400)
     }
 
-    @Test func aCertificateForAnotherHostIsNamed() async throws {
+    @Test(.needs("/usr/bin/openssl", "openssl")) func aCertificateForAnotherHostIsNamed() async throws {
         let (problem, end) = try await verdict(ofServerFor: "other.example", trusting: authority)
         #expect(problem == TargetProblem(.certificate))
         #expect(end == CertificateTests.now + 30 * 86_400, "also when it is refused")
     }
 
-    @Test func aCertificateOfAnotherAuthorityIsNamed() async throws {
+    @Test(.needs("/usr/bin/openssl", "openssl")) func aCertificateOfAnotherAuthorityIsNamed() async throws {
         let other = try CertificateAuthority(cluster: "other", days: 365, now: CertificateTests.now)
         #expect(try await verdict(ofServerFor: "127.0.0.1", trusting: other).problem == TargetProblem(.certificate))
     }

@@ -1,6 +1,7 @@
 import ClusterHarness
 import StatusDocuments
 import StatusPage
+import TestSupport
 import Testing
 
 /// The page in a browser, with answers made for it.
@@ -20,7 +21,8 @@ import Testing
         #expect(text.contains(#"href="./own/numbers""#) && !text.contains(#"href="metrics""#))
     }
 
-    @Test func `worst first, with the last hour, the minutes without a view and the end of a maintenance`() async throws {
+    @Test(.needs("/usr/bin/chromium", "python3"))
+    func `worst first, with the last hour, the minutes without a view and the end of a maintenance`() async throws {
         var cluster = ExampleCluster(7, seenFrom: "b")
         cluster.transition("c", "up", "down", reason: "refused", secondsAgo: 1_500)
         cluster.transition("c", "down", "up", secondsAgo: 1_440)
@@ -39,7 +41,7 @@ import Testing
         }
     }
 
-    @Test func `a node without a view shows whom it waits for`() async throws {
+    @Test(.needs("/usr/bin/chromium", "python3")) func `a node without a view shows whom it waits for`() async throws {
         var cluster = ExampleCluster()
         cluster.lose(["a", "c"], secondsAgo: 0)
         cluster.view.members = []
@@ -52,7 +54,7 @@ import Testing
         }
     }
 
-    @Test func `names of members are text, whatever is in them`() async throws {
+    @Test(.needs("/usr/bin/chromium", "python3")) func `names of members are text, whatever is in them`() async throws {
         var cluster = ExampleCluster()
         let hostile = "<img src=x onerror=document.title='owned'>"
         cluster.view.members[1].member = hostile
@@ -67,7 +69,7 @@ import Testing
         }
     }
 
-    @Test func `a rack that died is one row, and the others follow`() async throws {
+    @Test(.needs("/usr/bin/chromium", "python3")) func `a rack that died is one row, and the others follow`() async throws {
         var cluster = ExampleCluster()
         cluster.watch(servers: 10_000)
         cluster.killRack("r7", of: 200, secondsAgo: 252)
@@ -86,7 +88,7 @@ import Testing
         }
     }
 
-    @Test func `a search asks the node, and its words can be part of the address`() async throws {
+    @Test(.needs("/usr/bin/chromium", "python3")) func `a search asks the node, and its words can be part of the address`() async throws {
         var cluster = ExampleCluster()
         cluster.watch(servers: 10_000)
         cluster.targets["db r3"] = TargetsDocument(
@@ -98,7 +100,7 @@ import Testing
         }
     }
 
-    @Test func `former states of servers are grey, and so are their counts`() async throws {
+    @Test(.needs("/usr/bin/chromium", "python3")) func `former states of servers are grey, and so are their counts`() async throws {
         var cluster = ExampleCluster()
         cluster.watch(servers: 2)
         for isLost in [false, true] {
@@ -111,14 +113,14 @@ import Testing
         }
     }
 
-    @Test func `without a list of servers the page has no place for them`() async throws {
+    @Test(.needs("/usr/bin/chromium", "python3")) func `without a list of servers the page has no place for them`() async throws {
         try await ExampleCluster().served { url in
             let page = try await Browser.page(at: url)
             #expect(page.contains(#"<section id="servers" hidden="">"#))
         }
     }
 
-    @Test func `a page without answers does not look well`() async throws {
+    @Test(.needs("/usr/bin/chromium", "python3")) func `a page without answers does not look well`() async throws {
         try await ExampleCluster().served(answersQuestions: false) { url in
             let page = try await Browser.page(at: url, after: 8)
             #expect(page.contains(#"<body data-level="unknown">"#))

@@ -1,5 +1,6 @@
 import ClusterHarness
 import Foundation
+import TestSupport
 import Testing
 
 /// Where the pictures go; nil when none are wanted.
@@ -26,7 +27,7 @@ private let screenshots = ProcessInfo.processInfo.environment["SCREENSHOTS"]
         return cluster
     }
 
-    @Test(.enabled(if: screenshots != nil, "only with SCREENSHOTS=folder"))
+    @Test(.needs("/usr/bin/chromium", "python3"), .enabled(if: screenshots != nil, "only with SCREENSHOTS=folder"))
     func `healthy, one down, no leader, many members, phone and dark`() async throws {
         try await picture(healthy, "healthy")
         try await picture(oneDown, "one-down")
@@ -40,7 +41,7 @@ private let screenshots = ProcessInfo.processInfo.environment["SCREENSHOTS"]
         try await picture(seven, "seven", height: 1_250)
     }
 
-    @Test(.enabled(if: screenshots != nil, "only with SCREENSHOTS=folder"))
+    @Test(.needs("/usr/bin/chromium", "python3"), .enabled(if: screenshots != nil, "only with SCREENSHOTS=folder"))
     func `thousands of servers: all well, and one rack down`() async throws {
         var servers = ExampleCluster()
         servers.watch(servers: 10_000)

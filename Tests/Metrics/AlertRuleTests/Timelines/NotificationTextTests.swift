@@ -179,7 +179,7 @@ struct NotificationTextTests {
                 + "A prober is not ready while it reaches almost no targets, or lacks the CPU for its probes.\nNot ready: b at b:10310."),
     ]
 
-    @Test func notificationsSayWhatToDo() throws {
+    @Test(.needs("promtool")) func notificationsSayWhatToDo() throws {
         var checks = ["    external_url: http://prometheus", "    alert_rule_test:"]
         for alert in Set(NotificationTextTests.expected.map(\.alert)).sorted() {
             checks += ["      - alertname: \(alert)", "        eval_time: 470s", "        exp_alerts:"]

@@ -6,7 +6,7 @@ import Testing
 struct TargetLabelTests {
     private let cluster = World(voters: ["a", "b", "c"]).watching("r1", "r2")
 
-    @Test func alertsHaveTheLabelsOfTheirTargetUnderAnyLeader() throws {
+    @Test(.needs("promtool")) func alertsHaveTheLabelsOfTheirTargetUnderAnyLeader() throws {
         let timeline = Timeline("labels", "The leader changes, and then the owner of a target that is down.", minutes: 14, cluster) {
             $0.at(0) { world in
                 world.nodeLabels = ["rack", "team", "pod"]
@@ -29,7 +29,7 @@ struct TargetLabelTests {
             [700: others + [target + #",team="db",severity="warning""#], 800: others + [target + #",team="web",severity="critical""#]])
     }
 
-    @Test(arguments: [false, true])
+    @Test(.needs("promtool"), arguments: [false, true])
     func aMassFailureHasOneIncidentAndOneSince(hasOlderLeader: Bool) throws {
         let lost = World.rack("r1") + ["r2-1"]
         let timeline = Timeline("mass", "Most targets fail one by one, and none of them pages.", minutes: 3, cluster) { timeline in

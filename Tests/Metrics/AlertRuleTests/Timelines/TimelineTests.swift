@@ -10,7 +10,7 @@ struct TimelineTests {
         "restart-and-a-failed-scrape", "failed-scrapes", "all-targets-fail",
     ]
 
-    @Test(arguments: [15, 30, 60])
+    @Test(.needs("promtool"), arguments: [15, 30, 60])
     func theAlertsFireAsTheTimelinesSay(interval: Int) throws {
         var timelines = Timeline.all.filter { $0.isShared && (interval == 30 || TimelineTests.everyday.contains($0.name)) }
         // Restarts and scrapes are both a minute apart, so every scrape for three minutes finds a voter down.
@@ -20,7 +20,7 @@ struct TimelineTests {
         try expectSuccess(timelines.map(\.withOwnClusters), every: interval)
     }
 
-    @Test("timelines that need a Prometheus of their own", arguments: Timeline.all.filter { !$0.isShared }.map(\.name))
+    @Test(.needs("promtool"), "timelines that need a Prometheus of their own", arguments: Timeline.all.filter { !$0.isShared }.map(\.name))
     func theRest(name: String) throws { try expectSuccess(Timeline.all.filter { $0.name == name }, every: 30) }
 
     private func expectSuccess(_ timelines: [Timeline], every interval: Int) throws {
@@ -45,7 +45,7 @@ struct TimelineTests {
         #expect(rules.components(separatedBy: "35s").count > 3, "nothing is left to change")
     }
 
-    @Test("a readable example", arguments: Repository.paths(below: "rules/tests", ending: ".yml"))
+    @Test(.needs("promtool"), "a readable example", arguments: Repository.paths(below: "rules/tests", ending: ".yml"))
     func theExampleHolds(path: String) throws {
         let result = try Promtool.run(["test", "rules", path])
         #expect(result.succeeded, "\(result.output)")
