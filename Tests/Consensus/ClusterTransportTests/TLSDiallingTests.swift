@@ -30,8 +30,7 @@ import WireFormat
     }
 
     @Test(
-        .needs("openssl"),
-        "A peer has to show the certificate of the member that it says it is",
+        "A peer has to show the certificate of the member that it says it is", .needs("openssl"),
         arguments: [
             ("quorum://test/node/b", true), ("quorum://test/node/c", false), ("quorum://other/node/b", false),
             ("quorum://test/client/b", false),

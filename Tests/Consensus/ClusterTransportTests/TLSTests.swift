@@ -97,8 +97,7 @@ import WireFormat
     }
 
     @Test(
-        .needs("openssl"),
-        "A certificate that speaks for somebody else is refused",
+        "A certificate that speaks for somebody else is refused", .needs("openssl"),
         arguments: [
             "quorum://test/node/c", "quorum://other/node/b", "quorum://test/agent/b", "quorum://test/node/b/x", "https://test/node/b",
         ])

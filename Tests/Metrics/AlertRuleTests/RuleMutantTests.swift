@@ -159,7 +159,7 @@ struct RuleMutantTests {
         }
     }
 
-    @Test(.needs("promtool"), "a naive record is caught", arguments: records)
+    @Test("a naive record is caught", .needs("promtool"), arguments: records)
     func aNaiveRecordIsCaught(mutant: Mutant) throws {
         var rules = try RulesFile.ours().rules
         let at = try #require(rules.firstIndex { $0.name == mutant.rule }, "no rule \(mutant.rule)")

@@ -20,7 +20,7 @@ struct TimelineTests {
         try expectSuccess(timelines.map(\.withOwnClusters), every: interval)
     }
 
-    @Test(.needs("promtool"), "timelines that need a Prometheus of their own", arguments: Timeline.all.filter { !$0.isShared }.map(\.name))
+    @Test("timelines that need a Prometheus of their own", .needs("promtool"), arguments: Timeline.all.filter { !$0.isShared }.map(\.name))
     func theRest(name: String) throws { try expectSuccess(Timeline.all.filter { $0.name == name }, every: 30) }
 
     private func expectSuccess(_ timelines: [Timeline], every interval: Int) throws {
@@ -45,7 +45,7 @@ struct TimelineTests {
         #expect(rules.components(separatedBy: "35s").count > 3, "nothing is left to change")
     }
 
-    @Test(.needs("promtool"), "a readable example", arguments: Repository.paths(below: "rules/tests", ending: ".yml"))
+    @Test("a readable example", .needs("promtool"), arguments: Repository.paths(below: "rules/tests", ending: ".yml"))
     func theExampleHolds(path: String) throws {
         let result = try Promtool.run(["test", "rules", path])
         #expect(result.succeeded, "\(result.output)")
