@@ -78,7 +78,7 @@ let coreTargets: [Target] = [
     .target(name: "Zlib", dependencies: ["CZlib"], path: "Sources/Support/Zlib", swiftSettings: strict),
     .testTarget(name: "RedactionTests", dependencies: ["Redaction"], path: "Tests/Support/RedactionTests", swiftSettings: strict),
     .testTarget(name: "TidyTests", dependencies: ["TestSupport"], path: "Tests/Support/TidyTests", swiftSettings: strict),
-    .testTarget(name: "ZlibTests", dependencies: ["Zlib"], path: "Tests/Support/ZlibTests", swiftSettings: strict),
+    .testTarget(name: "ZlibTests", dependencies: ["TestSupport", "Zlib"], path: "Tests/Support/ZlibTests", swiftSettings: strict),
 
     // Laboratory
     .target(name: "HealthTwin", dependencies: ["ClusterHealth", "RaftCore"], path: "Sources/Laboratory/HealthTwin", swiftSettings: strict),

@@ -1,6 +1,5 @@
 import ClusterHarness
 import Foundation
-import TestSupport
 import Testing
 
 extension EndToEnd {
@@ -64,7 +63,7 @@ extension EndToEnd {
             ("status --url=http://127.0.0.1:1", "give one"),
         ]
 
-        @Test(.needs("prometheus", "prometheus-alertmanager")) func aMistakeIsNamedAndNothingIsAsked() async throws {
+        @Test func aMistakeIsNamedAndNothingIsAsked() async throws {
             try await withSocket { node, socket in
                 for (words, mistake) in Commands.mistakes {
                     let result = try await run(words, "--admin.socket=\(socket)")

@@ -45,7 +45,7 @@ extension EndToEnd {
 
 /// All that the demo can do, without a terminal. It only waits, beside the other tests.
 @Suite(.ownThreads) struct WholeDemoTests {
-    @Test(.needs("prometheus", "prometheus-alertmanager")) func withoutATerminalItEndsByItselfAndTellsWhatHappened() async throws {
+    @Test(.needs("prometheus")) func withoutATerminalItEndsByItselfAndTellsWhatHappened() async throws {
         let folder = try TemporaryFolder.make()
         defer { try? FileManager.default.removeItem(atPath: folder) }
         let port = try FreePorts.take(1)[0]
@@ -72,7 +72,8 @@ extension EndToEnd {
     }
 
     /// With the bundled rules and the bundled example for Alertmanager, at their own pace.
-    @Test(.needs("script")) func aRackThatBreaksIsOneNotificationThatNamesIt() async throws {
+    @Test(.needs("script", "prometheus", "prometheus-alertmanager"))
+    func aRackThatBreaksIsOneNotificationThatNamesIt() async throws {
         let port = try FreePorts.take(1)[0]
         try await withDemo("--watch --prometheus --prometheus-port \(port)") { terminal in
             try await terminal.shows("200 targets: 200 up")

@@ -6,7 +6,7 @@ import Testing
 extension EndToEnd {
     /// What HTTP clients and Prometheus find at real nodes.
     @Suite struct Web {
-        @Test func theRulesOfHTTPHoldAtARealNode() async throws {
+        @Test(.needs("/usr/bin/gunzip")) func theRulesOfHTTPHoldAtARealNode() async throws {
             try await withCluster(of: 3) { cluster in
                 try await cluster.startAll()
                 let leader = try await cluster.leader()
@@ -69,7 +69,7 @@ extension EndToEnd {
             }
         }
 
-        @Test func aScrapeBeginsWithTheViewAndAHealthyFollowerCountsNoFailures() async throws {
+        @Test(.needs("/usr/bin/gunzip")) func aScrapeBeginsWithTheViewAndAHealthyFollowerCountsNoFailures() async throws {
             try await withCluster(of: 3) { cluster in
                 try await cluster.startAll()
                 let leader = try await cluster.leader()

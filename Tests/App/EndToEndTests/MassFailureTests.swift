@@ -1,8 +1,12 @@
 import ClusterHarness
+import TestSupport
 import Testing
 
 extension EndToEnd {
-    @Suite(.serialized, .enabled(if: NamespaceNetwork.isAvailable, "needs root and network namespaces")) struct MassFailure {
+    @Suite(
+        .serialized, .needs("/usr/sbin/ip", "/usr/sbin/nft"),
+        .enabled(if: NamespaceNetwork.isAvailable, "needs root and network namespaces")) struct MassFailure
+    {
         private let programs: [String]
 
         init() throws { programs = Array(repeating: try HarnessCluster.Settings(count: 3).binary, count: 3) }

@@ -1,11 +1,12 @@
 import ClusterHarness
 import ScrapeHistory
+import TestSupport
 import Testing
 
 extension EndToEnd {
     /// Members that are dialled by name, while the name server fails.
     @Suite(.serialized) struct Names {
-        @Test(.enabled(if: NamespaceNetwork.isAvailable, "needs root and network namespaces"))
+        @Test(.needs("/usr/sbin/ip", "/usr/sbin/nft"), .enabled(if: NamespaceNetwork.isAvailable, "needs root and network namespaces"))
         func aDeadMemberWhoseNameHangsKeepsNobodyFromTheOthers() async throws {
             try await withNamedTrio { network, cluster, flags in
                 let (restarted, dead) = (cluster.node("b"), cluster.node("c"))
@@ -17,7 +18,7 @@ extension EndToEnd {
             }
         }
 
-        @Test(.enabled(if: NamespaceNetwork.isAvailable, "needs root and network namespaces"))
+        @Test(.needs("/usr/sbin/ip", "/usr/sbin/nft"), .enabled(if: NamespaceNetwork.isAvailable, "needs root and network namespaces"))
         func aMemberThatStartsAgainWithoutANameServerIsFoundByTheOthers() async throws {
             try await withNamedTrio { network, cluster, flags in
                 try await network.giveNames(to: [], isSilent: false)

@@ -1,6 +1,7 @@
 import ClusterHarness
 import FlippedStores
 import ScrapeHistory
+import TestSupport
 import Testing
 
 extension EndToEnd {
@@ -10,7 +11,7 @@ extension EndToEnd {
         /// The bound within which a cluster must be well, in spite of a fault that leaves a majority.
         private let longerThanTheBound = HistoryTiming().livenessBound + .milliseconds(500)
 
-        @Test(.enabled(if: NamespaceNetwork.isAvailable, "needs root, network namespaces and nft"))
+        @Test(.needs("/usr/sbin/ip", "/usr/sbin/nft"), .enabled(if: NamespaceNetwork.isAvailable, "needs root, network namespaces and nft"))
         func threeNodesKeepEveryPromiseWhateverIsDoneToThem() async throws {
             let steps = [
                 NemesisStep(.isolate(.follower(0)), kills: 3), NemesisStep(.mute(.leader), hold: longerThanTheBound),

@@ -3,12 +3,13 @@ import Foundation
 import Glibc
 import ScrapeHistory
 import StatusDocuments
+import TestSupport
 import Testing
 
 extension EndToEnd {
     /// Nodes in network namespaces of their own: their links can be cut while they are scraped over others.
     @Suite struct Partition {
-        @Test(.enabled(if: NamespaceNetwork.isAvailable, "needs root and network namespaces"))
+        @Test(.needs("/usr/sbin/ip", "/usr/sbin/nft"), .enabled(if: NamespaceNetwork.isAvailable, "needs root and network namespaces"))
         func aLeaderThatIsCutOffFallsSilentAndTheOthersGoOnWithoutIt() async throws {
             try await withNamespaces { network, cluster in
                 for node in cluster.nodes { try node.start() }

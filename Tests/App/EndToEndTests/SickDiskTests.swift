@@ -36,7 +36,7 @@ extension EndToEnd {
             }
         }
 
-        @Test(.needs("mkfs.ext4")) func aFollowerWhoseDiskHangsIsDegradedAndTheOthersGoOn() async throws {
+        @Test(.needs("/sbin/mkfs.ext4")) func aFollowerWhoseDiskHangsIsDegradedAndTheOthersGoOn() async throws {
             try await withFreezableTrio { cluster, disks, _ in
                 let leader = try await cluster.leader()
                 let victim = cluster.nodes(except: leader)[0]
@@ -59,7 +59,7 @@ extension EndToEnd {
             }
         }
 
-        @Test(.needs("mkfs.ext4")) func aLeaderWhoseDiskHangsHandsOver() async throws {
+        @Test(.needs("/sbin/mkfs.ext4")) func aLeaderWhoseDiskHangsHandsOver() async throws {
             try await withFreezableTrio { cluster, disks, watch in
                 let leader = try await cluster.leader()
                 let disk = try #require(disks[leader.name])

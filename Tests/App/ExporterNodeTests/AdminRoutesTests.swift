@@ -215,7 +215,7 @@ import Testing
         try await withLonePages { pages in
             func server(_ name: String) -> String { #"{"name":"\#(name)","address":"127.0.0.1:1","probe":"tcp","labels":{}}"# }
             for (name, status, text) in [
-                ("a", 409, "so is a member of the cluster"), (String(repeating: "x", count: 100_000), 400, "the list cannot be kept: "),
+                ("a", 409, "which is the name of a member"), (String(repeating: "x", count: 100_000), 400, "the list cannot be kept: "),
             ] {
                 for path in ["/api/v1/targets", "/api/v1/targets?dry-run=true"] {
                     let answer = try await pages.answer(path, method: .post, body: #"{"targets":[\#(server(name))]}"#)

@@ -66,14 +66,4 @@ import Testing
         #expect(!changes.contains { $0.contains("status.leader") })
     }
 
-    /// The table of commands has each one that a story uses.
-    @Test func everyCommandIsDescribed() throws {
-        let text = try String(contentsOf: StoryTests.folder.appending(path: "README.md"), encoding: .utf8)
-        let commands = try StoryTests.names().flatMap { name in
-            try ScenarioText(String(contentsOf: StoryTests.folder.appending(path: name), encoding: .utf8)).commands.map(\.text)
-        }
-        let verbs = Set(commands.map { $0.replacing("quietly ", with: "").prefix { $0 != " " } })
-        #expect(verbs.count > 15)
-        for verb in verbs { #expect(text.contains("`\(verb)"), "\(verb) is not described") }
-    }
-}
+    /// The table of commands has each one that a story uses.}

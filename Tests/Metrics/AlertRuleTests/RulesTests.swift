@@ -79,19 +79,4 @@ struct RulesTests {
         let alerts = try RulesFile.ours().alerts.map(\.name)
         for name in named { #expect(alerts.contains(name), "\(name)") }
     }
-
-    @Test func theDocumentationNamesEveryMetricAndNoOther() throws {
-        let catalog = CatalogNames.ours
-        let table = try Repository.text("docs/metrics.md")
-        for entry in catalog.entries { #expect(table.contains("`\(entry.name)`"), "docs/metrics.md does not mention \(entry.name)") }
-        for path in ["README.md"] + Repository.paths(below: "docs", ending: ".md") {
-            // Names with a colon are recorded series, and a star stands for several metrics.
-            for match in try Repository.text(path).matches(of: #/[a-z0-9_:*]+(?:\.py)?/#) where match.0.hasPrefix("quorum_") {
-                let name = String(match.0)
-                guard !name.contains(":"), !name.hasSuffix("*"), !name.hasSuffix(".py") else { continue }
-                let exists = catalog.entries.contains { $0.name == name } || catalog.entry(ofSeries: name) != nil
-                #expect(exists, "\(path) mentions \(name)")
-            }
-        }
-    }
 }

@@ -6,7 +6,7 @@ import TestSupport
 import Testing
 
 /// Targets behind TLS, served by the `openssl` program.
-@Suite(.timeLimit(.minutes(3))) struct CertificateTests {
+@Suite(.needs("/usr/bin/openssl"), .timeLimit(.minutes(3))) struct CertificateTests {
     private static let now = Int64(Date().timeIntervalSince1970)
     private let authority: CertificateAuthority
     private let folder: URL
@@ -63,14 +63,14 @@ import Testing
         return (problem, end)
     }
 
-    @Test(.needs("/usr/bin/openssl", "openssl")) func aPageBehindAValidCertificateIsReachedAndItsEndIsKnown() async throws {
+    @Test func aPageBehindAValidCertificateIsReachedAndItsEndIsKnown() async throws {
         let (problem, end) = try await verdict(ofServerFor: "127.0.0.1", trusting: authority)
         #expect(problem == nil)
         #expect(end == CertificateTests.now + 30 * 86_400)
     }
 
     /// The server may have a new certificate by then, which only other places see.
-    @Test(.needs("/usr/bin/openssl", "openssl")) func anEndThatWasNotSeenForSomeTimeIsForgotten() async throws {
+    @Test func anEndThatWasNotSeenForSomeTimeIsForgotten() async throws {
         let (_, end) = try await verdict(ofServerFor: "127.0.0.1", trusting: authority) { place, server in
             kill(server, SIGSTOP)
             _ = try await place.report { _ in place.loop.measurements.certificateEnd(of: TargetID(1)) == nil }
@@ -78,7 +78,7 @@ import Testing
         #expect(end != nil)
     }
 
-    @Test(.needs("/usr/bin/openssl", "openssl")) func aServerWithANameHasToProveThatName() async throws {
+    @Test func aServerWithANameHasToProveThatName() async throws {
         #expect(try await verdict(ofServerFor: "localhost", at: "localhost", trusting: authority).problem == nil)
     }
 
@@ -105,19 +105,19 @@ import Testing
         #expect(problem == nil)
     }
 
-    @Test(.needs("/usr/bin/openssl", "openssl")) func aCertificateForAnotherNameIsNamed() async throws {
+    @Test func aCertificateForAnotherNameIsNamed() async throws {
         let (problem, end) = try await verdict(ofServerFor: "other.example", at: "localhost", trusting: authority)
         #expect(problem == TargetProblem(.certificate))
         #expect(end == CertificateTests.now + 30 * 86_400)
     }
 
-    @Test(.needs("/usr/bin/openssl", "openssl")) func aCertificateForAnotherHostIsNamed() async throws {
+    @Test func aCertificateForAnotherHostIsNamed() async throws {
         let (problem, end) = try await verdict(ofServerFor: "other.example", trusting: authority)
         #expect(problem == TargetProblem(.certificate))
         #expect(end == CertificateTests.now + 30 * 86_400, "also when it is refused")
     }
 
-    @Test(.needs("/usr/bin/openssl", "openssl")) func aCertificateOfAnotherAuthorityIsNamed() async throws {
+    @Test func aCertificateOfAnotherAuthorityIsNamed() async throws {
         let other = try CertificateAuthority(cluster: "other", days: 365, now: CertificateTests.now)
         #expect(try await verdict(ofServerFor: "127.0.0.1", trusting: other).problem == TargetProblem(.certificate))
     }

@@ -1,4 +1,5 @@
 import Foundation
+import TestSupport
 import Testing
 import Zlib
 
@@ -32,7 +33,7 @@ import Zlib
         #expect(try gzip(text).count * 5 < text.count)
     }
 
-    @Test func anotherImplementationReadsTheJoinedBody() throws {
+    @Test(.needs("gzip")) func anotherImplementationReadsTheJoinedBody() throws {
         let folder = FileManager.default.temporaryDirectory.appending(path: "gzip-\(UUID().uuidString)")
         try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
         defer { #expect(throws: Never.self) { try FileManager.default.removeItem(at: folder) } }

@@ -175,7 +175,7 @@ struct NotificationTextTests {
         targetDown("busy", "r1-1", "status 503", "it responds with status 503", "The log of the service says why."),
         Notification(
             alert: "QuorumServersUnwatched", labels: "cluster: blind", summary: "Cluster blind has no data about its targets",
-            description: "Too few probers are ready. A target that fails now is not noticed.\n"
+            description: "Too few probers are ready, or their probes have no result. A target that fails now is not noticed.\n"
                 + "A prober is not ready while it reaches almost no targets, or lacks the CPU for its probes.\nNot ready: b at b:10310."),
     ]
 
