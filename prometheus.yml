@@ -21,7 +21,7 @@ scrape_configs:
         labels:
           cluster: demo
 
-    # Instead of a list of targets, let the nodes name them: each answers /http_sd with the addresses of all. List two or three nodes,
+    # Instead of a list of targets, let the nodes name them: each serves /http_sd with the addresses of all. List two or three nodes,
     # because one may be down.
     #
     # http_sd_configs:

@@ -7,7 +7,7 @@ import OperatorCommands
 struct QuorumExporter: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "quorum-exporter",
-        abstract: "Shows Prometheus which members of a cluster are up, as the members agree.",
+        abstract: "Uptime monitoring for Prometheus: nodes probe your servers and agree on which are down.",
         discussion: "Without a command it runs a node, as 'serve' does. 'quorum-exporter serve --help' lists the options.",
         version: BuildInfo.version,
         subcommands: [
