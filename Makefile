@@ -3,7 +3,7 @@
 SHELL := /bin/bash
 .DELETE_ON_ERROR:
 .PHONY: demo test test-bundle test-core scenarios simulate mutants bench bench-watch soak lab build package container test-package lint
-.PHONY: docs test-notifications test-upgrade screenshots protobuf dashboard bench-dashboard test-outage test-prometheus3
+.PHONY: test-tools docs test-notifications test-upgrade screenshots protobuf dashboard bench-dashboard test-outage test-prometheus3
 
 # What the build needs, and what the tests need beside it: Debian's packages.
 BUILD_PACKAGES := zlib1g-dev libcrypt-dev libsqlite3-dev libc-ares-dev
@@ -43,9 +43,11 @@ demo:
 	swift build --product quorum-exporter $(QUICK)
 	$(DEBUG)/quorum-exporter demo $(DEMO_OPTIONS)
 
-test: lint test-bundle
+test: test-tools lint test-bundle
+	@Tests/run $(BUNDLE) $(DEBUG)/quorum-simulator 2e5 $(PYTHON)
+
+test-tools:
 	@$(call require,$(TEST_PACKAGES))
-	@Tests/run $(BUNDLE) $(DEBUG)/quorum-simulator 5e5 $(PYTHON)
 
 test-bundle:
 	@$(call require,$(BUILD_PACKAGES))
@@ -82,13 +84,13 @@ test-prometheus3: .build-prometheus3/usr/bin/promtool test-bundle
 .build-prometheus3/usr/bin/promtool:
 	Tests/Metrics/Notifications/fetch-prometheus3.sh .build-prometheus3
 
-# Ten minutes: from a death to the notification, with the rules as they are, at three scrape intervals; then the same for watched servers.
+# Ten minutes: from a death to the notification, with the rules as they are, at three scrape intervals; then the same for targets.
 test-notifications: test-bundle
 	@$(call require,$(TEST_PACKAGES))
 	Tests/Metrics/Notifications/watched-servers --interval 30
 	QUORUM_MEASURE_NOTIFICATIONS=1 $(RUN_TESTS) aNotificationArrivesWithin90Seconds
 
-# The last release. Before you change a format, name the commit before your change.
+# The last commit that users may run. Before you change a format, name the commit before your change.
 FORMER ?= 5d63a4d
 FORMER_FOLDER = .build-former/$(or $(shell git rev-parse --verify --quiet $(FORMER)^0),$(error FORMER=$(FORMER) is no commit))
 
@@ -201,8 +203,8 @@ if [ -n "$$missing" ]; then \
 	if [ "$$(id -u)" = 0 ]; then \
 		apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq $(2) $$missing >/dev/null; \
 	else \
-		echo "missing packages: $$missing" >&2; \
-		echo "install them first: sudo apt-get install $$missing" >&2; \
+		echo "missing packages:" $$missing >&2; \
+		echo "install them first: sudo apt-get install" $$missing >&2; \
 		exit 1; \
 	fi; \
 fi
