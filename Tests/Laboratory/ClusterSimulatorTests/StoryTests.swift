@@ -65,5 +65,4 @@ import Testing
         #expect(changes.contains("  view.rows.m2.state: down"))
         #expect(!changes.contains { $0.contains("status.leader") })
     }
-
-    /// The table of commands has each one that a story uses.}
+}

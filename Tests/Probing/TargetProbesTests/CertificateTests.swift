@@ -84,7 +84,6 @@ import Testing
 
     /// As on machines at home: each has its own, and the list of authorities holds them all.
     @Test(
-        .needs("/usr/bin/openssl", "openssl"),
         arguments: ["ED25519", "EC -pkeyopt ec_paramgen_curve:P-521", "RSA -pkeyopt rsa_keygen_bits:2048"])
     func aCertificateThatSignsItselfIsTrustedWhenItIsInstalled(key: String) async throws {
         for name in ["other", "certificate"] {
