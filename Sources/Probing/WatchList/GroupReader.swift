@@ -31,7 +31,7 @@ struct GroupReader {
 
     private mutating func read(_ group: ListNode) {
         guard case .map(let entries) = group.content else {
-            notes.refuse(group.place, "is no group; allowed: - targets: [\"db1:5432\"], and labels if you like")
+            notes.refuse(group.place, "is not a group; allowed: - targets: [\"db1:5432\"], and labels if you like")
             return
         }
         var written: ListNode?
@@ -43,7 +43,7 @@ struct GroupReader {
                 if written != nil { notes.warn(entry.place, "the group has two lists of targets, and the last one counts") }
                 written = entry.value
             case "labels": settings = readLabels(entry.value)
-            default: notes.refuse(entry.place, "\(entry.key.quoted) is no part of a group; allowed: targets, labels")
+            default: notes.refuse(entry.place, "\(entry.key.quoted) is not a key of a group; allowed: targets, labels")
             }
         }
         guard let written else {
@@ -76,7 +76,7 @@ struct GroupReader {
             }
             for element in elements { readTarget(element, settings) }
         case .text(let text):
-            notes.refuse(written.place, "targets is one text; allowed: a list, such as [\(text.quoted)]")
+            notes.refuse(written.place, "targets is a string; allowed: a list, such as [\(text.quoted)]")
         case .map:
             notes.refuse(written.place, "targets has keys with values; allowed: a list, such as [\"db1:5432\"]")
         }
@@ -94,7 +94,7 @@ struct GroupReader {
             let target = Target(name: settings.member ?? text, address: address, probe: probe, labels: settings.labels)
             if Redaction.text(target.name) != target.name {
                 notes.warn(
-                    element.place, "\(text.quoted) has a secret that its name shows in the metrics; name it with the label member")
+                    element.place, "\(text.quoted) would show a secret in the metrics; name it with the label member")
             }
             targets.append(PlacedTarget(target: target, place: element.place))
         } catch {

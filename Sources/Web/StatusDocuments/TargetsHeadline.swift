@@ -74,7 +74,8 @@ extension HeadlineDocument {
         let levels = ["ok", "notice", "unknown", "warning", "critical"]
         func rank(_ headline: HeadlineDocument) -> Int { levels.firstIndex(of: headline.level) ?? 0 }
         var joined = self
-        if level != "ok", rank(self) >= rank(servers) {
+        let isWorse = runbook == "QuorumNodeDown" && servers.runbook == "QuorumMostServersDown"
+        if level != "ok", rank(self) >= rank(servers), !isWorse {
             joined.detail = servers.level == "ok" ? detail : [detail, servers.line].compactMap { $0 }.joined(separator: " ")
             return joined
         }

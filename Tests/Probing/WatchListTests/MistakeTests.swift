@@ -8,9 +8,9 @@ import Testing
     @Test(arguments: [
         ("targets: [a]", "a.yml:1:1: the file holds one group instead of a list"),
         ("scrape_configs:\n- job_name: x", "a.yml:1:1: the file holds keys with values"), ("db1:5432", "a.yml:1:1: the file holds no list"),
-        ("- targets: 'db1:5432'", "a.yml:1:12: targets is one text; allowed: a list, such as [\"db1:5432\"]"),
-        ("- db1:5432", "a.yml:1:3: is no group"),
-        ("- target: [a]", "a.yml:1:3: \"target\" is no part of a group; allowed: targets, labels"),
+        ("- targets: 'db1:5432'", "a.yml:1:12: targets is a string; allowed: a list, such as [\"db1:5432\"]"),
+        ("- db1:5432", "a.yml:1:3: is not a group"),
+        ("- target: [a]", "a.yml:1:3: \"target\" is not a key of a group; allowed: targets, labels"),
         ("- targets: [a]\n  labels: [b]", "a.yml:2:11: labels are no names with values"),
         ("- targets: [a]\n  labels: {b: [c]}", "a.yml:2:15: the label \"b\" has several values; allowed: one text"),
         ("- targets: [a]\n  targets: [b]", "a.yml:2:3: \"targets\" is given twice; allowed: once. Is a dash missing"),
@@ -38,7 +38,7 @@ import Testing
         ("[] []", "a.json:1:4: the file goes on after its end"),
         ("[{\"targets\": [\"a\n\"]}]", "a.json:1:15: the text that begins here has no closing quote on its line"),
         ("[{\"targets\": [\"\\x\"]}]", "a.json:1:16: a backslash without meaning"), ("- targets: []", "a.json:1:1: is not JSON"),
-        ("[null]", "a.json:1:2: is no group"), ("[", "a.json:1:2: the file ends too early"),
+        ("[null]", "a.json:1:2: is not a group"), ("[", "a.json:1:2: the file ends too early"),
     ])
     func json(text: String, beginning: String) throws {
         let reading = try read(text, as: "a.json")

@@ -80,6 +80,11 @@ import Testing
         #expect(headline(TargetCountsDocument(up: 9, flapping: 1)) == "warning: 1 of 9 targets is flapping.")
     }
 
+    @Test func `a mass failure comes before a member that is down`() {
+        let both = headline(TargetsSummaryDocument(counts: TargetCountsDocument(down: 20)), memberDown: true)
+        #expect(both.title == "All 20 targets are down." && both.line.contains("1 of 3 members is down"))
+    }
+
     @Test func `servers that this node cannot probe have the reason, whatever comes first`() {
         let obstacle = "the kernel does not permit icmp probes"
         var targets = TargetsSummaryDocument(counts: TargetCountsDocument(unknown: 2))

@@ -7,7 +7,7 @@ const typingPause = 250;
 const answerLife = 10_000;
 
 const targetStates = {
-  down: { word: "down", level: "critical" }, unknown: { word: "not known yet", level: "warning" },
+  down: { word: "down", level: "critical" }, unknown: { word: "unknown", level: "warning" },
   flapping: { word: "flapping", level: "warning" }, maintenance: { word: "in maintenance", level: "notice" }, up: { word: "up", level: "ok" },
 };
 const targetReasons = {
