@@ -18,7 +18,8 @@ route:
     - matchers: [alertname=~"QuorumServerDown|QuorumMostServersDown"]
       receiver: pager
       group_by: [cluster, job, incident]
-      group_wait: 5s
+      # Not a multiple of the rules' 5 s, so that an update does not leave while only some alerts of an evaluation have arrived.
+      group_wait: 7s
       group_interval: 1m
       repeat_interval: 4h
       routes:
