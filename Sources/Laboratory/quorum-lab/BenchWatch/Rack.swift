@@ -19,7 +19,7 @@ enum Rack {
                 // One that was forgotten or added would follow.
                 await pause(for: .seconds(5))
                 let lines = watching.deaths(toldBy: node).dropFirst(before)
-                events.record(shown.map { _ in Double(lines.count) })
+                events.record(shown == nil || lines.isEmpty ? nil : Double(lines.count))
                 for line in lines where lines.count > 1 { report("  \(line)") }
                 try Network.heal()
                 try await watching.ready()

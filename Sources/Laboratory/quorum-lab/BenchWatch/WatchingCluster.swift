@@ -80,7 +80,7 @@ final class WatchingCluster {
 
     /// The lines of a node's log that tell of servers that went down.
     func deaths(toldBy node: HarnessNode) -> [Substring] {
-        node.log.split(separator: "\n").filter { $0.contains(" is down: ") || $0.contains(" are down: ") }
+        node.log.split(separator: "\n").filter { $0.contains(" is down: ") || $0.contains(" targets are down") }
     }
 }
 
