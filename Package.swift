@@ -119,7 +119,7 @@ let otherTargets: [Target] = [
     // Health
     .target(name: "HealthProbes", dependencies: ["ClusterHealth"], path: "Sources/Health/HostCollectors", swiftSettings: strict),
     .testTarget(
-        name: "HealthProbesTests", dependencies: ["ClusterHealth", "HealthProbes"], path: "Tests/Health/HostCollectorsTests",
+        name: "HealthProbesTests", dependencies: ["ClusterHealth", "HealthProbes", "TestSupport"], path: "Tests/Health/HostCollectorsTests",
         swiftSettings: strict),
 
     // Probing
@@ -203,8 +203,8 @@ let otherTargets: [Target] = [
         dependencies: [
             "Certificates", "ClusterHealth", "ClusterTransport", "ExporterConfiguration", "ExporterNode", "Exposition", "HealthProbes",
             "LogStorage", "MetricCatalog", "MetricsServer", "NodeReplica", "RaftCore", "ScrapeRendering", "StatusDocuments", "TargetProbes",
-            "WatchList", "WebSecurity", "WireFormat", logging, nioConcurrencyHelpers, nioCore, nioHTTP1, nioPosix, serviceLifecycle,
-            unixSignals,
+            "TestSupport", "WatchList", "WebSecurity", "WireFormat", logging, nioConcurrencyHelpers, nioCore, nioHTTP1, nioPosix,
+            serviceLifecycle, unixSignals,
         ], path: "Tests/App/ExporterNodeTests", swiftSettings: strict),
     .testTarget(
         name: "OperatorCommandsTests",

@@ -4,13 +4,14 @@ import NIOHTTP1
 import NodeReplica
 import RaftCore
 import StatusDocuments
+import TestSupport
 import Testing
 
 @testable import ExporterNode
 @testable import MetricsServer
 
 /// Commands of operators at the admin socket.
-@Suite(.timeLimit(.minutes(5))) struct AdminRoutesTests {
+@Suite(.idlePool, .timeLimit(.minutes(5))) struct AdminRoutesTests {
     private let learner = Membership.Member(
         id: NodeID(8), name: "learner", role: .learner, address: "learner:1", webURL: "http://learner.example:1")
 

@@ -1,11 +1,12 @@
 import NodeReplica
 import RaftCore
+import TestSupport
 import Testing
 
 @testable import ExporterNode
 
 /// The tasks that wait for an answer of the node.
-@Suite(.timeLimit(.minutes(5))) struct AskersTests {
+@Suite(.idlePool, .timeLimit(.minutes(5))) struct AskersTests {
     @Test func eachAskerGetsTheAnswerToItsQuestion() async {
         var askers = Askers()
         let proof = await withCheckedContinuation { askers.answer(askers.add(.proof($0)), .proof(.failed(.stale))) }

@@ -3,12 +3,13 @@ import Foundation
 import LogStorage
 import NodeReplica
 import RaftCore
+import TestSupport
 import Testing
 
 @testable import ExporterNode
 
 /// The words of `check-config`.
-@Suite struct ConfigurationCheckTests {
+@Suite(.idlePool) struct ConfigurationCheckTests {
     private let folder = FileManager.default.temporaryDirectory.appending(path: "check-\(UUID())").path
 
     private func check(_ flags: [String] = []) throws -> String {

@@ -7,13 +7,14 @@ import NodeReplica
 import RaftCore
 import Synchronization
 import TargetProbes
+import TestSupport
 import Testing
 import WireFormat
 
 @testable import ExporterNode
 
 /// A node's answers to others on real connections.
-@Suite(.timeLimit(.minutes(5))) struct ConnectionTests {
+@Suite(.idlePool, .timeLimit(.minutes(5))) struct ConnectionTests {
     /// The connections of another node, without the node behind them. They accept everybody.
     private final class Caller: Sendable {
         let hello: Hello

@@ -5,6 +5,7 @@ import Logging
 import NIOCore
 import RaftCore
 import Synchronization
+import TestSupport
 import Testing
 import WireFormat
 
@@ -13,7 +14,7 @@ import WireFormat
 @testable import TargetProbes
 
 /// The driver carries out each effect, in order, until one of them ends the node.
-@Suite(.timeLimit(.minutes(5))) struct DriverEffectTests {
+@Suite(.idlePool, .timeLimit(.minutes(5))) struct DriverEffectTests {
     private static let alone = [
         LogEntry(
             index: LogIndex(1), term: Term(1),

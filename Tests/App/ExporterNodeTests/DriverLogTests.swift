@@ -2,12 +2,13 @@ import ClusterHealth
 import Logging
 import NodeReplica
 import RaftCore
+import TestSupport
 import Testing
 
 @testable import ExporterNode
 
 /// The line that people read about each event; steps on the way are left out.
-@Suite(.timeLimit(.minutes(5))) struct DriverLogTests {
+@Suite(.idlePool, .timeLimit(.minutes(5))) struct DriverLogTests {
     private static let b = Membership.Member(id: NodeID(8), name: "b", role: .learner, address: "b:1", webURL: "")
     private static let c = Membership.Member(
         id: NodeID(9), name: "c", role: .learner, address: "c:1", webURL: "", maintenance: .init(endMilliseconds: 9, reason: "new disk"))

@@ -1,10 +1,11 @@
 import ServiceLifecycle
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import ExporterNode
 
-@Suite(.timeLimit(.minutes(5))) struct FileFollowerTests {
+@Suite(.idlePool, .timeLimit(.minutes(5))) struct FileFollowerTests {
     /// A read from the disk of another machine may never return.
     @Test func aReadThatHangsIsLoggedAndDoesNotHoldUpTheEnd() async throws {
         let lines = LogLines()

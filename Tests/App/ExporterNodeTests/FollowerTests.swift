@@ -6,12 +6,13 @@ import NIOConcurrencyHelpers
 import NodeReplica
 import RaftCore
 import StatusDocuments
+import TestSupport
 import Testing
 
 @testable import ExporterNode
 
 /// A node whose leader comes and goes.
-@Suite(.timeLimit(.minutes(5))) struct FollowerTests {
+@Suite(.idlePool, .timeLimit(.minutes(5))) struct FollowerTests {
     /// Runs a body with a node that has started, and the other voter of its cluster.
     ///
     /// - Parameter webURL: the other one's, as the cluster has it.

@@ -4,12 +4,13 @@ import NIOHTTP1
 import NodeReplica
 import RaftCore
 import StatusDocuments
+import TestSupport
 import Testing
 
 @testable import ExporterNode
 
 /// A leader whose followers are gone. It leads until its election timeout is over, and cannot prove it.
-@Suite(.timeLimit(.minutes(5))) struct LeaderWithoutMajorityTests {
+@Suite(.idlePool, .timeLimit(.minutes(5))) struct LeaderWithoutMajorityTests {
     private func withLeader(_ body: (LonePages) async throws -> Void) async throws {
         try await withLonePages(others: [AbsentVoter.member], once: 503, electionTimeout: .seconds(600)) { pages in
             let voter = AbsentVoter(driver: pages.driver)

@@ -2,12 +2,13 @@ import ExporterConfiguration
 import Foundation
 import NodeReplica
 import StatusDocuments
+import TestSupport
 import Testing
 
 @testable import ExporterNode
 
 /// Nodes with all their parts, and what an operator asks of them.
-@Suite(.timeLimit(.minutes(5))) struct LiveClusterTests {
+@Suite(.idlePool, .timeLimit(.minutes(5))) struct LiveClusterTests {
     private func status(
         of node: LiveNode, until isExpected: @escaping (StatusDocument) -> Bool
     ) async throws -> StatusDocument {

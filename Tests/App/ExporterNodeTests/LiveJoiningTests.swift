@@ -1,12 +1,13 @@
 import Certificates
 import Foundation
 import StatusDocuments
+import TestSupport
 import Testing
 
 @testable import ExporterNode
 
 /// Whole nodes that are taken in by a running cluster.
-@Suite(.timeLimit(.minutes(5))) struct LiveJoiningTests {
+@Suite(.idlePool, .timeLimit(.minutes(5))) struct LiveJoiningTests {
     /// Writes the files of a member beside its store.
     ///
     /// - Returns: the flags for them.

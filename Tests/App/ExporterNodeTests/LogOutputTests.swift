@@ -1,11 +1,12 @@
 import Foundation
 import Glibc
+import TestSupport
 import Testing
 
 @testable import ExporterNode
 
 /// Descriptors that refuse lines, or take them late.
-@Suite struct LogOutputTests {
+@Suite(.idlePool) struct LogOutputTests {
     private static func notice(_ lost: UInt64, _ reason: String) -> String { "\(lost) lost: \(reason)\n" }
 
     @Test func linesArriveInTheirOrder() throws {

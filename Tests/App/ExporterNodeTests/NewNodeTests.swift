@@ -4,12 +4,13 @@ import NodeReplica
 import RaftCore
 import ScrapeRendering
 import StatusDocuments
+import TestSupport
 import Testing
 
 @testable import ExporterNode
 
 /// A node before its first cluster.
-@Suite(.timeLimit(.minutes(5))) struct NewNodeTests {
+@Suite(.idlePool, .timeLimit(.minutes(5))) struct NewNodeTests {
     /// The pages of a node that knows no members. Its other numbers come from one that runs.
     private func withPages(_ start: NodeSettings.Start, peers: [String], _ body: (LonePages) async throws -> Void) async throws {
         try await withLonePages { running in

@@ -6,6 +6,7 @@ import MetricCatalog
 import NodeReplica
 import RaftCore
 import Synchronization
+import TestSupport
 import Testing
 import WireFormat
 
@@ -15,7 +16,7 @@ import WireFormat
 @testable import MetricsServer
 
 /// The numbers that a node exports of itself, and the counts around its replica.
-@Suite(.timeLimit(.minutes(5))) struct NodeFactsSourceTests {
+@Suite(.idlePool, .timeLimit(.minutes(5))) struct NodeFactsSourceTests {
     @Test func eachNumberComesFromItsOwnPlace() async throws {
         let learner = Membership.Member(id: NodeID(8), name: "b", role: .learner, address: "b:1", webURL: "")
         try await withLonePages(others: [learner]) { pages in

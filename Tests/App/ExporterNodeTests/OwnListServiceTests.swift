@@ -1,13 +1,14 @@
 import ClusterHealth
 import Foundation
 import Logging
+import TestSupport
 import Testing
 import WatchList
 
 @testable import ExporterNode
 
 /// A node's own list of servers, from the files to the log.
-@Suite(.timeLimit(.minutes(5))) struct OwnListServiceTests {
+@Suite(.idlePool, .timeLimit(.minutes(5))) struct OwnListServiceTests {
     private let path = FileManager.default.temporaryDirectory.appending(path: "quorum-list-\(UUID()).yml").path
 
     private func write(_ text: String) throws { try Data(text.utf8).write(to: URL(filePath: path)) }

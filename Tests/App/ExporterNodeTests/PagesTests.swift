@@ -2,12 +2,13 @@ import Foundation
 import MetricsServer
 import RaftCore
 import StatusDocuments
+import TestSupport
 import Testing
 
 @testable import ExporterNode
 
 /// The answers of a node at each path.
-@Suite(.timeLimit(.minutes(5))) struct PagesTests {
+@Suite(.idlePool, .timeLimit(.minutes(5))) struct PagesTests {
     private let learner = Membership.Member(
         id: NodeID(8), name: "learner", role: .learner, address: "learner:1", webURL: "http://learner.example:1")
 

@@ -6,12 +6,13 @@ import Logging
 import MetricCatalog
 import NIOHTTP1
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import ExporterNode
 @testable import MetricsServer
 
-@Suite(.timeLimit(.minutes(5))) struct ReloaderTests {
+@Suite(.idlePool, .timeLimit(.minutes(5))) struct ReloaderTests {
     private struct Refused: Error, CustomStringConvertible { let description = "k.pem: not PEM" }
 
     /// A reloader that reads these flags, and the log that it writes to.

@@ -7,12 +7,13 @@ import NodeReplica
 import RaftCore
 import ServiceLifecycle
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import ExporterNode
 
 /// The parts of a node that run until it is told to stop.
-@Suite(.timeLimit(.minutes(5))) struct ServicesTests {
+@Suite(.idlePool, .timeLimit(.minutes(5))) struct ServicesTests {
     /// Runs a service, tells it to stop once a body has ended, and waits for its end.
     private func run(_ service: any Service, until body: () async throws -> Void) async throws {
         let group = ServiceGroup(services: [service], logger: LogLines().logger)

@@ -1,9 +1,10 @@
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import ExporterNode
 
-@Suite(.timeLimit(.minutes(5))) struct StorageWatchTests {
+@Suite(.idlePool, .timeLimit(.minutes(5))) struct StorageWatchTests {
     @Test func theMemberIsDegradedUntilItsStoreIsBackAndEachChangeIsLoggedOnce() async {
         let lines = LogLines()
         let answers = Mutex([true, false, false, true, true, false])

@@ -5,13 +5,14 @@ import Logging
 import MetricCatalog
 import RaftCore
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import ExporterNode
 @testable import NodeReplica
 @testable import TargetProbes
 
-@Suite(.timeLimit(.minutes(5))) struct TargetWatcherTests {
+@Suite(.idlePool, .timeLimit(.minutes(5))) struct TargetWatcherTests {
     /// - Parameter targets: the numbers of the servers.
     private func order(
         _ targets: [UInt32] = [1], lastID: UInt32 = 1, probe: Target.Probe = .tcp, isUp: Bool? = nil

@@ -6,6 +6,7 @@ import RaftCore
 import ScrapeRendering
 import StatusDocuments
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import ExporterNode
@@ -14,7 +15,7 @@ import Testing
 @testable import TargetProbes
 
 /// Scrapes, and the routes as a whole.
-@Suite(.timeLimit(.minutes(5))) struct WebRoutesTests {
+@Suite(.idlePool, .timeLimit(.minutes(5))) struct WebRoutesTests {
     /// The pages of a running node, with some of its facts from elsewhere.
     private func routes(_ pages: LonePages, watcher: TargetWatcher? = nil, divergedAt: WallTime? = nil) -> [Route] {
         let facts = pages.facts

@@ -1,10 +1,11 @@
 import ClusterHealth
 import HealthProbes
+import TestSupport
 import Testing
 
 /// Files that are cut off, garbage, huge or missing fail their probe with an error that names the file; nothing traps, and the other
 /// probes go on.
-@Suite struct BrokenFileTests {
+@Suite(.idlePool) struct BrokenFileTests {
     /// Each probe's file, what is in it, and what its error must say.
     static let broken: [(probe: String, file: String, text: String, says: String)] = [
         ("cpu", "stat", "", "a line \"cpu\", found nothing"),

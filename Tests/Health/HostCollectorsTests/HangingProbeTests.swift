@@ -1,9 +1,10 @@
 import ClusterHealth
 import HealthProbes
+import TestSupport
 import Testing
 
 /// A file that is a pipe stands for a dead mount: opening it hangs until somebody writes.
-@Suite struct HangingProbeTests {
+@Suite(.idlePool) struct HangingProbeTests {
     @Test func `A hanging probe is cut off at its timeout and the others are not held up`() async throws {
         let proc = try ProcFolder()
         try proc.makeHang("loadavg")

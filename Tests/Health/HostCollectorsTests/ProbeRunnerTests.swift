@@ -1,9 +1,10 @@
 import ClusterHealth
 import Foundation
 import HealthProbes
+import TestSupport
 import Testing
 
-@Suite struct ProbeRunnerTests {
+@Suite(.idlePool) struct ProbeRunnerTests {
     @Test func `A healthy machine's numbers are measured, each with success and duration`() async throws {
         let proc = try ProcFolder()
         let runner = ProbeRunner(folder: "/", procRoot: proc.path, timeout: .seconds(120))

@@ -1,6 +1,7 @@
 import Exposition
 import MetricCatalog
 import RaftCore
+import TestSupport
 import Testing
 
 @testable import ClusterHealth
@@ -12,7 +13,7 @@ import Testing
         "# HELP quorum_raft_term no", "quorum_raft_term 1",
     ]
 
-    @Test func `Hostile member names are escaped, and promtool reads the scrape`() throws {
+    @Test(.needs("promtool")) func `Hostile member names are escaped, and promtool reads the scrape`() throws {
         let families = hostileFamilies()
         try families.validate()
         let scrape = TextFormat.text.render(families)
@@ -52,7 +53,7 @@ import Testing
         #expect(sizes.points.seriesCount == 2 * 8, "two members report; of 16 entries half repeat")
     }
 
-    @Test func `Extreme numbers are written and accepted`() throws {
+    @Test(.needs("promtool")) func `Extreme numbers are written and accepted`() throws {
         var facts = ExampleFacts.view()
         var rows = facts.view.rows
         rows.updateEach { _, row in

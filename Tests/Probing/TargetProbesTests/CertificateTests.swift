@@ -6,7 +6,7 @@ import TestSupport
 import Testing
 
 /// Targets behind TLS, served by the `openssl` program.
-@Suite(.needs("/usr/bin/openssl"), .timeLimit(.minutes(3))) struct CertificateTests {
+@Suite(.idlePool, .needs("/usr/bin/openssl"), .timeLimit(.minutes(3))) struct CertificateTests {
     private static let now = Int64(Date().timeIntervalSince1970)
     private let authority: CertificateAuthority
     private let folder: URL

@@ -1,9 +1,10 @@
 import ClusterHealth
 import TargetProbes
+import TestSupport
 import Testing
 
 /// Targets with names, asked of a name server of the test.
-@Suite(.timeLimit(.minutes(3))) struct NameTests {
+@Suite(.idlePool, .timeLimit(.minutes(3))) struct NameTests {
     @Test func aNameLeadsToItsServerByAnyOfItsAddresses() async throws {
         let names = try TestNameServer(["one.example": ["127.0.0.1"], "two.example": ["127.0.0.9", "127.0.0.1"]])
         let server = try TestServer(.accepts)

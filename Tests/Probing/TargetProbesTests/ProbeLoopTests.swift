@@ -1,12 +1,13 @@
 import ClusterHealth
 import Glibc
 import RaftCore
+import TestSupport
 import Testing
 
 @testable import TargetProbes
 
 /// Servers may do anything. Each gets its verdict, and none of them holds up the others.
-@Suite(.timeLimit(.minutes(3))) struct ProbeLoopTests {
+@Suite(.idlePool, .timeLimit(.minutes(3))) struct ProbeLoopTests {
     static let page = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok"
 
     /// The verdict about a server, beside one that always answers.

@@ -1,9 +1,10 @@
 import MetricsServer
+import TestSupport
 import Testing
 
 /// Clients that mean harm, or do not care. Each deadline is far from the others, and a test waits until the server names the one that it
 /// enforced: a busy machine makes these tests slower, not wrong.
-@Suite(.timeLimit(.minutes(5))) struct HostileClientTests {
+@Suite(.idlePool, .timeLimit(.minutes(5))) struct HostileClientTests {
     @Test(arguments: [
         "\u{0}\u{1}\u{2}\r\n\r\n", "GET\r\n\r\n", "GET / HTTP/9.9\r\n\r\n", "get / http/1.1\r\n\r\n", "\r\n\r\n\r\nx\r\n",
         "GET /metrics HTTP/1.1\r\nBad Header: x\r\n\r\n", "GET /metrics HTTP/1.1\r\nContent-Length: -1\r\n\r\n",

@@ -1,7 +1,8 @@
 import MetricsServer
+import TestSupport
 import Testing
 
-@Suite(.timeLimit(.minutes(5))) struct LimitTests {
+@Suite(.idlePool, .timeLimit(.minutes(5))) struct LimitTests {
     @Test func `the 41st request at once is 503 while health still answers`() async throws {
         let (arrived, release) = (Signal(), Signal())
         let slow = Route(.get, "/metrics") { _ in

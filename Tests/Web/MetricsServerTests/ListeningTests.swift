@@ -1,9 +1,10 @@
 import Logging
 import MetricsServer
 import ServiceLifecycle
+import TestSupport
 import Testing
 
-@Suite(.timeLimit(.minutes(5))) struct ListeningTests {
+@Suite(.idlePool, .timeLimit(.minutes(5))) struct ListeningTests {
     @Test func `several addresses are bound and told in order`() async throws {
         try await withServer([textRoute("/a")], listening: ["127.0.0.1:0", ":0", "localhost:0"]) { server async throws in
             #expect(server.addresses.count == 3)

@@ -1,7 +1,8 @@
 import MetricsServer
+import TestSupport
 import Testing
 
-@Suite(.timeLimit(.minutes(5))) struct ProtocolTests {
+@Suite(.idlePool, .timeLimit(.minutes(5))) struct ProtocolTests {
     @Test func `an answer has length, date, vary and no-store`() async throws {
         try await withServer([textRoute("/metrics", "hello")]) { server async throws in
             let response = try await server.get("/metrics")

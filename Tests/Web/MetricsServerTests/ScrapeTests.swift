@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 import Zlib
 
-@Suite(.timeLimit(.minutes(5))) struct ScrapeTests {
+@Suite(.idlePool, .timeLimit(.minutes(5))) struct ScrapeTests {
     @Test(arguments: [
         ("10", 1000, 1000), ("1", 1000, 500), ("0.55", 1000, 100), ("0.01", 1000, 100), ("10.5", 20_000, 10_000),
         ("", 1000, 1000), ("abc", 1000, 1000), ("-5", 1000, 1000), ("nan", 1000, 1000), ("inf", 1000, 1000), ("1e9", 1000, 1000),

@@ -1,7 +1,8 @@
 import MetricsServer
+import TestSupport
 import Testing
 
-@Suite(.timeLimit(.minutes(5))) struct ShutdownTests {
+@Suite(.idlePool, .timeLimit(.minutes(5))) struct ShutdownTests {
     private static let large = [UInt8](repeating: 0x61, count: 24_000_000)
 
     /// A grace that no test outlasts: whatever waits for it runs into the suite's time limit.

@@ -2,9 +2,10 @@ import Foundation
 import Glibc
 import Logging
 import MetricsServer
+import TestSupport
 import Testing
 
-@Suite(.timeLimit(.minutes(5))) struct SocketFileTests {
+@Suite(.idlePool, .timeLimit(.minutes(5))) struct SocketFileTests {
     /// A folder that is removed when the test is over.
     private final class Folder: Sendable {
         let path: String
