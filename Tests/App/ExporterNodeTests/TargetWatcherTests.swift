@@ -111,12 +111,15 @@ import Testing
     }
 
     @Test func aPlaceWhoseProbesHangIsNotFit() async throws {
+        let (fit, becomesFit) = AsyncStream<Void>.makeStream()
         let gate = DispatchSemaphore(value: 0)
         let watcher = TargetWatcher(ProbeLoop.Settings(observer: NodeID(7)), logger: LogLines().logger) { report in
-            if report.isFit { gate.wait() }
+            guard report.isFit else { return }
+            becomesFit.finish()
+            gate.wait()
         }
         watcher.watch(try order())
-        while watcher.facts?.isFit != true { try await Task.sleep(for: .milliseconds(10)) }
+        for await _ in fit {}
         while watcher.facts?.isFit != false { try await Task.sleep(for: .milliseconds(100)) }
         for _ in 0..<1_000 { gate.signal() }
         watcher.stop()

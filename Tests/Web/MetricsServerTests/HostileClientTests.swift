@@ -134,6 +134,8 @@ import Testing
     @Test func `answers that are not read take a bounded memory, and readers get theirs`() async throws {
         var limits = WebLimits()
         limits.unreadBytes = 50_000_000
+        // Only the memory limit may cut a client off.
+        (limits.writeStallTimeout, limits.responseTimeout) = (.seconds(3_600), .seconds(3_600))
         try await withServer([Self.largeRoute], limits: limits) { server async throws in
             var slow: [RawClient] = []
             for _ in 0..<3 {
