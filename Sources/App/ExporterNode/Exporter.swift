@@ -79,7 +79,7 @@ public enum Exporter {
     /// - Parameter signals: those that stop the node in order.
     static func assemble(
         _ configuration: NodeConfiguration, eventLoop: any EventLoop, log: NodeLog, reload: ReloadService,
-        signals: [UnixSignal] = [.sigterm, .sigint]
+        signals: [UnixSignal] = [.sigterm, .sigint], stopLimit: Duration = maximumStop
     ) async throws -> ServiceGroup {
         let logger = log.makeLogger()
         try checkAtStart(configuration)
@@ -117,7 +117,8 @@ public enum Exporter {
             if listensForMembers { _ = try await transport.start() }
             return try services(
                 configuration, own: own, driver: driver, transport: transport, watcher: watcher, store: store, recorder: recorder,
-                startedAt: head.moment, listensForMembers: listensForMembers, log: log, reload: reload, signals: signals)
+                startedAt: head.moment, listensForMembers: listensForMembers, log: log, reload: reload, signals: signals,
+                stopLimit: stopLimit)
         } catch {
             // What has begun ends before the loop it runs on does.
             await driver.shutDown()
@@ -256,7 +257,7 @@ public enum Exporter {
     private static func services(
         _ configuration: NodeConfiguration, own: Membership.Member, driver: NodeDriver, transport: ClusterTransport, watcher: TargetWatcher,
         store: LogStore, recorder: FlightRecorder?, startedAt: Moment, listensForMembers: Bool, log: NodeLog, reload: ReloadService,
-        signals: [UnixSignal]
+        signals: [UnixSignal], stopLimit: Duration
     ) throws -> ServiceGroup {
         let logger = log.makeLogger()
         let telemetry = NodeTelemetry()
@@ -330,7 +331,7 @@ public enum Exporter {
                 .init(service: ReportingService(service: $0, logger: logger), failureTerminationBehavior: afterFailure(of: $0))
             },
             gracefulShutdownSignals: signals, logger: quietLogger)
-        group.maximumGracefulShutdownDuration = maximumStop
+        group.maximumGracefulShutdownDuration = stopLimit
         return ServiceGroup(configuration: group)
     }
 

@@ -70,14 +70,16 @@ actor LiveNode {
     ) async throws -> ServiceGroup {
         for _ in 0..<100 where hasRun {
             do {
-                return try await Exporter.assemble(configuration, eventLoop: eventLoop, log: log, reload: reload, signals: [])
+                return try await Exporter.assemble(
+                    configuration, eventLoop: eventLoop, log: log, reload: reload, signals: [], stopLimit: .seconds(120))
             } catch {
                 guard "\(error)".contains("the address is in use") else { throw error }
                 try await Task.sleep(for: .milliseconds(100))
             }
         }
         hasRun = true
-        return try await Exporter.assemble(configuration, eventLoop: eventLoop, log: log, reload: reload, signals: [])
+        return try await Exporter.assemble(
+            configuration, eventLoop: eventLoop, log: log, reload: reload, signals: [], stopLimit: .seconds(120))
     }
 
     /// Stops it in order.
