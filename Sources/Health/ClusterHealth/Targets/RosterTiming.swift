@@ -4,15 +4,18 @@ import RaftCore
 public struct RosterTiming: Equatable, Sendable {
     /// Between two probes of a target from one place.
     public let interval: Duration
+    /// How long the built-in probes wait for a response; nil for the default.
+    public private(set) var timeout: Duration?
 
     /// From 0.2 s to an hour.
     public static let range = Duration.milliseconds(200)...Duration.seconds(3_600)
 
     /// - Throws: `HealthConfigurationError.outOfRange`
-    public init(interval: Duration) throws(HealthConfigurationError) {
+    public init(interval: Duration, timeout: Duration? = nil) throws(HealthConfigurationError) {
         try HealthConfigurationError.check(
             interval, "watch interval", from: RosterTiming.range.lowerBound, to: RosterTiming.range.upperBound)
         self.interval = interval
+        self.timeout = timeout
     }
 
     private init() { interval = .seconds(5) }

@@ -11,6 +11,19 @@ public struct Target: Equatable, Sendable {
     public var probe: Probe
     /// Ascending by name, no name twice.
     public var labels: [Label]
+    /// The module that probes it. Empty when `probe` does; otherwise `probe` has no meaning, and `address` is as the module expects it.
+    public var module = ""
+    /// Replaces the host in the `Host` header and in the TLS handshake, unless it is empty.
+    public var hostname = ""
+    /// 0 for the prober's default.
+    public var intervalMilliseconds: UInt32 = 0
+    /// 0 for the module's or the prober's default.
+    public var timeoutMilliseconds: UInt32 = 0
+    /// Who lists it. Empty for files and `watch apply`.
+    public var source = ""
+
+    /// Marks the modules that need no file, so that one never stands in for a module of the same name in another node's file.
+    public static let builtInPrefix = "builtin:"
 
     /// The way in which a target is asked whether it is up.
     public enum Probe: UInt8, Equatable, Sendable, CaseIterable {
@@ -71,6 +84,8 @@ public struct TargetProblem: Equatable, Sendable {
     public let kind: Kind
     /// The HTTP status for `.status`, otherwise 0.
     public let status: UInt16
+    /// A reason that a probe has named itself. Empty when `kind` says it all.
+    public private(set) var reason = ""
 
     /// A kind of failure. The raw values are stored.
     public enum Kind: UInt8, Equatable, Sendable, CaseIterable {
@@ -104,12 +119,21 @@ public struct TargetProblem: Equatable, Sendable {
         self.status = status
     }
 
+    /// The target has responded, and the probe does not accept the response.
+    ///
+    /// - Parameter reason: a few fixed words, such as `body mismatch`. It is a label value, so it has no text from the target.
+    public init(reason: String) {
+        self.init(.malformed)
+        self.reason = reason
+    }
+
     public static let silent = TargetProblem(.silent)
     public static let refused = TargetProblem(.refused)
 
     /// The value of the metric label `reason`.
     public var label: String {
         switch kind {
+        case _ where !reason.isEmpty: reason
         case .silent: "silent"
         case .refused: "refused"
         case .closed: "closed"
