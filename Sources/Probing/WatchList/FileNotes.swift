@@ -1,3 +1,5 @@
+import DocumentFiles
+
 /// The mistakes and warnings about one file.
 struct FileNotes {
     private let path: String

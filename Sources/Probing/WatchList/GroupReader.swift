@@ -1,4 +1,5 @@
 import ClusterHealth
+import DocumentFiles
 import Redaction
 
 /// Makes targets of a file's groups.

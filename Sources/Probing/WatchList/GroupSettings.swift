@@ -1,4 +1,5 @@
 import ClusterHealth
+import DocumentFiles
 import Redaction
 
 /// The labels of a group, sorted by their use.

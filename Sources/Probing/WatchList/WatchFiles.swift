@@ -1,4 +1,5 @@
 public import ClusterHealth
+import DocumentFiles
 import Redaction
 
 /// The files that list the watched servers, in the format of Prometheus's `file_sd_configs`.

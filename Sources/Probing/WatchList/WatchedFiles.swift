@@ -1,3 +1,5 @@
+import DocumentFiles
+
 /// Notices when the lists change, and reads them once they have come to rest.
 ///
 ///     var files = WatchedFiles(patterns: ["servers.yml"])

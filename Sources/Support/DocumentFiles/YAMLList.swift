@@ -3,7 +3,7 @@ import CYaml
 /// Reads YAML from the parser's events.
 ///
 /// A tree of Yams would cost more time, and it has no bounds: neither for the depth, nor for aliases of aliases.
-@safe struct YAMLList: ~Copyable {
+@safe public struct YAMLList: ~Copyable {
     /// At an address of its own, because the parser keeps pointers into itself.
     private let parser: UnsafeMutablePointer<yaml_parser_t>
     private var budget = ListBudget()
@@ -16,10 +16,10 @@ import CYaml
     }
 
     /// The root of the first document, and the place of a second one, which does not count.
-    typealias Document = (root: ListNode, second: TextPlace?)
+    public typealias Document = (root: ListNode, second: TextPlace?)
 
     /// - Parameter bytes: valid UTF-8. Without any value in them, they are read as nothing.
-    static func read(_ bytes: [UInt8]) throws(ListProblem) -> Document {
+    public static func read(_ bytes: [UInt8]) throws(ListProblem) -> Document {
         do throws(ListProblem) {
             return try unsafe bytes.withUnsafeBufferPointer { buffer throws(ListProblem) in
                 var reader = unsafe YAMLList(buffer)

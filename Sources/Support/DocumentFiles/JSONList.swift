@@ -1,5 +1,5 @@
 /// Reads JSON and names mistakes by their place.
-struct JSONList {
+public struct JSONList {
     private let bytes: [UInt8]
     private var position = 0
     private var line: UInt32 = 1
@@ -12,7 +12,7 @@ struct JSONList {
     private init(_ bytes: [UInt8]) { self.bytes = bytes }
 
     /// An empty file is read as nothing.
-    static func read(_ bytes: [UInt8]) throws(ListProblem) -> ListNode {
+    public static func read(_ bytes: [UInt8]) throws(ListProblem) -> ListNode {
         var reader = JSONList(bytes)
         guard reader.next() != nil else { return ListNode(content: .nothing, place: .start) }
         let root = try reader.readValue(depth: 1)

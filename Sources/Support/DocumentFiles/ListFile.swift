@@ -1,7 +1,7 @@
 import Glibc
 
 /// The state of a file, as far as it tells whether the content may have changed.
-struct FileStamp: Equatable {
+public struct FileStamp: Equatable, Sendable {
     let path: String
     /// The error's number when the file cannot be found, otherwise 0.
     private let problem: Int32
@@ -11,7 +11,7 @@ struct FileStamp: Equatable {
     private let changeSeconds: Int
     private let changeNanoseconds: Int
 
-    init(path: String) {
+    public init(path: String) {
         var status = stat()
         let found = unsafe stat(path, &status) == 0
         self.init(path: path, problem: found ? 0 : errno, status)
@@ -35,12 +35,12 @@ struct FileStamp: Equatable {
 }
 
 /// Reads files as people and other systems save them.
-enum ListFile {
+public enum ListFile {
     /// All files of a list together.
-    static let maximumBytes = 64 << 20
+    public static let maximumBytes = 64 << 20
 
     /// The content as UTF-8, without a byte-order mark.
-    static func read(_ path: String, maximumBytes: Int = maximumBytes) throws(ListProblem) -> [UInt8] {
+    public static func read(_ path: String, maximumBytes: Int = maximumBytes) throws(ListProblem) -> [UInt8] {
         // A pipe that nothing writes to would wait for ever.
         let descriptor = unsafe open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY)
         guard descriptor >= 0 else { throw ListProblem(text: "cannot be read: \(reason(errno))") }
@@ -75,7 +75,7 @@ enum ListFile {
     }
 
     /// Windows programs write UTF-16, mostly with a mark at the beginning.
-    static func decoded(_ bytes: [UInt8]) throws(ListProblem) -> [UInt8] {
+    public static func decoded(_ bytes: [UInt8]) throws(ListProblem) -> [UInt8] {
         let head = bytes.prefix(2)
         if head == [0xFF, 0xFE] { return try decodedUTF16(bytes.dropFirst(2), low: 0) }
         if head == [0xFE, 0xFF] { return try decodedUTF16(bytes.dropFirst(2), low: 1) }
@@ -108,9 +108,9 @@ enum ListFile {
 }
 
 /// Finds the files that a pattern names.
-enum FilePattern {
+public enum FilePattern {
     /// Ascending. A file that has exactly the pattern's name is the only match.
-    static func matches(_ pattern: String) -> [String] {
+    public static func matches(_ pattern: String) -> [String] {
         var status = stat()
         if unsafe lstat(pattern, &status) == 0 { return [pattern] }
         var found = unsafe glob_t()

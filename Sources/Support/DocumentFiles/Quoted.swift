@@ -2,7 +2,7 @@ import Redaction
 
 extension String {
     /// In double quotes, on one line whatever it contains, without credentials, and cut when it is long.
-    var quoted: String {
+    public var quoted: String {
         let limit = 120
         let shown = Redaction.invalidValue(self).unicodeScalars
         return String(shown.prefix(limit)).debugDescription + (shown.count > limit ? "…" : "")

@@ -1,9 +1,14 @@
-/// A value in a list's file, as its writer wrote it: numbers, dates and booleans are texts.
-struct ListNode {
-    let content: Content
-    let place: TextPlace
+/// A value in a YAML or JSON file, as its writer wrote it: numbers, dates and booleans are texts.
+public struct ListNode: Sendable {
+    public let content: Content
+    public let place: TextPlace
 
-    enum Content {
+    public init(content: Content, place: TextPlace) {
+        self.content = content
+        self.place = place
+    }
+
+    public enum Content: Sendable {
         /// An empty file or value, or `null`.
         case nothing
         case text(String)
@@ -14,25 +19,30 @@ struct ListNode {
 }
 
 /// A key with its value.
-struct ListEntry {
-    let key: String
-    let place: TextPlace
-    let value: ListNode
+public struct ListEntry: Sendable {
+    public let key: String
+    public let place: TextPlace
+    public let value: ListNode
 }
 
 /// A place in a text. Line and column begin at 1, and the column counts Unicode scalars.
-struct TextPlace: Equatable {
-    let line: UInt32
-    let column: UInt32
+public struct TextPlace: Equatable, Sendable {
+    public let line: UInt32
+    public let column: UInt32
 
-    static let start = TextPlace(line: 1, column: 1)
+    public static let start = TextPlace(line: 1, column: 1)
 }
 
-/// The reason why a file is no list.
-struct ListProblem: Error, Equatable {
+/// The reason why a file cannot be read.
+public struct ListProblem: Error, Equatable {
     /// Nil when it concerns the whole file.
-    var place: TextPlace?
-    let text: String
+    public var place: TextPlace?
+    public let text: String
+
+    public init(place: TextPlace? = nil, text: String) {
+        self.place = place
+        self.text = text
+    }
 }
 
 /// Bounds the time and memory that a file can cost. An alias costs as much as the part that it repeats.
