@@ -8,6 +8,7 @@ SHELL := /bin/bash
 # What the build needs, and what the tests need beside it: Debian's packages.
 BUILD_PACKAGES := zlib1g-dev libcrypt-dev libsqlite3-dev libc-ares-dev
 TEST_PACKAGES  := $(BUILD_PACKAGES) prometheus prometheus-alertmanager curl openssl iproute2 nftables python3 e2fsprogs mount chromium
+TEST_PACKAGES  += prometheus-blackbox-exporter nginx dnsmasq-base tinyproxy-bin microsocks util-linux ca-certificates
 
 # A debug build for less CPU time: whole modules, no debug information, and no index of C or system modules. SwiftPM needs the index of
 # Swift sources to find tests, and the threads to find the objects. Other flags would rebuild everything, so it has its own directory.
@@ -30,6 +31,7 @@ RELEASE := -c release --scratch-path .build-release --static-swift-stdlib -debug
 # Python 3.11 or later with the packages of requirements.txt. A target that uses it depends on PYTHON_READY.
 PYTHON := .build-python/bin/python
 PYTHON_READY := .build-python/requirements.txt
+export PYTHONPATH := $(abspath Tests/Support/Python)
 
 DEMO_OPTIONS ?=
 BENCH_OPTIONS ?=
@@ -188,7 +190,7 @@ bench: lab
 	$(LAB) bench-scrapes
 
 bench-watch: lab
-	@$(call require,iproute2 nftables util-linux prometheus-blackbox-exporter)
+	@$(call require,iproute2 nftables util-linux prometheus-blackbox-exporter nginx openssl ca-certificates)
 	$(LAB) bench-watch .build-release/release/quorum-exporter $(BENCH_WATCH_OPTIONS)
 
 soak: lab

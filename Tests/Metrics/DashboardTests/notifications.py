@@ -3,11 +3,10 @@
 import http.server
 import json
 import shutil
-import threading
 import time
 from typing import NamedTuple
 
-from programs import ROOT, bundled, eventually, fetch, free_addresses, start
+from programs import ROOT, bundled, eventually, fetch, free_addresses, serve, start
 
 
 class Notification(NamedTuple):
@@ -17,12 +16,6 @@ class Notification(NamedTuple):
 
     def alerts(self, status):
         return [(one["labels"]["alertname"], one["labels"].get("member", "")) for one in self.body["alerts"] if one["status"] == status]
-
-
-def serve(stack, server):
-    threading.Thread(target=stack.enter_context(server).serve_forever, daemon=True).start()
-    stack.callback(server.shutdown)
-    return server
 
 
 class Alertmanager:

@@ -5,7 +5,6 @@ page, the dashboard and the notifications must agree with what happened. Everyth
 """
 
 import argparse
-import ctypes
 import json
 import os
 import re
@@ -19,11 +18,11 @@ from collections import Counter
 from contextlib import ExitStack
 from pathlib import Path
 
-from notifications import Alertmanager, serve
-from programs import Cluster, Prometheus, eventually
+from network import enter_namespace
+from notifications import Alertmanager
+from programs import Cluster, Prometheus, eventually, serve
 from screen import NO_DATA, Screen
 
-CLONE_NEWNET = 0x40000000
 PORT = 8200
 # Two teams share each rack. The team ops has no route of its own.
 RECEIVERS = {"db": "db", "web": "web", "ops": "pager"}
@@ -202,12 +201,12 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("binary", type=Path, help="the path of quorum-exporter")
     binary = parser.parse_args().binary
-    if ctypes.CDLL(None, use_errno=True).unshare(CLONE_NEWNET) != 0:
-        sys.exit(f"cannot create a network namespace: {os.strerror(ctypes.get_errno())}; run this as root")
-    subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
+    if os.geteuid() != 0:
+        sys.exit("a network namespace needs root")
     directory = Path(tempfile.mkdtemp(prefix="quorum-outage-"))
     print(f"Logs, kept after a failure: {directory}", flush=True)
     with ExitStack() as stack:
+        enter_namespace(stack)
         Outage(stack, directory, binary).run()
     shutil.rmtree(directory)
     print("Passed")

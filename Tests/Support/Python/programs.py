@@ -1,9 +1,11 @@
 """Real nodes and a real Prometheus, each stopped when its `ExitStack` closes."""
 
 import json
+import re
 import shutil
 import socket
 import subprocess
+import threading
 import time
 import urllib.error
 import urllib.parse
@@ -21,6 +23,27 @@ def fetch(url, body=None, headers=None):
             return response.read().decode()
     except urllib.error.HTTPError as error:
         raise OSError(f"{url}: {error.code} {error.read().decode()}") from None
+
+
+def request(url, headers=None):
+    """The status, headers and body of a response with any status."""
+    try:
+        response = WITHOUT_PROXY.open(urllib.request.Request(url, headers=headers or {}), timeout=150)
+    except urllib.error.HTTPError as error:
+        response = error
+    with response:
+        return response.status, response.headers, response.read().decode()
+
+
+def samples(scrape):
+    """The values by series, such as `up{a="1",b="2"}`, with the labels sorted."""
+    values = {}
+    for name, labels, value in re.findall(r"^(\w+)(\{.*\})? (\S+)$", scrape, re.MULTILINE):
+        pairs = ",".join(sorted(re.findall(r'\w+="(?:[^"\\]|\\.)*"', labels)))
+        series = f"{name}{{{pairs}}}" if pairs else name
+        assert series not in values, f"{series} is there twice"
+        values[series] = float(value)
+    return values
 
 
 def eventually(check, seconds=120, pause=0.5):
@@ -46,6 +69,15 @@ def start(stack, directory, name, *command):
         process = stack.enter_context(subprocess.Popen(command, cwd=directory, stdout=log, stderr=log))
     stack.callback(process.kill)
     return process
+
+
+def serve(stack, server):
+    """Runs a `socketserver` on a thread."""
+    server.daemon_threads = True
+    stack.enter_context(server)
+    threading.Thread(target=server.serve_forever, args=[0.05], daemon=True).start()
+    stack.callback(server.shutdown)
+    return server
 
 
 def bundled(path, changes):
@@ -74,19 +106,20 @@ class Prometheus:
 
 
 class Cluster:
-    """The nodes a, b and c."""
+    """One node for each letter of `names`. `launcher(name)` gives the words before a node's command."""
 
-    def __init__(self, stack, directory, binary, *flags):
+    def __init__(self, stack, directory, binary, *flags, names="abc", launcher=lambda name: []):
         self.stack, self.directory, self.command = stack, directory, [Path(binary).resolve(), "serve", *flags]
-        addresses = free_addresses(6)
-        self.web, self.peers = dict(zip("abc", addresses[:3], strict=True)), dict(zip("abc", addresses[3:], strict=True))
+        self.launcher = launcher
+        addresses = free_addresses(2 * len(names))
+        self.web, self.peers = dict(zip(names, addresses[::2], strict=True)), dict(zip(names, addresses[1::2], strict=True))
         self.running = {}
         for name in self.web:
             self.start(name)
 
-    def start(self, name):
+    def start(self, name, *flags):
         self.running[name] = start(
-            self.stack, self.directory, name, *self.command, "--cluster.member", name, "--storage.path", name,
+            self.stack, self.directory, name, *self.launcher(name), *self.command, *flags, "--cluster.member", name, "--storage.path", name,
             "--admin.socket", f"{name}.socket", "--web.listen-address", self.web[name], "--cluster.listen-address", self.peers[name],
             "--cluster.initial-members", ",".join(map("=".join, self.peers.items())), "--cluster.allow-plaintext")
 
@@ -94,6 +127,32 @@ class Cluster:
         process = self.running.pop(name)
         process.kill()
         process.wait()
+
+    def get(self, path, name="a"):
+        return fetch(f"http://{self.web[name]}{path}")
+
+    def metrics(self, name="a"):
+        return samples(self.get("/metrics", name))
+
+    def targets(self, name="a"):
+        """A node's copy of the targets, by their names."""
+        return {target["name"]: target for target in json.loads(self.get("/api/v1/targets?limit=1000", name))["targets"]}
+
+    def wait_for(self, states, name="a"):
+        """Waits until a node shows exactly these targets in these states, and returns the targets."""
+        def check():
+            targets = self.targets(name)
+            assert {key: target["state"] for key, target in targets.items()} == states, self.log(name)[-3000:]
+            return targets
+        return eventually(check, pause=0.2)
+
+    def run(self, *words, name="a"):
+        """Runs an operator's command on a node's admin socket."""
+        command = [self.command[0], *words, "--admin.socket", f"{name}.socket"]
+        return subprocess.run(command, cwd=self.directory, capture_output=True, text=True, timeout=150)
+
+    def log(self, name="a"):
+        return (self.directory / f"{name}.log").read_text()
 
     def views(self):
         """The scrapes that contain a view, by node."""

@@ -1,0 +1,39 @@
+"""A network namespace, in which all ports are free and no packet leaves the machine."""
+
+import ctypes
+import os
+import subprocess
+from pathlib import Path
+
+CLONE_NEWNET = 0x40000000
+
+
+def call(function, *arguments):
+    if getattr(ctypes.CDLL(None, use_errno=True), function)(*arguments) != 0:
+        raise OSError(ctypes.get_errno(), f"{function}: {os.strerror(ctypes.get_errno())}")
+
+
+def ip(*commands):
+    subprocess.run(["ip", "-batch", "-"], input="\n".join(commands), text=True, check=True)
+
+
+def enter_namespace(stack):
+    """Moves this thread, and the threads and processes that it starts, into a new namespace until `stack` closes."""
+    former = stack.enter_context(open("/proc/thread-self/ns/net"))
+    call("unshare", CLONE_NEWNET)
+    stack.callback(call, "setns", former.fileno(), CLONE_NEWNET)
+    ip("link set lo up")
+    Path("/proc/sys/net/ipv4/ping_group_range").write_text("0 65535")
+
+
+class Network:
+    """A command behind `launcher` has no proxy, reads `hosts` and `resolv.conf` in `directory`, and so asks the resolver on 127.0.0.1."""
+
+    def __init__(self, stack, directory):
+        enter_namespace(stack)
+        self.directory = directory
+        (directory / "resolv.conf").write_text("nameserver 127.0.0.1\n")
+        (directory / "hosts").write_text("127.0.0.1 localhost\n")
+        script = 'mount --bind "$0/resolv.conf" /etc/resolv.conf && mount --bind "$0/hosts" /etc/hosts && exec "$@"'
+        proxies = [f"--unset={name}" for name in os.environ if name.lower().endswith("_proxy")]
+        self.launcher = ["unshare", "--mount", "sh", "-c", script, directory, "env", *proxies]
