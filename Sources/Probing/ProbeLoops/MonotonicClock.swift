@@ -1,0 +1,18 @@
+import Glibc
+
+/// The clocks of the probe threads.
+public enum MonotonicClock {
+    /// In nanoseconds.
+    public static var now: Int64 { read(CLOCK_MONOTONIC) }
+    /// Since 1970.
+    public static var wallMilliseconds: Int64 { read(CLOCK_REALTIME) / millisecond }
+
+    public static var millisecond: Int64 { 1_000_000 }
+    public static var second: Int64 { 1_000_000_000 }
+
+    private static func read(_ clock: clockid_t) -> Int64 {
+        var time = timespec()
+        unsafe clock_gettime(clock, &time)
+        return Int64(time.tv_sec) * second + Int64(time.tv_nsec)
+    }
+}
