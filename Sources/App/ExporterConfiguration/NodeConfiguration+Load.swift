@@ -1,3 +1,5 @@
+import DocumentFiles
+
 extension NodeConfiguration {
     /// Reads the configuration of `serve`: a flag wins over the environment, that over the file, that over the default.
     ///

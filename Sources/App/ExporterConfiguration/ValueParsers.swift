@@ -1,3 +1,5 @@
+import DocumentFiles
+
 /// How an option's text becomes a value.
 enum ValueParsers {
     /// The longest path or URL.

@@ -1,4 +1,5 @@
 public import ArgumentParser
+import DocumentFiles
 import ExporterConfiguration
 import StatusDocuments
 

@@ -7,40 +7,64 @@ public struct JSONList {
     /// Bytes of the line so far that do not begin a Unicode scalar.
     private var continuations = 0
     private var budget = ListBudget()
+    private var stream: (key: String, element: (ListNode) throws(ListProblem) -> Void)?
 
     /// - Parameter bytes: valid UTF-8.
     private init(_ bytes: [UInt8]) { self.bytes = bytes }
 
     /// An empty file is read as nothing.
     public static func read(_ bytes: [UInt8]) throws(ListProblem) -> ListNode {
+        try read(JSONList(bytes))
+    }
+
+    /// Hands over the elements of the list under `key` one by one, and leaves that list empty. Each has the limits of a file.
+    public static func read(
+        _ bytes: [UInt8], streaming key: String, to element: @escaping (ListNode) throws(ListProblem) -> Void
+    ) throws(ListProblem) -> ListNode {
         var reader = JSONList(bytes)
+        reader.stream = (key, element)
+        return try read(reader)
+    }
+
+    private static func read(_ unread: JSONList) throws(ListProblem) -> ListNode {
+        var reader = unread
         guard reader.next() != nil else { return ListNode(content: .nothing, place: .start) }
         let root = try reader.readValue(depth: 1)
         guard reader.next() == nil else { throw reader.problem("the file goes on after its end; allowed: one list") }
         return root
     }
 
-    private mutating func readValue(depth: Int) throws(ListProblem) -> ListNode {
+    private mutating func readValue(depth: Int, key: String? = nil) throws(ListProblem) -> ListNode {
         guard let byte = next() else { throw problem("the file ends too early. Is it still being written?") }
         let start = place
         try ListBudget.check(depth: depth, at: start)
         try budget.add(at: start)
         switch byte {
-        case UInt8(ascii: "["): return ListNode(content: .list(try readList(depth: depth)), place: start)
+        case UInt8(ascii: "["): return ListNode(content: .list(try readList(depth: depth, key: key)), place: start)
         case UInt8(ascii: "{"): return ListNode(content: .map(try readMap(depth: depth)), place: start)
         case UInt8(ascii: "\""): return ListNode(content: .text(try readText()), place: start)
         default: return ListNode(content: try readWord(), place: start)
         }
     }
 
-    private mutating func readList(depth: Int) throws(ListProblem) -> [ListNode] {
+    private mutating func readList(depth: Int, key: String?) throws(ListProblem) -> [ListNode] {
         position += 1
         var elements: [ListNode] = []
         if next() == UInt8(ascii: "]") {
             position += 1
             return elements
         }
-        repeat { elements.append(try readValue(depth: depth + 1)) } while try goesOn(until: UInt8(ascii: "]"))
+        repeat {
+            let before = budget
+            try budget.addElement(at: place)
+            let element = try readValue(depth: depth + 1)
+            if let stream, stream.key == key {
+                try stream.element(element)
+                budget = before
+            } else {
+                elements.append(element)
+            }
+        } while try goesOn(until: UInt8(ascii: "]"))
         return elements
     }
 
@@ -59,7 +83,7 @@ public struct JSONList {
             let key = try readText()
             guard next() == UInt8(ascii: ":") else { throw problem("a colon is missing after the key \(key.quoted)") }
             position += 1
-            entries.append(ListEntry(key: key, place: start, value: try readValue(depth: depth + 1)))
+            entries.append(ListEntry(key: key, place: start, value: try readValue(depth: depth + 1, key: key)))
         } while try goesOn(until: UInt8(ascii: "}"))
         return entries
     }
@@ -107,7 +131,7 @@ public struct JSONList {
                 position += 1
                 return String(decoding: unescaped?[...] ?? bytes[start..<position - 1], as: UTF8.self)
             case UInt8(ascii: "\\"):
-                var text = unescaped ?? Array(bytes[start..<position])
+                var text = unescaped.take() ?? Array(bytes[start..<position])
                 try readEscape(into: &text)
                 unescaped = text
             case ..<0x20 where byte != 0x09:

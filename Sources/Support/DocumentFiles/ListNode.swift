@@ -16,6 +16,16 @@ public struct ListNode: Sendable {
         /// In the order of the file. Of two entries with the same key, the last one counts.
         case map([ListEntry])
     }
+
+    /// By YAML 1.1, which Prometheus and its exporters read. Nil for any other value.
+    public var boolean: Bool? {
+        guard case .text(let text) = content else { return nil }
+        switch text.lowercased() {
+        case "true", "yes", "y", "on": return true
+        case "false", "no", "n", "off": return false
+        default: return nil
+        }
+    }
 }
 
 /// A key with its value.
@@ -52,10 +62,30 @@ struct ListBudget {
     /// Lists and maps inside each other. A list of targets has four.
     static let maximumDepth = 16
 
-    private(set) var used = 0
+    /// Elements of all lists of one file, as written.
+    static let maximumElements = 200_000
 
-    mutating func add(_ values: Int = 1, at place: TextPlace) throws(ListProblem) {
+    /// Of all keys and texts.
+    let maximumBytes: Int
+    private(set) var used = 0
+    private(set) var usedBytes = 0
+    private var elements = 0
+
+    init(maximumBytes: Int = ListFile.maximumBytes) { self.maximumBytes = maximumBytes }
+
+    mutating func addElement(at place: TextPlace) throws(ListProblem) {
+        elements += 1
+        guard elements <= Self.maximumElements else {
+            throw ListProblem(place: place, text: "is where the file exceeds \(Self.maximumElements) list entries; allowed: fewer")
+        }
+    }
+
+    mutating func add(_ values: Int = 1, bytes: Int = 0, at place: TextPlace) throws(ListProblem) {
         used += values
+        usedBytes += bytes
+        guard usedBytes <= maximumBytes else {
+            throw ListProblem(place: place, text: "is where the file, with its aliases, exceeds \(maximumBytes) bytes; allowed: fewer")
+        }
         guard used <= Self.maximumValues else {
             throw ListProblem(place: place, text: "is where the file exceeds \(Self.maximumValues) values; allowed: fewer")
         }

@@ -4,6 +4,8 @@ extension String {
     /// In double quotes, on one line whatever it contains, without credentials, and cut when it is long.
     public var quoted: String {
         let limit = 120
+        // Masking needs the whole text, and takes too long for a huge one.
+        guard utf8.count <= 8_192 else { return "a long text" }
         let shown = Redaction.invalidValue(self).unicodeScalars
         return String(shown.prefix(limit)).debugDescription + (shown.count > limit ? "…" : "")
     }

@@ -6,23 +6,26 @@ import CYaml
 @safe public struct YAMLList: ~Copyable {
     /// At an address of its own, because the parser keeps pointers into itself.
     private let parser: UnsafeMutablePointer<yaml_parser_t>
-    private var budget = ListBudget()
+    private var budget: ListBudget
     private var anchors: [String: Anchor] = [:]
 
     private struct Anchor {
         let node: ListNode
         /// The values in it.
         let size: Int
+        let bytes: Int
     }
 
     /// The root of the first document, and the place of a second one, which does not count.
     public typealias Document = (root: ListNode, second: TextPlace?)
 
-    /// - Parameter bytes: valid UTF-8. Without any value in them, they are read as nothing.
-    public static func read(_ bytes: [UInt8]) throws(ListProblem) -> Document {
+    /// - Parameters:
+    ///   - bytes: valid UTF-8. Without any value in them, they are read as nothing.
+    ///   - maximumBytes: of all keys and texts, with each alias counted as what it repeats.
+    public static func read(_ bytes: [UInt8], maximumBytes: Int = ListFile.maximumBytes) throws(ListProblem) -> Document {
         do throws(ListProblem) {
             return try unsafe bytes.withUnsafeBufferPointer { buffer throws(ListProblem) in
-                var reader = unsafe YAMLList(buffer)
+                var reader = unsafe YAMLList(buffer, maximumBytes: maximumBytes)
                 return try reader.readDocument()
             }
         } catch {
@@ -33,17 +36,19 @@ import CYaml
 
     /// Names characters that look like spaces and are none, in a line or in the one above.
     private static func invisibleCause(in bytes: [UInt8], line number: Int) -> String? {
-        let lines = bytes.split(separator: 0x0A, maxSplits: number, omittingEmptySubsequences: false).prefix(number)
-            .map { String(decoding: $0, as: UTF8.self) }
-        if let line = lines.last, line.prefix(while: { $0 == " " || $0 == "\t" }).contains("\t") {
-            return "the line is indented with a tab; allowed: spaces"
+        var (above, line, rest) = (bytes[..<0], bytes[..<0], bytes[...])
+        for _ in 0..<number {
+            (above, line) = (line, rest.prefix { $0 != 0x0A })
+            rest = rest.dropFirst(line.count + 1)
         }
-        guard let found = lines.indices.suffix(2).first(where: { lines[$0].contains("\u{A0}") }) else { return nil }
-        return "line \(found + 1) has a no-break space, perhaps from a web page; allowed: ordinary spaces"
+        if line.prefix(while: { $0 == 0x20 || $0 == 0x09 }).contains(0x09) { return "the line is indented with a tab; allowed: spaces" }
+        let found = [above, line].firstIndex { text in zip(text, text.dropFirst()).contains { $0 == 0xC2 && $1 == 0xA0 } }
+        return found.map { "line \(number - 1 + $0) has a no-break space, perhaps from a web page; allowed: ordinary spaces" }
     }
 
     /// - Parameter buffer: must outlive the reader.
-    private init(_ buffer: UnsafeBufferPointer<UInt8>) {
+    private init(_ buffer: UnsafeBufferPointer<UInt8>, maximumBytes: Int) {
+        budget = ListBudget(maximumBytes: maximumBytes)
         unsafe parser = UnsafeMutablePointer<yaml_parser_t>.allocate(capacity: 1)
         unsafe parser.initialize(to: yaml_parser_t())
         _ = unsafe yaml_parser_initialize(parser)
@@ -67,12 +72,12 @@ import CYaml
     }
 
     private mutating func readNode(_ event: Event, depth: Int) throws(ListProblem) -> ListNode {
-        let sizeBefore = budget.used
+        let (sizeBefore, bytesBefore) = (budget.used, budget.usedBytes)
         let node: ListNode
         let anchor: String?
         switch event {
         case .text(let text, let name, let place):
-            try budget.add(at: place)
+            try budget.add(bytes: text?.utf8.count ?? 0, at: place)
             node = ListNode(content: text.map { .text($0) } ?? .nothing, place: place)
             anchor = name
         case .listStart(let name, let place):
@@ -87,15 +92,16 @@ import CYaml
             anchor = name
         case .alias(let name, let place):
             guard let original = anchors[name] else {
+                // The name is not shown, because it may be a password that begins with a star.
                 throw ListProblem(
-                    place: place, text: "*\(name) repeats a part that is not marked; allowed: a name that &\(name) marks above")
+                    place: place, text: "an alias repeats a part that is not marked; allowed: a name that & marks above, or quotes")
             }
-            try budget.add(original.size, at: place)
+            try budget.add(original.size, bytes: original.bytes, at: place)
             return ListNode(content: original.node.content, place: place)
         case .streamStart(let place), .documentStart(let place), .end(let place):
             throw ListProblem(place: place, text: "is not YAML: a value is missing")
         }
-        if let anchor { anchors[anchor] = Anchor(node: node, size: budget.used - sizeBefore) }
+        if let anchor { anchors[anchor] = Anchor(node: node, size: budget.used - sizeBefore, bytes: budget.usedBytes - bytesBefore) }
         return node
     }
 
@@ -104,7 +110,9 @@ import CYaml
         while true {
             let event = try next()
             if case .end = event { return elements }
-            elements.append(try readNode(event, depth: depth + 1))
+            let element = try readNode(event, depth: depth + 1)
+            try budget.addElement(at: element.place)
+            elements.append(element)
         }
     }
 
@@ -123,13 +131,13 @@ import CYaml
                 continue
             }
             guard names.insert(name).inserted else {
-                throw ListProblem(
-                    place: key.place, text: "\(name.quoted) is given twice; allowed: once. Is a dash missing before the next group?")
+                let hint = name == "targets" || name == "labels" ? ". Is a dash missing before the next group?" : ""
+                throw ListProblem(place: key.place, text: "\(name.quoted) is given twice; allowed: once" + hint)
             }
             entries.append(ListEntry(key: name, place: key.place, value: value))
         }
         // The map's own entries win.
-        return merged.isEmpty ? entries : merged.filter { !names.contains($0.key) } + entries
+        return merged.isEmpty ? entries : merged.reversed().filter { names.insert($0.key).inserted }.reversed() + entries
     }
 
     /// The entries that `<<: *name` or `<<: [*one, *other]` adds. The first map of such a list is the strongest.

@@ -1,3 +1,4 @@
+import DocumentFiles
 import Testing
 
 @testable import ExporterConfiguration

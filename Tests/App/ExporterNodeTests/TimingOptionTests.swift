@@ -1,5 +1,6 @@
 import ClusterHealth
 import ClusterTransport
+import DocumentFiles
 import ExporterConfiguration
 import NIOCore
 import NodeReplica

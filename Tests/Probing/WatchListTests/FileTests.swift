@@ -1,4 +1,5 @@
 import ClusterHealth
+import DocumentFiles
 import Foundation
 import Glibc
 import Testing

@@ -17,7 +17,7 @@ import Testing
         ("- targets: [{a: b}]", "a.yml:1:13: is no target"), ("- targets: [a\n- targets: [b]", "a.yml:2:10: is not YAML"),
         ("- targets:\n\t- a", "a.yml:2:1: the line is indented with a tab; allowed: spaces"),
         ("- targets: [a]\n  labels:\n    rack:\u{A0}r7\n    b: c", "a.yml:4:6: line 3 has a no-break space"),
-        ("- targets: *x", "a.yml:1:12: *x repeats a part that is not marked"),
+        ("- targets: *x", "a.yml:1:12: an alias repeats a part that is not marked"),
         ("- targets: [a]\n  labels: {__scheme__: gopher}", "a.yml:2:12: __scheme__ \"gopher\" is unknown; allowed: http, https"),
     ])
     func yaml(text: String, beginning: String) throws {

@@ -29,7 +29,7 @@ public enum DurationText {
     }
 
     /// Writes what `parse` reads; what is below a millisecond is cut off.
-    static func format(_ duration: Duration) -> String {
+    public static func format(_ duration: Duration) -> String {
         var rest = duration.components.seconds * 1_000 + duration.components.attoseconds / 1_000_000_000_000_000
         guard rest > 0 else { return "0s" }
         var text = ""
