@@ -6,7 +6,7 @@ SHELL := /bin/bash
 .PHONY: test-tools docs test-notifications test-upgrade screenshots protobuf dashboard bench-dashboard test-outage test-prometheus3
 
 # What the build needs, and what the tests need beside it: Debian's packages.
-BUILD_PACKAGES := zlib1g-dev libcrypt-dev libsqlite3-dev libc-ares-dev
+BUILD_PACKAGES := zlib1g-dev libcrypt-dev libsqlite3-dev libc-ares-dev libre2-dev
 TEST_PACKAGES  := $(BUILD_PACKAGES) prometheus prometheus-alertmanager curl openssl iproute2 nftables python3 e2fsprogs mount chromium
 TEST_PACKAGES  += prometheus-blackbox-exporter nginx dnsmasq-base tinyproxy-bin microsocks util-linux ca-certificates
 
@@ -155,7 +155,7 @@ lint: $(PYTHON_READY)
 build: .build-release/unicode.flags
 	@$(call require,$(BUILD_PACKAGES))
 	swift build $(RELEASE) --product quorum-exporter \
-		$$(cat $<) -Xlinker --no-export-dynamic
+		$$(cat $<) $$(packaging/static-re2 .build-release/re2) -Xlinker --no-export-dynamic
 
 .build-release/unicode.flags: packaging/cut-icu-data.py
 	@$(call require,binutils python3)

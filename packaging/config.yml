@@ -29,6 +29,10 @@ storage:
 #   listen-address: ":10310"
 #   config.file: /etc/quorum-exporter/web.yml
 
+# Probe modules, in blackbox_exporter's format.
+# probe:
+#   config-file: /etc/quorum-exporter/blackbox.yml
+
 # A member is down when it has not responded for this long.
 # health:
 #   down-after: 3s
