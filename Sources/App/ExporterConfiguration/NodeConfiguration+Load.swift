@@ -24,6 +24,12 @@ extension NodeConfiguration {
         return Watch.readFiles(&reader)
     }
 
+    /// The value of `--probe.config-file`, also when other settings have mistakes.
+    public static func moduleFile(arguments: [String], environment: [String: String], files: ConfigurationFiles = .system) -> String? {
+        var reader = gather(arguments, environment, files)
+        return reader.value(of: OptionTable.probeConfigFile)?.value
+    }
+
     /// The keys of the options whose given values differ from those of another configuration, in the order of the help.
     public func differences(from other: NodeConfiguration) -> [String] {
         OptionTable.all.map(\.key).filter { given[$0] != other.given[$0] }
@@ -56,6 +62,7 @@ extension NodeConfiguration {
         let raft = Raft.read(&reader)
         let health = Health.read(&reader, raft: raft)
         let watch = Watch.read(&reader)
+        moduleFile = reader.value(of: OptionTable.probeConfigFile)?.value
         let log = Log.read(&reader)
         let recordingPath = storagePath.flatMap { Self.readRecordingPath(&reader, files, storagePath: $0) }
         guard reader.mistakes.isEmpty, let web, let cluster, let storagePath, let socketPath, let raft, let health, let watch, let log
@@ -156,8 +163,9 @@ extension NodeConfiguration.Health {
 extension NodeConfiguration.Watch {
     static func read(_ reader: inout SettingsReader) -> NodeConfiguration.Watch? {
         let files = readFiles(&reader)
+        let timeout = reader.value(of: OptionTable.watchTimeout)
         guard let interval = reader.value(of: OptionTable.watchInterval) else { return nil }
-        return NodeConfiguration.Watch(files: files, interval: interval.value)
+        return NodeConfiguration.Watch(files: files, interval: interval.value, timeout: timeout?.value)
     }
 
     static func readFiles(_ reader: inout SettingsReader) -> [String] {

@@ -11,6 +11,8 @@ public struct NodeConfiguration: Equatable, Sendable {
     public let raft: Raft
     public let health: Health
     public let watch: Watch
+    /// The path of the file with probe modules; nil when only the built-in probes are used.
+    public let moduleFile: String?
     public let log: Log
     /// Where to record what the replica takes in; nil for nowhere.
     public let recordingPath: String?
@@ -111,6 +113,8 @@ public struct NodeConfiguration: Equatable, Sendable {
         public let files: [String]
         /// Between two probes of a server, 200 ms to an hour.
         public let interval: Duration
+        /// How long a built-in probe waits for a response; nil for the default.
+        public var timeout: Duration?
     }
 
     /// Logging.

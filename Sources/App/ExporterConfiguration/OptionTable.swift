@@ -11,7 +11,8 @@ public enum OptionTable {
         clusterTLSAuthority.description, clusterAllowPlaintext.description, storagePath.description,
         raftHeartbeatInterval.description, raftElectionTimeout.description, raftSnapshotEntries.description, healthInterval.description,
         healthDownAfter.description, healthUpAfter.description, healthResourceMetrics.description, watchFile.description,
-        watchInterval.description, logLevel.description, logFormat.description,
+        watchInterval.description, watchTimeout.description, probeConfigFile.description,
+        logLevel.description, logFormat.description,
         debugRecord.description, configFile.description,
     ]
 
@@ -113,6 +114,15 @@ public enum OptionTable {
     static let watchInterval = ConfigurationOption(
         "watch.interval", "DURATION", default: "5s", help: "Time between two probes of a target.",
         parse: ValueParsers.duration(.milliseconds(200), .seconds(3_600)))
+    static let watchTimeout = ConfigurationOption(
+        "watch.timeout", "DURATION", derived: "5s, or half the interval if that is longer",
+        help: "How long a built-in probe waits for a response.",
+        parse: ValueParsers.duration(.milliseconds(10), .seconds(3_600)))
+
+    static let probeConfigFile = ConfigurationOption(
+        "probe.config-file", "FILE",
+        help: "File with probe modules, in the format of blackbox_exporter's blackbox.yml. It is read again when it changes.",
+        parse: ValueParsers.path)
 
     static let logLevel = ConfigurationOption(
         "log.level", "LEVEL", default: "info", help: "Least important messages to log: `debug`, `info`, `warn` or `error`.",

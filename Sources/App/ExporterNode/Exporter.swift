@@ -107,7 +107,7 @@ public enum Exporter {
         // The driver first, because it answers the transport's events.
         let watcher = TargetWatcher(
             ProbeLoop.Settings(
-                observer: own.id, timing: try RosterTiming(interval: configuration.watch.interval),
+                observer: own.id, timing: try RosterTiming(interval: configuration.watch.interval, timeout: configuration.watch.timeout),
                 userAgent: "quorum-exporter/\(BuildInfo.version)"),
             logger: logger
         ) { report in eventLoop.execute { driver.received(report) } }
