@@ -1,3 +1,5 @@
+import DocumentFiles
+
 /// Reads settings from the arguments of a command.
 struct CommandLineSource {
     private(set) var settings: [String: [Located<String>]] = [:]

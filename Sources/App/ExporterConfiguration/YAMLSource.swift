@@ -1,3 +1,4 @@
+import DocumentFiles
 import Yams
 
 /// Reads settings from a YAML file: dotted keys as nested maps, as they are, or mixed.

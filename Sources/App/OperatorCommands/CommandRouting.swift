@@ -1,4 +1,5 @@
 public import ArgumentParser
+import DocumentFiles
 import ExporterConfiguration
 
 /// What the executable does with its arguments before they are parsed.

@@ -41,6 +41,11 @@ public enum ListFile {
 
     /// The content as UTF-8, without a byte-order mark.
     public static func read(_ path: String, maximumBytes: Int = maximumBytes) throws(ListProblem) -> [UInt8] {
+        try decoded(bytes(path, maximumBytes: maximumBytes))
+    }
+
+    /// The content as it is.
+    public static func bytes(_ path: String, maximumBytes: Int = maximumBytes) throws(ListProblem) -> [UInt8] {
         // A pipe that nothing writes to would wait for ever.
         let descriptor = unsafe open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY)
         guard descriptor >= 0 else { throw ListProblem(text: "cannot be read: \(reason(errno))") }
@@ -57,7 +62,7 @@ public enum ListFile {
         guard before == FileStamp(path: path, descriptor: descriptor) else {
             throw ListProblem(text: "is being written. It is read again soon")
         }
-        return try decoded(content)
+        return content
     }
 
     private static func read(_ descriptor: Int32, atMost maximum: Int, expected: Int) throws(ListProblem) -> [UInt8] {
@@ -71,7 +76,7 @@ public enum ListFile {
             if count == 0 { return content }
             content += chunk[..<count]
         }
-        throw ListProblem(text: "is too large; allowed: \(maximumBytes >> 20) MiB for all lists together")
+        throw ListProblem(text: "is too large; allowed: \(maximum) bytes")
     }
 
     /// Windows programs write UTF-16, mostly with a mark at the beginning.

@@ -1,9 +1,12 @@
 /// A value in a YAML or JSON file, as its writer wrote it: numbers, dates and booleans are texts.
 public struct ListNode: Sendable {
     public let content: Content
+    /// Whether the text is tagged `!!binary`. It is still in base64.
+    public let isBinary: Bool
     public let place: TextPlace
 
-    public init(content: Content, place: TextPlace) {
+    public init(content: Content, place: TextPlace, isBinary: Bool = false) {
+        self.isBinary = isBinary
         self.content = content
         self.place = place
     }

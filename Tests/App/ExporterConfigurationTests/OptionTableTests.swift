@@ -1,6 +1,6 @@
-import DocumentFiles
 import Testing
 
+@testable import DocumentFiles
 @testable import ExporterConfiguration
 
 @Suite struct OptionTableTests {

@@ -10,7 +10,7 @@ public enum NearestName {
     }
 
     /// `; did you mean X?`, or nothing.
-    static func suggestion(_ name: String, among candidates: [String]) -> String {
+    public static func suggestion(_ name: String, among candidates: [String]) -> String {
         of(name, among: candidates).map { "; did you mean \($0)?" } ?? ""
     }
 
