@@ -3,6 +3,7 @@
 import ctypes
 import os
 import subprocess
+from contextlib import ExitStack
 from pathlib import Path
 
 CLONE_NEWNET = 0x40000000
@@ -13,8 +14,8 @@ def call(function, *arguments):
         raise OSError(ctypes.get_errno(), f"{function}: {os.strerror(ctypes.get_errno())}")
 
 
-def ip(*commands):
-    subprocess.run(["ip", "-batch", "-"], input="\n".join(commands), text=True, check=True)
+def ip(*commands, launcher=()):
+    subprocess.run([*launcher, "ip", "-batch", "-"], input="\n".join(commands), text=True, check=True)
 
 
 def enter_namespace(stack):
@@ -37,3 +38,20 @@ class Network:
         script = 'mount --bind "$0/resolv.conf" /etc/resolv.conf && mount --bind "$0/hosts" /etc/hosts && exec "$@"'
         proxies = [f"--unset={name}" for name in os.environ if name.lower().endswith("_proxy")]
         self.launcher = ["unshare", "--mount", "sh", "-c", script, directory, "env", *proxies]
+
+
+class Host:
+    """A further namespace with the address 10.9.`number`.2, for which the `Network` is the router."""
+
+    def __init__(self, stack, network, number):
+        with ExitStack() as visit:
+            enter_namespace(visit)
+            path = f"/proc/{os.getpid()}/fd/{stack.enter_context(open('/proc/thread-self/ns/net')).fileno()}"
+        self.address, self.router, link = f"10.9.{number}.2", f"10.9.{number}.1", f"host{number}"
+        self.launcher = ["nsenter", f"--net={path}", *network.launcher]
+        Path("/proc/sys/net/ipv4/ip_forward").write_text("1")
+        ip(f"link add {link} type veth peer name uplink netns {path}", f"address add {self.router}/24 dev {link}", f"link set {link} up")
+        self.ip(f"address add {self.address}/24 dev uplink", "link set uplink up", f"route add default via {self.router}")
+
+    def ip(self, *commands):
+        ip(*commands, launcher=self.launcher)

@@ -92,13 +92,13 @@ def bundled(path, changes):
 class Prometheus:
     """Its configuration finds the bundled rules in `rules/`."""
 
-    def __init__(self, stack, directory, configuration, *flags):
-        (address,) = free_addresses(1)
+    def __init__(self, stack, directory, configuration, *flags, address=None):
+        address = address or free_addresses(1)[0]
         self.url = f"http://{address}"
         shutil.copytree(ROOT / "rules", directory / "rules")
         (directory / "prometheus.yml").write_text(configuration)
-        start(stack, directory, "prometheus", "prometheus", "--config.file=prometheus.yml", "--storage.tsdb.path=data",
-              f"--web.listen-address={address}", *flags)
+        self.process = start(stack, directory, "prometheus", "prometheus", "--config.file=prometheus.yml", "--storage.tsdb.path=data",
+                             f"--web.listen-address={address}", *flags)
         eventually(lambda: fetch(f"{self.url}/-/ready"), pause=0.1)
 
     def ask(self, route, **parameters):
@@ -106,12 +106,15 @@ class Prometheus:
 
 
 class Cluster:
-    """One node for each letter of `names`. `launcher(name)` gives the words before a node's command."""
+    """One node for each letter of `names`. `launcher(name)` gives the words before a node's command.
 
-    def __init__(self, stack, directory, binary, *flags, names="abc", launcher=lambda name: []):
+    `hosts` has an IP address for each node, if they are in namespaces of their own.
+    """
+
+    def __init__(self, stack, directory, binary, *flags, names="abc", launcher=lambda name: [], hosts=None):
         self.stack, self.directory, self.command = stack, directory, [Path(binary).resolve(), "serve", *flags]
         self.launcher = launcher
-        addresses = free_addresses(2 * len(names))
+        addresses = [f"{host}:{port}" for host in hosts for port in (10310, 10311)] if hosts else free_addresses(2 * len(names))
         self.web, self.peers = dict(zip(names, addresses[::2], strict=True)), dict(zip(names, addresses[1::2], strict=True))
         self.running = {}
         for name in self.web:
