@@ -1,0 +1,50 @@
+/// Bytes in which U+FFFD stands for each byte that is not UTF-8.
+///
+/// RE2's `.` stops at such a byte and Go's does not, so `a.*b` would miss on a Latin-1 page or in a binary greeting.
+struct RepairedText {
+    let bytes: [UInt8]
+    private let original: [UInt8]
+
+    private static let replacement: [UInt8] = [0xEF, 0xBF, 0xBD]
+
+    init(_ original: [UInt8]) {
+        self.original = original
+        guard String(validating: original, as: UTF8.self) == nil else {
+            bytes = original
+            return
+        }
+        var (repaired, copied, offset) = ([UInt8](), 0, 0)
+        while offset < original.count {
+            if let length = Self.scalarLength(in: original, at: offset) {
+                offset += length
+                continue
+            }
+            repaired += original[copied..<offset]
+            repaired += Self.replacement
+            offset += 1
+            copied = offset
+        }
+        repaired += original[copied...]
+        bytes = repaired
+    }
+
+    /// Maps an offset in `bytes` back.
+    func originalOffset(_ wanted: Int) -> Int {
+        guard bytes.count != original.count else { return wanted }
+        var (offset, repaired) = (0, 0)
+        while repaired < wanted {
+            let length = Self.scalarLength(in: original, at: offset)
+            offset += length ?? 1
+            repaired += length ?? Self.replacement.count
+        }
+        return offset
+    }
+
+    /// Nil where no valid scalar begins.
+    private static func scalarLength(in bytes: [UInt8], at offset: Int) -> Int? {
+        if bytes[offset] < 0x80 { return 1 }
+        var (parser, rest) = (UTF8.ForwardParser(), bytes[offset...].makeIterator())
+        guard case .valid(let scalar) = parser.parseScalar(from: &rest) else { return nil }
+        return scalar.count
+    }
+}
