@@ -1,0 +1,74 @@
+import Foundation
+
+/// Prometheus's HTTP client format, with the content of the files that it names.
+public struct HTTPClientOptions: Hashable, Sendable {
+    /// The whole value of the `Authorization` header, from `basic_auth`, `authorization` or `bearer_token`.
+    public var authorization: Secret?
+    /// From `http_headers`, ascending by name. For one name: values, secrets, then files.
+    public var headers: [HeaderOption] = []
+    public var tls = TLSOptions()
+    public var proxy = ProxyOptions()
+    public var followsRedirects = true
+    public var enablesHTTP2 = true
+
+    /// The client sets these itself.
+    private static let reservedHeaders: Set = [
+        "authorization", "host", "content-encoding", "content-length", "content-type", "user-agent", "connection", "keep-alive",
+        "proxy-authenticate", "proxy-authorization", "www-authenticate", "accept-encoding",
+    ]
+
+    public init() {}
+
+    /// - Parameter section: the mapping that has `basic_auth`, `tls_config` and so on. It may have other keys too.
+    public init(_ section: OptionSection) throws(OptionError) {
+        authorization = try Self.authorization(section).map { section.header("Authorization", $0).value }
+        headers = try Self.headers(section.section("http_headers"))
+        tls = try TLSOptions(section.section("tls_config"))
+        proxy = try ProxyOptions(section)
+        followsRedirects = try section.bool("follow_redirects") ?? true
+        enablesHTTP2 = try section.bool("enable_http2") ?? true
+    }
+
+    private static func authorization(_ section: OptionSection) throws(OptionError) -> String? {
+        let token = try section.credential("bearer_token")
+        let given = ["basic_auth", "authorization", "oauth2"].filter(section.has) + (token == nil ? [] : ["bearer_token"])
+        guard given.count < 2 else { throw section.error(given[0], "and \(given[1]) are both given; allowed: one of them") }
+        if section.has("oauth2") { section.unsupported("OAuth2", key: "oauth2") }
+        if section.has("basic_auth") {
+            let basic = try section.section("basic_auth")
+            let (user, password) = (try basic.credential("username") ?? "", basic.conceal(try basic.credential("password") ?? ""))
+            return "Basic " + basic.conceal(Data("\(user):\(password.revealed)".utf8).base64EncodedString()).revealed
+        }
+        let custom = try section.section("authorization")
+        let type = OptionSection.trimmed(try custom.bytes("type") ?? [])
+        guard type.lowercased() != "basic" else { throw custom.error("type", "cannot be Basic; use basic_auth") }
+        guard let credentials = try custom.credential("credentials") ?? token ?? (given == ["authorization"] ? "" : nil) else { return nil }
+        return "\(type.isEmpty ? "Bearer" : type) \(section.conceal(credentials).revealed)"
+    }
+
+    private static func headers(_ section: OptionSection) throws(OptionError) -> [HeaderOption] {
+        var headers: [HeaderOption] = []
+        for name in section.keys {
+            guard !reservedHeaders.contains(name.lowercased()) else { throw section.error(name, "cannot be set in http_headers") }
+            let header = try section.section(name)
+            let files = try header.strings("files").compactMap { header.content(of: $0, "files") }.map(OptionSection.trimmed)
+            let secrets = try (header.strings("secrets") + files).map(header.conceal)
+            headers += try (header.strings("values") + secrets.map(\.revealed)).map { header.header(name, $0) }
+        }
+        return headers
+    }
+}
+
+/// A header of a request. In usable options, name and value have only characters that HTTP allows.
+public struct HeaderOption: Hashable, Sendable {
+    public let name: String
+    public let value: Secret
+
+    public init(name: String, value: Secret) {
+        self.name = name
+        self.value = value
+    }
+
+    /// Whether the header is one that never holds a credential, such as `Accept`.
+    public var isPublic: Bool { PrivateKeys.isPublicHeader(name) }
+}

@@ -1,0 +1,98 @@
+public import DocumentFiles
+import Redaction
+import RegularExpressions
+
+/// One reading of a YAML file of options, and of the files that it names. Reading waits for the disk.
+///
+///     let root = try OptionFile(path: "client.yml").root()
+///     let options = try HTTPClientOptions(root)
+///     try root.rejectUnknownKeys()
+///     if let error = root.obstacle { throw error }
+public final class OptionFile {
+    public let path: String
+    /// Each begins with `file:line:column: `.
+    public private(set) var warnings: [String] = []
+    /// The state of each file just before it was read, also of missing ones.
+    public private(set) var stamps: [FileStamp] = []
+    let environment: [String: String]
+    /// By text, so that an alias does not compile a pattern again.
+    var patterns: [[UInt8]: RegularExpression] = [:]
+    var sectionsLeft = 100_000
+    private let directory: String?
+    private var contents: [String: Result<[UInt8], ListProblem>] = [:]
+    private var bytesLeft = maximumReferencedBytes
+
+    /// Also with aliases expanded.
+    public static let maximumBytes = 4 << 20
+    /// All referenced files together.
+    public static let maximumReferencedBytes = 32 << 20
+    private static let maximumWarnings = 100
+
+    /// - Parameters:
+    ///   - directory: where relative paths in the file begin; nil for the working directory.
+    ///   - environment: for `proxy_from_environment`.
+    public init(path: String, directory: String? = nil, environment: [String: String] = [:]) {
+        self.path = path
+        self.directory = directory
+        self.environment = environment
+    }
+
+    /// The mapping at the top of the file.
+    ///
+    /// - Parameter text: stands in for the content, if given.
+    public func root(text: String? = nil) throws(OptionError) -> OptionSection {
+        let node: ListNode
+        do throws(ListProblem) {
+            let bytes = if let text { Array(text.utf8) } else { try ListFile.decoded(read(path, limit: Self.maximumBytes)) }
+            let document = try YAMLList.read(bytes, maximumBytes: Self.maximumBytes)
+            if let second = document.second { warn(error(second, "a second document begins here, and only the first one counts")) }
+            node = document.root
+        } catch {
+            // An unquoted password that begins with a star is an alias, which the reader would name.
+            let alias = "this alias has no anchor; put quotes around a value that begins with *"
+            throw self.error(error.place, error.text.hasPrefix("*") ? alias : error.text)
+        }
+        return try OptionSection(node, name: "the file", file: self, isPrivate: false)
+    }
+
+    func content(of name: String) throws(ListProblem) -> [UInt8] {
+        let path = directory.map { name.hasPrefix("/") ? name : "\($0)/\(name)" } ?? name
+        if let known = contents[path] { return try known.get() }
+        let result = Result { () throws(ListProblem) in try read(path, limit: bytesLeft) }
+        contents[path] = result
+        bytesLeft -= try result.get().count
+        return try result.get()
+    }
+
+    func error(_ place: TextPlace?, _ reason: String) -> OptionError {
+        OptionError(location: Redaction.invalidValue(path) + (place.map { ":\($0.line):\($0.column)" } ?? ""), reason: reason)
+    }
+
+    public func warn(_ warning: OptionError) {
+        if warnings.count < Self.maximumWarnings, !warnings.contains(warning.description) { warnings.append(warning.description) }
+    }
+
+    private func read(_ path: String, limit: Int) throws(ListProblem) -> [UInt8] {
+        stamps.append(FileStamp(path: path))
+        do {
+            return try ListFile.bytes(path, maximumBytes: limit)
+        } catch {
+            // What is allowed for target files does not apply here.
+            throw ListProblem(text: String(error.text.prefix { $0 != ";" }))
+        }
+    }
+}
+
+/// A finding in a file of options. It never repeats a value, because any value may be a misplaced secret.
+public struct OptionError: Error, Equatable, Sendable, CustomStringConvertible {
+    /// `file:line:column`, or only the file.
+    public let location: String
+    public let reason: String
+
+    public init(location: String, reason: String) {
+        self.location = location
+        self.reason = reason
+    }
+
+    public var description: String { "\(location): \(reason)" }
+}

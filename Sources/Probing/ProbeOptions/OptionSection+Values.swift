@@ -1,0 +1,120 @@
+import DocumentFiles
+import Foundation
+public import RegularExpressions
+
+extension OptionSection {
+    /// Nil also for an empty text, which means the default in Prometheus's formats.
+    public func string(_ key: String) throws(OptionError) -> String? { try bytes(key).map { String(decoding: $0, as: UTF8.self) } }
+
+    /// A text as UTF-8, or the content of a `!!binary` value. Nil when it is empty.
+    public func bytes(_ key: String) throws(OptionError) -> [UInt8]? {
+        guard let text = try value(key, "a text, in quotes if it has special characters", { $0 }), !text.isEmpty else { return nil }
+        guard node(key)?.isBinary == true else { return Array(text.utf8) }
+        guard let data = Data(base64Encoded: text.filter { !$0.isWhitespace }) else { throw error(key, "is not base64") }
+        return Array(data)
+    }
+
+    public func strings(_ key: String) throws(OptionError) -> [String] { try list(key, "texts") { $0 } }
+
+    public func bool(_ key: String) throws(OptionError) -> Bool? { try value(key, "true, false") { _ in node(key)?.boolean } }
+
+    public func integer(_ key: String, in range: ClosedRange<Int>? = nil) throws(OptionError) -> Int? {
+        try value(key, range.map { "\($0.lowerBound) to \($0.upperBound)" } ?? "a whole number") { text in
+            ScalarText.integer(text).flatMap { range?.contains($0) == false ? nil : $0 }
+        }
+    }
+
+    public func integers(_ key: String) throws(OptionError) -> [Int] { try list(key, "whole numbers", ScalarText.integer) }
+
+    public func duration(_ key: String) throws(OptionError) -> Duration? {
+        try value(key, "a duration such as 5s, 1.5s or 1m30s", ScalarText.duration)
+    }
+
+    /// In bytes. `1KB` and `1KiB` are both 1,024.
+    public func size(_ key: String) throws(OptionError) -> Int? { try value(key, "a size such as 512B, 64KB or 2MiB", ScalarText.size) }
+
+    /// The value that the table has for the text.
+    public func choice<Value>(_ key: String, of table: [String: Value]) throws(OptionError) -> Value? {
+        guard let text = try string(key) else { return nil }
+        if let value = table[text] { return value }
+        throw error(key, "has an invalid value; allowed: \(table.keys.sorted().joined(separator: ", "))")
+    }
+
+    public func regularExpression(_ key: String) throws(OptionError) -> RegularExpression? {
+        guard let pattern = try value(key, "a regular expression in quotes", { $0 }) else { return nil }
+        return try compile(pattern, key, at: node(key)?.place)
+    }
+
+    public func regularExpressions(_ key: String) throws(OptionError) -> [RegularExpression] {
+        try zip(strings(key), elements(key)).map { pair throws(OptionError) in try compile(pair.0, key, at: pair.1.place) }
+    }
+
+    public func secret(_ key: String) throws(OptionError) -> Secret? { try string(key).map(conceal) }
+
+    /// A mapping of names to one text each, ascending by name.
+    public func headers(_ key: String) throws(OptionError) -> [HeaderOption] {
+        let section = try section(key)
+        return try section.keys.map { name throws(OptionError) in section.header(name, try section.string(name) ?? "") }
+    }
+
+    /// A mapping of names to lists of texts, as one element for each text.
+    public func headerLists(_ key: String) throws(OptionError) -> [HeaderOption] {
+        let section = try section(key)
+        var headers: [HeaderOption] = []
+        for name in section.keys { headers += try section.strings(name).map { section.header(name, $0) } }
+        return headers
+    }
+
+    /// The content of the file that the key names. A file that cannot be read gives nil and makes the options unusable.
+    public func fileContent(_ key: String) throws(OptionError) -> [UInt8]? { try string(key).flatMap { content(of: $0, key) } }
+
+    /// The value of `key`, or the content of `key_file`. Both together are an error.
+    public func bytesOrFile(_ key: String) throws(OptionError) -> [UInt8]? {
+        let (inline, path) = (try bytes(key), try string(key + "_file"))
+        guard inline == nil || path == nil else { throw error(key, "and \(key)_file are both given; allowed: one of them") }
+        return inline ?? path.flatMap { content(of: $0, key + "_file") }
+    }
+
+    /// As `bytesOrFile`, without the white space around a file's content.
+    func credential(_ key: String) throws(OptionError) -> String? {
+        if try string(key + "_ref") != nil { unsupported("a secret manager", key: key + "_ref") }
+        guard let bytes = try bytesOrFile(key) else { return nil }
+        return try string(key) ?? Self.trimmed(bytes)
+    }
+
+    func content(of path: String, _ key: String) -> [UInt8]? {
+        do {
+            return try file.content(of: path)
+        } catch {
+            unusable(key, error.text)
+            return nil
+        }
+    }
+
+    func conceal(_ text: String) -> Secret {
+        ownSecrets.append(Secret(text))
+        return Secret(text)
+    }
+
+    func header(_ name: String, _ text: String) -> HeaderOption {
+        let isToken = !name.isEmpty && name.utf8.allSatisfy { (0x21...0x7E).contains($0) && !"\"(),/:;<=>?@[\\]{}".utf8.contains($0) }
+        if !isToken || text.utf8.contains(where: { ($0 < 0x20 && $0 != 0x09) || $0 == 0x7F }) {
+            unusable("a header", "has a line break or another character that HTTP does not allow")
+        }
+        return HeaderOption(name: name, value: PrivateKeys.isCredentialHeader(name) ? conceal(text) : Secret(text))
+    }
+
+    static func trimmed(_ bytes: [UInt8]) -> String {
+        String(decoding: bytes, as: UTF8.self).trimmingCharacters(in: .whitespacesAndNewlines)
+    }
+
+    private func compile(_ pattern: String, _ key: String, at place: TextPlace?) throws(OptionError) -> RegularExpression {
+        do {
+            let compiled = try file.patterns[Array(pattern.utf8)] ?? RegularExpression(pattern)
+            file.patterns[Array(pattern.utf8)] = compiled
+            return compiled
+        } catch {
+            throw file.error(place, "\(key) is not a regular expression in RE2 syntax: \(error)")
+        }
+    }
+}

@@ -1,0 +1,149 @@
+import DocumentFiles
+
+/// Reads one YAML mapping by key and type.
+///
+///     usesTLS = try section.bool("tls") ?? false
+///     tls = try TLSOptions(section.section("tls_config"))
+///     if section.has("oauth2") { section.unsupported("OAuth2", key: "oauth2") }
+///
+/// An absent key and a null value both read as nil or as empty. A key that nobody has asked for is unknown, so ask for every key.
+public final class OptionSection {
+    let file: OptionFile
+    private let name: String
+    private let place: TextPlace
+    /// Whether its values stay out of `settings`.
+    private let isPrivate: Bool
+    private var entries: [String: ListEntry] = [:]
+    private var knownKeys: Set<String> = []
+    private var children: [String: [OptionSection]] = [:]
+    private var values: [String: String] = [:]
+    private var ownObstacle: OptionError?
+    var ownSecrets: [Secret] = []
+
+    init(_ node: ListNode, name: String, file: OptionFile, isPrivate: Bool) throws(OptionError) {
+        (self.file, self.name, self.isPrivate, place) = (file, name, isPrivate, node.place)
+        file.sectionsLeft -= 1
+        guard file.sectionsLeft >= 0 else { throw file.error(nil, "has too many sections, counting those that aliases repeat") }
+        switch node.content {
+        case .nothing: break
+        case .map(let all): for entry in all { entries[entry.key] = entry }
+        case .text, .list: throw file.error(node.place, "\(name) is not a mapping; allowed: keys with values, a space after each colon")
+        }
+    }
+
+    /// Options from a text, for built-in modules and tests.
+    public static func parse(_ yaml: String) throws(OptionError) -> OptionSection { try OptionFile(path: "options").root(text: yaml) }
+
+    /// Ascending.
+    public var keys: [String] { entries.keys.sorted() }
+
+    /// Whether the key has a value other than null.
+    public func has(_ key: String) -> Bool { node(key) != nil }
+
+    /// The mapping under a key; an empty one when it is absent.
+    public func section(_ key: String) throws(OptionError) -> OptionSection {
+        if let known = children[key]?.first { return known }
+        let section = try child(node(key) ?? ListNode(content: .nothing, place: entries[key]?.place ?? place), key)
+        children[key] = [section]
+        return section
+    }
+
+    /// The list of mappings under a key.
+    public func sections(_ key: String) throws(OptionError) -> [OptionSection] {
+        if let known = children[key] { return known }
+        let sections = try elements(key).map { node throws(OptionError) in try child(node, key) }
+        children[key] = sections
+        return sections
+    }
+
+    // MARK: Findings
+
+    /// An error that refuses the whole file. The text follows the key, as in `is missing`, and must not repeat a value.
+    public func error(_ key: String, _ text: String) -> OptionError { file.error(entries[key]?.place ?? place, "\(key) \(text)") }
+
+    public func warn(_ key: String, _ text: String) { file.warn(error(key, text)) }
+
+    /// Marks the options as needing a feature that this program lacks, such as `HTTP/3`. The file stays valid.
+    public func unsupported(_ feature: String, key: String = "") {
+        ownObstacle = ownObstacle ?? file.error(entries[key]?.place ?? place, "\(feature) is not supported")
+    }
+
+    /// Marks the options as unusable for a fault that blackbox_exporter finds only when it probes. The file stays valid.
+    public func unusable(_ key: String, _ text: String) { ownObstacle = ownObstacle ?? error(key, text) }
+
+    /// The first reason, here or below, why the options must not be used.
+    public var obstacle: OptionError? { ownObstacle ?? descendants.compactMap(\.obstacle).first }
+
+    /// The secrets that were read, here and below.
+    public var secrets: [Secret] { ownSecrets + descendants.flatMap(\.secrets) }
+
+    /// What was read, here and below, independent of order and spelling. Of private values it has only the keys.
+    public var settings: [String] {
+        var lines = values.map { "\($0)=\($1)" }
+        for (key, sections) in children {
+            for (index, section) in sections.enumerated() { lines += section.settings.map { "\(key).\(index).\($0)" } }
+        }
+        return lines.sorted()
+    }
+
+    /// Call it when everything has been read. It checks the sections below too.
+    public func rejectUnknownKeys() throws(OptionError) {
+        if let key = keys.first(where: { !knownKeys.contains($0) }), let entry = entries[key] {
+            // A key without a value may be part of a secret: `{password:abc}`, `{password: a,bc}`.
+            let shown = if case .nothing = entry.value.content { "this" } else { String(key.prefix { $0 != ":" && $0 != " " }).quoted }
+            let known = knownKeys.sorted()
+            let hint = NearestName.of(key, among: known).map { "did you mean \($0)?" } ?? "allowed: \(known.joined(separator: ", "))"
+            throw file.error(entry.place, "\(shown) is not a known key in \(name); \(hint)")
+        }
+        for section in descendants { try section.rejectUnknownKeys() }
+    }
+
+    // MARK: Nodes
+
+    /// - Parameter parse: returns nil for a text that is not `allowed`.
+    func value<Value>(_ key: String, _ allowed: String, _ parse: (String) -> Value?) throws(OptionError) -> Value? {
+        guard let node = node(key) else { return nil }
+        let value = try scalar(node, key, allowed, parse)
+        record(key, "\(value)")
+        return value
+    }
+
+    func list<Value>(_ key: String, _ allowed: String, _ parse: (String) -> Value?) throws(OptionError) -> [Value] {
+        let list = try elements(key).map { node throws(OptionError) in try scalar(node, key, allowed, parse) }
+        if !list.isEmpty { record(key, list.map { "\($0)" }.joined(separator: "\0")) }
+        return list
+    }
+
+    func node(_ key: String) -> ListNode? {
+        knownKeys.insert(key)
+        guard let node = entries[key]?.value else { return nil }
+        if case .nothing = node.content { return nil }
+        return node
+    }
+
+    /// Without null elements, which Go's decoder drops too.
+    func elements(_ key: String) throws(OptionError) -> [ListNode] {
+        guard let node = node(key) else { return [] }
+        guard case .list(let elements) = node.content else { throw error(key, "is not a list; allowed: [one, two]") }
+        return elements.filter { if case .nothing = $0.content { false } else { true } }
+    }
+
+    private func scalar<Value>(_ node: ListNode, _ key: String, _ allowed: String, _ parse: (String) -> Value?) throws(OptionError) -> Value
+    {
+        if case .text(let text) = node.content, let value = parse(text) { return value }
+        throw file.error(node.place, "\(key) has an invalid value; allowed: \(allowed)")
+    }
+
+    private func record(_ key: String, _ value: String) {
+        guard !PrivateKeys.isLocal(key) else { return }
+        values[key] = (isPrivate ? !PrivateKeys.isPublicHeader(key) : PrivateKeys.mayHoldSecret(key)) ? "" : value
+    }
+
+    private func child(_ node: ListNode, _ key: String) throws(OptionError) -> OptionSection {
+        // The keys of `modules` are the user's names, which may be any word.
+        let hides = isPrivate || (name != "modules".quoted && PrivateKeys.mayHoldSecret(key))
+        return try OptionSection(node, name: key.quoted, file: file, isPrivate: hides)
+    }
+
+    private var descendants: [OptionSection] { children.sorted { $0.key < $1.key }.flatMap(\.value) }
+}
