@@ -1,0 +1,68 @@
+import ProbeLoops
+
+/// What the probe threads share with the resolver's thread. Times are nanoseconds.
+struct NameCache {
+    var names: [String: CachedName] = [:]
+    private var counted = ResolverHealth()
+    private var failing: Set<String> = []
+    /// The name that resolved last. Looking it up again tells a broken zone from a broken resolver.
+    private var control: String?
+    private var nextEviction: Int64 = 0
+
+    static let maximumNames = 48_000
+    private static let recentUse = 300 * MonotonicClock.second
+
+    /// - Returns: whether the caller must start a lookup, and the result unless the probe has to wait.
+    mutating func use(_ host: String, _ choice: AddressChoice, grace: Int64, at now: Int64) -> (isDue: Bool, known: Resolution?) {
+        guard names.count < NameCache.maximumNames || names[host] != nil || evict(at: now) else {
+            return (false, .unavailable("too many DNS lookups are in flight"))
+        }
+        func use(_ name: inout CachedName) -> (Bool, Resolution?) {
+            name.usedAt = now
+            return (name.askIfDue(choice, at: now), name.resolution(choice, grace: grace, at: now))
+        }
+        return use(&names[host, default: CachedName()])
+    }
+
+    mutating func expireAll() {
+        for index in names.values.indices { names.values[index].expire() }
+        control = nil
+    }
+
+    /// Counts a lookup that went to the name servers.
+    /// - Returns: a name that the caller must look up.
+    mutating func count(_ host: String, foundAs qualifiedName: String?, hasFailed: Bool, at now: Int64) -> String? {
+        counted.lookups += 1
+        if let qualifiedName { (names[host, default: CachedName()].qualifiedName, control) = (qualifiedName, host) }
+        guard hasFailed else {
+            failing.remove(host)
+            counted.isFailing = false
+            return nil
+        }
+        counted.failedLookups += 1
+        failing.insert(host)
+        if let control, control != host, let isDue = names[control]?.doubt(at: now) { return isDue ? control : nil }
+        counted.isFailing = true
+        return nil
+    }
+
+    mutating func foundInHostsFile(_ host: String) { failing.remove(host) }
+
+    func health(at now: Int64) -> ResolverHealth {
+        var health = counted
+        health.failingNames = failing.count { names[$0].map { now - $0.usedAt < NameCache.recentUse } ?? false }
+        if health.failingNames == 0 { health.isFailing = false }
+        return health
+    }
+
+    /// Drops the quarter that was used longest ago.
+    /// - Returns: whether there is room now.
+    private mutating func evict(at now: Int64) -> Bool {
+        guard now >= nextEviction else { return false }
+        nextEviction = now + MonotonicClock.second
+        let cutoff = names.values.map(\.usedAt).sorted()[names.count / 4]
+        names = names.filter { $0.value.usedAt > cutoff || $0.value.isInFlight }
+        failing.formIntersection(names.keys)
+        return names.count < NameCache.maximumNames
+    }
+}

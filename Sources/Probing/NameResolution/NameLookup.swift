@@ -1,0 +1,67 @@
+import ProbeLoops
+
+/// Tries a name under each search domain until one has an address. Both families always come from the same domain.
+final class NameLookup {
+    typealias Replies = [AddressChoice.Family: Reply]
+
+    private var candidates: ArraySlice<String>
+    private let expected: String?
+    private let wasFound: Bool
+    private let servers: NameServers
+    private let ended: (Replies, _ foundAs: String?) -> Void
+    private let late: (Replies) -> Void
+    private var current: String?
+    private var replies: Replies = [:]
+    private var firstFailure: Reply?
+    private var isExpectedAbsent = false
+
+    /// How long to wait for AAAA after NXDOMAIN for A. Some servers say NXDOMAIN for a missing type, and some never respond to AAAA.
+    /// Source: RFC 4074, §4.1 and §4.2.
+    private static let graceAfterNoName = 500 * MonotonicClock.millisecond
+
+    /// - Parameters:
+    ///   - expected: the candidate that the user means, if known. When it does not exist, failures of the others do not hide that.
+    ///   - wasFound: whether `expected` has resolved before. When it fails, the search stops, because the rest name other hosts.
+    ///   - ended: runs once, as soon as one family has addresses or the search is over.
+    ///   - late: gets the other family's reply if `ended` did not.
+    init(
+        candidates: [String], expected: String?, wasFound: Bool, servers: NameServers, ended: @escaping (Replies, String?) -> Void,
+        late: @escaping (Replies) -> Void
+    ) {
+        self.candidates = candidates[...]
+        self.expected = expected
+        self.wasFound = wasFound
+        self.servers = servers
+        self.ended = ended
+        self.late = late
+    }
+
+    func askNext() {
+        (current, replies) = (candidates.popFirst(), [:])
+        guard let name = current else {
+            let reply = isExpectedAbsent ? .noName : firstFailure ?? .noName
+            return ended([.v4: reply, .v6: reply], nil)
+        }
+        for family in AddressChoice.Family.allCases { servers.query(name, family) { self.received($0, for: family, of: name) } }
+    }
+
+    private func received(_ reply: Reply, for family: AddressChoice.Family, of name: String) {
+        guard name == current, replies[family] == nil else { return }
+        guard !replies.values.contains(where: \.isFound) else { return late([family: reply]) }
+        replies[family] = reply
+        if reply.isFound { return ended(replies, name) }
+        guard let v4 = replies[.v4] else { return }
+        guard let v6 = replies[.v6] else {
+            guard v4 == .noName else { return }
+            servers.loop.schedule(at: servers.loop.now + NameLookup.graceAfterNoName) { self.received(.noName, for: .v6, of: name) }
+            return
+        }
+        if v4 != .noName, let failure = [v4, v6].first(where: { $0.error != nil }) {
+            if wasFound, name == expected { return ended(replies, nil) }
+            firstFailure = firstFailure ?? failure
+        } else if name == expected {
+            isExpectedAbsent = true
+        }
+        askNext()
+    }
+}

@@ -1,0 +1,40 @@
+/// What is known of a name.
+public enum Resolution: Equatable, Sendable {
+    /// Never empty, the best first. The order stays when a name server rotates its records.
+    case addresses([NetworkAddress])
+    /// The name does not exist, or has no address of the chosen family. That is a failure of the target.
+    case notFound
+    /// The resolver failed, for this reason, and no earlier address is known. The probe has no result.
+    case unavailable(String)
+}
+
+/// Which addresses of a name a probe wants.
+public enum AddressChoice: Equatable, Sendable {
+    case any
+    /// The other family comes first only if this one has no route, or its lookup failed.
+    case prefer(Family)
+    case only(Family)
+
+    public enum Family: Sendable, CaseIterable {
+        case v4, v6
+    }
+
+    var families: [Family] {
+        switch self {
+        case .any, .prefer(.v6): [.v6, .v4]
+        case .prefer(.v4): [.v4, .v6]
+        case .only(let family): [family]
+        }
+    }
+}
+
+/// The outcome of a query for one family's addresses.
+enum Reply: Equatable {
+    case found([NetworkAddress], ttlSeconds: UInt32)
+    case noData
+    case noName
+    case failed(String)
+
+    var isFound: Bool { if case .found = self { true } else { false } }
+    var error: String? { if case .failed(let error) = self { error } else { nil } }
+}

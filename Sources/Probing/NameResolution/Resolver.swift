@@ -1,0 +1,102 @@
+import ProbeLoops
+import Synchronization
+
+/// Resolves and caches the names of targets for all probe threads. Lookups run on its own thread, which starts with the first one.
+///
+///     let resolver = Resolver()
+///     if let cached = resolver.resolve("db1", .any, timeout: .seconds(5), later: { … }) { … }
+///     resolver.stop()
+///
+/// c-ares only exchanges messages. The hosts file, search domains, failover and caching are here, because its versions differ in each.
+public final class Resolver: Sendable {
+    let settings: ResolverSettings
+    let cache = Mutex(NameCache())
+    private let thread = Mutex(Thread.notStarted)
+
+    private enum Thread {
+        case notStarted
+        case running(LoopThread<LookupQueue>)
+        case stopped
+    }
+
+    public init(_ settings: ResolverSettings = ResolverSettings()) { self.settings = settings }
+
+    public var health: ResolverHealth { cache.withLock { $0.health(at: MonotonicClock.now) } }
+
+    /// - Parameters:
+    ///   - host: a name, not a numeric address.
+    ///   - timeout: of the probe. It waits a quarter of that, at most 1 s, for a lookup before it uses expired or incomplete results.
+    ///   - later: runs once, on the resolver's thread and within the timeout, if nil is returned.
+    public func resolve(
+        _ host: String, _ choice: AddressChoice, timeout: Duration, later: @escaping @Sendable (Resolution) -> Void
+    ) -> Resolution? {
+        guard host.utf8.count <= 254, !host.isEmpty, !host.utf8.contains(0) else { return .notFound }
+        guard let thread = runningThread() else { return .unavailable("the DNS resolver is not running") }
+        let (now, timeout) = (MonotonicClock.now, Int64(min(timeout, .seconds(3_600)) / .nanoseconds(1)))
+        let grace = min(timeout / 4, MonotonicClock.second)
+        let (isDue, known) = cache.withLock { $0.use(host, choice, grace: grace, at: now) }
+        guard isDue || known == nil else { return known }
+        let isRunning = thread.execute { queue in
+            if isDue { queue.add(host, askedAt: now) }
+            if known == nil { queue.wait(for: host, choice, grace: grace, deadline: now + timeout, later) }
+        }
+        return isRunning ? known : .unavailable("the DNS resolver is not running")
+    }
+
+    /// Call it after each failed probe. The host may have moved, so the next probe gets a new lookup whatever the TTL.
+    public func doubt(_ host: String) {
+        let now = MonotonicClock.now
+        guard cache.withLock({ $0.names[host]?.doubt(at: now) }) == true else { return }
+        runningThread()?.execute { $0.add(host, askedAt: now) }
+    }
+
+    /// Waits for the thread to exit. Waiting probes get `unavailable`.
+    public func stop() {
+        if case .running(let thread) = thread.withLock({ exchange(&$0, with: .stopped) }) { thread.stop() }
+    }
+
+    private func runningThread() -> LoopThread<LookupQueue>? {
+        thread.withLock { state in
+            switch state {
+            case .running(let thread): return thread
+            case .stopped: return nil
+            case .notStarted:
+                do {
+                    let thread = try LoopThread(name: "resolver", makeState: { LookupQueue(self, on: $0) }, shutDown: { $0.close() })
+                    state = .running(thread)
+                    return thread
+                } catch {
+                    // No descriptor is left. The next probe tries again.
+                    return nil
+                }
+            }
+        }
+    }
+}
+
+/// Where the resolver finds its configuration. It notices changes of the files within a second.
+public struct ResolverSettings: Sendable {
+    let server: String?
+    let directory: String
+
+    /// - Parameters:
+    ///   - server: `address:port`, to use instead of `resolv.conf`.
+    ///   - directory: has `resolv.conf`, `hosts` and `nsswitch.conf`.
+    public init(server: String? = nil, directory: String = "/etc") {
+        self.server = server
+        self.directory = directory
+    }
+}
+
+/// The state of the name servers, as this node sees it.
+public struct ResolverHealth: Equatable, Sendable {
+    /// Whether lookups fail, including that of the name that resolved last. NXDOMAIN is not a failure.
+    public var isFailing = false
+    /// Names that were probed in the last five minutes and whose last lookup failed.
+    public var failingNames = 0
+    /// Completed lookups, without those that the hosts file satisfied.
+    public var lookups: UInt64 = 0
+    public var failedLookups: UInt64 = 0
+
+    public init() {}
+}

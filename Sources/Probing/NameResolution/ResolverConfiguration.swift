@@ -1,0 +1,41 @@
+/// The name servers and search domains. Source: resolv.conf(5).
+struct ResolverConfiguration: Equatable {
+    /// Never empty.
+    private(set) var servers: [String] = []
+    private(set) var usesTCP = false
+    private var domains: [String]
+    private var ndots = 1
+
+    private static let maximumServers = 6
+    private static let maximumDomains = 32
+
+    /// - Parameter hostname: of this machine. Its domain is searched unless the text names others.
+    init(_ text: [UInt8] = [], hostname: String = "") {
+        domains = hostname.split(separator: ".", maxSplits: 1).dropFirst().map(String.init)
+        ResolverFiles.forEachLine(of: text) { keyword, values in
+            switch keyword {
+            case "nameserver": servers += values.prefix(1).map(ResolverConfiguration.bracketed)
+            case "search", "domain": domains = values.prefix(ResolverConfiguration.maximumDomains).map { $0.lowercased() }
+            case "options":
+                usesTCP = usesTCP || values.contains("use-vc")
+                ndots = values.last { $0.hasPrefix("ndots:") }.flatMap { Int($0.dropFirst("ndots:".count)) } ?? ndots
+            default: break
+            }
+        }
+        servers = servers.isEmpty ? ["127.0.0.1"] : Array(servers.prefix(ResolverConfiguration.maximumServers))
+    }
+
+    /// The distinct names to query, in order.
+    func candidates(for host: String) -> [String] {
+        guard !host.hasSuffix(".") else { return [host] }
+        let searched = domains.map { ([host[...]] + $0.split(separator: ".")).joined(separator: ".") }.filter { $0.utf8.count <= 253 }
+        let names = host.count(where: { $0 == "." }) >= ndots ? [host] + searched : searched + [host]
+        return names.reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
+    }
+
+    /// In brackets, the last group of an IPv6 address cannot be taken for a port.
+    private static func bracketed(_ server: String) -> String {
+        let address = server.prefix { $0 != "%" }
+        return NetworkAddress(numeric: String(address))?.isIPv6 == true ? "[\(address)]:53\(server[address.endIndex...])" : server
+    }
+}

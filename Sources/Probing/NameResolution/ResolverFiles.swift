@@ -1,0 +1,71 @@
+import DocumentFiles
+import Glibc
+
+/// The system's files about names, parsed once for each change.
+struct ResolverFiles {
+    private(set) var configuration = ResolverConfiguration()
+    private(set) var hosts = HostsFile()
+    /// Whether `nsswitch.conf` puts DNS before the hosts file.
+    private(set) var prefersDNS = false
+    /// Set until the files have been read once. Without them, a name that exists could seem not to.
+    private(set) var error: String?
+    private let settings: ResolverSettings
+    private var stamps: [FileStamp] = []
+
+    init(_ settings: ResolverSettings) {
+        self.settings = settings
+        _ = reload()
+    }
+
+    /// Keeps the last good content if a file cannot be read now.
+    /// - Returns: whether a file has changed.
+    mutating func reload() -> Bool {
+        let paths = ["resolv.conf", "hosts", "nsswitch.conf"].map { settings.directory + "/" + $0 }
+        let current = paths.map(FileStamp.init(path:))
+        guard current != stamps else { return false }
+        var texts: [[UInt8]] = []
+        for path in paths {
+            do {
+                var status = stat()
+                let isReadable = unsafe access(path, R_OK) == 0 && stat(path, &status) == 0 && status.st_mode & S_IFMT == S_IFREG
+                texts.append(isReadable ? try ListFile.bytes(path, maximumBytes: ListFile.maximumBytes) : [])
+            } catch {
+                if stamps.isEmpty { self.error = "the DNS resolver's file \(path) \(error.text)" }
+                return false
+            }
+        }
+        (stamps, error, prefersDNS) = (current, nil, false)
+        configuration =
+            settings.server.map { ResolverConfiguration(Array("nameserver \($0)".utf8)) }
+            ?? ResolverConfiguration(texts[0] + ResolverFiles.environment.utf8, hostname: ResolverFiles.hostname)
+        hosts = HostsFile(texts[1])
+        ResolverFiles.forEachLine(of: texts[2]) { database, sources in
+            if database == "hosts:" { prefersDNS = sources.first { $0 == "dns" || $0 == "files" } == "dns" }
+        }
+        return true
+    }
+
+    /// Passes each line's first word and the others, without comments.
+    static func forEachLine(of text: [UInt8], _ body: (String, [String]) -> Void) {
+        for line in text.split(separator: UInt8(ascii: "\n")) {
+            let content = line.prefix { $0 != UInt8(ascii: "#") && $0 != UInt8(ascii: ";") }
+            let words = content.split { $0 <= UInt8(ascii: " ") }.map { String(decoding: $0, as: UTF8.self) }
+            if let first = words.first { body(first, Array(words.dropFirst())) }
+        }
+    }
+
+    /// The variables that override `resolv.conf`, as its lines.
+    private static var environment: String {
+        var lines = ""
+        for (variable, keyword) in [("LOCALDOMAIN", "search"), ("RES_OPTIONS", "options")] {
+            if let value = unsafe getenv(variable) { lines += "\n\(keyword) \(unsafe String(cString: value))" }
+        }
+        return lines
+    }
+
+    private static var hostname: String {
+        var name = [CChar](repeating: 0, count: 256)
+        unsafe gethostname(&name, name.count)
+        return String(decoding: name.prefix { $0 != 0 }.map { UInt8(truncatingIfNeeded: $0) }, as: UTF8.self)
+    }
+}

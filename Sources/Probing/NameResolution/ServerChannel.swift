@@ -1,0 +1,99 @@
+import CResolver
+import DNSMessages
+import ProbeLoops
+
+/// Runs a c-ares channel to one name server on a loop. Close it before releasing it.
+@safe final class ServerChannel {
+    /// When the first query after the server's last response was sent.
+    private(set) var waitingSince: Int64?
+    private let loop: IOLoop
+    private var channel: OpaquePointer?
+    private var inFlight: [AddressChoice.Family: Int] = [:]
+    private var timer: IOLoop.Timer?
+
+    private final class Callback {
+        let run: (_ kind: Int, _ message: [UInt8]) -> Void
+
+        init(_ run: @escaping (Int, [UInt8]) -> Void) { self.run = run }
+    }
+
+    /// For each family, so that ignored AAAA queries leave room for A. c-ares spins when it runs out of 16-bit IDs.
+    private static let maximumInFlight = 8_192
+    private static let tick = 100 * MonotonicClock.millisecond
+
+    init(to server: String, usesTCP: Bool, on loop: IOLoop) {
+        self.loop = loop
+        unsafe channel = quorum_channel_open(
+            server, usesTCP ? 1 : 0,
+            { context, socket, isRead, isWritten in
+                guard let context = unsafe context else { return }
+                let owner = unsafe Unmanaged<ServerChannel>.fromOpaque(context).takeUnretainedValue()
+                owner.watch(socket, for: [isRead != 0 ? .read : [], isWritten != 0 ? .write : []])
+            }, Unmanaged.passUnretained(self).toOpaque())
+    }
+
+    /// - Parameter completion: runs once, in a later turn of the loop, so that nothing re-enters c-ares.
+    func query(_ name: String, _ family: AddressChoice.Family, completion: @escaping (Reply) -> Void) {
+        guard let channel = unsafe channel, inFlight[family, default: 0] < ServerChannel.maximumInFlight else {
+            return loop.later { completion(.failed(NameServers.noResponse)) }
+        }
+        inFlight[family, default: 0] += 1
+        waitingSince = waitingSince ?? loop.now
+        let type: RecordType = family == .v4 ? .a : .aaaa
+        let callback = Callback { [self] kind, message in
+            inFlight[family, default: 0] -= 1
+            if kind != QUORUM_REPLY_NONE { waitingSince = nil }
+            loop.later { completion(ServerChannel.reply(kind, message, type)) }
+        }
+        unsafe quorum_channel_query(
+            channel, name, type.number,
+            { context, status, _, message, size in
+                guard let context = unsafe context else { return }
+                let bytes = unsafe Array(UnsafeBufferPointer(start: message, count: message == nil ? 0 : Int(size)))
+                unsafe Unmanaged<Callback>.fromOpaque(context).takeRetainedValue().run(Int(quorum_reply_kind(status)), bytes)
+            }, Unmanaged.passRetained(callback).toOpaque())
+        scheduleTimeouts()
+    }
+
+    func close() {
+        if let channel = unsafe channel.take() { unsafe quorum_channel_close(channel) }
+    }
+
+    private func watch(_ socket: Int32, for events: IOLoop.Events) {
+        guard !events.isEmpty else { return loop.unwatch(socket) }
+        do {
+            try loop.watch(socket, for: events) { [self] ready in
+                process(readable: ready == .write ? -1 : socket, writable: ready.contains(.write) ? socket : -1)
+            }
+        } catch {
+            // The kernel is out of memory. The socket's queries time out, and count as failed lookups.
+        }
+    }
+
+    private func scheduleTimeouts() {
+        guard timer == nil, inFlight.values.contains(where: { $0 > 0 }) else { return }
+        timer = loop.schedule(at: loop.now + ServerChannel.tick) { [self] in
+            timer = nil
+            process(readable: -1, writable: -1)
+            scheduleTimeouts()
+        }
+    }
+
+    private func process(readable: Int32, writable: Int32) {
+        if let channel = unsafe channel { unsafe quorum_channel_process(channel, readable, writable) }
+    }
+
+    private static func reply(_ kind: Int, _ bytes: [UInt8], _ type: RecordType) -> Reply {
+        if kind == QUORUM_REPLY_NONE { return .failed(NameServers.noResponse) }
+        if kind == QUORUM_REPLY_NO_NAME { return .noName }
+        guard let message = DNSMessage(bytes) else { return .failed("the DNS resolver sent a malformed response") }
+        guard message.responseCode == .noError else { return .failed("the DNS resolver responded with \(message.responseCode)") }
+        let records = message.answers.filter { $0.type == type && $0.recordClass == .internet }
+        guard records.allSatisfy({ $0.data.count == (type == .a ? 4 : 16) }) else {
+            return .failed("the DNS resolver sent a malformed response")
+        }
+        // The answers include the CNAME records that lead to the addresses.
+        guard !records.isEmpty, let ttl = message.answers.map(\.ttlSeconds).min() else { return .noData }
+        return .found(records.compactMap { NetworkAddress(octets: $0.data) }, ttlSeconds: ttl)
+    }
+}
