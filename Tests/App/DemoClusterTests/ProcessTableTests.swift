@@ -39,6 +39,15 @@ import Testing
         #expect(scratch.text("node.log") == "one two green\nbad\n")
     }
 
+    @Test func `a process inherits no socket`() throws {
+        let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
+        defer { close(descriptor) }
+        var table = try ProcessTable(environment: [])
+        _ = try start(&table, "node", "if [ -S /proc/self/fd/\(descriptor) ]; then echo open; else echo closed; fi")
+        #expect(eventually { !table.reap().isEmpty })
+        #expect(scratch.text("node.log") == "closed\n")
+    }
+
     @Test func `a killed process is noticed and can be started again, with its log going on`() throws {
         var table = try ProcessTable(environment: [])
         let first = try start(&table, "node", "echo up; exec sleep 600")
