@@ -29,6 +29,15 @@ struct DueQueue: Sendable {
         items[child] = item
     }
 
+    /// Makes each target due at the latest at the instant that `latest` gives for its position.
+    ///
+    /// - Complexity: O(n log n)
+    mutating func bringForward(to latest: (Int) -> MonotonicInstant) {
+        let former = items
+        removeAll()
+        for item in former { add(Int(item.position), at: min(item.at, latest(Int(item.position)))) }
+    }
+
     mutating func removeFirst() {
         guard let item = items.popLast(), !items.isEmpty else { return }
         var parent = 0

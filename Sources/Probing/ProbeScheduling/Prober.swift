@@ -11,13 +11,12 @@ public import RaftCore
 ///
 /// The host begins the probes, calls `ended` or `endedWithoutResult` once for each of them, and calls `takeDue` again at `nextDue`.
 ///
-/// **Times.** Probes are spread evenly over the interval. The places take turns by the wall clock, so that they ask each target one after
-/// another. The monotonic clock drives the schedule, and each probe moves a little towards its slot. So a wall clock that jumps costs only
-/// some evenness for a while.
+/// **Times.** Each target has a `ProbeRhythm`. The monotonic clock drives the schedule, and each probe moves towards its slot by the wall
+/// clock. So a wall clock that jumps costs only some evenness for a while.
 ///
-/// **Fitness.** The place can judge once it has probed every target since its last disturbance. Disturbances are its start, a miss of its
-/// own deadlines by half an interval, and a time in which it saw almost no target. During and right after such a time, its report is
-/// provisional.
+/// **Fitness.** The place can judge once it has probed every target since its last disturbance, or has had the time that plain targets
+/// need. Disturbances are its start, a miss of its own deadlines by half the default interval, and a time in which it saw almost no target.
+/// During and right after such a time, its report is provisional.
 public struct Prober: Sendable {
     public let timing: RosterTiming
     /// Probes that may be under way at once. Others are late then.
@@ -35,8 +34,6 @@ public struct Prober: Sendable {
     private var queue = DueQueue()
     private var knownThrough = TargetID(0)
     private var underWay = 0
-    /// This place's share of the interval, in nanoseconds.
-    private var turnOffset: Int64 = 0
     /// The wall clock minus the monotonic one, in nanoseconds.
     private var wallOffset: Int64 = 0
 
@@ -45,6 +42,8 @@ public struct Prober: Sendable {
     private var disturbances: UInt32 = 0
     /// Targets that were not probed since then.
     private var owed = 0
+    /// When the prober stops waiting for those; nil once it has.
+    private var readyBy: MonotonicInstant?
     /// Targets with a result, and those among them whose machine answered the last probe in any way.
     private var withResult = 0
     private var seen = 0
@@ -61,6 +60,7 @@ public struct Prober: Sendable {
     static let fewTargets = 10
 
     private struct Probed: Sendable {
+        var rhythm: ProbeRhythm
         var history = TargetHistory()
         /// When the last probe of the normal rhythm began.
         var regular: MonotonicInstant
@@ -75,6 +75,7 @@ public struct Prober: Sendable {
         var confirms = false
         var hasResult = false
         var isSeen = false
+        var failedSlowly = false
         /// Set while probes end without a result.
         var noResultSince: MonotonicInstant?
     }
@@ -86,25 +87,31 @@ public struct Prober: Sendable {
         anewSince = startedAt
     }
 
-    /// In nanoseconds.
+    /// The default interval, in nanoseconds.
     private let interval: Int64
+
+    /// A round of plain probes and their timeout.
+    private var warmUp: Duration { timing.ofPlainTarget.pace * 13 / 10 }
 
     // MARK: The list
 
-    /// Takes another list, or another turn. Targets that stay keep their history and their next probe. New ones are due within an interval.
+    /// Takes another list, or another turn. Targets that stay keep their history and their next probe. New ones are due soon.
     ///
     /// - Parameters:
     ///   - wanted: ascending.
+    ///   - timings: at the same positions; nil when all targets are plain ones.
     ///   - knownThrough: the greatest number of a target that this list takes into account.
     ///   - turn: the position of this place among the `places` that probe, from 0.
     /// - Complexity: O(n log n)
     public mutating func watch(
-        _ wanted: [TargetID], knownThrough: TargetID, turn: Int, of places: Int, at now: MonotonicInstant, wall: WallTime
+        _ wanted: [TargetID], timings: [TargetTiming]? = nil, knownThrough: TargetID, turn: Int, of places: Int, at now: MonotonicInstant,
+        wall: WallTime
     ) {
         setWall(wall, at: now)
-        turnOffset = interval / Int64(max(1, places)) * Int64(max(0, turn))
+        let rhythms = ProbeRhythm.spread(timings ?? Array(repeating: timing.ofPlainTarget, count: wanted.count), turn: turn, of: places)
         self.knownThrough = knownThrough
         let isFirst = ids.isEmpty
+        if isFirst { readyBy = now + warmUp }
         var kept: [Probed] = []
         kept.reserveCapacity(wanted.count)
         var dues = [MonotonicInstant?](repeating: nil, count: ids.count)
@@ -115,13 +122,15 @@ public struct Prober: Sendable {
         var old = 0
         for (position, id) in wanted.enumerated() {
             while old < ids.count, ids[old] < id { old += 1 }
+            let rhythm = rhythms[position]
+            let soon = rhythm.soon(after: now, wallOffset: wallOffset)
             if old < ids.count, ids[old] == id {
                 kept.append(targets[old])
-                if let due = dues[old] { queue.add(position, at: due) }
+                kept[position].rhythm = rhythm
+                if let due = dues[old] { queue.add(position, at: rhythm.interval < targets[old].rhythm.interval ? min(due, soon) : due) }
             } else {
-                let due = nextSlot(of: position, among: wanted.count, after: now)
-                kept.append(Probed(regular: now, began: now, silentSince: now, disturbance: isFirst ? nil : disturbances))
-                queue.add(position, at: due)
+                kept.append(Probed(rhythm: rhythm, regular: now, began: now, silentSince: now, disturbance: isFirst ? nil : disturbances))
+                queue.add(position, at: soon)
             }
         }
         (ids, targets) = (wanted, kept)
@@ -137,8 +146,9 @@ public struct Prober: Sendable {
 
     /// When `takeDue` has something to do.
     public var nextDue: MonotonicInstant {
-        guard let first = queue.first?.at else { return .never }
-        return underWay < maximumAtOnce ? first : first.moved(byNanoseconds: interval / 2 + 1)
+        let ready = owed > 0 ? readyBy ?? .never : .never
+        guard let first = queue.first?.at else { return ready }
+        return min(ready, underWay < maximumAtOnce ? first : first.moved(byNanoseconds: interval / 2 + 1))
     }
 
     /// The targets to probe now, at most `maximumPerTurn`.
@@ -151,11 +161,15 @@ public struct Prober: Sendable {
             spreadAnew(at: now)
             return []
         }
+        if let deadline = readyBy, now >= deadline {
+            if owed > 0 { revision += 1 }
+            readyBy = nil
+        }
         var due: [TargetID] = []
         while let first = queue.first, first.at <= now, due.count < Prober.maximumPerTurn, underWay < maximumAtOnce {
             queue.removeFirst()
             let position = Int(first.position)
-            if now.nanoseconds - first.at.nanoseconds > interval / 8 { lateProbes += 1 }
+            if now.nanoseconds - first.at.nanoseconds > targets[position].rhythm.interval / 8 { lateProbes += 1 }
             targets[position].began = now
             if !targets[position].confirms { targets[position].regular = now }
             targets[position].isUnderWay = true
@@ -171,7 +185,9 @@ public struct Prober: Sendable {
     public mutating func ended(_ target: TargetID, _ problem: TargetProblem?, at now: MonotonicInstant) {
         guard let position = endProbe(of: target) else { return }
         let began = targets[position].began
-        if now.nanoseconds - began.nanoseconds > interval { beginAnew(at: now) }
+        if began >= anewSince, now.nanoseconds - began.nanoseconds > max(interval, targets[position].rhythm.timeout + interval / 2) {
+            beginAnew(at: now)
+        }
         // The process stood still while this probe was under way. So it was perhaps not the target that was silent.
         if problem == nil || began >= anewSince { record(problem, at: position, now) }
         schedule(position, at: now)
@@ -205,6 +221,7 @@ public struct Prober: Sendable {
         if targets[position].history.stage == .unprobed { targets[position].silentSince = targets[position].began }
         if let problem {
             targets[position].history.failed(problem)
+            targets[position].failedSlowly = now.nanoseconds - targets[position].began.nanoseconds > targets[position].rhythm.confirmation
         } else {
             targets[position].history.answered()
             targets[position].silentSince = now
@@ -228,9 +245,10 @@ public struct Prober: Sendable {
     // MARK: Fitness
 
     /// Whether the place can judge, as long as it meets its deadlines.
-    private var isFit: Bool { owed == 0 && !isBlind }
+    private var isFit: Bool { isWarm && !isBlind }
     /// Whether the report has results.
-    private var isReady: Bool { owed == 0 || isRecovering }
+    private var isReady: Bool { isWarm || isRecovering }
+    private var isWarm: Bool { owed == 0 || readyBy == nil }
 
     /// Whether a probe is overdue by half an interval: the process stood still, or has too much to do.
     private func isLate(at now: MonotonicInstant) -> Bool {
@@ -244,6 +262,11 @@ public struct Prober: Sendable {
         disturbances &+= 1
         anewSince = now
         owed = ids.count
+        readyBy = now + warmUp
+        // All results are forgotten, and a target with a long interval must not stay without one.
+        queue.bringForward { [targets, wallOffset] in
+            targets[$0].rhythm.isLong ? targets[$0].rhythm.soon(after: now, wallOffset: wallOffset) : .never
+        }
     }
 
     /// A place that saw almost nothing has called targets lost that are not. When it sees again, it begins anew.
@@ -261,34 +284,16 @@ public struct Prober: Sendable {
 
     private mutating func schedule(_ position: Int, at now: MonotonicInstant) {
         let target = targets[position]
-        targets[position].confirms = !target.confirms && target.history.isUndecided
+        let lacksResult = target.noResultSince != nil || target.disturbance != disturbances
+        targets[position].confirms = target.history.isUndecided && (target.rhythm.isLong ? !lacksResult : !target.confirms)
+        let confirmation = max(now, target.began.moved(byNanoseconds: target.rhythm.confirmation))
         if targets[position].confirms {
-            queue.add(position, at: target.began.moved(byNanoseconds: interval / 2))
+            queue.add(position, at: confirmation)
+        } else if lacksResult, target.rhythm.isLong {
+            queue.add(position, at: target.rhythm.soon(after: confirmation, wallOffset: wallOffset))
         } else {
-            let next = nextRegular(of: position, after: target.regular)
-            // Long past after the process stood still.
-            let isPast = now.nanoseconds - next.nanoseconds > interval / 4
-            queue.add(position, at: isPast ? nextSlot(of: position, among: ids.count, after: now) : next)
+            queue.add(position, at: target.rhythm.next(after: target.regular, now: now, wallOffset: wallOffset))
         }
-    }
-
-    /// An interval later, and closer to the slot by at most an eighth of the interval.
-    private func nextRegular(of position: Int, after regular: MonotonicInstant) -> MonotonicInstant {
-        let next = regular.moved(byNanoseconds: interval)
-        let ahead = untilSlot(of: position, among: ids.count, after: next)
-        let error = ahead > interval / 2 ? ahead - interval : ahead
-        return next.moved(byNanoseconds: min(max(error, -interval / 8), interval / 8))
-    }
-
-    private func nextSlot(of position: Int, among count: Int, after now: MonotonicInstant) -> MonotonicInstant {
-        now.moved(byNanoseconds: untilSlot(of: position, among: count, after: now))
-    }
-
-    /// Nanoseconds from an instant to the next one at which a target is to be probed, by the wall clock; less than an interval.
-    private func untilSlot(of position: Int, among count: Int, after instant: MonotonicInstant) -> Int64 {
-        let slot = interval * Int64(position) / Int64(count) + turnOffset
-        let ahead = (slot &- instant.nanoseconds &- wallOffset) % interval
-        return ahead < 0 ? ahead + interval : ahead
     }
 
     /// After the process stood still, everything is due at once. Each target then waits for its slot.
@@ -296,7 +301,7 @@ public struct Prober: Sendable {
         queue.removeAll()
         for position in targets.indices where !targets[position].isUnderWay {
             targets[position].confirms = false
-            queue.add(position, at: nextSlot(of: position, among: ids.count, after: now))
+            queue.add(position, at: targets[position].rhythm.soon(after: now, wallOffset: wallOffset))
         }
     }
 
@@ -318,10 +323,10 @@ public struct Prober: Sendable {
             guard let stage = stage(at: position) else { continue }
             let since = stage == .unprobed ? targets[position].noResultSince ?? now : targets[position].silentSince
             let silence = (now.nanoseconds - since.nanoseconds) / 100_000_000
-            report.exceptions.append(
-                TargetException(
-                    target: ids[position], stage: stage, problem: targets[position].history.problem,
-                    silenceTenths: UInt32(clamping: silence)))
+            var exception = TargetException(
+                target: ids[position], stage: stage, problem: targets[position].history.problem, silenceTenths: UInt32(clamping: silence))
+            exception.isSlow = stage != .unprobed && targets[position].failedSlowly
+            report.exceptions.append(exception)
         }
         return report
     }

@@ -1,10 +1,11 @@
 import ClusterHealth
 
-/// Turns the outcomes of one target's probes into a lasting state, as one place sees it. Eight bytes, because thousands are kept.
+/// Turns the outcomes of one target's probes into a lasting state, as one place sees it.
 ///
 /// - Two failures in a row lose a target, and two answers in a row bring it back.
 /// - One that is lost again soon after it came back is unsteady. Each return makes the next change harder, up to 8 failures and 16 answers
 ///   in a row. So a target that loses packets ends in one state: in which one depends on how many it loses.
+/// - Two refused connections in a row always lose it, because packet loss refuses nothing.
 /// - After 64 answers in a row, that is forgotten.
 struct TargetHistory: Equatable, Sendable {
     private(set) var stage = Stage.unprobed
@@ -57,13 +58,14 @@ struct TargetHistory: Equatable, Sendable {
     }
 
     mutating func failed(_ problem: TargetProblem) {
+        let isRefusedAgain = hasFailedLast && self.problem == .refused && problem == .refused
         self.problem = problem
         let wasSteady = stage == .unprobed || (!hasFailedLast && run >= TargetHistory.steadyRun)
         run = hasFailedLast ? min(run, .max - 1) + 1 : 1
         hasFailedLast = true
         switch stage {
         case .unprobed, .reached: stage = wasSteady && failuresNeeded == 2 ? .failing : .wavering
-        case .failing, .wavering: if run >= failuresNeeded { stage = .lost }
+        case .failing, .wavering: if run >= failuresNeeded || isRefusedAgain { stage = .lost }
         case .lost: break
         }
     }

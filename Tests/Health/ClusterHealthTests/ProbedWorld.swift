@@ -5,6 +5,7 @@ import RaftCore
 /// Runs one place's prober against servers that a closure plays, in virtual time.
 struct ProbedWorld {
     var prober: Prober
+    let timings: [TargetTiming]?
     private(set) var now = MonotonicInstant(nanoseconds: 0)
     /// The wall clock minus the monotonic one, in milliseconds.
     var wallOffset: Int64 = 1_700_000_000_000
@@ -18,7 +19,8 @@ struct ProbedWorld {
 
     static let observer = Fixture.a
 
-    init(count: UInt32, turn: Int = 0, of places: Int = 1, timing: RosterTiming = .standard) {
+    init(count: UInt32, turn: Int = 0, of places: Int = 1, timing: RosterTiming = .standard, timings: [TargetTiming]? = nil) {
+        self.timings = timings
         prober = Prober(timing: timing, startedAt: now)
         watch(count: count, turn: turn, of: places)
     }
@@ -31,7 +33,8 @@ struct ProbedWorld {
 
     mutating func watch(count: UInt32, turn: Int = 0, of places: Int = 1) {
         prober.watch(
-            (0..<count).map { TargetID($0 + 1) }, knownThrough: TargetID(count), turn: turn, of: places, at: now, wall: wall)
+            (0..<count).map { TargetID($0 + 1) }, timings: timings, knownThrough: TargetID(count), turn: turn, of: places, at: now,
+            wall: wall)
     }
 
     /// - Parameter after: called each time when probes have begun or ended; returns whether to go on.

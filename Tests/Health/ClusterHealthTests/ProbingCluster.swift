@@ -17,13 +17,21 @@ struct ProbingCluster {
     /// What any view has shown so far.
     private(set) var everDown: Set<Int> = []
     private(set) var wasBlind = false
-    private var probers: [ProbedWorld]
+    private(set) var probers: [ProbedWorld]
     private let failure: TargetProblem
 
-    /// - Parameter phase: seconds into the probing interval at which the test begins.
-    init(voters: Int = 3, targets: Int, failure: TargetProblem = .silent, phase: Double = 0) {
-        leader = RosterFixture(voters: voters, targets: targets)
-        probers = (0..<voters).map { ProbedWorld(count: UInt32(targets), turn: $0, of: voters) }
+    /// - Parameters:
+    ///   - phase: seconds into the probing interval at which the test begins.
+    ///   - adjust: changes the target with a number.
+    init(
+        voters: Int = 3, targets: Int, failure: TargetProblem = .silent, phase: Double = 0,
+        adjust: (Int, inout Target) -> Void = { _, _ in }
+    ) {
+        var list = RosterFixture.list(targets).targets
+        for position in list.indices { adjust(position + 1, &list[position]) }
+        leader = RosterFixture(voters: voters, list: TargetList(list))
+        let timings = list.map { TargetTiming(of: $0, defaults: .standard) }
+        probers = (0..<voters).map { ProbedWorld(count: UInt32(targets), turn: $0, of: voters, timings: timings) }
         self.failure = failure
         run(seconds: 10 + phase)
     }
@@ -53,8 +61,10 @@ struct ProbingCluster {
     }
 
     private mutating func probe(from number: Int) {
-        probers[number].answer = { [dead, cutOff, failure] target, _ in
-            cutOff.contains(number) || dead.contains(Int(target.rawValue)) ? (failure, failure == .silent ? 1_250 : 1) : (nil, 1)
+        probers[number].answer = { [dead, cutOff, failure, timings = probers[number].timings] target, _ in
+            guard cutOff.contains(number) || dead.contains(Int(target.rawValue)) else { return (nil, 1) }
+            let timeout = timings?[Int(target.rawValue) - 1].timeout ?? .zero
+            return (failure, failure == .silent ? timeout.wholeNanoseconds / 1_000_000 : 1)
         }
         probers[number].isPermitted = { [withoutResult] target, _ in !withoutResult.contains(Int(target.rawValue)) }
         probers[number].run(seconds: 0.25)

@@ -9,11 +9,13 @@ struct RosterFixture {
     private(set) var now = MonotonicInstant(nanoseconds: 0)
     let voters: [NodeID]
 
-    init(voters count: Int = 3, targets: Int) {
+    init(voters: Int = 3, targets: Int) { self.init(voters: voters, list: RosterFixture.list(targets)) }
+
+    init(voters count: Int, list: TargetList) {
         voters = (1...UInt64(count)).map { NodeID($0) }
         let members = voters.map { Membership.Member(id: $0, name: "m\($0.rawValue)", role: .voter, address: "", webURL: "") }
         view.apply(Membership(clusterID: ClusterID(high: 1, low: 1), members: members))
-        put(RosterFixture.list(targets), from: "a")
+        put(list, from: "a")
     }
 
     /// Targets t1, t2…, of which ten stand in each rack. All have one owner.
@@ -26,6 +28,7 @@ struct RosterFixture {
     }
 
     static let owner = Target.Label(name: "owner", value: "shop")
+    static let longestSilenceTenths = TimingClasses.Limits(RosterTiming.standard.ofPlainTarget).together
 
     /// An operator puts a list in force.
     mutating func put(_ list: TargetList, from node: String) {

@@ -102,7 +102,7 @@ import Testing
         var cluster = RosterFixture(targets: 20)
         cluster.reportAll()
         cluster.decide()
-        let longest = RosterTiming.standard.longestSilenceTenths
+        let longest = RosterFixture.longestSilenceTenths
         cluster.reportAll([cluster.lost("t1", silence: longest - 10), cluster.failing("t3")])
         #expect(cluster.decide().isEmpty)
         #expect(cluster.planner.nextDue == cluster.now + .seconds(1))
@@ -127,7 +127,7 @@ import Testing
         cluster.reportAll()
         cluster.decide()
         cluster.planner = RosterPlanner(leadingSince: cluster.now)
-        cluster.reportAll([cluster.lost("t1", silence: RosterTiming.standard.longestSilenceTenths), cluster.failing("t3")])
+        cluster.reportAll([cluster.lost("t1", silence: RosterFixture.longestSilenceTenths), cluster.failing("t3")])
         #expect(cluster.decide() == ["t1"])
     }
 

@@ -23,8 +23,8 @@ public struct RosterTiming: Equatable, Sendable {
     /// Every five seconds.
     public static let standard = RosterTiming()
 
-    /// From the beginning of a probe that fails to the beginning of the one that decides.
-    public var confirmation: Duration { interval / 2 }
+    /// The timing of a TCP target that has none of its own.
+    public var ofPlainTarget: TargetTiming { TargetTiming(of: Target(name: "", address: ""), defaults: self) }
     /// How long a place waits for a connection or an echo.
     public var connectPatience: Duration { interval / 4 }
     /// How long it waits for a whole answer.
@@ -37,11 +37,6 @@ public struct RosterTiming: Equatable, Sendable {
     var warmUp: Duration { interval * 2 + .seconds(1) }
     /// How long isolated probers wait for the one that reached the targets. Enough for a reboot.
     var restartGrace: Duration { .seconds(120) + warmUp }
-
-    /// After this time without an answer, a target does not wait for others any longer: the ordinary time to a verdict, one interval and
-    /// 300 ms.
-    var longestSilence: Duration { interval * 2 + confirmation + connectPatience + .milliseconds(300) }
-    var longestSilenceTenths: UInt32 { longestSilence.tenths }
 }
 
 extension Duration {

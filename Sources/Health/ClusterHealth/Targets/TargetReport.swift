@@ -45,6 +45,8 @@ public struct TargetException: Equatable, Sendable {
     /// Tenths of a second since the last answer, or since the first probe when there was none. For `.unprobed`, for how long
     /// probes have ended without a result.
     public var silenceTenths: UInt32
+    /// The failed probe took longer than `TargetTiming.confirmation`. Targets that fail quickly do not wait for this one.
+    public var isSlow = false
 
     /// How sure the place is.
     public enum Stage: UInt8, Equatable, Sendable, CaseIterable {

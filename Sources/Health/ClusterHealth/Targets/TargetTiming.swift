@@ -10,6 +10,11 @@ public struct TargetTiming: Equatable, Sendable {
     public static let defaultModuleTimeout = Duration.milliseconds(9_500)
     private static let defaultResponseTimeout = Duration.seconds(5)
 
+    /// The interval, but at most five seconds. What follows a failure goes by this, so that it is as quick at any interval.
+    public var pace: Duration { min(interval, .seconds(5)) }
+    /// From the beginning of a probe that fails to the beginning of the one that decides.
+    public var confirmation: Duration { pace / 2 }
+
     /// - Parameter moduleTimeout: the `timeout` that the module file gives. Of it and the target's own, the shorter one counts.
     public init(of target: Target, moduleTimeout: Duration? = nil, defaults: RosterTiming) {
         interval = target.intervalMilliseconds == 0 ? defaults.interval : .milliseconds(target.intervalMilliseconds)

@@ -71,7 +71,8 @@ struct ProberPanel: Equatable, Sendable {
             let others = ready.map(\.reach) + awaited.map(\.reach)
             if reach.isIsolated, others.contains(where: { $0.isClearlyMore(than: reach) }) { return nil }
             return RosterRule.Place(
-                bit: bit, report: arrival.report, ageTenths: (now - arrival.at).tenths, mayBeCutOff: wasIsolated,
+                bit: bit, report: arrival.report, ageTenths: (now - arrival.at).tenths,
+                sinceIsolationTenths: seats[arrival.report.observer]?.isolatedAt.map { (now - $0).tenths } ?? .max,
                 awaitsAnother: !awaited.isEmpty)
         }
     }

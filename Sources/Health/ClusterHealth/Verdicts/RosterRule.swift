@@ -8,11 +8,12 @@ import RaftCore
 /// - A target is down once a strict majority of F has lost it, and at least two places have. In a cluster of one, its only place decides.
 /// - It is up, at first and again, once as many reach it.
 /// - While one prober reaches a target, others that get no response may have lost their own uplink. Their votes count once the target has
-///   been silent for `RosterTiming.longestSilence`, because they have probed all other targets by then, and only if they are not isolated.
+///   been silent for so long that they have probed their other targets too, and only if they are not isolated.
 /// - A target has no data when so many probers have had no result for `RosterTiming.blindAfter` that the others are too few.
 /// - Targets that die together go down together. Let D be those that are newly lost, and W the others that did not answer their last probe
 ///   from as many places. D is decided as a whole when W is empty. It waits no longer than until one target in D has been silent for
-///   `RosterTiming.longestSilence`, at as many places. A target that fails now and then does not belong to W.
+///   `TimingClasses.Limits.together`, at as many places. A target that fails now and then does not belong to W. Targets wait only for those
+///   with the same interval, and those whose probes fail quickly never for those whose probes hang.
 ///
 /// A change of leader does not extend the wait, because the silences travel in the reports.
 enum RosterRule {
@@ -45,12 +46,13 @@ enum RosterRule {
         guard places.count >= needed else { return Finding() }
         var cursors = places.map { _ in 0 }
         var finding = Finding()
-        var lost: [TargetVerdict] = []
-        var longestSilence: UInt32 = 0
-        var someoneFollows = false
-        let limits = TargetEvidence.Limits(timing)
-        for row in roster.rows {
-            let evidence = TargetEvidence(of: row.id, places, &cursors, limits)
+        var cohorts: [Cohort] = []
+        let classes = TimingClasses(roster.targets, defaults: timing)
+        let witnessCycles = places.map { classes.witnessCycle(of: $0.report, roster.rows) }
+        let noResult = timing.blindAfter.tenths
+        for (row, number) in zip(roster.rows, classes.ofRow) {
+            let limits = classes.limits[number]
+            let evidence = TargetEvidence(of: row.id, places, &cursors, limits, witnessCycles: witnessCycles, noResult: noResult)
             if row.hasNoData {
                 let confirming = row.isUp == true ? evidence.reaching : evidence.lost
                 if confirming.nonzeroBitCount >= needed { finding.dataRegained.append(row.id) }
@@ -59,21 +61,42 @@ enum RosterRule {
             }
             if evidence.lost.nonzeroBitCount >= needed {
                 guard row.isUp != false else { continue }
-                lost.append(TargetVerdict(target: row.id, problem: evidence.problem, places: evidence.lost))
-                longestSilence = max(longestSilence, evidence.silence(sharedBy: needed))
+                let limit = evidence.isSlow ? limits.togetherWhenSlow : limits.together
+                let cohort = Cohort.position(in: &cohorts, interval: limits.interval, isSlow: evidence.isSlow)
+                cohorts[cohort].lost.append(TargetVerdict(target: row.id, problem: evidence.problem, places: evidence.lost))
+                cohorts[cohort].waitTenths = min(cohorts[cohort].waitTenths, limit - min(limit, evidence.silence(sharedBy: needed)))
             } else if evidence.reaching.nonzeroBitCount >= needed {
                 if row.isUp != true { finding.verdicts.append(TargetVerdict(target: row.id, problem: nil, places: evidence.reaching)) }
             } else if row.isUp != false, (evidence.lost | evidence.failing).nonzeroBitCount >= needed {
-                someoneFollows = true
+                let cohort = Cohort.position(in: &cohorts, interval: limits.interval, isSlow: evidence.isSlow)
+                cohorts[cohort].someoneFollows = true
             }
         }
-        guard !lost.isEmpty else { return finding }
-        if someoneFollows, longestSilence < timing.longestSilenceTenths {
-            finding.waitTenths = timing.longestSilenceTenths - longestSilence
-        } else {
-            finding.verdicts = (finding.verdicts + lost).sorted { $0.target < $1.target }
+        for cohort in cohorts where !cohort.lost.isEmpty {
+            if cohort.someoneFollows, cohort.waitTenths > 0 {
+                finding.waitTenths = min(finding.waitTenths ?? .max, cohort.waitTenths)
+            } else {
+                finding.verdicts += cohort.lost
+            }
         }
+        finding.verdicts.sort { $0.target < $1.target }
         return finding
+    }
+
+    /// Targets that may wait for each other.
+    private struct Cohort {
+        let interval: UInt32
+        let isSlow: Bool
+        var lost: [TargetVerdict] = []
+        var waitTenths = UInt32.max
+        var someoneFollows = false
+
+        /// Adds the cohort if it is not there.
+        static func position(in cohorts: inout [Cohort], interval: UInt32, isSlow: Bool) -> Int {
+            if let position = cohorts.firstIndex(where: { $0.interval == interval && $0.isSlow == isSlow }) { return position }
+            cohorts.append(Cohort(interval: interval, isSlow: isSlow))
+            return cohorts.count - 1
+        }
     }
 
     /// A fit place's report.
@@ -81,8 +104,8 @@ enum RosterRule {
         let bit: UInt8
         let report: TargetReport
         let ageTenths: UInt32
-        /// The prober reaches almost nothing, or did a moment ago.
-        let mayBeCutOff: Bool
+        /// How long ago the prober last reached almost nothing.
+        let sinceIsolationTenths: UInt32
         /// A prober that reached more is expected back.
         let awaitsAnother: Bool
     }
@@ -98,23 +121,13 @@ private struct TargetEvidence {
     /// Of the places that have lost it, in tenths of a second.
     private var silences: [UInt32] = []
     private(set) var problem = TargetProblem.silent
-
-    /// In tenths of a second.
-    struct Limits {
-        /// A lost target with a shorter silence has responded since it was lost.
-        let responding: UInt32
-        let disputed: UInt32
-        let noResult: UInt32
-
-        init(_ timing: RosterTiming) {
-            responding = (timing.interval + timing.connectPatience).tenths
-            disputed = timing.longestSilenceTenths
-            noResult = timing.blindAfter.tenths
-        }
-    }
+    private(set) var isSlow = false
 
     /// - Parameter cursors: the place in each report up to which targets were judged already.
-    init(of target: TargetID, _ places: [RosterRule.Place], _ cursors: inout [Int], _ limits: Limits) {
+    init(
+        of target: TargetID, _ places: [RosterRule.Place], _ cursors: inout [Int], _ limits: TimingClasses.Limits, witnessCycles: [UInt32],
+        noResult: UInt32
+    ) {
         for (number, place) in places.enumerated() where target <= place.report.knownThrough {
             if place.report.exception(for: target, from: &cursors[number]) == nil { reaching |= place.bit }
         }
@@ -122,13 +135,16 @@ private struct TargetEvidence {
         for (number, place) in places.enumerated() where target <= place.report.knownThrough {
             guard let exception = place.report.exception(for: target, from: &cursors[number]) else { continue }
             let isDisputed = !exception.problem.isAnswer && (reaching != 0 || place.awaitsAnother)
+            let disputed = limits.disputed + (max(witnessCycles[number], limits.cycle) - limits.cycle)
+            isSlow = isSlow || exception.isSlow
             switch exception.stage {
-            case .unprobed: if exception.silenceTenths >= limits.noResult { withoutResult += 1 }
+            case .unprobed: if exception.silenceTenths >= noResult { withoutResult += 1 }
             case .wavering: break
             case .failing: failing |= place.bit
-            case .lost where isDisputed && exception.silenceTenths < limits.disputed:
-                if exception.silenceTenths >= limits.responding { failing |= place.bit }
-            case .lost where isDisputed && place.mayBeCutOff: break
+            case .lost where isDisputed && exception.silenceTenths < disputed:
+                // With a shorter silence it has responded since it was lost.
+                if exception.silenceTenths >= limits.cycle, exception.silenceTenths < limits.together { failing |= place.bit }
+            case .lost where isDisputed && place.sinceIsolationTenths < limits.recovery: break
             case .lost:
                 // An answer tells more than silence does.
                 if lost == 0 || (exception.problem.isAnswer && !problem.isAnswer) { problem = exception.problem }

@@ -1,0 +1,83 @@
+/// The targets of a roster, sorted into classes with the same timing, and how long the leader waits in each.
+///
+/// The leader does not know the probers' module files, so it assumes the default timeout for a module.
+struct TimingClasses {
+    /// Ascending by `Limits.cycle`.
+    let limits: [Limits]
+    /// The class of each target, at the position of its row.
+    let ofRow: [Int]
+
+    /// In tenths of a second. Silences count from a target's last response, which is an interval before its first failure.
+    struct Limits: Comparable {
+        /// A prober that has lost its uplink has missed each target of the class after this time.
+        let cycle: UInt32
+        let interval: UInt32
+        /// After this silence a prober would know of its isolation, if all targets were of this class.
+        let disputed: UInt32
+        /// After this silence a lost target no longer waits for others: when its probes fail quickly, and when they take long.
+        let together: UInt32
+        let togetherWhenSlow: UInt32
+        /// How long a prober may need to reach the target again after its uplink has returned.
+        let recovery: UInt32
+
+        init(_ timing: TargetTiming) {
+            let margin = Duration.milliseconds(300)
+            cycle = (timing.interval + timing.connectTimeout).tenths
+            interval = timing.interval.tenths
+            disputed = (timing.interval * 2 + timing.confirmation + timing.connectTimeout + margin).tenths
+            together =
+                (timing.interval + timing.pace + timing.confirmation + min(timing.connectTimeout, timing.confirmation) + margin).tenths
+            togetherWhenSlow = (timing.interval + timing.pace + timing.timeout * 2 + margin).tenths
+            recovery = (timing.interval + max(timing.interval, timing.connectTimeout) + .seconds(1)).tenths
+        }
+
+        static func < (lhs: Limits, rhs: Limits) -> Bool {
+            (lhs.cycle, lhs.interval, lhs.disputed, lhs.together, lhs.togetherWhenSlow, lhs.recovery)
+                < (rhs.cycle, rhs.interval, rhs.disputed, rhs.together, rhs.togetherWhenSlow, rhs.recovery)
+        }
+    }
+
+    /// - Complexity: O(targets × log targets), and O(targets) when neighbours have the same timing.
+    init(_ targets: [Target], defaults: RosterTiming) {
+        var runs: [(limits: Limits, count: Int)] = []
+        for position in targets.indices {
+            if position > 0, targets[position].hasTiming(of: targets[position - 1]) {
+                runs[runs.count - 1].count += 1
+            } else {
+                runs.append((Limits(TargetTiming(of: targets[position], defaults: defaults)), 1))
+            }
+        }
+        var distinct: [Limits] = []
+        for limits in runs.map(\.limits).sorted() where limits != distinct.last { distinct.append(limits) }
+        limits = distinct
+        ofRow = runs.flatMap { repeatElement(distinct.position(of: $0.limits) ?? 0, count: $0.count) }
+    }
+
+    /// The shortest cycle among whose targets a prober reaches a tenth. If it has lost its uplink, it takes that long to notice.
+    ///
+    /// - Complexity: O(targets)
+    func witnessCycle(of report: TargetReport, _ rows: [TargetRow]) -> UInt32 {
+        guard limits.count > 1, !report.exceptions.isEmpty else { return 0 }
+        var counts = limits.map { _ in (reached: 0, probed: 0) }
+        var next = 0
+        for (row, number) in zip(rows, ofRow) where row.id <= report.knownThrough {
+            let exception = report.exception(for: row.id, from: &next)
+            guard exception?.stage != .unprobed else { continue }
+            counts[number].probed += 1
+            if exception?.problem.isAnswer ?? true { counts[number].reached += 1 }
+        }
+        var (reached, probed) = (0, 0)
+        for (count, limits) in zip(counts, limits) {
+            (reached, probed) = (reached + count.reached, probed + count.probed)
+            if reached > 0, reached * 10 >= probed { return limits.cycle }
+        }
+        return 0
+    }
+}
+
+extension Target {
+    fileprivate func hasTiming(of other: Target) -> Bool {
+        intervalMilliseconds == other.intervalMilliseconds && timeoutMilliseconds == other.timeoutMilliseconds && probe == other.probe
+            && module == other.module
+    }
+}

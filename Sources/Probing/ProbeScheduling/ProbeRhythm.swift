@@ -1,0 +1,72 @@
+import ClusterHealth
+import RaftCore
+
+/// The instants at which one target is probed. All numbers are nanoseconds.
+///
+/// Targets with the same interval are spread evenly over it. The probers take turns within `TargetTiming.pace`, so that they all see a
+/// failure within seconds, also at a long interval.
+struct ProbeRhythm: Sendable {
+    let interval: Int64
+    let timeout: Int64
+    let confirmation: Int64
+    /// The time within which a target without a result is probed. Shorter than a long interval.
+    private let catchUp: Int64
+    /// The offsets of this prober's probe in `interval` and in `catchUp`, by the wall clock.
+    private let slot: Int64
+    private let catchUpSlot: Int64
+
+    /// Catching up adds at most 200 probes a second, because a long interval may have been chosen to save CPU.
+    private static let catchUpSpacing: Int64 = 5_000_000
+
+    /// The rhythms of all targets, at the positions of their timings.
+    ///
+    /// - Complexity: O(n log n)
+    static func spread(_ timings: [TargetTiming], turn: Int, of probers: Int) -> [ProbeRhythm] {
+        let intervals = timings.map(\.interval.wholeNanoseconds)
+        var groups: [(interval: Int64, count: Int64, placed: Int64)] = []
+        for interval in intervals.sorted() {
+            if groups.last?.interval == interval { groups[groups.count - 1].count += 1 } else { groups.append((interval, 1, 0)) }
+        }
+        let catchUpTime = catchUpSpacing * Int64(timings.count { $0.interval > $0.pace })
+        return zip(timings, intervals).map { timing, interval in
+            let group = groups.position(of: interval, by: \.interval) ?? 0
+            let (_, count, rank) = groups[group]
+            groups[group].placed += 1
+            let pace = timing.pace.wholeNanoseconds
+            let offset = pace / Int64(max(1, probers)) * Int64(max(0, turn))
+            let catchUp = min(interval, max(pace, catchUpTime))
+            func slot(in period: Int64) -> Int64 { period / count * rank + period % count * rank / count + offset }
+            return ProbeRhythm(
+                interval: interval, timeout: timing.timeout.wholeNanoseconds, confirmation: timing.confirmation.wholeNanoseconds,
+                catchUp: catchUp, slot: slot(in: interval), catchUpSlot: slot(in: catchUp))
+        }
+    }
+
+    /// Whether more than one confirmation fits between two regular probes.
+    var isLong: Bool { interval / 2 > confirmation }
+
+    /// When to probe a target that has no result.
+    ///
+    /// - Parameter wallOffset: the wall clock minus the monotonic one.
+    func soon(after now: MonotonicInstant, wallOffset: Int64) -> MonotonicInstant {
+        now.moved(byNanoseconds: ProbeRhythm.wait(for: catchUpSlot &- wallOffset, in: catchUp, after: now))
+    }
+
+    /// An interval after the last regular probe, and closer to the slot. Never before `now`.
+    func next(after regular: MonotonicInstant, now: MonotonicInstant, wallOffset: Int64) -> MonotonicInstant {
+        let plain = regular.moved(byNanoseconds: interval)
+        let ahead = ProbeRhythm.wait(for: slot &- wallOffset, in: interval, after: plain)
+        let error = ahead > interval / 2 ? ahead - interval : ahead
+        // A probe that has caught up is far from its slot. The next one comes early rather than late.
+        let step = isLong ? (ahead > confirmation / 4 ? ahead - interval : ahead) : min(max(error, -interval / 8), interval / 8)
+        let next = plain.moved(byNanoseconds: step)
+        // Long past after a slow probe, or after the process stood still.
+        guard now.nanoseconds - next.nanoseconds > confirmation / 2 else { return max(next, now) }
+        return now.moved(byNanoseconds: ProbeRhythm.wait(for: slot &- wallOffset, in: interval, after: now))
+    }
+
+    private static func wait(for offset: Int64, in period: Int64, after instant: MonotonicInstant) -> Int64 {
+        let ahead = (offset &- instant.nanoseconds) % period
+        return ahead < 0 ? ahead + period : ahead
+    }
+}
