@@ -1,0 +1,72 @@
+import NameResolution
+import ProbeLoops
+import Synchronization
+
+/// Runs probes on demand. It shares no thread, resolver or socket budget with scheduled probes, so it cannot delay them.
+///
+///     let probes = OneOffProbes()
+///     let result = await probes.run(ProbeRequest(kind, address: "db1:5432", timeout: .seconds(5)))
+///     probes.stop()
+public final class OneOffProbes: Sendable {
+    private let environment: ProbeEnvironment
+    private let maximumInFlight: Int
+    private let state = Mutex(State())
+
+    private struct State {
+        var threads: [LoopThread<ProbeWorker>] = []
+        var started = 0
+        var inFlight = 0
+        var isStopped = false
+    }
+
+    /// Another thread is used for each so many probes in flight, up to one for each CPU.
+    private static let probesPerThread = 32
+    private static let maximumThreads = IOLoop.cpuCount
+
+    /// Threads start with the first probe, and run until `stop`.
+    ///
+    /// - Parameter maximumInFlight: further probes end at once as `ProbeObstacle.overloaded`.
+    public init(_ settings: ProbeSettings = ProbeSettings(), maximumInFlight: Int = 1_000) {
+        environment = ProbeEnvironment(settings, maximumSockets: SocketBudget.forOneOffProbes)
+        self.maximumInFlight = maximumInFlight
+    }
+
+    public func run(_ request: ProbeRequest) async -> ProbeResult {
+        await withCheckedContinuation { continuation in run(request) { continuation.resume(returning: $0) } }
+    }
+
+    /// - Parameter completion: runs exactly once, on any thread. It must not block.
+    public func run(_ request: ProbeRequest, completion: @escaping @Sendable (ProbeResult) -> Void) {
+        let now = MonotonicClock.now
+        let obstacle: ProbeObstacle? = state.withLock { state in
+            guard !state.isStopped else { return .stopped }
+            guard state.inFlight < maximumInFlight else { return .overloaded }
+            let width = min(1 + state.inFlight / Self.probesPerThread, Self.maximumThreads)
+            do throws(SystemError) {
+                while state.threads.count < width { state.threads.append(try ProbeWorker.thread(environment)) }
+            } catch {
+                return .shortage(error.description)
+            }
+            state.inFlight += 1
+            state.started += 1
+            state.threads[state.started % width].execute { [self] worker in
+                worker.start(request, submittedAt: now) { result in
+                    self.state.withLock { $0.inFlight -= 1 }
+                    completion(result)
+                }
+            }
+            return nil
+        }
+        if let obstacle { completion(ProbeResult(obstacle)) }
+    }
+
+    /// Ends the probes in flight without a result, and waits for the threads. Do not call it from a completion.
+    public func stop() {
+        let threads = state.withLock { state in
+            state.isStopped = true
+            return state.threads
+        }
+        for thread in threads { thread.stop() }
+        environment.resolver.stop()
+    }
+}

@@ -1,0 +1,33 @@
+public import NameResolution
+
+/// What holds for all probes of a process.
+public struct ProbeSettings: Sendable {
+    public var userAgent: String
+    /// A PEM file that replaces the system's CAs.
+    public var authorities: String?
+    /// `address:port` of a name server that replaces the system's.
+    public var nameServer: String?
+
+    public init(userAgent: String = "quorum-exporter", authorities: String? = nil, nameServer: String? = nil) {
+        self.userAgent = userAgent
+        self.authorities = authorities
+        self.nameServer = nameServer
+    }
+}
+
+/// What a group of probe threads shares.
+public final class ProbeEnvironment: Sendable {
+    public let resolver: Resolver
+    let userAgent: String
+    let tlsClients: TLSClients
+    let background = BackgroundWork()
+    let sockets: SocketBudget
+
+    /// - Parameter maximumSockets: beyond them, probes have no result.
+    public init(_ settings: ProbeSettings, maximumSockets: Int) {
+        resolver = Resolver(ResolverSettings(server: settings.nameServer))
+        userAgent = settings.userAgent
+        tlsClients = TLSClients(systemFile: settings.authorities)
+        sockets = SocketBudget(maximum: maximumSockets)
+    }
+}

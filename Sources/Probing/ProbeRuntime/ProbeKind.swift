@@ -1,0 +1,23 @@
+public import ProbeOptions
+
+/// A way to probe, with the options of one module.
+///
+///     func start(_ run: ProbeRun) {
+///         run.resolve(host, .any) { addresses in
+///             run.connect(to: addresses, port: 22) { _ in run.succeed() }
+///         }
+///     }
+public protocol ProbeKind: Sendable {
+    /// - Parameter options: the module's section for this kind, such as `tcp`.
+    init(_ options: OptionSection) throws(OptionError)
+
+    /// Begins one probe, on the run's thread. It must not block.
+    func start(_ run: ProbeRun)
+
+    /// Whether a probe takes a few system calls whatever the target does, so that waking another thread for it would cost as much.
+    var isLight: Bool { get }
+}
+
+extension ProbeKind {
+    public var isLight: Bool { false }
+}

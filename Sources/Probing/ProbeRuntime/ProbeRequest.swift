@@ -1,0 +1,51 @@
+import NameResolution
+public import ProbeOptions
+import RaftCore
+import Synchronization
+
+/// What to probe, and how. A scheduled target keeps one request for all its probes.
+public final class ProbeRequest: Sendable {
+    let address: String
+    let hostname: String
+    /// In nanoseconds.
+    let timeout: Int64
+    let connectTimeout: Int64
+    let isBuiltIn: Bool
+    let excludesLookup: Bool
+    let secrets: [Secret]
+    let start: @Sendable (ProbeRun) -> Void
+    /// See `ProbeRun.prepared`.
+    let prepared = Mutex<AnyObject?>(nil)
+    /// See `AddressRace`.
+    let lastWinner = Mutex<NetworkAddress?>(nil)
+
+    /// - Parameters:
+    ///   - connectTimeout: for the first connection, when that has less time than the whole probe.
+    ///   - isBuiltIn: any address of a name may respond, the lookup is excluded, and a certificate without
+    ///     alternative names is valid for its common name.
+    ///   - excludesLookup: the timeouts start again after the first lookup, so that a slow resolver cannot make the target look slow.
+    ///   - secrets: they are masked in the detail.
+    public init(
+        address: String, hostname: String = "", timeout: Duration, connectTimeout: Duration? = nil, isBuiltIn: Bool = false,
+        excludesLookup: Bool = false, secrets: [Secret] = [], start: @escaping @Sendable (ProbeRun) -> Void
+    ) {
+        self.address = address
+        self.hostname = hostname
+        // A year keeps sums of times far from overflowing.
+        self.timeout = min(timeout, .seconds(365 * 86_400)).wholeNanoseconds
+        self.connectTimeout = min(connectTimeout?.wholeNanoseconds ?? .max, self.timeout)
+        self.isBuiltIn = isBuiltIn
+        self.excludesLookup = excludesLookup || isBuiltIn
+        self.secrets = secrets
+        self.start = start
+    }
+
+    public convenience init(
+        _ kind: any ProbeKind, address: String, hostname: String = "", timeout: Duration, connectTimeout: Duration? = nil,
+        isBuiltIn: Bool = false
+    ) {
+        self.init(
+            address: address, hostname: hostname, timeout: timeout, connectTimeout: connectTimeout, isBuiltIn: isBuiltIn,
+            start: { kind.start($0) })
+    }
+}

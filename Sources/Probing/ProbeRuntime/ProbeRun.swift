@@ -1,0 +1,201 @@
+public import ClusterHealth
+import NameResolution
+import ProbeLoops
+import ProbeOptions
+import Synchronization
+
+/// One probe in flight; confined to the thread of its loop.
+///
+/// A failed lookup, connection or handshake and the timeout finish the run by themselves. After the finish no callback runs, the sockets
+/// are closed and all closures are dropped, so callbacks may hold the run and each other strongly.
+public final class ProbeRun {
+    public var metrics: (any ProbeMetrics)?
+    /// Of the latest completed handshake.
+    public var tls: TLSFacts?
+    /// Runs once however the run ends, before the result is made.
+    public var onFinish: (() -> Void)?
+    /// Runs at the timeout, and may finish the run in its own way.
+    public var onTimeout: (() -> Void)?
+    public private(set) var isFinished = false
+
+    let id: UInt64
+    let request: ProbeRequest
+    let worker: ProbeWorker
+    var completion: ((ProbeResult) -> Void)?
+    var sockets: [ProbeSocket] = []
+    var lookup = Lookup()
+    var certificateExpiry: Int64?
+    /// The timeouts count from here.
+    var clockStart: Int64
+    var hasConnected = false
+
+    private let began: Int64
+    private var phases: [ProbePhase] = []
+    private var phaseBegan: Int64
+    /// How long events of this run have waited for the thread.
+    private var lag: Int64 = 0
+    private var lastStep: Int64
+    private var deadlineTimer: IOLoop.Timer?
+    private var timers: [IOLoop.Timer] = []
+    /// What goes on when another thread has answered; nil once it has.
+    private var continuations: [((any Sendable) -> Void)?] = []
+
+    /// The last one takes the time of any further phases.
+    private static let maximumPhases = 96
+
+    private final class Prepared<Value: Sendable>: Sendable {
+        let value: Value
+
+        init(_ value: Value) { self.value = value }
+    }
+
+    init(_ id: UInt64, _ request: ProbeRequest, on worker: ProbeWorker, completion: @escaping (ProbeResult) -> Void) {
+        self.id = id
+        self.request = request
+        self.worker = worker
+        self.completion = completion
+        began = worker.loop.now
+        (clockStart, phaseBegan, lastStep) = (began, began, began)
+        phases.reserveCapacity(2)
+    }
+
+    /// The target as it is listed.
+    public var address: String { request.address }
+    /// Replaces the host in the `Host` header and in the handshake, unless it is empty.
+    public var hostname: String { request.hostname }
+    public var userAgent: String { worker.environment.userAgent }
+    /// Until the timeout.
+    public var remaining: Duration { .nanoseconds(max(0, clockStart + request.timeout - loop.now)) }
+    var loop: IOLoop { worker.loop }
+
+    /// A value that is made once for all probes of a target, such as its parsed address. A target has room for one.
+    public func prepared<Value: Sendable>(_ make: () -> Value) -> Value {
+        if let known = request.prepared.withLock({ $0 as? Prepared<Value> }) { return known.value }
+        let made = Prepared(make())
+        request.prepared.withLock { $0 = made }
+        return made.value
+    }
+
+    /// Ends the current phase and begins another. The run itself begins `resolve`, `connect` and `tls`.
+    public func begin(_ phase: String) {
+        guard !isFinished, phases.last?.name != phase else { return }
+        endPhase()
+        let carried = phases.count == ProbeRun.maximumPhases ? phases.removeLast().duration : .zero
+        phases.append(ProbePhase(name: phase, duration: carried))
+    }
+
+    /// Text from the target, without the module's secrets.
+    public func masking(_ text: String) -> String { Secret.masking(request.secrets, in: text) }
+
+    // MARK: Long work
+
+    /// Goes on in the loop's next turn, so that other probes have theirs.
+    public func later(_ body: @escaping () -> Void) {
+        loop.later { [self] in if !isFinished { step(body) } }
+    }
+
+    /// Computes on another thread. A timeout meanwhile gives no result, because it is not the target that is slow.
+    public func offload<Value: Sendable>(_ work: @escaping @Sendable () -> Value, then: @escaping (Value) -> Void) {
+        guard !isFinished else { return }
+        let (resume, deadline) = (continuation(then), clockStart + request.timeout + lag)
+        if !worker.environment.background.submit({ if MonotonicClock.now < deadline { resume(work()) } }) { giveUp(.overloaded) }
+    }
+
+    /// A function for another thread, which runs `body` on this one unless the run has finished.
+    func continuation<Value: Sendable>(_ body: @escaping (Value) -> Void) -> @Sendable (Value) -> Void {
+        continuations.append { if let value = $0 as? Value { body(value) } }
+        return { [id, mailbox = worker.mailbox, index = continuations.count - 1] value in
+            mailbox? { worker in
+                guard let run = worker.runs[id], let body = run.continuations[index].take() else { return }
+                run.step { body(value) }
+            }
+        }
+    }
+
+    /// Takes back the latest `continuation`, which nobody will call.
+    func dropContinuation() { continuations.removeLast() }
+
+    func schedule(after delay: Int64, _ body: @escaping () -> Void) {
+        if !isFinished { timers.append(loop.schedule(at: loop.now + delay, body)) }
+    }
+
+    // MARK: Finishing
+
+    public func succeed() { finish(.success, "") }
+
+    /// - Parameter detail: the cause in a few words. It is shortened and loses control characters and credentials.
+    public func fail(_ problem: TargetProblem, _ detail: String) { finish(.failure(problem), detail) }
+
+    /// Finishes without a result, because of trouble at the prober.
+    public func giveUp(_ reason: String) { giveUp(.other(reason)) }
+
+    public func giveUp(_ obstacle: ProbeObstacle) { finish(.noResult(obstacle), obstacle.description) }
+
+    private func finish(_ outcome: ProbeResult.Outcome, _ detail: String) {
+        guard !isFinished else { return }
+        isFinished = true
+        endPhase()
+        let onFinish = onFinish.take()
+        onFinish?()
+        for socket in sockets { socket.close() }
+        for timer in timers { loop.cancel(timer) }
+        loop.cancel(deadlineTimer)
+        (sockets, continuations, onTimeout) = ([], [], nil)
+        worker.remove(self)
+        if case .failure = outcome { for name in lookup.names { worker.environment.resolver.doubt(name) } }
+        var result = ProbeResult(
+            outcome: outcome, detail: detail.isEmpty ? "" : masking(detail), duration: .nanoseconds(phaseBegan - began),
+            phases: phases)
+        result.lookupDuration = lookup.began.map { .nanoseconds((lookup.ended ?? phaseBegan) - $0) }
+        (result.address, result.tls, result.certificateExpiry, result.metrics) = (lookup.address, tls, certificateExpiry, metrics)
+        let completion = completion.take()
+        completion?(result)
+    }
+
+    private func endPhase() {
+        let now = loop.now
+        if !phases.isEmpty { phases[phases.count - 1].duration += .nanoseconds(now - phaseBegan) }
+        phaseBegan = now
+    }
+
+    // MARK: The timeout
+
+    func start() {
+        step { request.start(self) }
+        watchDeadline()
+    }
+
+    /// Handles an event. The lag is taken afterwards, because the process may also stand still in the middle.
+    func step(_ body: () -> Void) {
+        body()
+        guard !isFinished else { return }
+        let now = loop.now
+        lag += min(loop.lag, now - lastStep)
+        lastStep = now
+    }
+
+    private var timeout: Int64 { hasConnected || lookup.isWaiting ? request.timeout : request.connectTimeout }
+    /// The target is not charged with the thread's delays. When they exceed this, the probe has no result.
+    private var toleratedLag: Int64 { timeout / 2 }
+    private var deadline: Int64 { clockStart + timeout + min(lag, toleratedLag) }
+
+    /// Call it when the deadline may have come closer.
+    func watchDeadline() {
+        guard !isFinished else { return }
+        loop.cancel(deadlineTimer)
+        let watched = deadline
+        deadlineTimer = loop.schedule(at: watched) { [self] in
+            if deadline > watched { watchDeadline() } else { timeOut() }
+        }
+    }
+
+    private func timeOut() {
+        if lookup.isWaiting { return giveUp(.resolver("the DNS resolver did not respond in time")) }
+        if lag > toleratedLag || continuations.contains(where: { $0 != nil }) { return giveUp(.overloaded) }
+        let onTimeout = onTimeout.take()
+        onTimeout?()
+        let milliseconds = timeout / MonotonicClock.millisecond
+        let seconds = milliseconds % 1_000 == 0 ? "\(milliseconds / 1_000)" : "\(Double(milliseconds) / 1_000)"
+        fail(.silent, "timed out after \(seconds) s" + (phases.last.map { " in the \($0.name) phase" } ?? ""))
+    }
+}

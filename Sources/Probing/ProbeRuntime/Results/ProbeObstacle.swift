@@ -1,0 +1,26 @@
+/// Trouble at the prober. It says nothing about the target.
+public enum ProbeObstacle: Error, Equatable, Sendable, CustomStringConvertible {
+    /// Too many probes are in flight, or the thread's own delays have used up the timeout.
+    case overloaded
+    /// The machine lacks descriptors, memory or ports.
+    case shortage(String)
+    case resolver(String)
+    case icmpNotPermitted
+    case noCertificateAuthorities
+    /// This node's file lacks the module, or it cannot be run.
+    case module(String)
+    case stopped
+    case other(String)
+
+    public var description: String {
+        switch self {
+        case .overloaded: "the prober is overloaded"
+        case .icmpNotPermitted:
+            "this machine's kernel does not permit icmp probes: add this process's group to the sysctl net.ipv4.ping_group_range, "
+                + "or give the process CAP_NET_RAW"
+        case .noCertificateAuthorities: "no CA certificates are installed, so https targets cannot be probed: install ca-certificates"
+        case .stopped: "the prober is stopping"
+        case .shortage(let reason), .resolver(let reason), .module(let reason), .other(let reason): reason
+        }
+    }
+}

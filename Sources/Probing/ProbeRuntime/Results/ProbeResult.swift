@@ -1,0 +1,85 @@
+public import ClusterHealth
+public import NameResolution
+import ProbeLoops
+public import RaftCore
+import Redaction
+
+/// How one probe ended, and what it measured.
+public struct ProbeResult: Sendable {
+    public var outcome: Outcome
+    /// Why it did not succeed: one line of bounded length, without secrets. It may hold text from the target.
+    public var detail: String
+    public var duration: Duration
+    /// In order. Names repeat after a redirect. A probe that did not succeed ended in the last one.
+    public var phases: [ProbePhase]
+    /// Of the first lookup; nil when the probe did not get that far.
+    public var lookupDuration: Duration?
+    /// The address that the first lookup chose.
+    public var address: NetworkAddress?
+    /// Of the latest completed handshake.
+    public var tls: TLSFacts?
+    /// When the first of the certificates that the probe was shown expires, in seconds since 1970. Refused ones count too.
+    public var certificateExpiry: Int64?
+    public var metrics: (any ProbeMetrics)?
+    public var endedAt = WallTime(milliseconds: MonotonicClock.wallMilliseconds)
+    /// The same on the monotonic clock.
+    public var ended = MonotonicInstant(nanoseconds: MonotonicClock.now)
+
+    public enum Outcome: Equatable, Sendable {
+        case success
+        case failure(TargetProblem)
+        case noResult(ProbeObstacle)
+    }
+
+    /// In Unicode scalars.
+    public static let maximumDetail = 300
+    private static let maximumQuote = 60
+
+    public init(outcome: Outcome, detail: String = "", duration: Duration = .zero, phases: [ProbePhase] = []) {
+        self.outcome = outcome
+        self.detail = detail.isEmpty ? "" : ProbeResult.sanitized(detail)
+        self.duration = duration
+        self.phases = phases
+    }
+
+    /// Of a probe that could not begin.
+    public init(_ obstacle: ProbeObstacle) { self.init(outcome: .noResult(obstacle), detail: obstacle.description) }
+
+    public var isSuccess: Bool { outcome == .success }
+    public var problem: TargetProblem? { if case .failure(let problem) = outcome { problem } else { nil } }
+    public var obstacle: ProbeObstacle? { if case .noResult(let obstacle) = outcome { obstacle } else { nil } }
+    public var age: Duration { .nanoseconds(MonotonicClock.now - ended.nanoseconds) }
+
+    /// The time in all phases of that name.
+    public func seconds(in phase: String) -> Double {
+        phases.reduce(Duration.zero) { $1.name == phase ? $0 + $1.duration : $0 } / .seconds(1)
+    }
+
+    /// The beginning of a response in quotes, for a detail. Bytes other than printable ASCII appear as `\x1b`.
+    public static func quote(_ bytes: some Collection<UInt8>) -> String {
+        let shown = bytes.prefix(maximumQuote).map { (32..<127).contains($0) ? String(Unicode.Scalar($0)) : "\\x" + hexadecimal([$0]) }
+        return "\"\(shown.joined())\(bytes.count > maximumQuote ? "…" : "")\""
+    }
+
+    private static func sanitized(_ detail: String) -> String {
+        let text = Redaction.text(detail)
+        if text.utf8.count <= maximumDetail, text.utf8.allSatisfy({ (32..<127).contains($0) }) { return text }
+        let invisible: [Unicode.GeneralCategory] = [.control, .format, .lineSeparator, .paragraphSeparator]
+        var scalars = text.unicodeScalars.prefix(maximumDetail + 1).map { invisible.contains($0.properties.generalCategory) ? " " : $0 }
+        if scalars.count > maximumDetail { scalars.replaceSubrange((maximumDetail - 1)..., with: ["…"]) }
+        return String(String.UnicodeScalarView(scalars))
+    }
+}
+
+/// A step of a probe, such as `connect`.
+public struct ProbePhase: Equatable, Sendable {
+    public var name: String
+    public var duration: Duration
+
+    public init(name: String, duration: Duration) {
+        self.name = name
+        self.duration = duration
+    }
+}
+
+func hexadecimal(_ bytes: some Sequence<UInt8>) -> String { bytes.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined() }

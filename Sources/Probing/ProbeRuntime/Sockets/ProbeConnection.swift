@@ -1,0 +1,218 @@
+import ClusterHealth
+import Glibc
+public import NIOCore
+import ProbeLoops
+public import ProbeOptions
+
+/// A byte stream to a target, with any layers of TLS; confined to the thread of its run.
+///
+/// No callback runs from inside a call to it, and it reads at most 64 KiB in one turn of the loop.
+public final class ProbeConnection {
+    /// Whether a reset calls `end` instead of failing the run. A server that responds without reading the request ends that way.
+    public var treatsResetAsEnd = false
+
+    private let socket: ProbeSocket
+    /// The first is next to the socket. There are two behind an HTTPS proxy.
+    private var layers: [TLSSession] = []
+    private var onData: ((ByteBuffer) -> Void)?
+    private var onEnd: (() -> Void)?
+    private var onHandshake: ((TLSFacts) -> Void)?
+    /// Decrypted, and not delivered yet.
+    private var incoming = ByteBuffer()
+    /// Encrypted, and not taken by the kernel yet.
+    private var outgoing = ByteBuffer()
+    /// What follows `incoming`; nil while more may come.
+    private var ending: Ending?
+    /// An error that is reported once all that came before it was read.
+    private var deferredError: Int32
+    /// The socket is edge-triggered, so this remembers what it has reported.
+    private var ready: IOLoop.Events = []
+    private var isPaused = false
+    private var isHandling = false
+    private var isScheduled = false
+    private var writes = 0
+    /// Bytes sent since the kernel stopped taking more.
+    private var backlog = 0
+
+    private enum Ending {
+        case closed
+        case failed(TargetProblem, String)
+        case broken(Int32)
+    }
+
+    /// A target could otherwise ask for replies, such as to HTTP/2 pings, and never read them.
+    private static let maximumBacklog = 8 << 20
+
+    private var run: ProbeRun { socket.run }
+    private var wantsInput: Bool { socket.isOpen && !isPaused && (onData != nil || onHandshake != nil) }
+
+    init(_ socket: ProbeSocket, error: Int32) {
+        self.socket = socket
+        deferredError = error
+        socket.onEvents = { self.handle($0) }
+        socket.beforeClose = shutDown
+    }
+
+    public func send(_ bytes: [UInt8]) { send(ByteBuffer(bytes: bytes)) }
+
+    public func send(_ bytes: ByteBuffer) {
+        guard socket.isOpen else { return }
+        backlog = ready.contains(.write) ? 0 : backlog + bytes.readableBytes
+        guard backlog <= ProbeConnection.maximumBacklog else {
+            return run.fail(TargetProblem(.closed), "the server does not read what it is sent")
+        }
+        if let innermost = layers.last { innermost.encrypt(bytes) } else { enqueue(bytes) }
+        if !isHandling { flush() }
+    }
+
+    /// Sets the receivers until they are replaced. A reset or a TLS error fails the run instead of calling `end`.
+    public func receive(_ data: @escaping (ByteBuffer) -> Void, end: @escaping () -> Void) {
+        (onData, onEnd) = socket.isOpen ? (data, end) : (nil, nil)
+        scheduleIfNeeded()
+    }
+
+    public func pause() { isPaused = true }
+
+    public func resume() {
+        isPaused = false
+        scheduleIfNeeded()
+    }
+
+    /// Shakes hands, inside any TLS that is there already. It removes the receivers.
+    ///
+    /// - Parameter serverName: the name or IP address that the certificate must have. The caller applies `options.serverName`.
+    public func startTLS(_ options: TLSOptions, serverName: String, alpn: [String] = [], then: @escaping (TLSFacts) -> Void) {
+        guard socket.isOpen else { return }
+        run.begin("tls")
+        do throws(ProbeObstacle) {
+            let client = try run.worker.environment.tlsClients.client(for: options)
+            guard let session = TLSSession(client, serverName: serverName, alpn: alpn, acceptsCommonName: run.request.isBuiltIn) else {
+                return run.fail(TargetProblem(.certificate), "the server name is not valid for TLS")
+            }
+            layers.append(session)
+        } catch {
+            return run.giveUp(error)
+        }
+        // What came before the handshake must not pass for protected.
+        (onData, onEnd, onHandshake, incoming, isPaused) = (nil, nil, then, ByteBuffer(), false)
+        decrypt(ByteBuffer())
+        flush()
+        scheduleIfNeeded()
+    }
+
+    /// The run closes its connections itself when it finishes.
+    public func close() { socket.close() }
+
+    // MARK: Events
+
+    /// What the callbacks send leaves in one write at the end.
+    func handle(_ events: IOLoop.Events, after first: () -> Void = {}) {
+        ready.formUnion(events.isDisjoint(with: [.error, .hangUp]) ? events : events.union([.read, .hangUp]))
+        isHandling = true
+        first()
+        if wantsInput, !isScheduled {
+            if ready.contains(.read), ending == nil, incoming.readableBytes == 0 { read() }
+            deliver()
+        }
+        isHandling = false
+        flush()
+        scheduleIfNeeded()
+    }
+
+    private func scheduleIfNeeded() {
+        guard wantsInput, !isHandling, !isScheduled, ready.contains(.read) || incoming.readableBytes > 0 || ending != nil else { return }
+        isScheduled = true
+        run.later { [self] in
+            isScheduled = false
+            handle([])
+        }
+    }
+
+    private func read() {
+        let worker = run.worker
+        let count = unsafe recv(socket.descriptor, &worker.scratch, ProbeWorker.bytesPerTurn, 0)
+        let code = count < 0 ? errno : deferredError
+        if count > 0 {
+            // After a short read, more data gives another event. An end that was reported already does not.
+            if count < ProbeWorker.bytesPerTurn, !ready.contains(.hangUp) { ready.remove(.read) }
+            decrypt(unsafe worker.scratch.withUnsafeBytes { unsafe ByteBuffer(bytes: UnsafeRawBufferPointer(rebasing: $0[..<count])) })
+        } else if code == EAGAIN {
+            ready.remove(.read)
+        } else if code != EINTR {
+            ending = code == 0 || code == EPIPE ? .closed : .broken(code)
+        }
+    }
+
+    private func decrypt(_ bytes: ByteBuffer) {
+        incoming = bytes
+        for layer in layers {
+            incoming = layer.decrypt(incoming, scratch: &run.worker.scratch)
+            if let expiry = layer.certificateExpiry { run.certificateExpiry = min(expiry, run.certificateExpiry ?? .max) }
+            if let failure = layer.failure { ending = .failed(failure.problem, failure.detail) }
+            if layer.isClosed { ending = ending ?? .closed }
+        }
+    }
+
+    private func deliver() {
+        if let then = onHandshake, let facts = layers.last?.facts {
+            (onHandshake, run.tls) = (nil, facts)
+            then(facts)
+        }
+        if wantsInput, incoming.readableBytes > 0, let onData {
+            let bytes = incoming
+            incoming = ByteBuffer()
+            onData(bytes)
+        }
+        guard wantsInput, let ending else { return }
+        if case .failed(let problem, let detail) = ending { return run.fail(problem, detail) }
+        if let detail = layers.last?.causeOfEarlyClose { return run.fail(TargetProblem(.closed), detail) }
+        if case .broken(let code) = ending, !treatsResetAsEnd || code != ECONNRESET {
+            return run.fail(SocketError(code), at: socket.address)
+        }
+        let end = onEnd
+        (onData, onEnd) = (nil, nil)
+        end?()
+    }
+
+    private func enqueue(_ bytes: ByteBuffer) {
+        guard bytes.readableBytes > 0 else { return }
+        guard outgoing.readableBytes > 0 else { return outgoing = bytes }
+        if outgoing.readerIndex > outgoing.readableBytes { outgoing.discardReadBytes() }
+        outgoing.writeImmutableBuffer(bytes)
+    }
+
+    private func flush() {
+        guard socket.isOpen else { return }
+        for index in layers.indices.reversed() {
+            let output = layers[index].takeOutput()
+            if index > 0 { layers[index - 1].encrypt(output) } else { enqueue(output) }
+        }
+        guard outgoing.readableBytes > 0, ready.contains(.write) else { return }
+        writes += 1
+        // Nagle's algorithm never delays a first write, and most probes have no second.
+        if writes == 2 { socket.setOption(IPPROTO_TCP, TCP_NODELAY, to: 1) }
+        let (count, code) = unsafe outgoing.withUnsafeReadableBytes {
+            (unsafe Glibc.send(socket.descriptor, $0.baseAddress, $0.count, Int32(MSG_NOSIGNAL)), errno)
+        }
+        if count == outgoing.readableBytes {
+            outgoing = ByteBuffer()
+        } else if count >= 0 || code == EAGAIN {
+            outgoing.moveReaderIndex(forwardBy: max(0, count))
+            ready.remove(.write)
+        } else {
+            // The server may have said why before it hung up, so reading goes on.
+            outgoing = ByteBuffer()
+            if deferredError == 0 { deferredError = code }
+        }
+    }
+
+    private func shutDown() {
+        layers.last?.shutDown()
+        flush()
+        // Closing with unread bytes would reset the connection, which servers log.
+        if ending == nil, writes > 0 || ready.contains(.read) {
+            _ = unsafe recv(socket.descriptor, &run.worker.scratch, ProbeWorker.bytesPerTurn, 0)
+        }
+        (onData, onEnd, onHandshake, layers) = (nil, nil, nil, [])
+    }
+}

@@ -1,0 +1,31 @@
+import Glibc
+public import NameResolution
+
+extension ProbeRun {
+    /// Sends one UDP datagram from a new socket.
+    ///
+    /// - Parameters:
+    ///   - sent: runs when the socket is ready, just before the write.
+    ///   - receive: gets each datagram from that address and port.
+    public func sendDatagram(
+        _ bytes: [UInt8], to address: NetworkAddress, port: UInt16, source: NetworkAddress? = nil, sent: () -> Void = {},
+        receive: @escaping ([UInt8]) -> Void
+    ) {
+        guard !isFinished else { return }
+        begin("connect")
+        do throws(SocketError) {
+            let socket = try ProbeSocket(for: self, to: address, type: SOCK_DGRAM)
+            try socket.connect(port: port, source: source, isStream: false)
+            socket.onEvents = { [self] _ in
+                let count = unsafe recv(socket.descriptor, &worker.scratch, ProbeWorker.bytesPerTurn, 0)
+                if count >= 0 { return receive(Array(worker.scratch[..<count])) }
+                if errno != EAGAIN { fail(SocketError(errno), at: address) }
+            }
+            hasConnected = true
+            sent()
+            guard unsafe send(socket.descriptor, bytes, bytes.count, 0) >= 0 else { throw SocketError(errno, isIPv6: address.isIPv6) }
+        } catch {
+            fail(error, at: address)
+        }
+    }
+}

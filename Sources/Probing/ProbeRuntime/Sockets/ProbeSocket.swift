@@ -1,0 +1,78 @@
+import ClusterHealth
+import Glibc
+import NameResolution
+import ProbeLoops
+
+/// A non-blocking socket to one address, which closes when its run finishes.
+final class ProbeSocket {
+    let run: ProbeRun
+    let address: NetworkAddress
+    /// -1 once it is closed.
+    private(set) var descriptor: Int32
+    var onEvents: ((IOLoop.Events) -> Void)?
+    var beforeClose: (() -> Void)?
+
+    init(for run: ProbeRun, to address: NetworkAddress, type: __socket_type, protocol number: Int32 = 0) throws(SocketError) {
+        guard run.worker.environment.sockets.take() else { throw .prober(.overloaded) }
+        let descriptor = socket(address.family, Int32(type.rawValue | SOCK_NONBLOCK.rawValue | SOCK_CLOEXEC.rawValue), number)
+        guard descriptor >= 0 else {
+            let code = errno
+            run.worker.environment.sockets.giveBack()
+            if code == EAFNOSUPPORT { throw SocketError(code) }
+            let isForbidden = number != 0 && [EACCES, EPERM, EPROTONOSUPPORT].contains(code)
+            throw .prober(isForbidden ? .icmpNotPermitted : .shortage(systemReason(code)))
+        }
+        self.run = run
+        self.address = address
+        self.descriptor = descriptor
+        run.sockets.append(self)
+    }
+
+    var isOpen: Bool { descriptor >= 0 }
+
+    /// Reading it clears it.
+    var pendingError: Int32 {
+        var (error, size) = (Int32(0), socklen_t(MemoryLayout<Int32>.size))
+        return unsafe getsockopt(descriptor, SOL_SOCKET, SO_ERROR, &error, &size) == 0 ? error : errno
+    }
+
+    /// - Returns: whether the kernel took it.
+    @discardableResult func setOption(_ level: Int, _ name: Int32, to value: Int32) -> Bool {
+        var value = value
+        return unsafe setsockopt(descriptor, Int32(level), name, &value, socklen_t(MemoryLayout<Int32>.size)) == 0
+    }
+
+    /// Begins to connect, and reports to `onEvents` from then on. Streams are edge-triggered.
+    func connect(port: UInt16, source: NetworkAddress?, isStream: Bool) throws(SocketError) {
+        if let source { try bind(to: source, isStream: isStream) }
+        let code = unsafe address.withSocketAddress(port: port) { unsafe Glibc.connect(descriptor, $0, $1) == 0 ? 0 : errno }
+        guard code == 0 || code == EINPROGRESS else { throw SocketError(code, isIPv6: address.isIPv6) }
+        do throws(SystemError) {
+            try run.loop.watch(descriptor, for: isStream ? [.read, .write, .hangUp] : .read, edgeTriggered: isStream) { [self] events in
+                let handler = onEvents
+                run.step { handler?(events) }
+            }
+        } catch {
+            throw .prober(.shortage(error.description))
+        }
+    }
+
+    func close() {
+        guard isOpen else { return }
+        let beforeClose = beforeClose.take()
+        beforeClose?()
+        run.loop.close(descriptor)
+        run.worker.environment.sockets.giveBack()
+        (descriptor, onEvents) = (-1, nil)
+    }
+
+    private func bind(to source: NetworkAddress, isStream: Bool) throws(SocketError) {
+        guard source.isIPv6 == address.isIPv6 else {
+            throw .target(TargetProblem(.unreachable), "source_ip_address is of the other IP version")
+        }
+        // Otherwise each connection takes a port that no other destination can share.
+        if isStream { setOption(IPPROTO_IP, IP_BIND_ADDRESS_NO_PORT, to: 1) }
+        let code = unsafe source.withSocketAddress(port: 0) { unsafe Glibc.bind(descriptor, $0, $1) == 0 ? 0 : errno }
+        guard code == 0 else { throw .prober(.other("source_ip_address \(source) cannot be used on this machine: \(systemReason(code))")) }
+    }
+}

@@ -1,0 +1,34 @@
+import Glibc
+import Synchronization
+
+/// Counts the sockets of a group of probes, so that they cannot take the descriptors that Raft, the web server or other probes need.
+public final class SocketBudget: Sendable {
+    private let maximum: Int
+    private let used = Atomic(0)
+
+    /// The shares of the process's descriptors.
+    public static let forOneOffProbes = min(available / 4, 4_096)
+    public static let forScheduledProbes = available - forOneOffProbes
+
+    private static let reserved = 512
+    private static let available = max(raiseLimit() - reserved, 96)
+
+    init(maximum: Int) { self.maximum = maximum }
+
+    func take() -> Bool {
+        if used.add(1, ordering: .relaxed).newValue <= maximum { return true }
+        giveBack()
+        return false
+    }
+
+    func giveBack() { used.subtract(1, ordering: .relaxed) }
+
+    /// Raises the limit of descriptors as far as the process may, and returns it.
+    private static func raiseLimit() -> Int {
+        let resource = __rlimit_resource_t(RLIMIT_NOFILE.rawValue)
+        var limit = rlimit()
+        guard unsafe getrlimit(resource, &limit) == 0 else { return 1_024 }
+        var raised = rlimit(rlim_cur: limit.rlim_max, rlim_max: limit.rlim_max)
+        return Int(clamping: unsafe setrlimit(resource, &raised) == 0 ? limit.rlim_max : limit.rlim_cur)
+    }
+}

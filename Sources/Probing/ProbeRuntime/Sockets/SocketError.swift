@@ -1,0 +1,37 @@
+import ClusterHealth
+import Glibc
+import NameResolution
+import ProbeLoops
+
+/// Why a socket cannot be used, and whose fault that is.
+enum SocketError: Error, Equatable {
+    case prober(ProbeObstacle)
+    case target(TargetProblem, String)
+
+    /// - Parameters:
+    ///   - code: a value of `errno`.
+    ///   - isIPv6: whether the target's address is.
+    init(_ code: Int32, isIPv6: Bool = false) {
+        let words = systemReason(code)
+        let reason = words.prefix(1).lowercased() + words.dropFirst()
+        switch code {
+        // A kernel with IPv6 turned off says so. This machine can judge all other targets.
+        case EADDRNOTAVAIL where isIPv6: self = .target(TargetProblem(.unreachable), reason)
+        case EMFILE, ENFILE, ENOBUFS, ENOMEM, ENOSPC, EADDRNOTAVAIL, EADDRINUSE, ENETDOWN, EAGAIN: self = .prober(.shortage(words))
+        case ECONNREFUSED: self = .target(.refused, reason)
+        case ECONNRESET, ECONNABORTED, EPIPE: self = .target(TargetProblem(.closed), reason)
+        case ETIMEDOUT: self = .target(.silent, reason)
+        // No route, or a packet filter of this machine that lets nothing through.
+        default: self = .target(TargetProblem(.unreachable), reason)
+        }
+    }
+}
+
+extension ProbeRun {
+    func fail(_ error: SocketError, at address: NetworkAddress) {
+        switch error {
+        case .prober(let obstacle): giveUp(obstacle)
+        case .target(let problem, let reason): fail(problem, "\(address.description): \(reason)")
+        }
+    }
+}

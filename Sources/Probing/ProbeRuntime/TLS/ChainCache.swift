@@ -1,0 +1,50 @@
+import Synchronization
+
+/// The chains that one set of CAs has accepted, so that a target's unchanged certificates are not parsed and verified on each probe.
+///
+/// Each handshake still proves that the server has the key. Times are seconds since 1970.
+final class ChainCache: Sendable {
+    /// SHA-256 of all certificates that the server sent.
+    typealias Digest = SIMD4<UInt64>
+
+    /// Whom a chain was checked for.
+    struct Subject: Hashable {
+        var host: String
+        var acceptsCommonName: Bool
+    }
+
+    private struct Entry {
+        var chain: CertificateChain
+        var subjects: Set<Subject> = []
+        var acceptedAt: Int64
+
+        /// A clock that was set back may be before the certificates' start.
+        func holds(at now: Int64) -> Bool { acceptedAt <= now && now < chain.verifiedExpiry ?? .max }
+    }
+
+    private let state = Mutex((entries: [Digest: Entry](), bytes: 0))
+
+    /// By estimate. A full cache starts afresh.
+    private static let maximumBytes = 16 << 20
+
+    func accepted(_ digest: Digest, for subject: Subject, at now: Int64) -> CertificateChain? {
+        state.withLock { state in
+            guard let entry = state.entries[digest], entry.holds(at: now), entry.subjects.contains(subject) else { return nil }
+            return entry.chain
+        }
+    }
+
+    /// - Returns: the copy that all targets with this chain share.
+    func add(_ chain: CertificateChain, _ digest: Digest, for subject: Subject, at now: Int64) -> CertificateChain {
+        state.withLock { state in
+            if state.bytes > ChainCache.maximumBytes { state = ([:], 0) }
+            if state.entries[digest]?.holds(at: now) != true {
+                state.entries[digest] = Entry(chain: chain, acceptedAt: now)
+                state.bytes += chain.size
+            }
+            state.entries[digest]?.subjects.insert(subject)
+            state.bytes += 64 + subject.host.utf8.count
+            return state.entries[digest]?.chain ?? chain
+        }
+    }
+}

@@ -1,0 +1,156 @@
+import CProbeTLS
+import ClusterHealth
+import Glibc
+import NIOCore
+import ProbeLoops
+
+/// The client's side of one TLS connection: bytes in, bytes out.
+@safe final class TLSSession {
+    private let session: OpaquePointer
+    private let client: TLSClient
+    private let subject: ChainCache.Subject
+    private let isAddress: Bool
+    private var chain: CertificateChain?
+    private var hasReceivedData = false
+    /// Set once the handshake is complete.
+    private(set) var facts: TLSFacts?
+    /// Known also when the certificate is refused.
+    private(set) var certificateExpiry: Int64?
+    private(set) var failure: (problem: TargetProblem, detail: String)?
+    /// The server has announced its end.
+    private(set) var isClosed = false
+
+    /// By the library's name of an error.
+    private static let causes = [
+        "WRONG_VERSION_NUMBER": "the server does not speak TLS on this port",
+        "UNSUPPORTED_PROTOCOL": "the server's TLS version is too old; see min_version",
+        "TLSV1_ALERT_PROTOCOL_VERSION": "no TLS version in common with the server; see min_version and max_version",
+        "NO_RENEGOTIATION": "the server asks for TLS renegotiation, which is not supported",
+        "SSLV3_ALERT_HANDSHAKE_FAILURE": "the server refused the TLS handshake, most likely because there is no cipher in common",
+        "TLSV1_ALERT_INSUFFICIENT_SECURITY": "no TLS cipher in common with the server",
+        "TLSV1_ALERT_UNRECOGNIZED_NAME": "the server does not know this TLS server name",
+        "TLSV1_ALERT_NO_APPLICATION_PROTOCOL": "no application protocol (ALPN) in common with the server",
+    ]
+
+    /// - Returns: nil when the name cannot be sent.
+    init?(_ client: TLSClient, serverName: String, alpn: [String], acceptsCommonName: Bool) {
+        // Certificates have names without the final dot, and addresses without brackets or a zone.
+        let name = serverName.utf8.last == UInt8(ascii: ".") ? String(serverName.dropLast()) : serverName
+        let bare = String(Substring(name.utf8.drop { $0 == UInt8(ascii: "[") }.prefix { !"]%".utf8.contains($0) }))
+        var parsed = in6_addr()
+        isAddress = unsafe inet_pton(AF_INET, bare, &parsed) == 1 || inet_pton(AF_INET6, bare, &parsed) == 1
+        let protocols = alpn.flatMap { [UInt8(clamping: $0.utf8.count)] + $0.utf8 }
+        guard !name.utf8.contains(0),
+            let session = unsafe quorum_session_new(client.context, isAddress ? "" : name, protocols, protocols.count)
+        else { return nil }
+        unsafe self.session = session
+        self.client = client
+        subject = ChainCache.Subject(host: isAddress ? bare : name, acceptsCommonName: acceptsCommonName)
+    }
+
+    deinit { unsafe quorum_session_free(session) }
+
+    /// Takes all of the server's bytes, goes on with the handshake, and returns the data in them.
+    func decrypt(_ input: ByteBuffer, scratch: inout [UInt8]) -> ByteBuffer {
+        var data = ByteBuffer()
+        let room = Int32(scratch.count)
+        unsafe input.withUnsafeReadableBytes { bytes in
+            unsafe quorum_session_lend(session, bytes.baseAddress, bytes.count)
+            defer { unsafe quorum_session_lend(session, nil, 0) }
+            while failure == nil, !isClosed {
+                let result = unsafe Int(facts == nil ? quorum_session_handshake(session) : quorum_session_read(session, &scratch, room))
+                switch result {
+                case QUORUM_SESSION_NEEDS_INPUT: return
+                case QUORUM_SESSION_NEEDS_VERDICT: judgeChain()
+                case QUORUM_SESSION_CLOSED: isClosed = true
+                case QUORUM_SESSION_FAILED: failure = (TargetProblem(.closed), causeOfError)
+                case _ where facts == nil: completeHandshake()
+                default:
+                    hasReceivedData = true
+                    data.writeBytes(scratch[..<result])
+                }
+            }
+        }
+        return data
+    }
+
+    /// A session that cannot write has failed or ended, which reading reports.
+    func encrypt(_ data: ByteBuffer) {
+        guard data.readableBytes > 0 else { return }
+        _ = unsafe data.withUnsafeReadableBytes { unsafe quorum_session_write(session, $0.baseAddress, Int32(clamping: $0.count)) }
+    }
+
+    /// The bytes for the server.
+    func takeOutput() -> ByteBuffer {
+        var count = 0
+        let bytes = unsafe quorum_session_output(session, &count)
+        guard count > 0 else { return ByteBuffer() }
+        defer { unsafe quorum_session_clear_output(session) }
+        return unsafe ByteBuffer(bytes: UnsafeRawBufferPointer(start: bytes, count: count))
+    }
+
+    func shutDown() { if facts != nil, failure == nil { unsafe quorum_session_shut_down(session) } }
+
+    // MARK: Causes
+
+    /// What it means when the connection ends now; nil when TLS has nothing to do with it.
+    var causeOfEarlyClose: String? {
+        if mayLackCertificate { return "the server asked for a client certificate, and then closed the connection" }
+        guard facts == nil else { return nil }
+        return "the server closed the connection during the TLS handshake"
+            + (chain == nil ? "; it may not speak TLS on this port, or have no version or cipher in common" : "")
+    }
+
+    /// In TLS 1.3 the server judges the client's certificate after the client has completed its handshake.
+    private var mayLackCertificate: Bool { unsafe quorum_session_was_asked_for_certificate(session) != 0 && !hasReceivedData }
+
+    private var causeOfError: String {
+        let name = unsafe String(cString: quorum_session_error(session))
+        let words = name.lowercased().split(separator: "_")
+        guard mayLackCertificate, words.contains("alert") else {
+            return TLSSession.causes[name] ?? "TLS error: \(words.joined(separator: " "))"
+        }
+        return client.hasCertificate
+            ? "the server refused the client certificate: \(words.joined(separator: " "))" : "the server requires a client certificate"
+    }
+
+    // MARK: The handshake
+
+    private func judgeChain() {
+        let now = MonotonicClock.wallMilliseconds / 1_000
+        var digest = ChainCache.Digest()
+        unsafe withUnsafeMutableBytes(of: &digest) { unsafe quorum_chain_digest(session, $0.baseAddress) }
+        chain =
+            client.chains.accepted(digest, for: subject, at: now)
+            ?? verifyChain().map { client.chains.add($0, digest, for: subject, at: now) }
+        unsafe quorum_session_judge(session, chain == nil ? 0 : 1)
+        // After a refusal, one more step writes the alert.
+        if let chain { certificateExpiry = chain.expiry(at: now) } else { unsafe quorum_session_handshake(session) }
+    }
+
+    /// - Returns: nil when it is refused, with `failure` set.
+    private func verifyChain() -> CertificateChain? {
+        guard let parsed = unsafe quorum_chain_parse(session) else {
+            failure = (TargetProblem(.certificate), "the server's certificate is malformed")
+            return nil
+        }
+        defer { unsafe quorum_chain_free(parsed) }
+        guard let trust = client.trust else { return unsafe CertificateChain(parsed: parsed, verifiedExpiry: nil) }
+        var expiry: Int64 = 0
+        let problem = unsafe quorum_chain_verify(
+            parsed, trust.store, subject.host, isAddress ? 1 : 0, subject.acceptsCommonName ? 1 : 0, &expiry)
+        guard let problem = unsafe problem else { return unsafe CertificateChain(parsed: parsed, verifiedExpiry: expiry) }
+        certificateExpiry = unsafe quorum_chain_expiry(parsed)
+        failure = (TargetProblem(.certificate), "the certificate of \(subject.host) is refused: \(unsafe String(cString: problem))")
+        return nil
+    }
+
+    private func completeHandshake() {
+        guard let chain else { return failure = (TargetProblem(.certificate), "the server sent no certificate") }
+        var count: UInt32 = 0
+        let bytes = unsafe quorum_session_protocol(session, &count)
+        facts = unsafe TLSFacts(
+            alpn: count == 0 ? nil : String(decoding: UnsafeBufferPointer(start: bytes, count: Int(count)), as: UTF8.self), chain: chain,
+            versionNumber: quorum_session_version(session), cipherNumber: quorum_session_cipher(session))
+    }
+}
