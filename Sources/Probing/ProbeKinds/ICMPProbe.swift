@@ -1,0 +1,58 @@
+import ClusterHealth
+import NameResolution
+public import ProbeOptions
+public import ProbeRuntime
+
+/// The `icmp` prober: one echo request.
+public struct ICMPProbe: ProbeKind {
+    private var choice = AddressChoice.any
+    private var echo = EchoOptions()
+
+    public static let builtIn = ICMPProbe()
+    /// What fits into an IPv6 packet.
+    private static let maximumPayload = 65_527
+
+    private init() {}
+
+    public init(_ options: OptionSection) throws(OptionError) {
+        choice = .preferred(try IPPreference(options))
+        echo.source = try options.sourceAddress()
+        echo.dontFragment = try options.bool("dont_fragment") ?? false
+        if let ttl = try options.integer("ttl", in: 0...255), ttl > 0 { echo.hopLimit = UInt8(ttl) }
+        switch try options.integer("payload_size") ?? 0 {
+        case 0: break
+        case let size where (1...ICMPProbe.maximumPayload).contains(size): echo.payloadSize = size
+        default: options.unusable("payload_size", "is not between 0 and \(ICMPProbe.maximumPayload)")
+        }
+    }
+
+    public var isLight: Bool { true }
+
+    public func start(_ run: ProbeRun) {
+        run.metrics = Metrics()
+        // The built-in probe ignores a port, because its lists may have been made for other probes.
+        guard let target = run.prepared({ HostPort(run.address) }), target.port == nil || choice == .any else {
+            return run.fail(TargetProblem(.nameNotFound), "an icmp target is a host without a port")
+        }
+        run.resolve(target, choice) { addresses in
+            run.sendEcho(to: addresses[0], echo) { hopLimit in
+                run.metrics = Metrics(hopLimit: hopLimit)
+                run.succeed()
+            }
+        }
+    }
+
+    private struct Metrics: ProbeMetrics {
+        var hopLimit: Int?
+
+        func samples(of result: ProbeResult) -> [ProbeSample] {
+            // The phase in which it failed counts as 0, so that a lost packet does not look like a slow one.
+            var completed = result
+            if !result.isSuccess { completed.phases = result.phases.dropLast() }
+            let phases = ProbeSample.phases(
+                "probe_icmp_duration_seconds", help: "Duration of each phase of the echo.", ["resolve", "rtt", "setup"], of: completed)
+            guard let hopLimit else { return phases }
+            return phases + [ProbeSample("probe_icmp_reply_hop_limit", help: "TTL or hop limit of the reply.", value: Double(hopLimit))]
+        }
+    }
+}

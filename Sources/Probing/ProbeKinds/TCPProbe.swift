@@ -1,0 +1,81 @@
+import ClusterHealth
+import NameResolution
+public import ProbeOptions
+public import ProbeRuntime
+import RegularExpressions
+
+/// The `tcp` prober: connects, optionally with TLS, and goes through `query_response`.
+public final class TCPProbe: ProbeKind {
+    private let choice: AddressChoice
+    private let source: NetworkAddress?
+    private let usesTLS: Bool
+    private let tls: TLSOptions
+    private let steps: [QueryResponse.Step]
+
+    public static let builtIn = TCPProbe()
+    public static let tlsConnect = TCPProbe(usesTLS: true)
+    /// It sends a banner too, because sshd logs an error for a client that has none.
+    public static let sshBanner: TCPProbe = {
+        do {
+            let banner = try RegularExpression(#"^SSH-(2\.0|1\.99)-"#)
+            return TCPProbe(steps: [QueryResponse.Step(expect: banner, send: Array("SSH-2.0-quorum_exporter\r".utf8))])
+        } catch {
+            preconditionFailure("the pattern of ssh_banner is invalid: \(error)")
+        }
+    }()
+
+    public init(_ options: OptionSection) throws(OptionError) {
+        choice = .preferred(try IPPreference(options))
+        source = try options.sourceAddress()
+        usesTLS = try options.bool("tls") ?? false
+        tls = try TLSOptions(options.section("tls_config"))
+        steps = try options.sections("query_response").map(QueryResponse.Step.init)
+    }
+
+    private init(usesTLS: Bool = false, steps: [QueryResponse.Step] = []) {
+        (choice, source, tls) = (.any, nil, TLSOptions())
+        self.usesTLS = usesTLS
+        self.steps = steps
+    }
+
+    public var isLight: Bool { !usesTLS && steps.isEmpty }
+
+    public func start(_ run: ProbeRun) {
+        guard let target = run.prepared({ HostPort(run.address) }), let port = target.port else {
+            return run.fail(TargetProblem(.nameNotFound), "a tcp target is host:port")
+        }
+        run.resolve(target, choice) { [self] addresses in
+            run.connect(to: addresses, port: port, source: source) { [self] connection in
+                let name = tls.serverName ?? (run.hostname.isEmpty ? target.host : run.hostname)
+                guard usesTLS else { return converse(run, connection, serverName: name) }
+                connection.startTLS(tls, serverName: name) { _ in self.converse(run, connection, serverName: name) }
+            }
+        }
+    }
+
+    private func converse(_ run: ProbeRun, _ connection: ProbeConnection, serverName: String) {
+        run.metrics = TCPMetrics()
+        guard !steps.isEmpty else { return run.succeed() }
+        QueryResponse(steps, run: run, connection: connection, tls: tls, serverName: serverName).start()
+    }
+}
+
+/// Exists once the connection is established.
+struct TCPMetrics: ProbeMetrics {
+    var failedDueToRegex = false
+    var failedDueToBytes = false
+    /// Of all steps that have matched.
+    var labels: [Target.Label] = []
+
+    func samples(of result: ProbeResult) -> [ProbeSample] {
+        var samples = [
+            ProbeSample("probe_failed_due_to_regex", help: "Whether no line matched expect.", value: failedDueToRegex ? 1 : 0),
+            ProbeSample("probe_failed_due_to_bytes", help: "Whether the response was not expect_bytes.", value: failedDueToBytes ? 1 : 0),
+        ]
+        if !labels.isEmpty {
+            let sorted = labels.sorted { $0.name < $1.name }
+            samples.append(ProbeSample("probe_expect_info", help: "What expect has matched.", labels: sorted, value: 1))
+        }
+        return samples + (result.tls?.samples ?? [])
+    }
+}

@@ -1,0 +1,170 @@
+import ClusterHealth
+import NIOCore
+import ProbeOptions
+import ProbeRuntime
+import RegularExpressions
+
+/// Goes through the steps of `query_response` on one connection, and finishes the run.
+final class QueryResponse {
+    private var steps: ArraySlice<Step>
+    private let run: ProbeRun
+    private let connection: ProbeConnection
+    private let tls: TLSOptions
+    private let serverName: String
+    private var metrics = TCPMetrics()
+    private var buffer = ByteBuffer()
+    /// So many bytes of the buffer have no line end.
+    private var searched = 0
+    private var hasEnded = false
+    /// From then on no detail quotes the target, because it may repeat a password.
+    private var hasSent = false
+    /// The first one that the current step did not match.
+    private var unmatchedLine: [UInt8]?
+
+    /// Its parts happen in this order.
+    struct Step: Sendable {
+        var expect: RegularExpression?
+        var expectBytes: [UInt8]?
+        /// Their values and `send` may refer to the groups of `expect`.
+        var labels: [Target.Label] = []
+        var send: [UInt8] = []
+        var startsTLS = false
+    }
+
+    private static let maximumLine = 65_536
+    private static let maximumLabelValue = 1_024
+    private static let linesPerTurn = 128
+    private static let mismatch = TargetProblem(reason: "response mismatch")
+    private static let newline = UInt8(ascii: "\n")
+
+    init(_ steps: [Step], run: ProbeRun, connection: ProbeConnection, tls: TLSOptions, serverName: String) {
+        self.steps = steps[...]
+        self.run = run
+        self.connection = connection
+        self.tls = tls
+        self.serverName = serverName
+    }
+
+    /// Also goes on after STARTTLS, without what came before it.
+    func start() {
+        (buffer, searched) = (ByteBuffer(), 0)
+        run.begin("query_response")
+        run.onFinish = { self.run.metrics = self.metrics }
+        run.onTimeout = { [self] in
+            if unmatchedLine != nil { fail("timed out in the query_response phase, and no line matched expect", got: unmatchedLine) }
+        }
+        connection.receive { [self] bytes in
+            buffer.discardReadBytes()
+            buffer.writeImmutableBuffer(bytes)
+            advance()
+        } end: { [self] in
+            hasEnded = true
+            advance()
+        }
+        advance()
+    }
+
+    private func advance() {
+        while let step = steps.first {
+            var reply = step.send
+            if let pattern = step.expect {
+                guard let match = matchLine(pattern) else { return }
+                reply = match.expand(reply)
+                for label in step.labels {
+                    let value = run.masking(match.expand(label.value)).utf8.prefix(QueryResponse.maximumLabelValue)
+                    metrics.labels.removeAll { $0.name == label.name }
+                    metrics.labels.append(Target.Label(name: label.name, value: String(decoding: value, as: UTF8.self)))
+                }
+            }
+            if let expected = step.expectBytes, !matchBytes(expected) { return }
+            steps.removeFirst()
+            unmatchedLine = nil
+            if !reply.isEmpty {
+                hasSent = true
+                connection.send(reply + [QueryResponse.newline])
+            }
+            if step.startsTLS { return connection.startTLS(tls, serverName: serverName) { _ in self.start() } }
+        }
+        run.succeed()
+    }
+
+    /// Skips lines until one matches.
+    ///
+    /// - Returns: nil when the run has failed, or `advance` will be called again.
+    private func matchLine(_ pattern: RegularExpression) -> RegularExpressionMatch? {
+        for _ in 0..<QueryResponse.linesPerTurn {
+            guard let line = takeLine() else {
+                if buffer.readableBytes >= QueryResponse.maximumLine {
+                    fail("a line is longer than 64 KiB", got: nil)
+                } else if hasEnded {
+                    metrics.failedDueToRegex = true
+                    if unmatchedLine == nil { failAsClosed() } else { fail("no line matched expect", got: unmatchedLine) }
+                }
+                return nil
+            }
+            if let match = pattern.firstMatch(in: line) { return match }
+            unmatchedLine = unmatchedLine ?? line
+        }
+        connection.pause()
+        run.later { [self] in
+            connection.resume()
+            advance()
+        }
+        return nil
+    }
+
+    /// Without its LF or CRLF. The last line needs neither.
+    private func takeLine() -> [UInt8]? {
+        let view = buffer.readableBytesView.prefix(QueryResponse.maximumLine)
+        let end = view.dropFirst(searched).firstIndex(of: QueryResponse.newline)
+        guard end != nil || (hasEnded && (1..<QueryResponse.maximumLine).contains(view.count)) else {
+            searched = view.count
+            return nil
+        }
+        var line = Array(view[..<(end ?? view.endIndex)])
+        buffer.moveReaderIndex(forwardBy: line.count + (end == nil ? 0 : 1))
+        searched = 0
+        if line.last == UInt8(ascii: "\r") { line.removeLast() }
+        return line
+    }
+
+    /// The bytes may come in several packets.
+    private func matchBytes(_ expected: [UInt8]) -> Bool {
+        let received = Array(buffer.readableBytesView.prefix(expected.count))
+        if received == expected {
+            buffer.moveReaderIndex(forwardBy: expected.count)
+            return true
+        }
+        if !expected.starts(with: received) {
+            metrics.failedDueToBytes = received.count == expected.count
+            fail("the response differs from expect_bytes", got: received)
+        } else if hasEnded {
+            failAsClosed()
+        }
+        return false
+    }
+
+    private func fail(_ cause: String, got bytes: [UInt8]?) {
+        let quote = hasSent ? nil : bytes.map { "; got \(ProbeResult.quote($0))" }
+        run.fail(QueryResponse.mismatch, "step \(steps.startIndex + 1): \(cause)\(quote ?? "")")
+    }
+
+    private func failAsClosed() {
+        run.fail(TargetProblem(.closed), "step \(steps.startIndex + 1): the server closed the connection before the expected response")
+    }
+}
+
+extension QueryResponse.Step {
+    init(_ options: OptionSection) throws(OptionError) {
+        self.init(
+            expect: try options.regularExpression("expect"), expectBytes: try options.bytes("expect_bytes"),
+            send: try options.bytes("send") ?? [], startsTLS: try options.bool("starttls") ?? false)
+        if expect != nil, expectBytes != nil { throw options.error("expect_bytes", "cannot be combined with expect") }
+        for label in try options.sections("labels") {
+            let name = try label.string("name") ?? ""
+            let isWord = name.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "_") }
+            if !isWord || name.first?.isNumber != false || name.hasPrefix("__") { label.unusable("name", "is not a valid label name") }
+            labels.append(Target.Label(name: name, value: try label.string("value") ?? ""))
+        }
+    }
+}
