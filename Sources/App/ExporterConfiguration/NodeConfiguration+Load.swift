@@ -41,9 +41,7 @@ extension NodeConfiguration {
         var reader = SettingsReader(settings: outer, mistakes: commandLine.mistakes)
         guard let path = reader.value(of: OptionTable.configFile) else { return reader }
         do throws(FileProblem) {
-            let bytes = try files.read(path.value)
-            guard let text = String(validating: bytes, as: UTF8.self) else { throw FileProblem("is not UTF-8 text") }
-            let file = YAMLSource(path: path.value, text: text, options: OptionTable.all)
+            let file = YAMLSource(path: path.value, bytes: try files.read(path.value), options: OptionTable.all)
             return SettingsReader(settings: file.settings.merging(outer) { $1 }, mistakes: reader.mistakes + file.mistakes)
         } catch {
             reader.note(path.place, path.value, error.text, allowed: "a readable YAML file")

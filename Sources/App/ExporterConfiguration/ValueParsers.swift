@@ -6,7 +6,7 @@ enum ValueParsers {
     static let maximumTextBytes = 1_024
 
     static func boolean(_ text: String) throws(ValueProblem) -> Bool {
-        switch text {
+        switch text.lowercased() {
         case "true": return true
         case "false": return false
         default: throw ValueProblem(found: "is not a boolean", allowed: "true, false")
@@ -36,7 +36,7 @@ enum ValueParsers {
         _: Choice.Type
     ) -> @Sendable (String) throws(ValueProblem) -> Choice where Choice.RawValue == String {
         { text throws(ValueProblem) in
-            guard let choice = Choice(rawValue: text) else {
+            guard let choice = Choice.allCases.first(where: { $0.rawValue.lowercased() == text.lowercased() }) else {
                 throw ValueProblem(found: "is unknown", allowed: Choice.allCases.map(\.rawValue).joined(separator: ", "))
             }
             return choice
@@ -45,7 +45,7 @@ enum ValueParsers {
 
     /// A level by its name, or by one that other programs use for it.
     static func logLevel(_ text: String) throws(ValueProblem) -> NodeConfiguration.Log.Level {
-        switch text {
+        switch text.lowercased() {
         case "trace": .debug
         case "notice": .info
         case "warning": .warn

@@ -74,14 +74,13 @@ public struct WebFile: Equatable, Sendable {
     /// Reads the file and the certificates that it names. Relative paths begin at the file's folder.
     /// - Throws: all mistakes at once, each with its line.
     public static func load(_ path: String, files: ConfigurationFiles = .system) throws(ConfigurationMistakes) -> WebFile {
-        let text: String
+        let bytes: [UInt8]
         do throws(FileProblem) {
-            guard let content = String(validating: try files.read(path), as: UTF8.self) else { throw FileProblem("is not UTF-8 text") }
-            text = content
+            bytes = try files.read(path)
         } catch {
             throw ConfigurationMistakes(lines: ["\(path): \(error.text)"])
         }
-        var reader = WebFileReader(path: path, source: YAMLSource(path: path, text: text, options: WebFileOptions.all), files: files)
+        var reader = WebFileReader(path: path, source: YAMLSource(path: path, bytes: bytes, options: WebFileOptions.all), files: files)
         return try reader.read()
     }
 }

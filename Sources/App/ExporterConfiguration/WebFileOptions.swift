@@ -27,7 +27,8 @@ enum WebFileOptions {
     /// Allowed and without effect, as in Prometheus's own exporters.
     static let prefersServerSuites = option("tls_server_config.prefer_server_cipher_suites", "", .boolean, parse: ValueParsers.boolean)
     static let curves = option("tls_server_config.curve_preferences", "CURVE", .list, parse: ValueParsers.choice(WebFile.Curve.self))
-    static let http2 = option("http_server_config.http2", "", .boolean, parse: parseHTTP2)
+    /// Without effect: clients fall back to HTTP/1.1.
+    static let http2 = option("http_server_config.http2", "", .boolean, parse: ValueParsers.boolean)
     static let users = option("basic_auth_users", "HASH", .map, parse: parseText)
 
     static let headers = [
@@ -45,7 +46,7 @@ enum WebFileOptions {
 
     private static func header(_ name: String, _ allowed: [String] = []) -> ConfigurationOption<String> {
         option(headerPrefix + name, "VALUE") { text throws(ValueProblem) in
-            guard allowed.isEmpty || allowed.contains(text) else {
+            guard allowed.isEmpty || allowed.contains(text.lowercased()) else {
                 throw ValueProblem(found: "is not allowed there", allowed: allowed.joined(separator: ", "))
             }
             guard text.utf8.allSatisfy({ $0 >= 0x20 && $0 != 0x7F }) else {
@@ -58,12 +59,9 @@ enum WebFileOptions {
     private static func parseText(_ text: String) throws(ValueProblem) -> String { text }
 
     private static func refuse(_ text: String) throws(ValueProblem) -> String {
+        // Zero turns the limit off.
+        if text == "0" || text == "0s" { return text }
         throw ValueProblem(found: "is not supported", allowed: "the file without this key")
-    }
-
-    private static func parseHTTP2(_ text: String) throws(ValueProblem) -> Bool {
-        guard try ValueParsers.boolean(text) else { return false }
-        throw ValueProblem(found: "is not supported: the port speaks HTTP/1.1", allowed: "false")
     }
 
     private static func parseClients(_ text: String) throws(ValueProblem) -> WebFile.ClientCertificates {

@@ -5,12 +5,19 @@ struct WebFileReader {
     private let path: String
     private let files: ConfigurationFiles
     private let hasTLS: Bool
+    private let emptyClientNames: SettingPlace?
     private var settings: SettingsReader
 
     init(path: String, source: YAMLSource, files: ConfigurationFiles) {
         self.path = path
         self.files = files
-        hasTLS = source.settings.keys.contains { $0.hasPrefix("tls_server_config.") }
+        // As in exporter-toolkit, versions and ciphers alone do not turn TLS on.
+        let tuning = [
+            Options.minimumVersion.description, Options.maximumVersion.description, Options.cipherSuites.description,
+            Options.prefersServerSuites.description, Options.curves.description,
+        ].map(\.key)
+        hasTLS = source.settings.keys.contains { $0.hasPrefix("tls_server_config.") && !tuning.contains($0) }
+        emptyClientNames = source.emptyLists[Options.allowedClientNames.description.key]
         settings = SettingsReader(settings: source.settings, mistakes: source.mistakes)
     }
 
@@ -64,6 +71,10 @@ struct WebFileReader {
         }
         if !hasAuthority, clients.isVerified {
             settings.note("\(path): tls_server_config.client_ca_file is missing; client_auth_type \(clients.rawValue) needs it")
+        }
+        // Read as no list, it would admit every client.
+        if let place = emptyClientNames, clients != .none {
+            settings.note("\(place): is empty, so no client could connect; allowed: at least one name, or the file without this key")
         }
         if let name = names.first, !clients.isRequired {
             settings.note(

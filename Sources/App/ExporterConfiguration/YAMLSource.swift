@@ -1,112 +1,115 @@
 import DocumentFiles
-import Yams
 
 /// Reads settings from a YAML file: dotted keys as nested maps, as they are, or mixed.
+///
+/// An empty value, text or list is as good as none, because templates write those for what is not set.
 struct YAMLSource {
     private(set) var settings: [String: [Located<String>]] = [:]
     private(set) var mistakes: [String] = []
+    /// The options that are written as `[]`.
+    private(set) var emptyLists: [String: SettingPlace] = [:]
     private let path: String
     private let options: [OptionDescription]
 
-    /// The largest file, in bytes.
-    static let maximumFileBytes = 1 << 20
+    private static let maximumMistakes = 50
+    private static let maximumListElements = 4_096
 
     /// - Parameters:
     ///   - path: as the user wrote it, for the mistakes.
-    ///   - text: the file's content.
-    init(path: String, text: String, options: [OptionDescription]) {
+    ///   - bytes: the file's content.
+    init(path: String, bytes: [UInt8], options: [OptionDescription]) {
         self.path = path
         self.options = options
-        if let problem = YAMLNesting.problem(in: text) {
-            mistakes.append("\(path):\(problem.line):1: \(problem.found)")
-            return
-        }
-        do {
-            guard let root = try compose(yaml: text) else { return }
-            read(root, "")
-        } catch let error as YamlError {
-            mistakes.append(syntaxMistake(error, in: text))
+        do throws(ListProblem) {
+            let document = try YAMLList.read(try ListFile.decoded(bytes), maximumBytes: 2 * ConfigurationFiles.maximumBytes)
+            if let second = document.second { throw ListProblem(place: second, text: "a second document begins here; allowed: one") }
+            read(document.root, "")
+            if isFull { mistakes.append("\(path): is not checked further, because it has too many errors") }
         } catch {
-            mistakes.append("\(path):1:1: \(error)")
+            let place = error.place ?? .start
+            mistakes.append("\(path):\(place.line):\(place.column): \(error.text)")
         }
     }
 
-    private mutating func read(_ node: Node, _ prefix: String) {
-        switch node {
-        case .mapping(let mapping):
-            for (key, value) in mapping { read(key, value, prefix) }
-        case .scalar(let scalar) where Self.isNull(scalar): break
-        case .scalar(let scalar) where scalar.style == .plain && scalar.string.contains(":"):
-            mistakes.append("\(path):\(node.mark?.line ?? 1):\(node.mark?.column ?? 1): a space is missing after the colon")
-        case .scalar, .sequence, .alias:
+    private var isFull: Bool { mistakes.count >= Self.maximumMistakes }
+
+    private mutating func read(_ node: ListNode, _ prefix: String) {
+        switch node.content {
+        case .map(let entries):
+            for entry in entries where !isFull { read(entry, prefix) }
+        case .nothing, .text(""): break
+        case .list(let elements) where elements.isEmpty: break
+        case .text(let text) where text.contains(":"):
+            mistakes.append("\(path):\(node.place.line):\(node.place.column): a space is missing after the colon")
+        case .text, .list:
             let key = prefix.isEmpty ? "the file" : prefix
-            mistakes.append("\(place(node, key)): holds a value; allowed: keys with values, such as cluster.name: default")
+            mistakes.append("\(place(node.place, key)): holds a value; allowed: keys with values, such as cluster.name: default")
         }
     }
 
-    private mutating func read(_ key: Node, _ value: Node, _ prefix: String) {
-        guard case .scalar(let name) = key else {
-            mistakes.append("\(place(key, prefix.isEmpty ? "the file" : prefix)): a key is not a plain text; allowed: names of options")
-            return
-        }
-        let path = prefix.isEmpty ? name.string : prefix + "." + name.string
-        if let option = options.first(where: { $0.key == path && $0.shape != .notInFile }) {
-            add(option, value, key)
-        } else if options.contains(where: { $0.key.hasPrefix(path + ".") && $0.shape != .notInFile }) {
-            read(value, path)
+    private mutating func read(_ entry: ListEntry, _ prefix: String) {
+        let key = prefix.isEmpty ? entry.key : prefix + "." + entry.key
+        let lowercased = key.lowercased()
+        if let option = options.first(where: { $0.key.lowercased() == lowercased && $0.shape != .notInFile }) {
+            add(option, entry)
+        } else if options.contains(where: { $0.key.hasPrefix(lowercased + ".") && $0.shape != .notInFile }) {
+            read(entry.value, key)
         } else {
-            mistakes.append(unknownKey(path, key))
+            mistakes.append(unknownKey(key, entry.place))
         }
     }
 
-    private mutating func add(_ option: OptionDescription, _ value: Node, _ key: Node) {
+    private mutating func add(_ option: OptionDescription, _ entry: ListEntry) {
         guard settings[option.key] == nil else {
-            mistakes.append("\(place(key, option.key)): is given more than once; allowed: once")
+            mistakes.append("\(place(entry.place, option.key)): is given more than once; allowed: once")
             return
         }
-        settings[option.key] = []
-        switch value {
-        case .mapping(let mapping) where option.shape == .map:
-            for (name, element) in mapping { add(option, name: name, element) }
-        case .scalar(let scalar) where !Self.isNull(scalar) && option.shape != .map:
-            let texts = option.isList ? ListText.split(scalar.string) : [scalar.string]
-            settings[option.key] = texts.map { Located(value: $0, place: place(value, option.key)) }
-        case .sequence(let sequence) where option.isList && !sequence.isEmpty:
-            for element in sequence { add(option, element: element) }
-        case .scalar:
-            mistakes.append("\(place(key, option.key)): has no value; allowed: \(Self.form(of: option))")
-        case .mapping, .sequence, .alias:
-            mistakes.append("\(place(value, option.key)): is not one value; allowed: \(Self.form(of: option))")
+        let (valuePlace, formerMistakes) = (place(entry.value.place, option.key), mistakes.count)
+        var values: [Located<String>] = []
+        switch entry.value.content {
+        case .nothing, .text(""): break
+        case .list(let elements) where elements.isEmpty: emptyLists[option.key] = valuePlace
+        case .map(let entries) where option.shape == .map:
+            values = entries.compactMap { text(of: $0.value, option, name: $0.key) }
+        case .list(let elements) where option.isList:
+            values = elements.prefix(Self.maximumListElements + 1).compactMap { text(of: $0, option) }
+        case .text(let text) where option.shape == .boolean:
+            values = [Located(value: entry.value.boolean.map { "\($0)" } ?? text, place: valuePlace)]
+        case .text(let text) where option.shape != .map:
+            let texts = option.isList ? ListText.split(text) : [text]
+            values = texts.prefix(Self.maximumListElements + 1).map { Located(value: $0, place: valuePlace) }
+        case .text: mistakes.append("\(place(entry.place, option.key)): has no value; allowed: \(Self.form(of: option))")
+        case .map, .list: mistakes.append("\(valuePlace): is not one value; allowed: \(Self.form(of: option))")
         }
+        if option.isList, values.count > Self.maximumListElements {
+            mistakes.append("\(valuePlace): has too many values; allowed: at most \(Self.maximumListElements)")
+            values = []
+        }
+        if !values.isEmpty || mistakes.count > formerMistakes { settings[option.key] = values }
     }
 
-    private mutating func add(_ option: OptionDescription, element: Node) {
-        guard case .scalar(let scalar) = element, !Self.isNull(scalar) else {
-            mistakes.append("\(place(element, option.key)): an element of the list is not one value; allowed: \(option.placeholder)")
-            return
-        }
-        settings[option.key, default: []].append(Located(value: scalar.string, place: place(element, option.key)))
+    /// An element of a list, or with a name that of a map.
+    private mutating func text(of element: ListNode, _ option: OptionDescription, name: String? = nil) -> Located<String>? {
+        guard !isFull else { return nil }
+        let place = place(element.place, option.key)
+        if case .text(let text) = element.content { return Located(value: name.map { "\($0):\(text)" } ?? text, place: place) }
+        mistakes.append(
+            name == nil
+                ? "\(place): an element of the list is not one value; allowed: \(option.placeholder)"
+                : "\(place): is not a name with one value; allowed: \(Self.form(of: option))")
+        return nil
     }
 
-    private mutating func add(_ option: OptionDescription, name: Node, _ element: Node) {
-        guard case .scalar(let name) = name, case .scalar(let value) = element, !Self.isNull(value) else {
-            mistakes.append("\(place(element, option.key)): is not a name with one value; allowed: \(Self.form(of: option))")
-            return
-        }
-        settings[option.key, default: []].append(
-            Located(value: "\(name.string):\(value.string)", place: place(element, option.key)))
-    }
-
-    private func unknownKey(_ key: String, _ node: Node) -> String {
+    private func unknownKey(_ key: String, _ position: TextPlace) -> String {
         if let option = options.first(where: { $0.key == key }) {
-            return "\(place(node, key)): cannot stand in the file; allowed: \(option.flag), \(option.variable)"
+            return "\(place(position, key)): cannot stand in the file; allowed: \(option.flag), \(option.variable)"
         }
         let known = options.filter { $0.shape != .notInFile }.map(\.key)
-        return "\(place(node, key)): is not a known key" + NearestName.suggestion(key, among: known)
+        return "\(place(position, key)): is not a known key" + NearestName.suggestion(key, among: known)
     }
 
-    private func place(_ node: Node, _ key: String) -> SettingPlace {
-        .file(path: path, line: node.mark?.line ?? 1, column: node.mark?.column ?? 1, key: MistakeText.plain(key))
+    private func place(_ position: TextPlace, _ key: String) -> SettingPlace {
+        .file(path: path, line: Int(position.line), column: Int(position.column), key: MistakeText.plain(key))
     }
 
     private static func form(of option: OptionDescription) -> String {
@@ -116,90 +119,5 @@ struct YAMLSource {
         case .map: return "names with one \(option.placeholder) each"
         case .list, .repeatable: return "one \(option.placeholder), or a list of them"
         }
-    }
-
-    /// What YAML reads as nothing at all. Quoted it would be a text.
-    private static func isNull(_ scalar: Node.Scalar) -> Bool {
-        scalar.style == .plain && ["", "~", "null", "Null", "NULL"].contains(scalar.string)
-    }
-}
-
-extension YAMLSource {
-    /// One line for what is no YAML.
-    private func syntaxMistake(_ error: YamlError, in text: String) -> String {
-        switch error {
-        case .scanner(_, let problem, let mark, _), .parser(_, let problem, let mark, _), .composer(_, let problem, let mark, _):
-            let place = "\(path):\(mark.line):\(mark.column): "
-            if Self.isIndentedByTab(mark.line, of: text) { return place + "is indented with a tab; allowed: spaces" }
-            return place + "is not YAML: \(problem)" + (Self.hints[problem] ?? "")
-        case .duplicatedKeysInMapping(let duplicates, let context):
-            let keys = duplicates.map(MistakeText.quoted).joined(separator: ", ")
-            return "\(path):\(context.mark.line):\(context.mark.column): \(keys) is given more than once; allowed: once"
-        case .reader(let problem, let offset, _, let text):
-            let line = text.unicodeScalars.prefix(offset ?? 0).count { $0 == "\n" } + 1
-            return "\(path):\(line):1: is not YAML: \(problem)"
-        case .no, .memory, .writer, .emitter, .representer, .dataCouldNotBeDecoded:
-            return "\(path):1:1: is not YAML: \(error)"
-        }
-    }
-}
-
-extension YAMLSource {
-    /// Likely causes, for messages of the parser that do not tell them.
-    private static let hints = [
-        "mapping values are not allowed in this context": "; is the line indented as the one above, and a value with a colon in quotes?",
-        "did not find expected key": "; is the line indented as those above?",
-    ]
-
-    private static func isIndentedByTab(_ number: Int, of text: String) -> Bool {
-        let lines = text.split(separator: "\n", omittingEmptySubsequences: false)
-        guard lines.indices.contains(number - 1) else { return false }
-        return lines[number - 1].prefix { $0 == " " || $0 == "\t" }.contains("\t")
-    }
-}
-
-/// Bounds a YAML file before it is parsed, because the parser has no limits of its own: it descends as deeply as the file is nested, and it
-/// copies an aliased part wherever the alias stands, so that a few lines can stand for billions.
-enum YAMLNesting {
-    /// Aliases, such as `*name`, in the whole file.
-    static let maximumAliases = 10
-    /// Opening brackets and braces in the whole file, whether they nest or not.
-    static let maximumOpenings = 500
-    /// Characters of indentation and list dashes at the start of a line.
-    static let maximumIndentation = 200
-
-    /// The first line that goes beyond, or nil.
-    static func problem(in text: String) -> (line: Int, found: String)? {
-        var openings = 0
-        var aliases = 0
-        var number = 0
-        for line in text.utf8.split(separator: 0x0A, omittingEmptySubsequences: false) {
-            number += 1
-            openings += line.count { $0 == 0x5B || $0 == 0x7B }
-            if openings > maximumOpenings { return (number, "more than \(maximumOpenings) [ and { in the file; allowed: fewer") }
-            aliases += countAliases(line)
-            if aliases > maximumAliases { return (number, "more than \(maximumAliases) aliases (*name) in the file; allowed: fewer") }
-            // Spaces, tabs, and the indicators - ? : that open a level each.
-            let indentation = line.prefix { $0 == 0x20 || $0 == 0x09 || $0 == 0x2D || $0 == 0x3F || $0 == 0x3A }.count
-            if indentation > maximumIndentation {
-                return (number, "indented by more than \(maximumIndentation) characters; allowed: fewer")
-            }
-        }
-        return nil
-    }
-
-    /// Counts stars that may begin an alias: behind a space or an indicator, and in front of a name. Comments have none.
-    private static func countAliases(_ line: Substring.UTF8View) -> Int {
-        let separators = Array(" \t[]{},:?-".utf8)
-        var previous: UInt8 = 0x20
-        var isAfterStar = false
-        var count = 0
-        for byte in line {
-            if byte == UInt8(ascii: "#"), previous == 0x20 || previous == 0x09 { break }
-            if isAfterStar, !separators.contains(byte), byte != UInt8(ascii: "*") { count += 1 }
-            isAfterStar = byte == UInt8(ascii: "*") && separators.contains(previous)
-            previous = byte
-        }
-        return count
     }
 }

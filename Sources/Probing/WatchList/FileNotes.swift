@@ -10,10 +10,10 @@ struct FileNotes {
     init(path: String) { self.path = path }
 
     /// The list cannot be used.
-    mutating func refuse(_ place: TextPlace, _ text: String) { mistakes.add(at(place), text) }
+    mutating func refuse(_ place: TextPlace, _ text: @autoclosure () -> String) { mistakes.add(at(place), text()) }
 
     /// The list can be used, but differs from what its writer may expect.
-    mutating func warn(_ place: TextPlace, _ text: String) { warnings.add(at(place), text) }
+    mutating func warn(_ place: TextPlace, _ text: @autoclosure () -> String) { warnings.add(at(place), text()) }
 
     /// `path:line:column`, or the path alone.
     func at(_ place: TextPlace?) -> String { place.map { "\(path):\($0.line):\($0.column)" } ?? path }
@@ -30,11 +30,12 @@ struct NoteLines {
     var isEmpty: Bool { first.isEmpty }
 
     /// The same text about several places is one line.
-    mutating func add(_ place: String, _ text: String) {
+    mutating func add(_ place: String, _ makeText: @autoclosure () -> String) {
         guard first.count < Self.maximumLines else {
             more += 1
             return
         }
+        let text = makeText()
         guard texts.insert(text).inserted else { return }
         first.append("\(place): \(text)")
     }

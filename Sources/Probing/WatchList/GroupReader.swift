@@ -5,24 +5,23 @@ import Redaction
 /// Makes targets of a file's groups.
 struct GroupReader {
     private(set) var notes: FileNotes
-    private(set) var targets: [PlacedTarget] = []
+    private(set) var targets: [ListedTarget] = []
+    private(set) var guesses: [Guess] = []
+    /// Negative once there are too many.
+    private(set) var entriesLeft: Int
+    private let context: ListContext
 
-    /// A target and its place in the file.
-    struct PlacedTarget {
-        let target: Target
-        let place: TextPlace
-    }
+    /// Entries under `targets` in all files, repeated ones too.
+    static let maximumEntries = 5 * TargetList.maximumTargets
+    static let form = "a list of groups, such as - targets: [\"db1:5432\"]"
+    private static let relabelling = "If relabelling makes an address of it, use --watch.prometheus"
 
-    private static let form = "a list of groups, such as - targets: [\"db1:5432\"]"
-
-    init(_ root: ListNode, notes: FileNotes) {
-        self.notes = notes
+    init(_ root: ListNode, _ context: ListContext, entriesLeft: Int, notes: FileNotes) {
+        (self.context, self.entriesLeft, self.notes) = (context, entriesLeft, notes)
         switch root.content {
-        case .nothing:
-            // It may be a file that is about to be written, so it cannot end the watch of its servers.
-            self.notes.refuse(root.place, "the file holds nothing; allowed: \(Self.form), or [] for an empty list")
+        case .nothing: self.notes.warn(.start, "the file lists no targets")
         case .list(let groups):
-            for group in groups { read(group) }
+            for group in groups where self.entriesLeft >= 0 { read(group) }
         case .map(let entries) where entries.contains { $0.key == "targets" }:
             self.notes.refuse(root.place, "the file holds one group instead of a list; allowed: a dash before it, or [ ] around it in JSON")
         case .map: self.notes.refuse(root.place, "the file holds keys with values; allowed: \(Self.form)")
@@ -36,17 +35,18 @@ struct GroupReader {
             return
         }
         var written: ListNode?
-        var settings = GroupSettings()
+        var labels: [ListEntry] = []
         for entry in entries {
             // The names in JSON may have capitals, as in Prometheus.
             switch entry.key.lowercased() {
             case "targets":
                 if written != nil { notes.warn(entry.place, "the group has two lists of targets, and the last one counts") }
                 written = entry.value
-            case "labels": settings = readLabels(entry.value)
+            case "labels": labels = readLabels(entry.value)
             default: notes.refuse(entry.place, "\(entry.key.quoted) is not a key of a group; allowed: targets, labels")
             }
         }
+        let settings = GroupSettings(labels, context, notes: &notes)
         guard let written else {
             if entries.isEmpty { return }
             notes.warn(group.place, "the group has no targets")
@@ -55,13 +55,14 @@ struct GroupReader {
         readTargets(written, settings)
     }
 
-    private mutating func readLabels(_ labels: ListNode) -> GroupSettings {
+    private mutating func readLabels(_ labels: ListNode) -> [ListEntry] {
         switch labels.content {
-        case .nothing: return GroupSettings()
-        case .map(let entries): return GroupSettings(entries, notes: &notes)
+        case .nothing: return []
+        case .list(let elements) where elements.isEmpty: return []
+        case .map(let entries): return entries
         case .text, .list:
             notes.refuse(labels.place, "labels are no names with values; allowed: for example rack: r7")
-            return GroupSettings()
+            return []
         }
     }
 
@@ -69,6 +70,11 @@ struct GroupReader {
         switch written.content {
         case .nothing: return
         case .list(let elements):
+            entriesLeft -= elements.count
+            guard entriesLeft >= 0 else {
+                let limit = TargetList.maximumTargets
+                return notes.refuse(written.place, "is where the lists exceed \(Self.maximumEntries) entries; allowed: \(limit) targets")
+            }
             if let member = settings.member, elements.count > 1 {
                 notes.refuse(
                     written.place,
@@ -84,22 +90,41 @@ struct GroupReader {
     }
 
     private mutating func readTarget(_ element: ListNode, _ settings: GroupSettings) {
-        guard case .text(let text) = element.content else {
-            notes.refuse(element.place, "is no target; allowed: a text, such as \"db1:5432\"")
+        switch element.content {
+        case .nothing, .text(""): notes.warn(element.place, "an empty target is left out")
+        case .list, .map: notes.refuse(element.place, "is no target; allowed: a text, such as \"db1:5432\"")
+        case .text(let text): readTarget(settings.probe.replacement ?? text, at: element.place, settings)
+        }
+    }
+
+    private mutating func readTarget(_ text: String, at place: TextPlace, _ settings: GroupSettings) {
+        var target: Target
+        do throws(AddressError) {
+            target = try settings.probe.target(text)
+        } catch {
+            notes.refuse(place, "\(text.quoted) \(error.found); allowed: \(error.allowed)" + (Self.hasFields(text) ? ". \(Self.relabelling)" : ""))
             return
         }
-        do throws(WrittenTarget.Problem) {
-            let written = try WrittenTarget(text)
-            let probe = settings.probe ?? (written.isURL ? .http : .tcp)
-            let address = written.address(for: probe, scheme: settings.scheme, path: settings.path)
-            let target = Target(name: settings.member ?? text, address: address, probe: probe, labels: settings.labels)
-            if Redaction.text(target.name) != target.name {
-                notes.warn(
-                    element.place, "\(text.quoted) would show a secret in the metrics; name it with the label member")
-            }
-            targets.append(PlacedTarget(target: target, place: element.place))
-        } catch {
-            notes.refuse(element.place, "\(text.quoted) \(error.found); allowed: \(error.allowed)")
+        (target.name, target.labels) = (settings.member ?? text, settings.labels)
+        if Redaction.text(target.name) != target.name {
+            notes.warn(place, "\(text.quoted) would show a secret in the metrics; name it with the label member")
         }
+        if settings.probe.usesModuleFile, let error = WrittenTarget.error(in: text) {
+            notes.warn(place, "\(text.quoted) \(error.found), and its module gets it as written. \(Self.relabelling)")
+        } else if Self.hasFields(text) {
+            notes.warn(place, "\(text.quoted) seems to have several fields, and is probed as \(target.address.quoted). \(Self.relabelling)")
+        }
+        let listed = ListedTarget(target: target, written: text, module: settings.probe.module ?? target.probedModule, place: notes.at(place))
+        targets.append(listed)
+        guard settings.probe.module == nil else { return }
+        let kind = Guess.Kind(of: listed)
+        guard let known = guesses.firstIndex(where: { $0.kind == kind }) else { return guesses.append(Guess(kind: kind, first: listed)) }
+        guesses[known].count += 1
+    }
+
+    /// Whether a separator that relabelling commonly splits at comes before any query.
+    private static func hasFields(_ text: String) -> Bool {
+        let head = text.utf8.prefix { $0 != UInt8(ascii: "?") }
+        return head.contains { ";|, ".utf8.contains($0) } || zip(head, head.dropFirst()).contains { $0 == 0x3A && $1 == 0x5F }
     }
 }

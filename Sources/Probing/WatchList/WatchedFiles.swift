@@ -13,7 +13,7 @@ public struct WatchedFiles: Sendable {
     /// Nil before the first reading.
     private var read: [FileStamp]?
 
-    public init(patterns: [String]) { files = WatchFiles(patterns: patterns) }
+    public init(patterns: [String], hasModuleFile: Bool = false) { files = WatchFiles(patterns: patterns, hasModuleFile: hasModuleFile) }
 
     /// The result of a new reading; nil when nothing has changed, or when something still changes. The first call always reads.
     ///

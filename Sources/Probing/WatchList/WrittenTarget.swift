@@ -14,81 +14,82 @@ struct WrittenTarget: Equatable {
     /// Whether it can only be asked by HTTP.
     var isURL: Bool { scheme != nil || path != nil }
 
-    /// The reason why a text is no target.
-    struct Problem: Error, Equatable {
-        /// For example `has no usable port`.
-        let found: String
-        let allowed: String
+    static let maximumBytes = 1_024
 
-        init(_ found: String, allowed: String = "host, host:port, [IPv6 address]:port, or a URL with http:// or https://") {
-            self.found = found
-            self.allowed = allowed
+    static func checkLength(_ text: String) throws(AddressError) {
+        guard !text.isEmpty else { throw AddressError("is empty") }
+        guard text.utf8.count <= Self.maximumBytes else {
+            throw AddressError("has \(text.utf8.count) bytes", allowed: "at most \(Self.maximumBytes)")
         }
     }
 
-    static let maximumBytes = 1_024
-
-    init(_ text: String) throws(Problem) {
-        guard !text.isEmpty else { throw Problem("is empty") }
-        guard text.utf8.count <= Self.maximumBytes else {
-            throw Problem("has \(text.utf8.count) bytes", allowed: "at most \(Self.maximumBytes)")
+    /// Nil when some built-in probe can use the text.
+    static func error(in text: String) -> AddressError? {
+        do {
+            _ = try WrittenTarget(text, allowsBareIPv6: true)
+            return nil
+        } catch {
+            return error
         }
-        guard text.utf8.first != 0x20, text.utf8.last != 0x20 else { throw Problem("begins or ends with a space") }
+    }
+
+    /// - Parameter allowsBareIPv6: for a probe without a port. Elsewhere `::1:80` is ambiguous.
+    init(_ text: String, allowsBareIPv6: Bool = false) throws(AddressError) {
+        try Self.checkLength(text)
+        guard text.utf8.first != 0x20, text.utf8.last != 0x20 else { throw AddressError("begins or ends with a space") }
         var rest = text[...]
         var scheme: String?
         // Comparing bytes takes a fifth of the time of comparing characters.
         if text.utf8.contains(UInt8(ascii: "/")), let end = text.firstRange(of: "://") {
             let written = text[..<end.lowerBound].lowercased()
-            guard written == "http" || written == "https" else { throw Problem("begins with an unknown scheme") }
+            guard written == "http" || written == "https" else { throw AddressError("begins with an unknown scheme") }
             scheme = written
             rest = text[end.upperBound...]
         }
         // Up to a slash, a question mark or a hash.
         let authority = rest[..<(rest.utf8.firstIndex { $0 == 0x2F || $0 == 0x3F || $0 == 0x23 } ?? rest.endIndex)]
         let path = rest[authority.endIndex...].prefix { $0 != "#" }
-        guard !authority.utf8.contains(UInt8(ascii: "@")) else {
-            throw Problem("has a user name in it, which everybody could read in the metrics", allowed: "a URL without one")
-        }
-        (host, port) = try Self.parts(of: authority)
+        guard !authority.utf8.contains(UInt8(ascii: "@")) else { throw .userName }
+        (host, port) = allowsBareIPv6 && Self.isIPv6(text) ? (text, nil) : try Self.parts(of: authority)
         self.scheme = scheme
         self.path = path.isEmpty ? nil : Self.escaped(path.hasPrefix("/") ? path : "/" + path)
     }
 
-    private static func parts(of authority: Substring) throws(Problem) -> (String, UInt16?) {
+    private static func parts(of authority: Substring) throws(AddressError) -> (String, UInt16?) {
         if authority.hasPrefix("[") {
-            guard let end = authority.firstIndex(of: "]") else { throw Problem("has no closing bracket") }
+            guard let end = authority.firstIndex(of: "]") else { throw AddressError("has no closing bracket") }
             let host = String(authority[authority.index(after: authority.startIndex)..<end])
-            guard isIPv6(host) else { throw Problem("has no IPv6 address in its brackets") }
+            guard isIPv6(host) else { throw AddressError("has no IPv6 address in its brackets") }
             let rest = authority[authority.index(after: end)...]
             guard !rest.isEmpty else { return (host, nil) }
-            guard rest.hasPrefix(":") else { throw Problem("has something between the closing bracket and the port") }
+            guard rest.hasPrefix(":") else { throw AddressError("has something between the closing bracket and the port") }
             return (host, try port(rest.dropFirst()))
         }
         guard let colon = authority.utf8.firstIndex(of: 0x3A) else { return (try host(authority), nil) }
         let digits = authority[authority.utf8.index(after: colon)...]
         guard !digits.utf8.contains(0x3A) else {
-            guard isIPv6(String(authority)) else { throw Problem("has more than one colon") }
-            throw Problem("is an IPv6 address without brackets", allowed: "[\(authority)], with or without a port behind it")
+            guard isIPv6(String(authority)) else { throw AddressError("has more than one colon") }
+            throw AddressError("is an IPv6 address without brackets", allowed: "[\(authority)], with or without a port behind it")
         }
         return (try host(authority[..<colon]), try port(digits))
     }
 
-    private static func port(_ digits: Substring) throws(Problem) -> UInt16 {
+    private static func port(_ digits: Substring) throws(AddressError) -> UInt16 {
         guard digits.utf8.allSatisfy({ (0x30...0x39).contains($0) }), let port = UInt16(digits), port > 0 else {
-            throw Problem("has no usable port", allowed: "a port from 1 to 65535")
+            throw AddressError("has no usable port", allowed: "a port from 1 to 65535")
         }
         return port
     }
 
-    private static func host(_ text: Substring) throws(Problem) -> String {
-        let host = String(text)
-        guard !host.isEmpty else { throw Problem("has no host") }
+    private static func host(_ text: Substring) throws(AddressError) -> String {
+        let host = InternationalHost.encoded(text) ?? String(text)
+        guard !host.isEmpty else { throw AddressError("has no host") }
         guard host.utf8.count <= 253, host.utf8.allSatisfy(isHostByte), host.utf8.first != 0x2D, host.utf8.first != 0x2E else {
-            throw Problem("has no usable host", allowed: "a host of at most 253 characters A-Z a-z 0-9 . _ -")
+            throw AddressError("has no usable host", allowed: "a host of at most 253 letters, digits and . _ -")
         }
         let isNumeric = host.utf8.allSatisfy { (0x30...0x39).contains($0) || $0 == 0x2E }
         guard !isNumeric || isIPv4(host) else {
-            throw host.contains(".") ? Problem("has no valid IPv4 address") : Problem("is a number, not a host")
+            throw host.contains(".") ? AddressError("has no valid IPv4 address") : AddressError("is a number, not a host")
         }
         return host
     }
@@ -126,7 +127,9 @@ extension WrittenTarget {
     /// - Parameters:
     ///   - scheme: for a target without one of its own.
     ///   - path: for a target that is no URL.
-    func address(for probe: Target.Probe, scheme: String, path: String) -> String {
+    ///   - port: for a target without one; nil for that of the scheme.
+    func address(for probe: Target.Probe, scheme: String, path: String, port: UInt16?) -> String {
+        let port = self.port ?? port
         let scheme = self.scheme ?? scheme
         let bracketed = host.utf8.contains(0x3A) ? "[\(host)]" : host
         switch probe {

@@ -74,11 +74,10 @@ import Testing
         ("cluster: {name: {a: b}}", "q.yml:1:17: cluster.name: is not one value; allowed: one NAME"),
         ("cluster.name: [a]", "q.yml:1:15: cluster.name: is not one value; allowed: one NAME"),
         ("cluster.name: a\ncluster: {name: b}", "q.yml:2:11: cluster.name: is given more than once; allowed: once"),
-        ("cluster: {name: a}\ncluster: {member: b}", "q.yml:1:1: \"cluster\" is given more than once; allowed: once"),
-        ("log: {level: ~}", "q.yml:1:7: log.level: has no value; allowed: one LEVEL"),
+        ("cluster: {name: a}\ncluster: {member: b}", "q.yml:2:1: \"cluster\" is given twice; allowed: once"),
         ("config: {file: x}", "q.yml:1:1: config: is not a known key"),
         ("config.file: x", "q.yml:1:1: config.file: cannot stand in the file; allowed: --config.file, QUORUM_CONFIG_FILE"),
-        ("[a]: b", "q.yml:1:1: the file: a key is not a plain text; allowed: names of options"),
+        ("[a]: b", "q.yml:1:1: is no key; allowed: a text"),
         (
             "web:\n  listen-address: [':1', [':2']]",
             "q.yml:2:26: web.listen-address: an element of the list is not one value; "
@@ -97,13 +96,13 @@ import Testing
         ),
         ("\"a\\e[2J\": b", "q.yml:1:1: a\\u{1b}[2J: is not a known key"),
         (YAMLBomb.text, "q.yml:3:1: more than 10 aliases (*name) in the file; allowed: fewer"),
-        ("a: *b", "q.yml:1:4: is not YAML: found undefined alias"),
-        ("---\n---\n", "q.yml:2:1: is not YAML: but found another document"),
-        ("log:\n\tlevel: info", "q.yml:2:1: is indented with a tab; allowed: spaces"),
-        ("log:\n  level: info\n  \tformat: json", "q.yml:3:3: is indented with a tab; allowed: spaces"),
+        ("a: *b", "q.yml:1:4: an alias repeats a part that is not marked; allowed: a name that & marks above, or quotes"),
+        ("---\n---\n", "q.yml:2:1: a second document begins here; allowed: one"),
+        ("log:\n\tlevel: info", "q.yml:2:1: the line is indented with a tab; allowed: spaces"),
+        ("log:\n  level: info\n  \tformat: json", "q.yml:3:3: the line is indented with a tab; allowed: spaces"),
         ("log:\n  level:info", "q.yml:2:3: a space is missing after the colon"),
-        (String(repeating: "[", count: 100_000), "q.yml:1:1: more than 500 [ and { in the file; allowed: fewer"),
-        ("a:\n" + String(repeating: "- ", count: 100_000), "q.yml:2:1: indented by more than 200 characters; allowed: fewer"),
+        (String(repeating: "[", count: 100_000), "q.yml:1:17: is nested more than 16 levels deep; allowed: fewer"),
+        ("a:\n" + String(repeating: "- ", count: 100_000), "q.yml:2:31: is nested more than 16 levels deep; allowed: fewer"),
     ])
     func `a mistaken file`(file: String, line: String) {
         #expect(mistakes(file: file) == [line])

@@ -66,6 +66,27 @@ import Testing
         #expect(try load("basic_auth_users:\n  a: \(Self.hash)").tls == nil)
     }
 
+    @Test(arguments: [
+        "http_server_config: {http2: False}", "http_server_config: {http2: true}", "http_server_config: {http2: off, headers: {}}",
+        "tls_server_config:\nhttp_server_config:\nbasic_auth_users:", "tls_server_config: {cert_file: '', key_file: , min_version: TLS12}",
+        "tls_server_config: {cipher_suites: [], client_auth_type: ''}", "rate_limit: {interval: 0s, burst: 0}", "\u{FEFF}---\r\n",
+    ])
+    func `what templates write for nothing asks for nothing`(text: String) throws {
+        #expect(try load(text) == WebFile(path: "etc/web.yml", tls: nil, users: [:], headers: []))
+    }
+
+    @Test func `headers may have stars and any letter case`() throws {
+        let policy = "img-src" + String(repeating: " *.a.test", count: 20)
+        let file = try load("http_server_config:\n  headers: {content-security-policy: '\(policy)', X-Frame-Options: DENY}")
+        #expect(file.headers.map(\.value) == [policy, "DENY"])
+    }
+
+    @Test func `reading stops at too many errors or repeated bytes`() {
+        #expect(mistakes((0..<5_000).map { "key\($0): 1" }.joined(separator: "\n")).count == 51)
+        let repeated = "a: &a \(String(repeating: "x", count: 500_000))\nb: [\(String(repeating: "*a,", count: 1_900))]"
+        #expect(mistakes(repeated) == ["etc/web.yml:2:14: is where the file, with its aliases, exceeds 2097152 bytes; allowed: fewer"])
+    }
+
     @Test func `a certificate may stand in the file itself`() throws {
         let tls = try #require(try load("tls_server_config:\n  cert: |\n    one\n    two\n  key: three").tls)
         #expect(tls.certificate.bytes == Array("one\ntwo\n".utf8))
@@ -76,7 +97,10 @@ import Testing
 
     @Test(arguments: [
         ("rate_limit:\n  burst: 3", "etc/web.yml:2:10: rate_limit.burst: \"3\" is not supported"),
-        ("http_server_config:\n  http2: true", "etc/web.yml:2:10: http_server_config.http2: \"true\" is not supported"),
+        (
+            "tls_server_config: {cert: a, key: a, client_auth_type: RequireAnyClientCert, client_allowed_sans: []}",
+            "no client could connect"
+        ),
         ("tls_server_config:\n  cert_fil: a.pem", "etc/web.yml:2:3: tls_server_config.cert_fil: is not a known key"),
         ("tls_server_config:\n  cert_file: b.pem\n  key_file: a.key", "2:14: tls_server_config.cert_file: \"b.pem\" cannot be read"),
         ("tls_server_config:\n  cert_file: a.pem", "tls_server_config.key_file is missing"),

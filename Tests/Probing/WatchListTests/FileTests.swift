@@ -33,14 +33,15 @@ import Testing
     }
 
     /// An empty file may be one that is about to be written, so it cannot end the watch of every server.
-    @Test func onlyAnEmptyListIsAnEmptyList() throws {
+    @Test func aFileWithoutEntriesIsAnEmptyListUnlessItHasNoBytes() throws {
         #expect(try read("[]") == Reading(targets: [], warnings: [], mistakes: []))
         #expect(try read("[]", as: "a.json") == Reading(targets: [], warnings: [], mistakes: []))
-        for text in ["", "\n", "# nothing yet\n", "---\n", "null"] {
-            #expect(try read(text).mistakes.count == 1, "\(text)")
+        #expect(try read("").mistakes.count == 1)
+        for text in ["\n", "# nothing yet\n", "---\n", "null"] {
+            #expect(try read(text) == Reading(targets: [], warnings: ["a.yml:1:1: the file lists no targets"], mistakes: []))
         }
         let folder = try ListFolder()
-        try folder.write("- targets: [a]\n- targets:\n- {}\n- targets: []", to: "1.yml")
+        try folder.write("- targets: [a]\n- targets:\n- {}\n- targets: []\n- {targets: ['', ~], labels: []}", to: "1.yml")
         #expect(folder.read("1.yml").names == ["a"])
         try folder.write("", to: "2.json")
         #expect(folder.read("1.yml", "2.json").mistakes.first?.contains("2.json:1:1: the file holds nothing") == true)

@@ -24,9 +24,9 @@ final class ListFolder {
     func write(_ bytes: [UInt8], to name: String) throws { try Data(bytes).write(to: url.appending(path: name)) }
 
     /// The result for some of the files, with their names instead of their paths.
-    func read(_ patterns: String...) -> Reading {
+    func read(_ patterns: String..., hasModuleFile: Bool = false) -> Reading {
         do throws(WatchMistakes) {
-            let servers = try WatchFiles(patterns: patterns.map(path)).read()
+            let servers = try WatchFiles(patterns: patterns.map(path), hasModuleFile: hasModuleFile).read()
             return Reading(targets: servers.list.targets, warnings: servers.warnings.map(short), mistakes: [])
         } catch {
             return Reading(targets: [], warnings: [], mistakes: error.lines.map(short))
@@ -48,8 +48,8 @@ struct Reading: Equatable {
 }
 
 /// Reads one text as a file.
-func read(_ text: String, as name: String = "a.yml") throws -> Reading {
+func read(_ text: String, as name: String = "a.yml", hasModuleFile: Bool = false) throws -> Reading {
     let folder = try ListFolder()
     try folder.write(text, to: name)
-    return folder.read(name)
+    return folder.read(name, hasModuleFile: hasModuleFile)
 }

@@ -46,12 +46,12 @@ import Testing
     }
 
     @Test func limitsAreNamed() throws {
-        let many = (0...GroupSettings.maximumLabels).map { "l\($0): x" }.joined(separator: ", ")
+        let many = (0...PublishedLabels.maximumCount).map { "l\($0): x" }.joined(separator: ", ")
         #expect(try read("- targets: [a]\n  labels: {\(many)}").mistakes.first?.hasSuffix("65 labels; allowed: at most 64") == true)
-        let long = String(repeating: "x", count: GroupSettings.maximumValueBytes + 1)
+        let long = String(repeating: "x", count: PublishedLabels.maximumValueBytes + 1)
         #expect(try read("- targets: [a]\n  labels: {b: \(long)}").mistakes.first?.contains("\"b\" is too long") == true)
         // The dots become underscores. A second label of that name gives the first one a longer name, and the longer name counts.
-        let name = "a" + String(repeating: ".", count: GroupSettings.maximumNameBytes - 1)
+        let name = "a" + String(repeating: ".", count: PublishedLabels.maximumNameBytes - 1)
         #expect(try read("- targets: [a]\n  labels: {\(name): x}").mistakes == [])
         #expect(
             try read("- targets: [a]\n  labels: {\(name): x, \(name.replacing(".", with: "_")): y}").mistakes.first?

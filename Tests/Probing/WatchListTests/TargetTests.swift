@@ -73,7 +73,8 @@ import Testing
     @Test func anUnknownModuleIsAMistakeOrAnOrdinaryLabel() throws {
         #expect(
             try read("- targets: [a]\n  labels: {__param_module: dns_udp}").mistakes == [
-                "a.yml:2:12: __param_module \"dns_udp\" is no known probe; allowed: tcp_connect, http_2xx, icmp"
+                "a.yml:2:12: __param_module \"dns_udp\" is no known probe; allowed: tcp_connect, http_2xx, icmp, ssh_banner, "
+                    + "tls_connect, or a module of --probe.config-file"
             ])
         let ordinary = try read("- targets: [a]\n  labels: {module: kernel}")
         #expect(ordinary.labels == ["module=kernel"])
@@ -88,7 +89,7 @@ import Testing
         ("10.0.0.300:1", "has no valid IPv4 address"), ("ftp://a", "begins with an unknown scheme"), (":5432", "has no host"),
         ("2001:db8::1", "is an IPv6 address without brackets; allowed: [2001:db8::1], with or without a port behind it"),
         ("a:1:2", "has more than one colon"), ("[::1", "has no closing bracket"), ("[db1]:1", "has no IPv6 address in its brackets"),
-        ("http://xxxxx@a.example", "has a user name in it"), ("", "is empty"), (" db1", "begins or ends with a space"),
+        ("http://xxxxx@a.example", "has a user name in it"), ("a\u{200B}b", "has no usable host"), (" db1", "begins or ends with a space"),
         ("http://", "has no host"), ("[::1]x", "has something between"), ("db1:１", "has no usable port"),
     ])
     func thisIsNoTarget(written: String, found: String) throws {

@@ -1,0 +1,14 @@
+/// The reason why a text is no target.
+public struct AddressError: Error, Equatable {
+    /// For example `has no usable port`.
+    public let found: String
+    let allowed: String
+
+    static let userName = AddressError(
+        "has a user name in it, which everybody could read in the metrics", allowed: "a URL without one, and basic_auth in a module")
+
+    init(_ found: String, allowed: String = "host, host:port, [IPv6 address]:port, or a URL with http:// or https://") {
+        self.found = found
+        self.allowed = allowed
+    }
+}

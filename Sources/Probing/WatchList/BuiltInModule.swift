@@ -1,0 +1,59 @@
+public import ClusterHealth
+
+/// A probe that needs no module file, by one of its names.
+public struct BuiltInModule: Sendable {
+    /// Its name in blackbox_exporter's example configuration.
+    public let name: String
+    /// False when only the beginning of the given name is known.
+    public private(set) var isExact = true
+    let probe: Target.Probe
+    /// Whether a label `module` with this name is published, as it was before the name selected a probe.
+    private(set) var keepsLabel = false
+    private var isSecure = false
+    /// Only for the probes that say more than `probe` does.
+    private var defaultPort: UInt16?
+
+    public static let tcp = BuiltInModule("tcp_connect", .tcp)
+    static let http = BuiltInModule("http_2xx", .http)
+    static let icmp = BuiltInModule("icmp", .icmp)
+    static let names = "tcp_connect, http_2xx, icmp, ssh_banner, tls_connect"
+
+    private init(_ name: String, _ probe: Target.Probe) {
+        self.name = name
+        self.probe = probe
+    }
+
+    public init?(named written: String) {
+        switch written {
+        case "ssh_banner", "tls_connect":
+            self.init(written, .tcp)
+            (keepsLabel, defaultPort) = (true, written == "ssh_banner" ? 22 : 443)
+        case "ping":
+            self = .icmp
+            keepsLabel = true
+        default:
+            let prefix = written.prefix { $0 != "_" }
+            switch prefix {
+            case "tcp": self = .tcp
+            case "http", "https": self = .http
+            case "icmp": self = .icmp
+            default: return nil
+            }
+            isSecure = prefix == "https"
+            isExact = written == prefix || written == name || written == "https_2xx"
+        }
+    }
+
+    /// The target for an address as a list writes it, with that text as its name.
+    ///
+    /// - Parameters:
+    ///   - scheme: for an address without one.
+    ///   - path: for an address that is no URL.
+    public func target(_ text: String, scheme: String? = nil, path: String = "/") throws(AddressError) -> Target {
+        let written = try WrittenTarget(text, allowsBareIPv6: probe == .icmp)
+        let address = written.address(for: probe, scheme: scheme ?? (isSecure ? "https" : "http"), path: path, port: defaultPort)
+        var target = Target(name: text, address: address, probe: probe)
+        if defaultPort != nil { target.module = Target.builtInPrefix + name }
+        return target
+    }
+}

@@ -1,0 +1,122 @@
+import ClusterHealth
+import DocumentFiles
+
+/// What a list means depends on these too.
+struct ListContext {
+    let hasModuleFile: Bool
+    let defaultModule: String?
+}
+
+/// How the targets of a group are probed, by its labels.
+struct GroupProbe {
+    /// As written. Nil when the target itself decides: a URL is asked by HTTP, others by TCP.
+    private(set) var module: String?
+    /// Stands in for the group's targets, which are then addresses of blackbox_exporter.
+    private(set) var replacement: String?
+    private var builtIn: BuiltInModule?
+    private var hostname = ""
+    private var scheme: String?
+    private var path = "/"
+    private var intervalMilliseconds: UInt32 = 0
+    private var timeoutMilliseconds: UInt32 = 0
+
+    private static let timingLabels = ["__watch_interval__", "__watch_timeout__"]
+
+    var usesModuleFile: Bool { module != nil && builtIn == nil }
+
+    /// - Parameter texts: loses the label `module` where that is not published.
+    init(_ texts: inout [String: LabelText], _ context: ListContext, notes: inout FileNotes) {
+        readModule(&texts, context, &notes)
+        if usesModuleFile { readParameters(texts, &notes) } else { readURLParts(texts, &notes) }
+        intervalMilliseconds = Self.milliseconds(Self.timingLabels[0], from: RosterTiming.range.lowerBound, texts, &notes)
+        timeoutMilliseconds = Self.milliseconds(Self.timingLabels[1], from: .milliseconds(10), texts, &notes)
+        for (name, label) in texts.filter({ $0.key.hasPrefix("__watch") }).sorted(by: { $0.key < $1.key }) {
+            guard !Self.timingLabels.contains(name) else { continue }
+            notes.warn(label.place, "the label \(name.quoted) has no effect; known are \(Self.timingLabels.joined(separator: ", "))")
+        }
+    }
+
+    /// The target without labels, named as written.
+    func target(_ text: String) throws(AddressError) -> Target {
+        var target: Target
+        if let builtIn {
+            target = try builtIn.target(text, scheme: scheme, path: path)
+        } else if let module {
+            target = try Target(address: text, module: module, hostname: hostname)
+        } else {
+            target = try (WrittenTarget(text).isURL ? BuiltInModule.http : .tcp).target(text, scheme: scheme, path: path)
+        }
+        (target.intervalMilliseconds, target.timeoutMilliseconds) = (intervalMilliseconds, timeoutMilliseconds)
+        return target
+    }
+
+    private mutating func readModule(_ texts: inout [String: LabelText], _ context: ListContext, _ notes: inout FileNotes) {
+        let unknown = "is no known probe; allowed: \(BuiltInModule.names), or a module of --probe.config-file"
+        if let label = texts["__param_module"] {
+            if !select(label, context, &notes) { notes.refuse(label.place, "__param_module \(label.text.quoted) \(unknown)") }
+            return
+        }
+        if let label = texts["module"] {
+            // The same with and without a module file, so that adding one changes no series.
+            if BuiltInModule(named: label.text)?.keepsLabel == false { texts["module"] = nil }
+            if select(label, context, &notes) { return }
+            notes.warn(
+                label.place, "module \(label.text.quoted) is no known probe, so it is an ordinary label; probes are: \(BuiltInModule.names)")
+        }
+        if let name = context.defaultModule, !select(LabelText(text: name, place: .start), context, &notes) {
+            notes.refuse(.start, "the file's default module \(name.quoted) \(unknown)")
+        }
+    }
+
+    /// - Returns: whether the label can name a module.
+    private mutating func select(_ label: LabelText, _ context: ListContext, _ notes: inout FileNotes) -> Bool {
+        if !context.hasModuleFile {
+            guard let known = BuiltInModule(named: label.text) else { return false }
+            if !known.isExact { notes.warn(label.place, "the module \(label.text.quoted) is probed like \(known.name)") }
+            builtIn = known
+        }
+        module = label.text
+        return true
+    }
+
+    private mutating func readParameters(_ texts: [String: LabelText], _ notes: inout FileNotes) {
+        replacement = texts["__param_target"]?.text
+        hostname = texts["__param_hostname"]?.text ?? ""
+        for (name, usual) in [("__scheme__", "http"), ("__metrics_path__", "/probe")] {
+            guard let label = texts[name], label.text != usual else { continue }
+            notes.warn(label.place, "\(name) has no effect, because a module of the module file gets the target as written")
+        }
+    }
+
+    private mutating func readURLParts(_ texts: [String: LabelText], _ notes: inout FileNotes) {
+        if let label = texts["__scheme__"] {
+            scheme = label.text.lowercased()
+            if scheme != "http", scheme != "https" {
+                notes.refuse(label.place, "__scheme__ \(label.text.quoted) is unknown; allowed: http, https")
+            }
+        }
+        if let label = texts["__metrics_path__"] {
+            if label.text != "/probe" {
+                path = label.text.hasPrefix("/") ? label.text : "/" + label.text
+            } else if texts["__param_module"] == nil, builtIn?.probe == .http {
+                notes.warn(label.place, "/probe is taken for blackbox_exporter's own path, so / is probed; write a URL to probe /probe")
+            }
+        }
+        for name in ["__param_target", "__param_hostname"] {
+            guard let label = texts[name] else { continue }
+            notes.warn(label.place, "\(name) needs a module of --probe.config-file, so the addresses under targets are probed without it")
+        }
+    }
+
+    /// 0 without the label.
+    private static func milliseconds(_ name: String, from least: Duration, _ texts: [String: LabelText], _ notes: inout FileNotes) -> UInt32 {
+        guard let label = texts[name] else { return 0 }
+        let most = RosterTiming.range.upperBound
+        guard let duration = DurationText.parse(label.text), (least...most).contains(duration) else {
+            let range = "from \(DurationText.format(least)) to \(DurationText.format(most))"
+            notes.refuse(label.place, "\(name) \(label.text.quoted) is not usable; allowed: a duration such as 30s, \(range)")
+            return 0
+        }
+        return UInt32((duration / .milliseconds(1)).rounded())
+    }
+}

@@ -1,0 +1,87 @@
+import ClusterHealth
+import DocumentFiles
+import Redaction
+
+/// Joins the lists of several files.
+struct ListMerger {
+    private var warnings = NoteLines()
+    private var guesses = NoteLines()
+    private var mistakes = NoteLines()
+    private var known: [String: ListedTarget] = [:]
+    /// Further modules of an address. They are added last, so that their longer names displace no target.
+    private var further: [ListedTarget] = []
+    private var bytesLeft = ListFile.maximumBytes
+    private var entriesLeft = GroupReader.maximumEntries
+
+    /// An editor may have taken away a file that it is about to write, so a name without a file does not end the watch of its targets.
+    /// The files of a pattern come and go.
+    ///
+    /// - Parameter isOnlyHope: whether the other patterns have no file either.
+    mutating func isMissing(_ pattern: String, isOnlyHope: Bool) {
+        let shown = Redaction.invalidValue(pattern)
+        if isOnlyHope || !pattern.contains(where: "*?[".contains) {
+            mistakes.add(shown, "no file has this name; allowed: a file with groups of targets, or with [] for an empty list")
+        } else {
+            warnings.add(shown, "no file has this name")
+        }
+    }
+
+    mutating func read(_ path: String, _ context: ListContext) {
+        guard entriesLeft >= 0 else { return }
+        var notes = FileNotes(path: path)
+        do throws(ListProblem) {
+            let bytes = try ListFile.read(path, maximumBytes: bytesLeft)
+            bytesLeft -= bytes.count
+            let reader = GroupReader(try Self.root(bytes, path, &notes), context, entriesLeft: entriesLeft, notes: notes)
+            entriesLeft = reader.entriesLeft
+            for listed in reader.targets where entriesLeft >= 0 { add(listed, mayQualify: true) }
+            mistakes.add(reader.notes.mistakes)
+            warnings.add(reader.notes.warnings)
+            for guess in reader.guesses { guesses.add(guess.first.place, guess.text) }
+        } catch {
+            mistakes.add(notes.at(error.place), error.text)
+        }
+    }
+
+    private static func root(_ bytes: [UInt8], _ path: String, _ notes: inout FileNotes) throws(ListProblem) -> ListNode {
+        let isJSON = path.lowercased().hasSuffix(".json")
+        // It may be a file that is about to be written, so it cannot end the watch of its servers.
+        guard isJSON ? bytes.contains(where: { $0 > 0x20 }) : !bytes.isEmpty else {
+            throw ListProblem(place: .start, text: "the file holds nothing; allowed: \(GroupReader.form), or [] for an empty list")
+        }
+        if isJSON { return try JSONList.read(bytes) }
+        let document = try YAMLList.read(bytes)
+        if let second = document.second { notes.warn(second, "a second document begins here, and only the first one counts") }
+        return document.root
+    }
+
+    private mutating func add(_ listed: ListedTarget, mayQualify: Bool) {
+        let name = listed.target.name
+        guard let former = known[name] else {
+            known[name] = listed
+            return
+        }
+        if mayQualify, listed.isAnotherProbe(of: former) {
+            further.append(listed)
+        } else if former.target != listed.target {
+            warnings.add(listed.place, "\(name.quoted) is also at \(former.place) with other labels or another probe. The first one counts")
+        }
+    }
+
+    mutating func result() throws(WatchMistakes) -> WatchedServers {
+        for var listed in further {
+            listed.target.name = listed.target.name(qualifiedBy: listed.module)
+            add(listed, mayQualify: false)
+        }
+        let size = known.values.reduce(0) { $0 + $1.target.size }
+        if known.count > TargetList.maximumTargets {
+            mistakes.add("the lists", "have \(known.count) targets; allowed: at most \(TargetList.maximumTargets)")
+        } else if size > TargetList.maximumBytes {
+            mistakes.add("the lists", "have \(size) bytes of names, addresses and labels; allowed: at most \(TargetList.maximumBytes)")
+        }
+        guard mistakes.isEmpty else { throw WatchMistakes(lines: mistakes.lines) }
+        let locations = known.filter { !$0.key.utf8.contains(UInt8(ascii: ":")) }.mapValues(\.place)
+        return WatchedServers(
+            list: TargetList(known.values.map(\.target)), warnings: warnings.lines, guesses: guesses.lines, locations: locations)
+    }
+}

@@ -1,0 +1,47 @@
+import ClusterHealth
+import DocumentFiles
+
+/// A target, and how and where a file lists it.
+struct ListedTarget {
+    var target: Target
+    let written: String
+    /// As written, or the one that was guessed.
+    let module: String
+    /// `file:line:column`.
+    let place: String
+
+    /// Whether both have one address, and modules that probe it differently.
+    func isAnotherProbe(of other: ListedTarget) -> Bool {
+        guard written == other.written else { return false }
+        let (own, others) = (target, other.target)
+        if own.module != others.module || own.hostname != others.hostname { return true }
+        return module != other.module && (own.probe != others.probe || own.address != others.address)
+    }
+}
+
+/// The targets of one file that name no module and are probed alike.
+struct Guess {
+    let kind: Kind
+    let first: ListedTarget
+    var count = 1
+
+    enum Kind {
+        case url, hostAndPort, bareHost
+
+        init(of listed: ListedTarget) {
+            let hasPort = listed.written.utf8.contains(UInt8(ascii: ":")) && !listed.written.hasSuffix("]")
+            self = listed.target.probe == .http ? .url : hasPort ? .hostAndPort : .bareHost
+        }
+    }
+
+    var text: String {
+        let probe =
+            switch kind {
+            case .url: "the built-in http_2xx, which follows no redirect"
+            case .hostAndPort: "tcp_connect, which only connects"
+            case .bareHost: "tcp_connect on port \(first.target.address.split(separator: ":").last ?? ""), not a ping"
+            }
+        let subject = first.written.quoted + (count == 1 ? " has" : " and \(count - 1) more have")
+        return "\(subject) no module, so the probe is \(probe). Add the label module, or give the file as MODULE=FILE"
+    }
+}

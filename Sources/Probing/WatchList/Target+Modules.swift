@@ -1,0 +1,49 @@
+public import ClusterHealth
+
+extension Target {
+    /// A target for a module of the module file, named as its address.
+    ///
+    /// Only the module knows which addresses are valid, so this one stays as written, but for the encoding of an international host.
+    ///
+    /// - Throws: for what cannot be replicated, such as a password.
+    public init(address text: String, module: String, hostname: String = "") throws(AddressError) {
+        try WrittenTarget.checkLength(text)
+        guard !Target.hasUser(text) else { throw .userName }
+        guard module.utf8.count <= 256, !module.hasPrefix(Target.builtInPrefix), hostname.utf8.count <= 256 else {
+            throw AddressError(
+                "has no usable module or hostname", allowed: "at most 256 bytes each, and no module that begins with \(Target.builtInPrefix)")
+        }
+        guard [text, module, hostname].allSatisfy({ $0.utf8.allSatisfy { $0 >= 0x20 && $0 != 0x7F } }) else {
+            throw AddressError("has a control character in its address, module or hostname", allowed: "one line of text")
+        }
+        self.init(name: text, address: InternationalHost.encoded(inAddress: text))
+        self.module = module
+        self.hostname = hostname
+    }
+
+    /// Whether an `@` comes before the path, or after a password with an unescaped `/` that looks like an invalid port.
+    public static func hasUser(_ address: String) -> Bool {
+        address.utf8.contains(UInt8(ascii: "@")) && WrittenTarget.error(in: address) != nil
+    }
+
+    /// The name that tells it from other probes of the same address, such as `db1#icmp`.
+    public func name(qualifiedBy module: String) -> String { "\(name)#\(module)" + (hostname.isEmpty ? "" : "#\(hostname)") }
+
+    /// The module that probes it, as people call it.
+    var probedModule: String {
+        guard module.isEmpty else { return module.hasPrefix(Target.builtInPrefix) ? "\(module.dropFirst(Target.builtInPrefix.count))" : module }
+        switch probe {
+        case .tcp: return BuiltInModule.tcp.name
+        case .http: return BuiltInModule.http.name
+        case .icmp: return BuiltInModule.icmp.name
+        }
+    }
+}
+
+extension TargetList {
+    /// Such as `12 icmp, 3 http_2xx`, the most frequent first.
+    public var countsByModule: String {
+        let counts = Dictionary(targets.map { ($0.probedModule, 1) }, uniquingKeysWith: +)
+        return counts.sorted { ($1.value, $0.key) < ($0.value, $1.key) }.map { "\($0.value) \($0.key)" }.joined(separator: ", ")
+    }
+}
