@@ -5,6 +5,7 @@ import NodeReplica
 import RaftCore
 import Redaction
 import StatusDocuments
+import WatchList
 import WireFormat
 
 extension AdminRoutes {
@@ -13,6 +14,13 @@ extension AdminRoutes {
         var limits = WebLimits()
         limits.requestBodyBytes = 4 * TargetList.maximumBytes
         return limits
+    }
+
+    var targetRoutes: [Route] {
+        [
+            Route(.post, "/api/v1/targets", handler: watch),
+            Route(.get, "/api/v1/targets/settings") { _ in try json(ListSettingsDocument(hasModuleFile: hasModuleFile)) },
+        ]
     }
 
     /// Puts a list of watched servers in force, or with `dry-run=true` only says what it would change.
@@ -61,14 +69,20 @@ extension AdminRoutes {
         var targets: [Target] = []
         targets.reserveCapacity(document.targets.count)
         for item in document.targets {
-            if hasUser(item.address) {
+            if Target.hasUser(item.address) {
                 return .failure(Mistake(text: "\(Redaction.invalidValue(item.address)) has a user name in it; allowed: a URL without one"))
             }
             guard let probe = Target.Probe.allCases.first(where: { $0.label == item.probe }) else {
                 return .failure(Mistake(text: "\(item.name): the probe is \"\(item.probe)\"; allowed are tcp, http and icmp"))
             }
             let labels = item.labels.labels.map { Target.Label(name: $0.name, value: $0.value) }
-            targets.append(Target(name: item.name, address: item.address, probe: probe, labels: labels))
+            var target = Target(name: item.name, address: item.address, probe: probe, labels: labels)
+            (target.module, target.hostname) = (item.module ?? "", item.hostname ?? "")
+            (target.intervalMilliseconds, target.timeoutMilliseconds) = (item.intervalMilliseconds ?? 0, item.timeoutMilliseconds ?? 0)
+            guard target.intervalMilliseconds == 0 || RosterTiming.range.contains(.milliseconds(target.intervalMilliseconds)),
+                .milliseconds(target.timeoutMilliseconds) <= RosterTiming.range.upperBound
+            else { return .failure(Mistake(text: "\(item.name): allowed are an interval from 200ms to 1h, and a timeout of at most 1h")) }
+            targets.append(target)
         }
         let list = TargetList(targets)
         guard list.targets.count <= TargetList.maximumTargets, list.targets.reduce(0, { $0 + $1.size }) <= TargetList.maximumBytes else {
@@ -79,13 +93,6 @@ extension AdminRoutes {
                 ))
         }
         return .success(list)
-    }
-
-    /// Whether an `@` comes before the path, or after a password with an unescaped `/` that looks like an invalid port.
-    private static func hasUser(_ address: String) -> Bool {
-        guard address.utf8.contains(UInt8(ascii: "@")) else { return false }
-        guard let url = URLComponents(string: address), url.host != nil else { return true }
-        return url.user != nil || url.password != nil
     }
 }
 

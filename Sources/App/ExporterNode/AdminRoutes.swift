@@ -16,6 +16,7 @@ struct AdminRoutes: Sendable {
     var listensForMembers = true
     /// Whether certificates prove the names of all nodes. Then a node that joins gets its vote without an operator.
     var provesNames = false
+    var hasModuleFile = false
 
     /// The most a request waits, whatever its client would.
     static let maximumBudget = Duration.seconds(60)
@@ -30,8 +31,7 @@ struct AdminRoutes: Sendable {
             Route(.post, "/api/v1/members/maintenance", handler: beginMaintenance),
             Route(.delete, "/api/v1/members/maintenance", handler: endMaintenance),
             Route(.post, "/api/v1/leadership", handler: transfer),
-            Route(.post, "/api/v1/targets", handler: watch),
-        ]
+        ] + targetRoutes
     }
 
     /// Takes in a node that waits at an address: the store of such a node has no cluster yet.

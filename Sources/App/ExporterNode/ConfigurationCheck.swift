@@ -24,7 +24,9 @@ extension Exporter {
         } catch {
             let mistakes = error.lines
             do throws(ConfigurationMistakes) {
-                _ = try checkLists(NodeConfiguration.watchFiles(arguments: arguments, environment: environment))
+                _ = try checkLists(
+                    NodeConfiguration.watchFiles(arguments: arguments, environment: environment),
+                    moduleFile: NodeConfiguration.moduleFile(arguments: arguments, environment: environment))
             } catch {
                 throw ConfigurationMistakes(lines: mistakes + error.lines)
             }
@@ -43,17 +45,19 @@ extension Exporter {
         try checkSystem()
         var store = StoreCheck.absent
         var watched = ""
-        try run([{ store = try checkStore($0) }, { watched = try checkLists($0.watch.files) }] + checksOfEachStart, configuration)
+        try run(
+            [{ store = try checkStore($0) }, { watched = try checkLists($0.watch.files, moduleFile: $0.moduleFile) }] + checksOfEachStart,
+            configuration)
         return start(configuration.cluster, store) + watched
     }
 
-    /// - Parameter files: the values of `--watch.file`.
-    private static func checkLists(_ files: [String]) throws(ConfigurationMistakes) -> String {
+    private static func checkLists(_ files: [String], moduleFile: String?) throws(ConfigurationMistakes) -> String {
         guard !files.isEmpty else { return "" }
         do throws(WatchMistakes) {
-            let servers = try WatchFiles(patterns: files).read()
+            let servers = try WatchFiles(patterns: files, hasModuleFile: moduleFile != nil).read()
             let count = servers.list.targets.count
-            return ", and probes \(count) target\(count == 1 ? "" : "s")" + servers.warnings.map { "\nwarning: \($0)" }.joined()
+            return ", and probes \(count) target\(count == 1 ? "" : "s")" + (count == 0 ? "" : ": \(servers.list.countsByModule)")
+                + (servers.warnings + servers.guesses).map { "\nwarning: \($0)" }.joined()
         } catch {
             throw ConfigurationMistakes(lines: error.lines)
         }

@@ -261,7 +261,7 @@ public enum Exporter {
     ) throws -> ServiceGroup {
         let logger = log.makeLogger()
         let telemetry = NodeTelemetry()
-        let ownList = OwnListFiles(patterns: configuration.watch.files)
+        let ownList = OwnListFiles(patterns: configuration.watch.files, hasModuleFile: configuration.moduleFile != nil)
         let board = ProbeBoard()
         let isStopping = StopFlag()
         let security = try configuration.web.file.map { try WebSecurity($0) }
@@ -306,7 +306,8 @@ public enum Exporter {
             socketPath: configuration.adminSocketPath,
             routes: routes.routes
                 + AdminRoutes(
-                    driver: driver, listensForMembers: listensForMembers, provesNames: configuration.cluster.tls != nil
+                    driver: driver, listensForMembers: listensForMembers, provesNames: configuration.cluster.tls != nil,
+                    hasModuleFile: configuration.moduleFile != nil
                 ).routes
                 + [reload.reloader.route(isAllowed: true)], limits: AdminRoutes.limits, logger: logger,
             onListening: {

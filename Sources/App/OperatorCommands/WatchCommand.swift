@@ -64,7 +64,8 @@ extension WatchCommand {
                 until another one is applied, or until the content of a file changes that a node has as --watch.file.
                 """)
 
-        @Argument(help: "The files with the whole list. Patterns such as 'racks/*.yml' are allowed.") var files: [String]
+        @Argument(help: "The files with the whole list. Patterns such as 'racks/*.yml' are allowed. MODULE=FILE sets a default module.")
+        var files: [String]
         @Flag(name: .customLong("dry-run"), help: "Only says what would change.") var isDryRun = false
         @Flag(name: .customLong("empty"), help: "Allows an empty list, which removes all targets.") var allowsEmpty = false
         @OptionGroup var options: NodeOptions
@@ -73,7 +74,14 @@ extension WatchCommand {
         public init() {}
 
         public func run() throws {
-            let (list, warnings) = try WatchCommand.read(files, allowsEmpty: allowsEmpty)
+            let settings = Result { try listSettings() }
+            // Errors in the files come first, also without a node. With a module file, no module's name is an error.
+            let hasModuleFile = if case .success(let known) = settings { known?.hasModuleFile ?? false } else { true }
+            let (list, warnings) = try WatchCommand.read(files, allowsEmpty: allowsEmpty, hasModuleFile: hasModuleFile)
+            let isPlain = list.targets.allSatisfy { $0.module == nil && $0.intervalMilliseconds == nil && $0.timeoutMilliseconds == nil }
+            guard try settings.get() != nil || isPlain else {
+                throw CommandFailure(description: "the node is too old for the modules or the timing in this list. Upgrade it first")
+            }
             for warning in warnings { WatchCommand.warn(warning) }
             let body = Array(try JSONEncoder().encode(list))
             let node = try options.node()
@@ -84,19 +92,29 @@ extension WatchCommand {
             guard !isDryRun, changes.words != "changes nothing" else { return }
             try Administration(node: node, seconds: limit.timeout).perform("POST", "/api/v1/targets", [], body: body)
         }
+
+        /// Nil for a node that knows no modules, and would ignore them.
+        private func listSettings() throws -> ListSettingsDocument? {
+            let node = try options.node()
+            let outcome = HTTPFetch.all([node.request("/api/v1/targets/settings")], within: limit.timeout)[0]
+            if case .answered(404, _) = outcome { return nil }
+            return try Administration.document(ListSettingsDocument.self, outcome, of: node)
+        }
     }
 
     /// Reads the whole list.
     ///
     /// - Throws: `CommandFailure` with a line for each mistake.
-    static func read(_ files: [String], allowsEmpty: Bool) throws(CommandFailure) -> (list: TargetListDocument, warnings: [String]) {
+    static func read(_ files: [String], allowsEmpty: Bool, hasModuleFile: Bool = false) throws(CommandFailure) -> (
+        list: TargetListDocument, warnings: [String]
+    ) {
         // A file that is missing would otherwise take its servers out of the list.
-        for file in files where !file.contains(where: "*?[".contains) && !FileManager.default.fileExists(atPath: file) {
+        for file in files where !file.contains(where: "*?[".contains) && WatchFiles(patterns: [file]).paths().isEmpty {
             throw CommandFailure(description: "\(file): there is no such file")
         }
         let servers: WatchedServers
         do throws(WatchMistakes) {
-            servers = try WatchFiles(patterns: files).read()
+            servers = try WatchFiles(patterns: files, hasModuleFile: hasModuleFile).read()
         } catch {
             throw CommandFailure(description: error.description)
         }
@@ -104,7 +122,7 @@ extension WatchCommand {
             throw CommandFailure(
                 description: "\(files.joined(separator: ", ")): the list is empty. --empty removes all targets")
         }
-        return (TargetListDocument(servers.list), servers.warnings)
+        return (TargetListDocument(servers.list), servers.warnings + servers.guesses)
     }
 
     private static func warn(_ line: String) {
@@ -125,9 +143,14 @@ extension TargetListDocument {
     fileprivate init(_ list: TargetList) {
         self.init(
             targets: list.targets.map { target in
-                ListedTargetDocument(
+                var listed = ListedTargetDocument(
                     name: target.name, address: target.address, probe: target.probe.label,
                     labels: LabelsDocument(target.labels.map { ($0.name, $0.value) }))
+                if !target.module.isEmpty { listed.module = target.module }
+                if !target.hostname.isEmpty { listed.hostname = target.hostname }
+                if target.intervalMilliseconds > 0 { listed.intervalMilliseconds = target.intervalMilliseconds }
+                if target.timeoutMilliseconds > 0 { listed.timeoutMilliseconds = target.timeoutMilliseconds }
+                return listed
             })
     }
 }

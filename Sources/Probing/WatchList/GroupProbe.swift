@@ -61,7 +61,8 @@ struct GroupProbe {
             if BuiltInModule(named: label.text)?.keepsLabel == false { texts["module"] = nil }
             if select(label, context, &notes) { return }
             notes.warn(
-                label.place, "module \(label.text.quoted) is no known probe, so it is an ordinary label; probes are: \(BuiltInModule.names)")
+                label.place, "module \(label.text.quoted) is no known probe, so it is an ordinary label; probes are: \(BuiltInModule.names)"
+            )
         }
         if let name = context.defaultModule, !select(LabelText(text: name, place: .start), context, &notes) {
             notes.refuse(.start, "the file's default module \(name.quoted) \(unknown)")
@@ -109,7 +110,8 @@ struct GroupProbe {
     }
 
     /// 0 without the label.
-    private static func milliseconds(_ name: String, from least: Duration, _ texts: [String: LabelText], _ notes: inout FileNotes) -> UInt32 {
+    private static func milliseconds(_ name: String, from least: Duration, _ texts: [String: LabelText], _ notes: inout FileNotes) -> UInt32
+    {
         guard let label = texts[name] else { return 0 }
         let most = RosterTiming.range.upperBound
         guard let duration = DurationText.parse(label.text), (least...most).contains(duration) else {

@@ -102,7 +102,8 @@ struct GroupReader {
         do throws(AddressError) {
             target = try settings.probe.target(text)
         } catch {
-            notes.refuse(place, "\(text.quoted) \(error.found); allowed: \(error.allowed)" + (Self.hasFields(text) ? ". \(Self.relabelling)" : ""))
+            notes.refuse(
+                place, "\(text.quoted) \(error.found); allowed: \(error.allowed)" + (Self.hasFields(text) ? ". \(Self.relabelling)" : ""))
             return
         }
         (target.name, target.labels) = (settings.member ?? text, settings.labels)
@@ -114,7 +115,8 @@ struct GroupReader {
         } else if Self.hasFields(text) {
             notes.warn(place, "\(text.quoted) seems to have several fields, and is probed as \(target.address.quoted). \(Self.relabelling)")
         }
-        let listed = ListedTarget(target: target, written: text, module: settings.probe.module ?? target.probedModule, place: notes.at(place))
+        let listed = ListedTarget(
+            target: target, written: text, module: settings.probe.module ?? target.probedModule, place: notes.at(place))
         targets.append(listed)
         guard settings.probe.module == nil else { return }
         let kind = Guess.Kind(of: listed)

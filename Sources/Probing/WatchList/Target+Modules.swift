@@ -11,7 +11,8 @@ extension Target {
         guard !Target.hasUser(text) else { throw .userName }
         guard module.utf8.count <= 256, !module.hasPrefix(Target.builtInPrefix), hostname.utf8.count <= 256 else {
             throw AddressError(
-                "has no usable module or hostname", allowed: "at most 256 bytes each, and no module that begins with \(Target.builtInPrefix)")
+                "has no usable module or hostname",
+                allowed: "at most 256 bytes each, and no module that begins with \(Target.builtInPrefix)")
         }
         guard [text, module, hostname].allSatisfy({ $0.utf8.allSatisfy { $0 >= 0x20 && $0 != 0x7F } }) else {
             throw AddressError("has a control character in its address, module or hostname", allowed: "one line of text")
@@ -31,7 +32,9 @@ extension Target {
 
     /// The module that probes it, as people call it.
     var probedModule: String {
-        guard module.isEmpty else { return module.hasPrefix(Target.builtInPrefix) ? "\(module.dropFirst(Target.builtInPrefix.count))" : module }
+        guard module.isEmpty else {
+            return module.hasPrefix(Target.builtInPrefix) ? "\(module.dropFirst(Target.builtInPrefix.count))" : module
+        }
         switch probe {
         case .tcp: return BuiltInModule.tcp.name
         case .http: return BuiltInModule.http.name

@@ -16,9 +16,18 @@ public struct ListedTargetDocument: Codable, Equatable, Sendable {
     /// `tcp`, `http` or `icmp`.
     public var probe: String
     public var labels: LabelsDocument
+    /// Replaces `probe`: a module of the module file, `builtin:ssh_banner` or `builtin:tls_connect`.
+    public var module: String?
+    public var hostname: String?
+    public var intervalMilliseconds: UInt32?
+    public var timeoutMilliseconds: UInt32?
 
     /// The keys as written.
-    enum CodingKeys: String, CodingKey { case name, address, probe, labels }
+    enum CodingKeys: String, CodingKey {
+        case name, address, probe, labels, module, hostname
+        case intervalMilliseconds = "interval_milliseconds"
+        case timeoutMilliseconds = "timeout_milliseconds"
+    }
 
     public init(name: String, address: String, probe: String, labels: LabelsDocument) {
         self.name = name
@@ -26,6 +35,15 @@ public struct ListedTargetDocument: Codable, Equatable, Sendable {
         self.probe = probe
         self.labels = labels
     }
+}
+
+/// What a client must know to read target files as the node does.
+public struct ListSettingsDocument: Codable, Equatable, Sendable {
+    public var hasModuleFile: Bool
+
+    enum CodingKeys: String, CodingKey { case hasModuleFile = "module_file" }
+
+    public init(hasModuleFile: Bool) { self.hasModuleFile = hasModuleFile }
 }
 
 /// The difference that a new list makes.

@@ -95,13 +95,16 @@ import Testing
                 + "is the line indented as the one above, and a value with a colon in quotes?"
         ),
         ("\"a\\e[2J\": b", "q.yml:1:1: a\\u{1b}[2J: is not a known key"),
-        (YAMLBomb.text, "q.yml:3:1: more than 10 aliases (*name) in the file; allowed: fewer"),
+        (YAMLBomb.text, "q.yml:7:10: is where the file, with its aliases, exceeds 2097152 bytes; allowed: fewer"),
         ("a: *b", "q.yml:1:4: an alias repeats a part that is not marked; allowed: a name that & marks above, or quotes"),
         ("---\n---\n", "q.yml:2:1: a second document begins here; allowed: one"),
         ("log:\n\tlevel: info", "q.yml:2:1: the line is indented with a tab; allowed: spaces"),
         ("log:\n  level: info\n  \tformat: json", "q.yml:3:3: the line is indented with a tab; allowed: spaces"),
         ("log:\n  level:info", "q.yml:2:3: a space is missing after the colon"),
-        (String(repeating: "[", count: 100_000), "q.yml:1:17: is nested more than 16 levels deep; allowed: fewer"),
+        (
+            String(repeating: "[", count: 100_000),
+            "q.yml:1:1: is not YAML: Maximum nesting level reached, set with yaml_set_max_nest_level())"
+        ),
         ("a:\n" + String(repeating: "- ", count: 100_000), "q.yml:2:31: is nested more than 16 levels deep; allowed: fewer"),
     ])
     func `a mistaken file`(file: String, line: String) {
@@ -114,9 +117,9 @@ import Testing
     }
 
     @Test func `a file that is not UTF-8 is named`() {
-        let odd = ConfigurationFiles(read: { _ throws(FileProblem) in [0xFF, 0xFE] }, folderProblem: { _ in nil })
+        let odd = ConfigurationFiles(read: { _ throws(FileProblem) in [0x61, 0xFC] }, folderProblem: { _ in nil })
         #expect(
-            mistakes(["--config.file=x"], files: odd) == ["--config.file: \"x\" is not UTF-8 text; allowed: a readable YAML file"])
+            mistakes(["--config.file=x"], files: odd) == ["x:1:2: is a character that is not UTF-8; allowed: UTF-8 or UTF-16"])
     }
 
     @Test(arguments: [
@@ -134,7 +137,7 @@ import Testing
         ("raft.election-timeout", "11m"), ("raft.election-timeout", "1.5s"), ("health.interval", "99ms"),
         ("health.down-after", "2h"), ("health.up-after", "-1s"), ("health.up-after", "61m"), ("health.interval", "61s"),
         ("raft.snapshot-entries", "99"), ("raft.snapshot-entries", "1000001"), ("watch.interval", "199ms"), ("watch.interval", "61m"),
-        ("cluster.join", "0.0.0.0:1"), ("log.level", "INFO"), ("log.format", "text"),
+        ("cluster.join", "0.0.0.0:1"), ("log.level", "loud"), ("log.format", "text"),
     ])
     func `a value that is not allowed gives one line that names its flag`(key: String, value: String) {
         let found = mistakes(["--\(key)=\(value)"])

@@ -70,7 +70,7 @@ import Testing
         defer { try? FileManager.default.removeItem(atPath: file) }
         for (list, end) in [
             ("[x]", "1 target"), ("[x, y]", "2 targets"),
-            ("[x]\n- targets: [x]\n  labels: {rack: r1}", "1 target\nwarning: \(file):2:13: \"x\" is also at"),
+            ("[x]\n- targets: [x]\n  labels: {rack: r1}", "1 target: 1 tcp_connect\nwarning: \(file):2:13: \"x\" is also at"),
         ] {
             try Data("- targets: \(list)\n".utf8).write(to: URL(filePath: file))
             let text = try check(["--watch.file=\(file)"])

@@ -160,6 +160,7 @@ final class Listener: Sendable {
             let count = unsafe bytes.withUnsafeMutableBytes { unsafe read(connection, $0.baseAddress, $0.count) }
             if count <= 0 { break }
             whole += bytes.prefix(count)
+            if whole.starts(with: "GET ".utf8), whole.suffix(4).elementsEqual("\r\n\r\n".utf8) { break }
         } while whole.count <= bodyBytes || !whole.dropLast(bodyBytes).suffix(4).elementsEqual("\r\n\r\n".utf8)
         let request = String(decoding: whole, as: UTF8.self)
         received.text += request

@@ -102,11 +102,19 @@ import Testing
         let changes = TargetChangesDocument(added: 2, removed: 1, changed: 0)
         let answers: [String: any Encodable] = ["targets?dry-run=true": changes, "targets HTTP": ["message": "2 targets are active"]]
         let bodyBytes = try JSONEncoder().encode(WatchCommand.read([scratch.path + "/list.yml"], allowsEmpty: false).list).count
-        let node = try AnsweringNode(at: socket, answers, requests: 2, bodyBytes: bodyBytes)
-        let files = ["list.yml", "more-*.yml"].map { scratch.path + "/" + $0 }
+        let node = try AnsweringNode(at: socket, answers, requests: 3, bodyBytes: bodyBytes)
+        let files = ["list.yml", "more-*.yml"].map { "tcp=" + scratch.path + "/" + $0 }
         let lines = try await typed(["watch", "apply"] + files + ["--timeout", "17", "--admin.socket", socket])
         #expect(lines == ["warning: \(files[1]): no file has this name", "adds 2, removes 1", "2 targets are active"])
-        #expect(node.asked == ["POST /api/v1/targets", "POST /api/v1/targets?dry-run=true"] && node.patience == ["17.0", "17.0"])
+        #expect(node.asked == ["GET /api/v1/targets/settings", "POST /api/v1/targets", "POST /api/v1/targets?dry-run=true"])
+        #expect(node.patience == ["17.0", "17.0", "17.0"])
+    }
+
+    @Test func `a node that would ignore a module is not sent one`() async throws {
+        try scratch.file("list.yml", "- targets: [db1]\n")
+        let node = try AnsweringNode(at: socket, [:], requests: 1)
+        let lines = try await typed(["watch", "apply", "ssh_banner=\(scratch.path)/list.yml", "--admin.socket", socket])
+        #expect(lines.first?.contains("too old") == true && node.asked == ["GET /api/v1/targets/settings"])
     }
 
     @Test func `an empty list of servers is applied only when that is wanted`() async throws {
@@ -120,9 +128,9 @@ import Testing
             "targets?dry-run=true": TargetChangesDocument(added: 0, removed: 3, changed: 0),
             "targets HTTP": ["message": "no target is watched"],
         ]
-        let node = try AnsweringNode(at: socket, answers, requests: 2, bodyBytes: #"{"targets":[]}"#.utf8.count)
+        let node = try AnsweringNode(at: socket, answers, requests: 3, bodyBytes: #"{"targets":[]}"#.utf8.count)
         #expect(try await typed(words + ["--empty"]) == ["removes 3", "no target is watched"])
-        #expect(node.patience == ["10.0", "10.0"])
+        #expect(node.patience == ["10.0", "10.0", "10.0"])
     }
 
     // MARK: Certificates

@@ -43,7 +43,8 @@ import Testing
 
     @Test func theFirstModuleOfAnAddressKeepsItsName() throws {
         let groups = ["tcp", "http_2xx", "tcp_connect", "icmp", "http_2xx"].map { "- {targets: ['a:8'], labels: {module: \($0)}}\n" }
-        #expect(try read(groups.joined()).targets.map(summary) == ["a:8 a:8 (tcp)", "a:8#http_2xx http://a:8/ (http)", "a:8#icmp a (icmp)"])
+        #expect(
+            try read(groups.joined()).targets.map(summary) == ["a:8 a:8 (tcp)", "a:8#http_2xx http://a:8/ (http)", "a:8#icmp a (icmp)"])
         let taken = try read(groups.joined() + "- {targets: [b], labels: {member: 'a:8#icmp'}}")
         #expect(taken.addresses.last == "b:80" && taken.warnings.count == 1)
     }
@@ -63,7 +64,10 @@ import Testing
 
     /// The encodings are those of Python's `idna` codec.
     @Test(arguments: [
-        ("bu\u{308}cher。test", "xn--bcher-kva.test"), ("bücher.test", "xn--bcher-kva.test"), ("Ünï-cödé.example.test", "xn--n-cd-epa6a3c2b.example.test"), ("例え.テスト", "xn--r8jz45g.xn--zckzah"), ("пример.испытание", "xn--e1afmkfd.xn--80akhbyknj4f"), ("δοκιμή.test", "xn--jxalpdlp.test"), ("3年b組金八先生.test", "xn--3b-ww4c5e180e575a65lsy2b.test"),
+        ("bu\u{308}cher。test", "xn--bcher-kva.test"), ("bücher.test", "xn--bcher-kva.test"),
+        ("Ünï-cödé.example.test", "xn--n-cd-epa6a3c2b.example.test"), ("例え.テスト", "xn--r8jz45g.xn--zckzah"),
+        ("пример.испытание", "xn--e1afmkfd.xn--80akhbyknj4f"), ("δοκιμή.test", "xn--jxalpdlp.test"),
+        ("3年b組金八先生.test", "xn--3b-ww4c5e180e575a65lsy2b.test"),
     ])
     func anInternationalHostIsEncoded(host: String, encoded: String) throws {
         #expect(try read("- targets: ['https://\(host)']").addresses == ["https://\(encoded)/"])

@@ -52,7 +52,7 @@ struct OwnListService: Service {
     private func received(_ result: Result<WatchedServers, WatchMistakes>) async {
         switch result {
         case .success(let servers):
-            for line in servers.warnings { logger.warning("\(line)") }
+            for line in servers.warnings + servers.guesses { logger.warning("\(line)") }
             logger.info("read a list of \(servers.list.targets.count) targets")
             await driver.perform(.ownList(servers.list))
         case .failure(let mistakes):
@@ -87,9 +87,9 @@ final class OwnListFiles: Sendable {
     }
 
     /// - Parameter patterns: paths of files, in which `*` stands for any part of a name.
-    init(patterns: [String]) {
+    init(patterns: [String], hasModuleFile: Bool = false) {
         self.patterns = patterns
-        files = Mutex(WatchedFiles(patterns: patterns))
+        files = Mutex(WatchedFiles(patterns: patterns, hasModuleFile: hasModuleFile))
     }
 
     /// Whether the files have another content than the list in force, or a mistake. Nil before the first reading.
