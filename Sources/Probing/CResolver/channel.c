@@ -10,7 +10,7 @@
 #define ARES_OPT_QUERY_CACHE (1 << 21)
 #endif
 
-quorum_channel *quorum_channel_open(const char *server, int uses_tcp, quorum_watch watch, void *context) {
+quorum_channel *quorum_channel_open(const char *server, int uses_tcp, int milliseconds, int tries, quorum_watch watch, void *context) {
     // A program built with 1.18 also runs with later versions, which cache responses unless `qcache_max_ttl` is 0. They read that
     // field beyond the end of 1.18's structure.
     union {
@@ -19,12 +19,9 @@ quorum_channel *quorum_channel_open(const char *server, int uses_tcp, quorum_wat
     } padded;
     memset(&padded, 0, sizeof padded);
     struct ares_options *options = &padded.options;
-    int version = 0;
-    ares_version(&version);
     options->flags = ARES_FLAG_NOCHECKRESP | (uses_tcp ? ARES_FLAG_USEVC : 0);
-    options->timeout = 1000;
-    // Later versions shorten the timeouts, down to 250 ms for a server that has been fast.
-    options->tries = version < 0x011600 ? 3 : 7;
+    options->timeout = milliseconds;
+    options->tries = tries;
     options->socket_receive_buffer_size = 2 << 20;
     options->resolvconf_path = "/dev/null";
     options->sock_state_cb = watch;

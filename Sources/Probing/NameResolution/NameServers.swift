@@ -3,7 +3,7 @@ import ProbeLoops
 /// Asks the name servers in order. The next one is asked when one fails or is slow, and a late response still counts.
 struct NameServers {
     let loop: IOLoop
-    private let channels: [ServerChannel]
+    private let servers: [NameServer]
 
     static let noResponse = "the DNS resolver does not respond"
     private static let timeout = 7 * MonotonicClock.second
@@ -28,7 +28,7 @@ struct NameServers {
 
     init(_ configuration: ResolverConfiguration, on loop: IOLoop) {
         self.loop = loop
-        channels = configuration.servers.map { ServerChannel(to: $0, usesTCP: configuration.usesTCP, on: loop) }
+        servers = configuration.servers.map { NameServer($0, usesTCP: configuration.usesTCP, on: loop) }
     }
 
     /// - Parameter completion: runs once, in a later turn of the loop.
@@ -38,19 +38,19 @@ struct NameServers {
         ask(0, query)
     }
 
-    func close() { for channel in channels { channel.close() } }
+    func close() { for server in servers { server.close() } }
 
     private func ask(_ index: Int, _ query: Query) {
-        guard index == query.asked, index < channels.count, query.completion != nil else { return }
+        guard index == query.asked, index < servers.count, query.completion != nil else { return }
         query.asked += 1
-        if query.asked < channels.count {
-            let isDead = channels[index].waitingSince.map { loop.now - $0 > NameServers.timeout } ?? false
+        if query.asked < servers.count {
+            let isDead = servers[index].waitingSince.map { loop.now - $0 > NameServers.timeout } ?? false
             let delay = isDead ? NameServers.shortHeadStart : NameServers.headStart
             query.timers.append(loop.schedule(at: loop.now + delay) { ask(index + 1, query) })
         }
-        channels[index].query(query.name, query.family) { reply in
+        servers[index].query(query.name, query.family) { reply in
             if reply.error != nil { query.failed += 1 }
-            if reply.error == nil || query.failed == channels.count { finish(query, reply) } else { ask(index + 1, query) }
+            if reply.error == nil || query.failed == servers.count { finish(query, reply) } else { ask(index + 1, query) }
         }
     }
 

@@ -4,8 +4,6 @@ import ProbeLoops
 
 /// Runs a c-ares channel to one name server on a loop. Close it before releasing it.
 @safe final class ServerChannel {
-    /// When the first query after the server's last response was sent.
-    private(set) var waitingSince: Int64?
     private let loop: IOLoop
     private var channel: OpaquePointer?
     private var inFlight: [AddressChoice.Family: Int] = [:]
@@ -21,10 +19,10 @@ import ProbeLoops
     private static let maximumInFlight = 8_192
     private static let tick = 100 * MonotonicClock.millisecond
 
-    init(to server: String, usesTCP: Bool, on loop: IOLoop) {
+    init(to server: String, usesTCP: Bool, timeoutMilliseconds: Int32, tries: Int32, on loop: IOLoop) {
         self.loop = loop
         unsafe channel = quorum_channel_open(
-            server, usesTCP ? 1 : 0,
+            server, usesTCP ? 1 : 0, timeoutMilliseconds, tries,
             { context, socket, isRead, isWritten in
                 guard let context = unsafe context else { return }
                 let owner = unsafe Unmanaged<ServerChannel>.fromOpaque(context).takeUnretainedValue()
@@ -32,17 +30,17 @@ import ProbeLoops
             }, Unmanaged.passUnretained(self).toOpaque())
     }
 
-    /// - Parameter completion: runs once, in a later turn of the loop, so that nothing re-enters c-ares.
-    func query(_ name: String, _ family: AddressChoice.Family, completion: @escaping (Reply) -> Void) {
+    var isIdle: Bool { inFlight.values.allSatisfy { $0 == 0 } }
+
+    /// - Parameter completion: runs once, in a later turn of the loop, so that nothing re-enters c-ares. Nil means no response.
+    func query(_ name: String, _ family: AddressChoice.Family, completion: @escaping (Reply?) -> Void) {
         guard let channel = unsafe channel, inFlight[family, default: 0] < ServerChannel.maximumInFlight else {
-            return loop.later { completion(.failed(NameServers.noResponse)) }
+            return loop.later { completion(nil) }
         }
         inFlight[family, default: 0] += 1
-        waitingSince = waitingSince ?? loop.now
         let type: RecordType = family == .v4 ? .a : .aaaa
         let callback = Callback { [self] kind, message in
             inFlight[family, default: 0] -= 1
-            if kind != QUORUM_REPLY_NONE { waitingSince = nil }
             loop.later { completion(ServerChannel.reply(kind, message, type)) }
         }
         unsafe quorum_channel_query(
@@ -71,7 +69,7 @@ import ProbeLoops
     }
 
     private func scheduleTimeouts() {
-        guard timer == nil, inFlight.values.contains(where: { $0 > 0 }) else { return }
+        guard timer == nil, !isIdle else { return }
         timer = loop.schedule(at: loop.now + ServerChannel.tick) { [self] in
             timer = nil
             process(readable: -1, writable: -1)
@@ -83,8 +81,8 @@ import ProbeLoops
         if let channel = unsafe channel { unsafe quorum_channel_process(channel, readable, writable) }
     }
 
-    private static func reply(_ kind: Int, _ bytes: [UInt8], _ type: RecordType) -> Reply {
-        if kind == QUORUM_REPLY_NONE { return .failed(NameServers.noResponse) }
+    private static func reply(_ kind: Int, _ bytes: [UInt8], _ type: RecordType) -> Reply? {
+        if kind == QUORUM_REPLY_NONE { return nil }
         if kind == QUORUM_REPLY_NO_NAME { return .noName }
         guard let message = DNSMessage(bytes) else { return .failed("the DNS resolver sent a malformed response") }
         guard message.responseCode == .noError else { return .failed("the DNS resolver responded with \(message.responseCode)") }

@@ -4,7 +4,7 @@
 // Includes no socket headers, because Swift would take their types for types of this module.
 #include <stdint.h>
 
-/// A c-ares channel to one name server. It retransmits for at least 7 s, and repeats a truncated query over TCP.
+/// A c-ares channel to one name server. It retransmits with a growing timeout, and repeats a truncated query over TCP.
 typedef struct quorum_channel quorum_channel;
 
 enum { QUORUM_REPLY_MESSAGE, QUORUM_REPLY_NO_NAME, QUORUM_REPLY_NONE };
@@ -14,7 +14,7 @@ typedef void (*quorum_watch)(void *context, int socket, int is_read, int is_writ
 typedef void (*quorum_reply)(void *context, int status, int timeouts, unsigned char *message, int size);
 
 /// The server is an address with an optional port. NULL if c-ares rejects it.
-quorum_channel *quorum_channel_open(const char *server, int uses_tcp, quorum_watch watch, void *context);
+quorum_channel *quorum_channel_open(const char *server, int uses_tcp, int milliseconds, int tries, quorum_watch watch, void *context);
 /// Calls back exactly once, perhaps before it returns.
 void quorum_channel_query(quorum_channel *channel, const char *name, uint16_t type, quorum_reply reply, void *context);
 /// Handles ready sockets (-1 for none) and timeouts.

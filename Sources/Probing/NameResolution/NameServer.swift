@@ -1,0 +1,79 @@
+import ProbeLoops
+
+/// Queries one name server, and waits for a slow response with every version of c-ares.
+///
+/// Version 1.34 cuts the timeout to 250 ms for a server that has been fast, and discards responses to earlier attempts. No option turns
+/// that off. So slow queries are repeated on a new channel, which has no such history.
+final class NameServer {
+    /// When the first query after the server's last response was sent.
+    private(set) var waitingSince: Int64?
+    private let address: String
+    private let usesTCP: Bool
+    private let loop: IOLoop
+    private let channel: ServerChannel
+    /// At most one is added in each `batchPeriod`, and it is closed when its queries have ended.
+    private var slowChannels: [ServerChannel] = []
+    private var batch: [Query] = []
+    private var isClosed = false
+
+    private final class Query {
+        let name: String
+        let family: AddressChoice.Family
+        var completion: ((Reply) -> Void)?
+        var attemptsInFlight = 0
+
+        init(name: String, family: AddressChoice.Family, completion: @escaping (Reply) -> Void) {
+            self.name = name
+            self.family = family
+            self.completion = completion
+        }
+    }
+
+    /// A query is slow after one to two of these, which is before c-ares gives up.
+    private static let batchPeriod = 300 * MonotonicClock.millisecond
+
+    init(_ address: String, usesTCP: Bool, on loop: IOLoop) {
+        self.address = address
+        self.usesTCP = usesTCP
+        self.loop = loop
+        channel = ServerChannel(to: address, usesTCP: usesTCP, timeoutMilliseconds: 1_000, tries: 3, on: loop)
+    }
+
+    /// - Parameter completion: runs once, in a later turn of the loop.
+    func query(_ name: String, _ family: AddressChoice.Family, completion: @escaping (Reply) -> Void) {
+        let query = Query(name: name, family: family, completion: completion)
+        waitingSince = waitingSince ?? loop.now
+        send(query, on: channel)
+        batch.append(query)
+        guard batch.count == 1 else { return }
+        loop.schedule(at: loop.now + NameServer.batchPeriod) { [self] in
+            let queries = exchange(&batch, with: [])
+            loop.schedule(at: loop.now + NameServer.batchPeriod) { self.sendAgain(queries.filter { $0.completion != nil }) }
+        }
+    }
+
+    func close() {
+        isClosed = true
+        for channel in slowChannels + [channel] { channel.close() }
+    }
+
+    private func sendAgain(_ queries: [Query]) {
+        guard !queries.isEmpty, !isClosed else { return }
+        let slow = ServerChannel(to: address, usesTCP: usesTCP, timeoutMilliseconds: 5_000, tries: 1, on: loop)
+        slowChannels.append(slow)
+        for query in queries { send(query, on: slow) }
+    }
+
+    private func send(_ query: Query, on used: ServerChannel) {
+        query.attemptsInFlight += 1
+        used.query(query.name, query.family) { [self] reply in
+            query.attemptsInFlight -= 1
+            if used !== channel, used.isIdle {
+                used.close()
+                slowChannels.removeAll { $0 === used }
+            }
+            if reply != nil { waitingSince = nil }
+            if reply != nil || query.attemptsInFlight == 0 { query.completion.take()?(reply ?? .failed(NameServers.noResponse)) }
+        }
+    }
+}
