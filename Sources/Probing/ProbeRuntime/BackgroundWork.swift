@@ -1,21 +1,27 @@
 import Dispatch
-import ProbeLoops
 import Synchronization
 
 /// Threads for computations that are too long for a loop, such as a regular expression over a large body.
+///
+/// A computation cannot be interrupted, so it waits only behind others of similar cost.
 final class BackgroundWork: Sendable {
+    /// Work up to this cost stays on its loop.
+    static let negligibleCost = 1 << 17
+    /// The greatest cost in each queue.
+    private static let costs = [1 << 22, 1 << 25, 1 << 28, Int.max]
+
     /// A serial queue has a thread only while it has work.
-    private let queues = (0..<max(4, IOLoop.cpuCount)).map { _ in DispatchQueue(label: "probe work") }
+    private let queues = costs.map { _ in DispatchQueue(label: "probe work") }
     private let pending: Mutex<[Int]>
 
-    private static let maximumPerQueue = 64
+    private static let maximumPerQueue = 1_024
 
     init() { pending = Mutex(queues.map { _ in 0 }) }
 
     /// - Returns: false when too much is waiting; the work does not run then.
-    func submit(_ work: @escaping @Sendable () -> Void) -> Bool {
+    func submit(cost: Int, _ work: @escaping @Sendable () -> Void) -> Bool {
         let chosen: Int? = pending.withLock { pending in
-            guard let least = pending.min(), least < Self.maximumPerQueue, let index = pending.firstIndex(of: least) else { return nil }
+            guard let index = Self.costs.firstIndex(where: { cost <= $0 }), pending[index] < Self.maximumPerQueue else { return nil }
             pending[index] += 1
             return index
         }

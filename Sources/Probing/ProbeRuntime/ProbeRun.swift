@@ -95,10 +95,15 @@ public final class ProbeRun {
     }
 
     /// Computes on another thread. A timeout meanwhile gives no result, because it is not the target that is slow.
-    public func offload<Value: Sendable>(_ work: @escaping @Sendable () -> Value, then: @escaping (Value) -> Void) {
+    ///
+    /// - Parameter cost: the elementary steps that it takes at worst. Cheap work is done at once.
+    public func offload<Value: Sendable>(cost: Int = .max, _ work: @escaping @Sendable () -> Value, then: @escaping (Value) -> Void) {
         guard !isFinished else { return }
+        guard cost > BackgroundWork.negligibleCost else { return then(work()) }
         let (resume, deadline) = (continuation(then), clockStart + request.timeout + lag)
-        if !worker.environment.background.submit({ if MonotonicClock.now < deadline { resume(work()) } }) { giveUp(.overloaded) }
+        if !worker.environment.background.submit(cost: cost, { if MonotonicClock.now < deadline { resume(work()) } }) {
+            giveUp(.overloaded)
+        }
     }
 
     /// A function for another thread, which runs `body` on this one unless the run has finished.

@@ -1,0 +1,61 @@
+public import ProbeOptions
+public import ProbeRuntime
+import Zlib
+
+/// A complete response of any status.
+public struct FetchedResponse: Sendable {
+    public let status: Int
+    /// Decompressed.
+    public let body: [UInt8]
+}
+
+/// Why there is no complete response. The text has no secrets.
+public struct FetchError: Error, CustomStringConvertible {
+    public let description: String
+}
+
+/// Gets a URL on a thread of its own, with gzip if the server has it.
+///
+/// - Parameter limit: bytes of the decompressed body.
+public func fetch(_ url: String, options: HTTPClientOptions, limit: Int, timeout: Duration) async throws(FetchError) -> FetchedResponse {
+    guard let parsed = HTTPURL(url) else { throw FetchError(description: "the address is no valid http or https URL") }
+    var client = HTTPClient(options)
+    client.leavesLookupToProxy = true
+    guard client.hasValidProxies else { throw FetchError(description: "the proxy is no valid http, https or socks5 URL") }
+    let probes = OneOffProbes()
+    defer { probes.stop() }
+    let request = ProbeRequest(address: parsed.origin, timeout: timeout) { [client] run in
+        var request = HTTPRequest(parsed)
+        request.headers["Accept-Encoding"] = "gzip"
+        client.addHeaders(to: &request, userAgent: run.userAgent)
+        HTTPTransfer(request, client: client, run: run, handler: Download(limit: limit)).start()
+    }
+    let result = await withTaskCancellationHandler {
+        await probes.run(request)
+    } onCancel: {
+        probes.stop()
+    }
+    guard let response = result.metrics as? FetchedResponse else { throw FetchError(description: result.detail) }
+    return response
+}
+
+/// The response leaves the loop in place of a probe's measurements.
+extension FetchedResponse: ProbeMetrics {
+    public func samples(of result: ProbeResult) -> [ProbeSample] { [] }
+}
+
+private struct Download: ResponseHandler {
+    let limit: Int
+
+    func body(for head: ResponseHead, of transfer: HTTPTransfer) -> ResponseBody? {
+        let isCompressed = head.headers["Content-Encoding"]?.lowercased() == "gzip"
+        return ResponseBody(limit: limit, compression: isCompressed ? .gzip : nil, keptIn: MemoryBudget(bytes: .max))
+    }
+
+    func finish(_ transfer: HTTPTransfer, head: ResponseHead, failure: HTTPFailure?) {
+        if let failure { return transfer.run.fail(failure) }
+        guard let content = transfer.body.content else { return transfer.run.fail(.bodyTooLarge(limit: limit)) }
+        transfer.run.metrics = FetchedResponse(status: head.status, body: content.bytes)
+        transfer.run.succeed()
+    }
+}

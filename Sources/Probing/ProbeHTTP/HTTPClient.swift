@@ -1,0 +1,112 @@
+import NameResolution
+public import ProbeOptions
+import ProbeRuntime
+
+/// How servers are reached: addresses, proxies, TLS and the version of HTTP. Every request gets a new connection.
+public struct HTTPClient: Sendable {
+    public let options: HTTPClientOptions
+    /// Selects one address of the first host. With nil, and after a redirect to a named host, any address may respond.
+    public var preference: IPPreference?
+    /// Whether the first host's name goes to the proxy without a lookup here.
+    public var leavesLookupToProxy = false
+    /// Speaks HTTP/2 without negotiation, as gRPC does.
+    public var requiresHTTP2 = false
+    /// Whether a reset ends a response as a close does.
+    public var toleratesReset = false
+    private let httpProxy: Proxy?
+    private let httpsProxy: Proxy?
+    private let exceptions: ProxyExceptions
+
+    /// Where one request goes.
+    struct Destination {
+        var request: HTTPRequest
+        /// Empty until the host has been looked up.
+        var addresses: [NetworkAddress]
+        let serverName: String
+    }
+
+    typealias Opened = (ProbeConnection, any HTTPCodec) -> Void
+
+    public init(_ options: HTTPClientOptions = HTTPClientOptions()) {
+        self.options = options
+        httpProxy = options.proxy.http.flatMap { Proxy($0.revealed) }
+        httpsProxy = options.proxy.https.flatMap { Proxy($0.revealed) }
+        exceptions = ProxyExceptions(options.proxy)
+    }
+
+    /// When false, the client must not be used, because it would bypass the proxy.
+    public var hasValidProxies: Bool {
+        (httpProxy == nil) == (options.proxy.http == nil) && (httpsProxy == nil) == (options.proxy.https == nil)
+    }
+
+    var looksUpFirstHost: Bool { !leavesLookupToProxy || options.proxy.http == nil && !options.proxy.isFromEnvironment }
+
+    /// Adds the configured headers. The request's own `Authorization` wins over its URL's, and that over the configured one.
+    public func addHeaders(to request: inout HTTPRequest, userAgent: String) {
+        let agent = request.headers["User-Agent"] ?? userAgent
+        request.headers["User-Agent"] = agent.isEmpty ? nil : agent
+        request.headers["Authorization"] =
+            request.headers["Authorization"] ?? request.url.basicAuthorization ?? options.authorization?.revealed
+        request.headers.fields += options.headers.map { ($0.name, $0.value.revealed) }
+    }
+
+    /// Connects, and chooses the codec. A failure finishes the run.
+    func open(_ destination: Destination, in run: ProbeRun, then opened: @escaping Opened) {
+        let url = destination.request.url
+        guard let proxy = proxy(for: destination) else {
+            return connect(to: url.endpoint, port: url.port, known: destination.addresses, in: run) {
+                negotiate(destination, on: $0, opened)
+            }
+        }
+        connect(to: proxy.url.endpoint, port: proxy.port, known: [], in: run) { connection in
+            guard proxy.url.isSecure else { return pass(proxy, to: destination, on: connection, in: run, opened) }
+            connection.startTLS(options.tls, serverName: proxy.url.host) { _ in
+                // The proxy's certificate is not the target's.
+                run.tls = nil
+                pass(proxy, to: destination, on: connection, in: run, opened)
+            }
+        }
+    }
+
+    private func proxy(for destination: Destination) -> Proxy? {
+        let url = destination.request.url
+        guard let proxy = url.isSecure ? httpsProxy : httpProxy else { return nil }
+        let hosts = [url.host] + destination.addresses.map(\.description)
+        return hosts.contains { exceptions.contains(host: $0, port: url.port) } ? nil : proxy
+    }
+
+    private func connect(
+        to host: HostPort, port: UInt16, known: [NetworkAddress], in run: ProbeRun, then: @escaping (ProbeConnection) -> Void
+    ) {
+        guard known.isEmpty else { return run.connect(to: known, port: port, then: then) }
+        run.resolve(host, .any) { run.connect(to: $0, port: port, then: then) }
+    }
+
+    private func pass(
+        _ proxy: Proxy, to destination: Destination, on connection: ProbeConnection, in run: ProbeRun, _ opened: @escaping Opened
+    ) {
+        var request = destination.request
+        guard proxy.isSOCKS || request.url.isSecure else {
+            if let authorization = proxy.url.basicAuthorization { request.headers["Proxy-Authorization"] = authorization }
+            return opened(connection, HTTP1Codec(request, target: "http://" + request.authority + request.url.requestTarget))
+        }
+        let tunnel = ProxyTunnel(
+            proxy: proxy, host: destination.addresses.first?.description ?? request.url.host, port: request.url.port,
+            headers: options.proxy.connectHeaders)
+        tunnel.open(on: connection, in: run) { negotiate(destination, on: connection, opened) }
+    }
+
+    private func negotiate(_ destination: Destination, on connection: ProbeConnection, _ opened: @escaping Opened) {
+        let request = destination.request
+        func proceed(withHTTP2: Bool) {
+            connection.treatsResetAsEnd = toleratesReset
+            opened(connection, withHTTP2 ? HTTP2Codec(request) : HTTP1Codec(request, target: request.url.requestTarget))
+        }
+        guard request.url.isSecure else { return proceed(withHTTP2: requiresHTTP2) }
+        let offersHTTP2 = options.enablesHTTP2 && request.headers["Upgrade"] == nil
+        let protocols = requiresHTTP2 ? ["h2"] : offersHTTP2 ? ["h2", "http/1.1"] : []
+        connection.startTLS(options.tls, serverName: destination.serverName, alpn: protocols) {
+            proceed(withHTTP2: requiresHTTP2 || $0.alpn == "h2")
+        }
+    }
+}

@@ -1,0 +1,87 @@
+import NIOCore
+
+/// Header fields in their order. Names are compared without regard to case.
+public struct HeaderFields: Sendable {
+    public var fields: [(name: String, value: String)]
+
+    public init(_ fields: [(name: String, value: String)] = []) { self.fields = fields }
+
+    /// The first value of a name. Setting it replaces all.
+    public subscript(name: String) -> String? {
+        get { fields.first { Self.isSame($0.name, name) }?.value }
+        set {
+            fields.removeAll { Self.isSame($0.name, name) }
+            if let newValue { fields.append((name, newValue)) }
+        }
+    }
+
+    public func values(of name: String) -> [String] { fields.filter { Self.isSame($0.name, name) }.map(\.value) }
+
+    /// `X-Api-Key` for `x-API-key`, as Go sends it.
+    public static func canonical(_ name: String) -> String {
+        let words = name.split(separator: "-", omittingEmptySubsequences: false)
+        return words.map { $0.prefix(1).uppercased() + $0.dropFirst().lowercased() }.joined(separator: "-")
+    }
+
+    /// Whether the text may be a method or the name of a header. Source: RFC 9110, §5.6.2.
+    public static func isToken(_ text: String) -> Bool {
+        !text.isEmpty && text.utf8.allSatisfy { $0.isLetter || $0.isDigit || "-_.!#$%&'*+^`|~".utf8.contains($0) }
+    }
+
+    /// Whether the text may be the value of a header.
+    static func isValue(_ text: String) -> Bool { text.utf8.allSatisfy { $0 >= 32 && $0 != 127 || $0 == 9 } }
+
+    private static func isSame(_ one: String, _ other: String) -> Bool {
+        one.utf8.count == other.utf8.count && one.utf8.elementsEqual(other.utf8) { $0 == $1 || $0.isLetter && $0 ^ $1 == 0x20 }
+    }
+}
+
+/// One request, in either version of HTTP.
+public struct HTTPRequest: Sendable {
+    public var url: HTTPURL
+    public var method = "GET"
+    /// The `Host` header.
+    public var authority: String
+    public var headers = HeaderFields()
+    public var body: [UInt8] = []
+
+    public init(_ url: HTTPURL) {
+        self.url = url
+        authority = url.authority
+    }
+
+    /// The name by which the server is asked, in lower case and without a port.
+    public var hostName: String { ((authority == url.authority ? nil : HTTPURL(authority)) ?? url).host.lowercased() }
+
+    /// `headers`, with the length of the body in place of any that the user gave.
+    var framedHeaders: HeaderFields {
+        var framed = headers
+        framed["Host"] = nil
+        framed["Transfer-Encoding"] = nil
+        let hasLength = !body.isEmpty || method == "POST" || method == "PUT" || method == "PATCH"
+        framed["Content-Length"] = hasLength ? String(body.count) : nil
+        return framed
+    }
+}
+
+/// A response up to its body.
+public struct ResponseHead: Sendable {
+    /// Bytes of all heads and trailers of one response.
+    public static let maximumBytes = 256 << 10
+    public static let maximumFields = 2_000
+
+    /// Such as `HTTP/1.1` or `HTTP/2.0`.
+    public let version: String
+    public let status: Int
+    public let headers: HeaderFields
+    /// The length of the body as it is sent, if it is known in advance.
+    public let contentLength: Int?
+}
+
+/// What the bytes of a response turn into. Nothing follows `end` or `failure`.
+enum ResponsePart {
+    case head(ResponseHead)
+    case body(ByteBuffer)
+    case end(trailers: HeaderFields)
+    case failure(HTTPFailure)
+}

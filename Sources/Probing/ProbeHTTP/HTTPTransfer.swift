@@ -1,0 +1,139 @@
+import Glibc
+import NameResolution
+import ProbeOptions
+public import ProbeRuntime
+import Zlib
+
+/// Decides what to read of the final response, and finishes the run.
+public protocol ResponseHandler {
+    /// - Returns: nil to end without reading the body.
+    func body(for head: ResponseHead, of transfer: HTTPTransfer) -> ResponseBody?
+
+    /// Called once, when the body is complete, exceeds its limit or has failed.
+    func finish(_ transfer: HTTPTransfer, head: ResponseHead, failure: HTTPFailure?)
+}
+
+/// One request with its redirects, on the loop of its run. A failure before the final response finishes the run.
+public final class HTTPTransfer {
+    public let run: ProbeRun
+    /// Counts also a last one that is not followed.
+    public private(set) var redirects = 0
+    /// Whether the first host has an address, or needs none.
+    public private(set) var isResolved = false
+    /// Of the final response.
+    public private(set) var head: ResponseHead?
+    public private(set) var body = ResponseBody(limit: 0)
+    public private(set) var trailers = HeaderFields()
+
+    private let client: HTTPClient
+    private let handler: any ResponseHandler
+    private var chain: RedirectChain
+    private var firstAddresses: [NetworkAddress] = []
+    private var connection: ProbeConnection?
+    private var isInflating = false
+    private var hasReceivedAll = false
+
+    public init(_ request: HTTPRequest, client: HTTPClient, run: ProbeRun, handler: any ResponseHandler) {
+        chain = RedirectChain(request)
+        self.client = client
+        self.run = run
+        self.handler = handler
+    }
+
+    /// Of the latest request.
+    public var url: HTTPURL { chain.request.url }
+    /// Whether the final response is a redirect that is not followed.
+    public var endsInRedirect: Bool { head.flatMap(RedirectChain.location) != nil }
+
+    public func start() {
+        guard chain.request.authority.utf8.allSatisfy({ $0 > 32 && $0 != 127 }) else { return run.giveUp("the hostname is not valid") }
+        guard client.looksUpFirstHost else { return send() }
+        run.resolve(url.endpoint, client.preference.map { .preferred($0) } ?? .any) { [self] addresses in
+            firstAddresses = addresses
+            send()
+        }
+    }
+
+    private func send() {
+        isResolved = true
+        let destination = HTTPClient.Destination(
+            request: chain.request, addresses: chain.isAtFirstAddress ? firstAddresses : [],
+            serverName: chain.serverName(configured: client.options.tls.serverName))
+        client.open(destination, in: run) { [self] connection, codec in
+            self.connection = connection
+            run.begin("processing")
+            HTTPExchange.start(codec, on: connection, of: run) { [self] part in
+                // Decompression may have ended the transfer meanwhile.
+                guard self.connection === connection else { return false }
+                receive(part)
+                return self.connection === connection && !hasReceivedAll
+            }
+        }
+    }
+
+    private func receive(_ part: ResponsePart) {
+        switch part {
+        case .head(let head): receive(head)
+        case .body(let bytes):
+            body.append(bytes)
+            advance()
+        case .end(let trailers):
+            self.trailers = trailers
+            hasReceivedAll = true
+            advance()
+        case .failure(let failure): finish(failure)
+        }
+    }
+
+    private func receive(_ head: ResponseHead) {
+        if let location = RedirectChain.location(of: head) {
+            redirects += 1
+            if client.options.followsRedirects, redirects <= RedirectChain.maximumRedirects {
+                close()
+                guard !chain.follow(head, to: location, now: time(nil)) else { return send() }
+                return finish(HTTPFailure(reason: "invalid redirect", "status \(head.status) leads to no valid http or https URL"))
+            }
+        }
+        self.head = head
+        run.begin("transfer")
+        guard let body = handler.body(for: head, of: self) else { return finish(nil) }
+        self.body = body
+    }
+
+    private func advance() {
+        guard !isInflating else { return }
+        if body.exceedsLimit { return finish(nil) }
+        if body.hasBacklog {
+            isInflating = true
+            connection?.pause()
+            run.later(inflate)
+        } else if hasReceivedAll {
+            finish(body.isComplete ? nil : HTTPFailure(reason: "compression", "the compressed body is empty or incomplete"))
+        }
+    }
+
+    private func inflate() {
+        guard connection != nil else { return }
+        do {
+            try body.step()
+        } catch .corrupt(let reason) {
+            return finish(HTTPFailure(reason: "compression", "the body cannot be decompressed: \(reason)"))
+        } catch {
+            return run.giveUp(error.description)
+        }
+        isInflating = false
+        advance()
+        if !isInflating { connection?.resume() }
+    }
+
+    private func finish(_ failure: HTTPFailure?) {
+        close()
+        guard let head else { return run.fail(failure ?? .incomplete) }
+        handler.finish(self, head: head, failure: failure)
+    }
+
+    private func close() {
+        connection?.close()
+        connection = nil
+    }
+}

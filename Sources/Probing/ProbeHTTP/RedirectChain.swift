@@ -1,0 +1,72 @@
+/// Decides what is sent where while redirects are followed.
+///
+/// Any configured header may hold a secret. So a server other than the first one gets only headers that are known to be harmless.
+struct RedirectChain {
+    static let maximumRedirects = 10
+    private static let harmlessHeaders = [
+        "accept", "accept-charset", "accept-encoding", "accept-language", "cache-control", "connection", "content-type", "origin", "pragma",
+        "range", "upgrade", "user-agent",
+    ]
+
+    /// The request to send now.
+    private(set) var request: HTTPRequest
+    /// Whether every redirect so far was relative, so that the first address still applies.
+    private(set) var isAtFirstAddress = true
+    private let first: HTTPRequest
+    private var cookies = CookieJar()
+
+    init(_ request: HTTPRequest) {
+        first = request
+        self.request = request
+    }
+
+    /// nil unless the response is a redirect.
+    static func location(of head: ResponseHead) -> String? {
+        guard [301, 302, 303, 307, 308].contains(head.status), let location = head.headers["Location"], !location.isEmpty else {
+            return nil
+        }
+        return location
+    }
+
+    /// Whether `request` goes to the server that the configuration is meant for. A step up to TLS may change the port.
+    private var isAtFirstServer: Bool {
+        guard !isAtFirstAddress else { return true }
+        let url = request.url
+        return [first.url, HTTPURL(first.url.scheme + "://" + first.authority) ?? first.url].contains { known in
+            known.host.lowercased() == url.host.lowercased() && (url.isSecure == known.isSecure ? url.port == known.port : url.isSecure)
+        }
+    }
+
+    /// The name for the TLS handshake of `request`.
+    func serverName(configured: String?) -> String {
+        request.url.authority == first.url.authority ? configured ?? first.hostName : request.hostName
+    }
+
+    /// - Parameter now: Unix seconds.
+    /// - Returns: false when the location is no valid URL.
+    mutating func follow(_ head: ResponseHead, to location: String, now: Int) -> Bool {
+        let former = request
+        guard let url = former.url.resolving(location) else { return false }
+        for cookie in head.headers.values(of: "Set-Cookie").suffix(CookieJar.maximumCount) where HeaderFields.isValue(cookie) {
+            cookies.store(cookie, from: former.url, host: former.hostName, now: now)
+        }
+        request.url = url
+        if HTTPURL.namesHost(location) {
+            request.authority = url.authority
+            isAtFirstAddress = false
+        }
+        if head.status < 307 {
+            request.body = []
+            if request.method != "HEAD" { request.method = "GET" }
+        }
+        var headers = first.headers
+        if !isAtFirstServer { headers.fields.removeAll { !Self.harmlessHeaders.contains($0.name.lowercased()) } }
+        headers["Cookie"] = cookies.header(for: url, host: request.hostName, configured: headers["Cookie"])
+        if headers["Referer"] == nil, url.isSecure || !former.url.isSecure {
+            // A path or a query may hold a token.
+            headers["Referer"] = former.url.origin + (former.url.origin == url.origin ? former.url.requestTarget : "/")
+        }
+        request.headers = headers
+        return true
+    }
+}

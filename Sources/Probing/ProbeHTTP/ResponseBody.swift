@@ -1,0 +1,58 @@
+import NIOCore
+public import Zlib
+
+/// Decompresses and counts a body, and keeps it if somebody wants to look at it.
+public struct ResponseBody {
+    /// The bytes that one step decompresses, so that other probes get their turn.
+    static let stepBytes = 64 << 10
+
+    /// After decompression; at most the limit.
+    public private(set) var length = 0
+    /// nil when it is not wanted, or does not fit into the memory budget.
+    public private(set) var content: Content?
+    public private(set) var exceedsLimit = false
+    /// Whether `step` has work to do.
+    private(set) var hasBacklog = false
+    private let limit: Int
+    private let compression: Inflater.Format?
+    private var inflater: Inflater?
+    private var compressed: ArraySlice<UInt8> = []
+
+    /// Bytes that count against the budget for as long as any copy of this value lives.
+    public struct Content: Sendable {
+        public fileprivate(set) var bytes: [UInt8] = []
+        fileprivate let reservation: MemoryBudget.Reservation
+    }
+
+    /// - Parameter budget: nil when the body is only counted.
+    public init(limit: Int, compression: Inflater.Format? = nil, keptIn budget: MemoryBudget? = nil) {
+        self.limit = limit
+        self.compression = compression
+        content = budget.map { Content(reservation: MemoryBudget.Reservation(of: $0)) }
+    }
+
+    /// Whether the body may end here.
+    var isComplete: Bool { compression == nil || inflater?.isComplete == true }
+
+    mutating func append(_ bytes: ByteBuffer) {
+        guard compression != nil else { return accept(bytes.readableBytesView) }
+        compressed += bytes.readableBytesView
+        hasBacklog = true
+    }
+
+    mutating func step() throws(ZlibError) {
+        if inflater == nil, let compression { inflater = try Inflater(compression) }
+        let bytes = try inflater?.inflate(&compressed, maximumCount: Self.stepBytes) ?? []
+        accept(bytes)
+        hasBacklog = bytes.count == Self.stepBytes
+        if !hasBacklog { compressed = [] }
+    }
+
+    /// Counting goes on without memory, because an endless body must fail whatever other probes do.
+    private mutating func accept(_ bytes: some Collection<UInt8>) {
+        if bytes.count > limit - length { exceedsLimit = true }
+        length += min(bytes.count, limit - length)
+        if exceedsLimit || content?.reservation.grow(to: length) == false { content = nil }
+        content?.bytes += bytes
+    }
+}

@@ -1,0 +1,38 @@
+import ClusterHealth
+import ProbeHTTP
+import ProbeOptions
+
+/// The status, version and transport that a response must have.
+struct HTTPHeadRules: Sendable {
+    private let statuses: [Int]
+    private let versions: [String]
+    private let forbidsTLS: Bool
+    private let requiresTLS: Bool
+
+    init(_ options: OptionSection) throws(OptionError) {
+        statuses = try options.integers("valid_status_codes")
+        versions = try options.strings("valid_http_versions")
+        if versions.contains("HTTP/2"), !versions.contains("HTTP/2.0") {
+            options.warn("valid_http_versions", "has HTTP/2, which no response matches, as in blackbox_exporter; write HTTP/2.0")
+        }
+        forbidsTLS = try options.bool("fail_if_ssl") ?? false
+        requiresTLS = try options.bool("fail_if_not_ssl") ?? false
+    }
+
+    func statusFailure(_ head: ResponseHead, of transfer: HTTPTransfer) -> HTTPFailure? {
+        if statuses.isEmpty ? (200..<300).contains(head.status) : statuses.contains(head.status) { return nil }
+        let expected = statuses.isEmpty ? "2xx" : statuses.map(String.init).joined(separator: ", ")
+        let followed = transfer.redirects - (transfer.endsInRedirect ? 1 : 0)
+        let path = followed == 0 ? "" : " from \(transfer.url.origin) after \(followed) redirect\(followed == 1 ? "" : "s")"
+        return HTTPFailure(TargetProblem(status: UInt16(head.status)), "status \(head.status)\(path); expected: \(expected)")
+    }
+
+    func transportFailure(_ head: ResponseHead, isSecure: Bool) -> HTTPFailure? {
+        guard versions.isEmpty || versions.contains(head.version) else {
+            return HTTPFailure(reason: "HTTP version", "the response is \(head.version); expected: \(versions.joined(separator: ", "))")
+        }
+        if isSecure, forbidsTLS { return HTTPFailure(reason: "TLS used", "the response came over TLS, and fail_if_ssl is set") }
+        if !isSecure, requiresTLS { return HTTPFailure(reason: "no TLS", "the response came without TLS, and fail_if_not_ssl is set") }
+        return nil
+    }
+}

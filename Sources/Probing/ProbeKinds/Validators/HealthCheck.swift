@@ -1,0 +1,70 @@
+import ProbeHTTP
+import SwiftProtobuf
+
+/// The messages of `grpc.health.v1.Health/Check`.
+///
+/// Each has one field, number 1: a string in the request and an enum in the response. So protobuf's wrapper types encode them.
+enum HealthCheck {
+    /// A response has 7 bytes.
+    static let maximumBytes = 16 << 10
+    /// By their numbers.
+    static let statuses = ["UNKNOWN", "SERVING", "NOT_SERVING", "SERVICE_UNKNOWN"]
+
+    /// The status of a call.
+    enum Code: Int {
+        case ok, cancelled, unknown, invalidArgument, deadlineExceeded, notFound, alreadyExists, permissionDenied, resourceExhausted
+        case failedPrecondition, aborted, outOfRange, unimplemented, `internal`, unavailable, dataLoss, unauthenticated
+
+        /// Such as `NOT_FOUND`.
+        var name: String { "\(self)".map { $0.isUppercase ? "_\($0)" : $0.uppercased() }.joined() }
+
+        init(httpStatus: Int) {
+            switch httpStatus {
+            case 400: self = .internal
+            case 401: self = .unauthenticated
+            case 403: self = .permissionDenied
+            case 404: self = .unimplemented
+            case 429, 502, 503, 504: self = .unavailable
+            default: self = .unknown
+            }
+        }
+    }
+
+    struct CallError: Error {
+        let code: Code
+        let detail: String
+    }
+
+    static func request(service: String) throws -> [UInt8] {
+        let message: [UInt8] = try Google_Protobuf_StringValue(service).serializedBytes()
+        return prefix(count: message.count) + message
+    }
+
+    static func isGRPC(_ head: ResponseHead) -> Bool { head.headers["content-type"]?.hasPrefix("application/grpc") == true }
+
+    /// The name of the serving status. An error leaves out `grpc-message`, which may repeat a token in any encoding.
+    ///
+    /// - Parameter body: nil when it is too large.
+    static func status(head: ResponseHead, body: [UInt8]?, trailers: HeaderFields) throws(CallError) -> String {
+        guard isGRPC(head) else { throw CallError(code: Code(httpStatus: head.status), detail: "HTTP status \(head.status) without gRPC") }
+        guard let body else { throw CallError(code: .resourceExhausted, detail: "the response has more than \(maximumBytes) bytes") }
+        guard let written = trailers["grpc-status"] else { throw CallError(code: .internal, detail: "the response has no grpc-status") }
+        switch Int(written).flatMap(Code.init(rawValue:)) ?? .unknown {
+        case .ok: break
+        case .notFound: throw CallError(code: .notFound, detail: "the server does not know the service")
+        case .unimplemented: throw CallError(code: .unimplemented, detail: "the server has no health service")
+        case let code: throw CallError(code: code, detail: "the server rejects the health check")
+        }
+        let invalid = CallError(code: .internal, detail: "the response is not one health check message")
+        guard body.starts(with: prefix(count: body.count - 5)) else { throw invalid }
+        do {
+            let number = Int(try Google_Protobuf_Int32Value(serializedBytes: Array(body.dropFirst(5))).value)
+            return statuses.indices.contains(number) ? statuses[number] : String(number)
+        } catch {
+            throw invalid
+        }
+    }
+
+    /// No compression, and the length.
+    private static func prefix(count: Int) -> [UInt8] { [0] + [24, 16, 8, 0].map { UInt8(truncatingIfNeeded: count >> $0) } }
+}
