@@ -7,6 +7,8 @@ import WireFormat
 /// Wishes to change the roster that have not gone into a round yet, in the order in which they came.
 struct RosterWishes: Equatable, Sendable {
     private var waiting: [Wish] = []
+    /// The last round went to a wish, so that verdicts come first in the next one.
+    var hadTurn = false
 
     struct Wish: Equatable, Sendable {
         let ticket: UInt64
@@ -61,23 +63,38 @@ extension Replica {
 
     /// The part of the next round about watched servers, and the wish that it fulfils; nil when there is none.
     mutating func planRoster(at time: ClusterTime) -> (part: RosterRound, wish: RosterWishes.Wish?)? {
+        let verdictsFirst = wishes.hadTurn
+        wishes.hadTurn = false
+        if verdictsFirst, let verdicts = planVerdicts() { return (verdicts, nil) }
         while let wish = wishes.first {
             switch change(for: wish.command, at: time) {
             case .success(let change?):
-                var round = RosterRound(change: change)
-                round.requiredLevel = wish.command.requiredLevel
-                return (round, wish)
+                wishes.hadTurn = true
+                return (round(with: change, level: wish.command.requiredLevel), wish)
             case .success(nil): effects.append(.answerRequest(ticket: wish.ticket, .unchanged))
             case .failure(let refusal): effects.append(.answerRequest(ticket: wish.ticket, .rosterRefused(refusal)))
             }
             wishes.removeFirst()
         }
-        let (instant, voters, roster) = (now, view.membership?.voters ?? [], view.roster)
-        return rosterPlanner?.plan(roster, voters: voters, at: instant).map { ($0, nil) }
+        if !verdictsFirst, let verdicts = planVerdicts() { return (verdicts, nil) }
+        return sourcePlanner?.plan(view.roster, at: now, wallTime: moment.wall).map { (round(with: $0, level: FeatureLevel.modules), nil) }
     }
 
-    private func change(for command: RosterCommand, at time: ClusterTime) -> Result<RosterChange?, RosterRefusal> {
-        if let old = view.member(below: command.requiredLevel) { return .failure(.memberTooOld(old)) }
+    private mutating func planVerdicts() -> RosterRound? {
+        let (instant, voters, roster) = (now, view.membership?.voters ?? [], view.roster)
+        return rosterPlanner?.plan(roster, voters: voters, at: instant)
+    }
+
+    private func round(with change: RosterChange, level: UInt32) -> RosterRound {
+        var round = RosterRound(change: change)
+        round.requiredLevel = max(level, view.roster.requiredLevel)
+        return round
+    }
+
+    private mutating func change(for command: RosterCommand, at time: ClusterTime) -> Result<RosterChange?, RosterRefusal> {
+        let (view, instant) = (view, now)
+        if let refusal = view.levelRefusal(of: command) { return .failure(refusal) }
+        if case .poll(let report) = command, sourcePlanner?.admits(report, view: view, at: instant) != true { return .success(nil) }
         return Result { () throws(RosterRefusal) in
             try view.roster.change(for: command, members: raft.membership, at: time, wallTime: moment.wall)
         }

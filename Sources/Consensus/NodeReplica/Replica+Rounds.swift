@@ -24,6 +24,7 @@ extension Replica {
     private mutating func startLeading() {
         planner = RoundPlanner(configuration: configuration.rounds, settings: configuration.verdict, leadingSince: now)
         rosterPlanner = RosterPlanner(timing: configuration.roster, leadingSince: now, lastView: lastView?.at)
+        sourcePlanner = SourcePlanner(leadingSince: now)
         roundInFlight = nil
         digests.forgetOthers()
         if let sample { planner?.note(sample, of: id) }
@@ -33,6 +34,7 @@ extension Replica {
     private mutating func stopLeading() {
         planner = nil
         rosterPlanner = nil
+        sourcePlanner = nil
         roundInFlight = nil
         heartbeats.reset()
         proofs.leadershipLost()

@@ -9,7 +9,7 @@ public struct RaftConfiguration: Equatable, Sendable {
     /// Upper bounds of everything that could grow.
     public struct Limits: Equatable, Sendable {
         /// Bytes of one command.
-        public var entryBytes = 4 << 20
+        public var entryBytes = 15 << 20
         /// Bytes of entries in one append; a single larger entry still travels alone.
         public var appendBytes = 1 << 20
         /// Entries in one append.

@@ -85,6 +85,7 @@ func wireSample(_ sample: HealthSample) -> WireHealthSample {
         wire.raft.appliedIndex = raft.appliedIndex
     }
     wire.featureLevel = sample.featureLevel
+    if let digest = sample.modulesDigest { wire.modulesDigest = digest }
     return wire
 }
 
@@ -99,6 +100,7 @@ func readSample(_ wire: WireHealthSample, _ field: String) throws(WireFormatErro
         degradedReasons: wire.degradedReasons,
         resources: try readResources(wire.resources, field + ".resources"),
         raft: wire.hasRaft ? readCounters(wire.raft) : nil, featureLevel: wire.featureLevel)
+    if wire.hasModulesDigest { sample.modulesDigest = wire.modulesDigest }
     sample.extra = extra(of: wire)
     return sample
 }

@@ -6,11 +6,12 @@ import RaftCore
 
 func wireRosterRound(_ round: RosterRound) -> WireRosterRound {
     var wire = WireRosterRound()
-    if let change = round.change { wire.change = wireRosterChange(change) }
+    if let change = round.change { wire.change = wireRosterChange(change, level: round.requiredLevel) }
     if let isBlind = round.isBlind { wire.blind = isBlind }
     wire.fit = UInt32(round.fit)
     wire.targets = round.verdicts.map(\.target.rawValue)
     wire.problems = round.verdicts.map { wireProblem($0.problem) }
+    if let reasons = wireReasons(round.verdicts.lazy.map(\.problem)) { wire.reasons = reasons }
     wire.places = .init(round.verdicts.map(\.places))
     wire.dataLost = round.dataLost.map(\.rawValue)
     wire.dataRegained = round.dataRegained.map(\.rawValue)
@@ -27,9 +28,9 @@ func readRosterRound(_ wire: WireRosterRound) throws(WireFormatError) -> RosterR
         change: wire.hasChange ? try readRosterChange(wire.change, field + ".change") : nil, isBlind: wire.hasBlind ? wire.blind : nil,
         fit: fit)
     round.verdicts.reserveCapacity(wire.targets.count)
+    let problems = try readProblems(wire.problems, wire.reasons, field + ".problems")
     for (position, places) in wire.places.enumerated() {
-        let problem = try readProblem(wire.problems[position], field + ".problems")
-        round.verdicts.append(TargetVerdict(target: TargetID(wire.targets[position]), problem: problem, places: places))
+        round.verdicts.append(TargetVerdict(target: TargetID(wire.targets[position]), problem: problems[position], places: places))
     }
     try checkTargets(wire.dataLost, field + ".data_lost", pairedWith: [])
     try checkTargets(wire.dataRegained, field + ".data_regained", pairedWith: [])
@@ -48,7 +49,7 @@ private func readLevel(_ level: UInt32, _ field: String) throws(WireFormatError)
     return max(level, FeatureLevel.watchedServers)
 }
 
-private func wireRosterChange(_ change: RosterChange) -> WireRosterChange {
+private func wireRosterChange(_ change: RosterChange, level: UInt32) -> WireRosterChange {
     var wire = WireRosterChange()
     wire.removed = change.removed.map(\.rawValue)
     wire.relabelled = change.relabelled.map { item in
@@ -57,7 +58,12 @@ private func wireRosterChange(_ change: RosterChange) -> WireRosterChange {
         wire.labels = wireLabels(item.labels)
         return wire
     }
-    wire.added = change.added.map(wireTarget)
+    if level >= FeatureLevel.modules { wire.addedTable = wireTable(change.added) } else { wire.added = change.added.map(wireTarget) }
+    wire.updated = change.updated.map(\.id.rawValue)
+    if !change.updated.isEmpty { wire.updatedTable = wireTable(change.updated.map(\.target)) }
+    wire.listings = change.listings.map { wireListing($0.listing, of: $0.target) }
+    if let source = change.source { wire.source = wireSource(source) }
+    if let name = change.droppedSource { wire.droppedSource = name }
     if let list = change.list { wire.list = wireMark(list) }
     if let file = change.file { wire.file = wireFile(file.node, file.digest) }
     wire.maintained = change.maintained.map(wireMaintained)
@@ -67,14 +73,19 @@ private func wireRosterChange(_ change: RosterChange) -> WireRosterChange {
 private func readRosterChange(_ wire: WireRosterChange, _ field: String) throws(WireFormatError) -> RosterChange {
     try checkTargets(wire.removed, field + ".removed", pairedWith: [])
     try checkTargets(wire.relabelled.map(\.target), field + ".relabelled", pairedWith: [])
-    try checkedCount(wire.added.count, field + ".added", limit: TargetList.maximumTargets)
+    try checkTargets(wire.updated, field + ".updated", pairedWith: [wire.updatedTable.names.count])
     var change = RosterChange()
     change.removed = wire.removed.map(TargetID.init)
     for item in wire.relabelled {
         let labels = try readLabels(item.labels, field + ".relabelled.labels")
         change.relabelled.append(RosterChange.Relabelled(target: TargetID(item.target), labels: labels))
     }
-    for target in wire.added { change.added.append(try readTarget(target, field + ".added")) }
+    change.added = try readTargets(wire.added, or: wire.addedTable, field + ".added")
+    let updated = try readTable(wire.updatedTable, field + ".updated_table")
+    change.updated = zip(wire.updated, updated).map { RosterChange.Updated(id: TargetID($0), target: $1) }
+    change.listings = try readListings(wire.listings, field + ".listings")
+    if wire.hasSource { change.source = try readSource(wire.source, field + ".source") }
+    if wire.hasDroppedSource { change.droppedSource = try checkedName(wire.droppedSource, field + ".dropped_source") }
     change.list = wire.hasList ? try readMark(wire.list, field + ".list") : nil
     change.file = wire.hasFile ? RosterChange.File(node: NodeID(wire.file.node), digest: wire.file.digest) : nil
     change.maintained = try readMaintained(wire.maintained, field + ".maintained")
@@ -127,7 +138,14 @@ private func readMaintained(
 func wireRoster(_ roster: Roster) -> WireRoster {
     var wire = WireRoster()
     wire.ids = roster.rows.map(\.id.rawValue)
-    wire.targets = roster.targets.map(wireTarget)
+    if roster.requiredLevel >= FeatureLevel.modules {
+        wire.table = wireTable(roster.targets)
+    } else {
+        wire.targets = roster.targets.map(wireTarget)
+    }
+    if let reasons = wireReasons(roster.rows.lazy.map(\.problem)) { wire.reasons = reasons }
+    wire.sources = roster.sources.map(wireSource)
+    wire.listings = roster.rows.filter(\.isImported).map { wireListing($0.listing, of: $0.id) }
     wire.states = .init(roster.rows.map { row in row.isUp.map { $0 ? 1 : 2 } ?? 0 })
     wire.problems = roster.rows.map { wireProblem($0.problem) }
     wire.sinceMilliseconds = roster.rows.map(\.since.milliseconds)
@@ -156,12 +174,15 @@ func readRoster(_ wire: WireRoster, _ field: String) throws(WireFormatError) -> 
     let offsets = wire.incidentOffsetsMilliseconds.isEmpty ? wire.ids.map { _ in 0 } : wire.incidentOffsetsMilliseconds
     try checkTargets(wire.withoutData, field + ".without_data", pairedWith: [])
     let withoutData = wire.withoutData.map(TargetID.init)
+    let targets = try readTargets(wire.targets, or: wire.table, field + ".targets")
+    let listings = try readListings(wire.listings, field + ".listings")
     try checkTargets(
         wire.ids, field + ".ids",
         pairedWith: [
-            wire.targets.count, wire.states.count, wire.problems.count, wire.sinceMilliseconds.count, wire.sinceWallMilliseconds.count,
+            targets.count, wire.states.count, wire.problems.count, wire.sinceMilliseconds.count, wire.sinceWallMilliseconds.count,
             wire.timesUp.count, wire.timesDown.count, wire.changeWeights.count, wire.changedMilliseconds.count, offsets.count,
         ])
+    let problems = try readProblems(wire.problems, wire.reasons, field + ".problems")
     var rows: [TargetRow] = []
     rows.reserveCapacity(wire.ids.count)
     for (position, state) in wire.states.enumerated() {
@@ -169,17 +190,15 @@ func readRoster(_ wire: WireRoster, _ field: String) throws(WireFormatError) -> 
         rows.append(
             TargetRow(
                 id: TargetID(wire.ids[position]), isUp: state == 0 ? nil : state == 1,
-                problem: try readProblem(wire.problems[position], field + ".problems"),
+                problem: problems[position],
                 since: try checkedTime(wire.sinceMilliseconds[position], field + ".since_milliseconds"),
                 sinceWall: WallTime(milliseconds: wire.sinceWallMilliseconds[position]), timesUp: wire.timesUp[position],
                 timesDown: wire.timesDown[position], changeWeight: wire.changeWeights[position],
                 changedAt: try checkedTime(wire.changedMilliseconds[position], field + ".changed_milliseconds"),
                 incident: WallTime(milliseconds: wire.sinceWallMilliseconds[position] &- offsets[position]),
-                hasNoData: withoutData.position(of: TargetID(wire.ids[position])) != nil))
+                hasNoData: withoutData.position(of: TargetID(wire.ids[position])) != nil,
+                listing: listings.position(of: TargetID(wire.ids[position]), by: \.target).map { listings[$0].listing } ?? TargetListing()))
     }
-    var targets: [Target] = []
-    targets.reserveCapacity(wire.targets.count)
-    for target in wire.targets { targets.append(try readTarget(target, field + ".targets")) }
     var files = try AscendingMembers<UInt64>(field + ".files", count: wire.files.count)
     for file in wire.files { try files.append(NodeID(file.node), file.digest) }
     try checkedCount(wire.events.count, field + ".events", limit: Roster.maximumEvents)
@@ -188,7 +207,7 @@ func readRoster(_ wire: WireRoster, _ field: String) throws(WireFormatError) -> 
     let roster = Roster(
         rows: rows, targets: targets, lastID: TargetID(wire.lastID), list: wire.hasList ? try readMark(wire.list, field + ".list") : nil,
         files: files.map, maintained: try readMaintained(wire.maintained, field + ".maintained"), isBlind: wire.blind, events: events,
-        revision: wire.revision, chain: wire.chain, requiredLevel: level)
+        revision: wire.revision, chain: wire.chain, requiredLevel: level, sources: try readSources(wire.sources, field + ".sources"))
     guard let roster else { throw .outOfRange(field: field + ".last_id", value: UInt64(wire.lastID)) }
     return roster
 }
@@ -200,6 +219,7 @@ private func wireEvent(_ event: RosterEvent) -> WireRoster.Event {
     wire.names = event.names
     wire.labels = wireLabels(event.labels)
     wire.problem = wireProblem(event.problem)
+    wire.reason = event.problem?.reason ?? ""
     wire.clusterTimeMilliseconds = event.clusterTime.milliseconds
     wire.wallTimeMilliseconds = event.wallTime.milliseconds
     return wire
@@ -210,7 +230,8 @@ private func readEvent(_ wire: WireRoster.Event, _ field: String) throws(WireFor
     for name in wire.names { _ = try checkedName(name, field + ".names", limit: WireLimits.textBytes) }
     return RosterEvent(
         kind: try checkedCase(wire.kind, field + ".kind"), count: wire.count, names: wire.names,
-        labels: try readLabels(wire.labels, field + ".labels"), problem: try readProblem(wire.problem, field + ".problem"),
+        labels: try readLabels(wire.labels, field + ".labels"),
+        problem: try readProblem(wire.problem, reason: wire.reason, field + ".problem"),
         clusterTime: try checkedTime(wire.clusterTimeMilliseconds, field + ".cluster_time_milliseconds"),
         wallTime: WallTime(milliseconds: wire.wallTimeMilliseconds))
 }

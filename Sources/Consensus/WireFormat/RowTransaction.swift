@@ -1,3 +1,4 @@
+import ClusterHealth
 public import RaftCore
 import SwiftProtobuf
 
@@ -35,7 +36,9 @@ extension StateRow {
             if let snapshot = write.snapshot { try store(snapshot, in: &table) }
             try replaceLog(with: write.entries, in: &table)
         }
-        if format == StateRow.currentFormat, writes.contains(where: \.isAboutWatchedServers) { format = StateRow.formatWithWatchedServers }
+        if (StateRow.currentFormat..<StateRow.latestFormat).contains(format) {
+            format = writes.reduce(format) { max($0, $1.requiredFormat) }
+        }
         guard end.term <= hardState.term else {
             throw ImpossibleWrite(description: "entry \(end.index) has term \(end.term), above the stored term \(hardState.term)")
         }
@@ -126,14 +129,16 @@ extension StateRow {
 }
 
 extension StorageWrite {
-    /// Whether an entry or the snapshot has a part about watched servers. Unreadable bytes do not count: they are refused when applied.
-    ///
-    /// Decoding everything costs little. Once one write is about watched servers, no later one is decoded, and until then all are small.
-    fileprivate var isAboutWatchedServers: Bool {
-        if let snapshot, let view = try? WireViewSnapshot(serializedBytes: snapshot.snapshot.bytes), view.hasRoster { return true }
-        return entries.contains { entry in
-            guard case .command(let bytes) = entry.content, let command = try? WireCommand(serializedBytes: bytes) else { return false }
-            return command.healthRound.hasRoster
+    /// The least format whose readers understand the entries and the snapshot. Unreadable bytes do not count: they are refused when applied.
+    fileprivate var requiredFormat: UInt32 {
+        var levels: [UInt32] = entries.compactMap { entry in
+            guard case .command(let bytes) = entry.content, let command = try? WireCommandLevel(serializedBytes: bytes) else { return nil }
+            return command.healthRound.hasRoster ? command.healthRound.roster.requiredLevel : nil
         }
+        if let snapshot, let view = try? WireSnapshotLevel(serializedBytes: snapshot.snapshot.bytes), view.hasRoster {
+            levels.append(view.roster.requiredLevel)
+        }
+        guard let level = levels.max() else { return StateRow.currentFormat }
+        return level >= FeatureLevel.modules ? StateRow.formatWithModules : StateRow.formatWithWatchedServers
     }
 }

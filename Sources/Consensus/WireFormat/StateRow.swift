@@ -27,8 +27,11 @@ public struct StateRow: Equatable, Sendable {
     /// view, so they must not open the store.
     public static let formatWithWatchedServers: UInt32 = 3
 
+    /// The same, once an entry or the snapshot needs `FeatureLevel.modules`.
+    public static let formatWithModules: UInt32 = 4
+
     /// The latest version that this program reads.
-    public static let latestFormat = formatWithWatchedServers
+    public static let latestFormat = formatWithModules
 
     /// The last layout without snapshots; read, and turned into the current one when the store is opened.
     public static let formatWithoutSnapshots: UInt32 = 1

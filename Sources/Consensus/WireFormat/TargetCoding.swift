@@ -13,7 +13,7 @@ func wireTarget(_ target: Target) -> WireTarget {
     return wire
 }
 
-func readTarget(_ wire: WireTarget, _ field: String) throws(WireFormatError) -> Target {
+private func readTarget(_ wire: WireTarget, _ field: String) throws(WireFormatError) -> Target {
     Target(
         name: try checkedName(wire.name, field + ".name", limit: WireLimits.textBytes),
         address: try checkedName(wire.address, field + ".address", limit: WireLimits.textBytes),
@@ -43,16 +43,16 @@ func readLabels(_ wire: [WireTarget.Label], _ field: String) throws(WireFormatEr
 
 func wireProblem(_ problem: TargetProblem?) -> UInt32 { problem?.code ?? 0 }
 
-func readProblem(_ code: UInt32, _ field: String) throws(WireFormatError) -> TargetProblem? {
+func readProblem(_ code: UInt32, reason: String, _ field: String) throws(WireFormatError) -> TargetProblem? {
     if code == 0 { return nil }
-    guard let problem = TargetProblem(code: code) else { throw .outOfRange(field: field, value: UInt64(code)) }
+    guard let problem = TargetProblem(code: code, reason: reason) else { throw .outOfRange(field: field, value: UInt64(code)) }
     return problem
 }
 
 /// Checks that numbers of targets ascend, and that each of some lists has one item for each of them.
 func checkTargets(_ targets: [UInt32], _ field: String, pairedWith counts: [Int]) throws(WireFormatError) {
     try checkedCount(targets.count, field, limit: TargetList.maximumTargets)
-    for count in counts where count != targets.count { throw .unpaired(field: field, count: count, expected: targets.count) }
+    try checkPaired(counts, with: targets.count, field)
     for position in targets.indices.dropFirst() where targets[position - 1] >= targets[position] {
         throw .notAscending(field: field, position: position)
     }
@@ -69,20 +69,25 @@ func wireTargetReport(_ report: TargetReport) -> WireTargetReport {
     wire.targets = report.exceptions.map(\.target.rawValue)
     wire.stages = .init(report.exceptions.map(\.stage.rawValue))
     wire.problems = report.exceptions.map { wireProblem($0.problem) }
+    if let reasons = wireReasons(report.exceptions.lazy.map { Optional($0.problem) }) { wire.reasons = reasons }
+    wire.slow = report.exceptions.filter(\.isSlow).map(\.target.rawValue)
     wire.silenceTenths = report.exceptions.map(\.silenceTenths)
     return wire
 }
 
 func readTargetReport(_ wire: WireTargetReport, _ field: String) throws(WireFormatError) -> TargetReport {
     try checkTargets(wire.targets, field + ".targets", pairedWith: [wire.stages.count, wire.problems.count, wire.silenceTenths.count])
+    try checkTargets(wire.slow, field + ".slow", pairedWith: [])
+    let problems = try readProblems(wire.problems, wire.reasons, field + ".problems")
     var exceptions: [TargetException] = []
     exceptions.reserveCapacity(wire.targets.count)
     for (position, raw) in wire.stages.enumerated() {
         guard let stage = TargetException.Stage(rawValue: raw) else { throw .outOfRange(field: field + ".stages", value: UInt64(raw)) }
-        let problem = try readProblem(wire.problems[position], field + ".problems") ?? .silent
+        let problem = problems[position] ?? .silent
         exceptions.append(
             TargetException(
                 target: TargetID(wire.targets[position]), stage: stage, problem: problem, silenceTenths: wire.silenceTenths[position]))
+        exceptions[position].isSlow = wire.slow.position(of: wire.targets[position]) != nil
     }
     return TargetReport(
         observer: NodeID(wire.observer), isFit: wire.fit, knownThrough: TargetID(wire.knownThrough), exceptions: exceptions,
@@ -101,6 +106,8 @@ func wireRosterCommand(_ command: RosterCommand) -> WireRosterCommand {
     case .apply(let list, let node):
         wire.apply.node = node
         wire.apply.list = wireList(list)
+    case .poll(let report): wire.poll = wireSourceReport(report)
+    case .dropSource(let name): wire.dropSource = name
     case .maintain(let targets, let maintenance):
         wire.maintain.targets = targets
         if let maintenance { wire.maintain.maintenance = wireMaintenance(maintenance) }
@@ -125,20 +132,35 @@ func readRosterCommand(_ wire: WireRosterCommand) throws(WireFormatError) -> Ros
             targets.append(try checkedName(name, field + ".maintain.targets", limit: WireLimits.textBytes))
         }
         return .maintain(targets, maintenance)
+    case .poll(let report): return .poll(try readSourceReport(report, field + ".poll"))
+    case .dropSource(let name): return .dropSource(name)
     case nil: throw .unknownKind(what: field)
     }
 }
 
-private func wireList(_ list: TargetList) -> WireTargetList {
+func wireList(_ list: TargetList) -> WireTargetList {
     var wire = WireTargetList()
-    wire.targets = list.targets.map(wireTarget)
+    if list.requiredLevel >= FeatureLevel.modules {
+        wire.table = wireTable(list.targets)
+    } else {
+        wire.targets = list.targets.map(wireTarget)
+    }
     return wire
 }
 
-private func readList(_ wire: WireTargetList, _ field: String) throws(WireFormatError) -> TargetList {
-    try checkedCount(wire.targets.count, field, limit: TargetList.maximumTargets)
-    var targets: [Target] = []
-    targets.reserveCapacity(wire.targets.count)
-    for target in wire.targets { targets.append(try readTarget(target, field)) }
+func readList(_ wire: WireTargetList, _ field: String) throws(WireFormatError) -> TargetList {
+    let targets = try readTargets(wire.targets, or: wire.table, field)
+    // A small table can repeat a long text many times.
+    try checkedCount(targets.reduce(0) { $0 + $1.size }, field + " bytes", limit: TargetList.maximumBytes)
     return TargetList(targets)
+}
+
+/// Targets in the encoding of either level.
+func readTargets(_ wire: [WireTarget], or table: WireTargetTable, _ field: String) throws(WireFormatError) -> [Target] {
+    guard !wire.isEmpty else { return try readTable(table, field) }
+    try checkedCount(wire.count, field, limit: TargetList.maximumTargets)
+    var targets: [Target] = []
+    targets.reserveCapacity(wire.count)
+    for target in wire { targets.append(try readTarget(target, field)) }
+    return targets
 }

@@ -3,7 +3,7 @@ public enum WireLimits {
     /// Bytes of one frame between members.
     public static let frameBytes = 16 << 20
     /// Bytes of one entry's command, and of one stored row's content.
-    public static let commandBytes = 8 << 20
+    public static let commandBytes = 15 << 20
     /// Bytes of one snapshot.
     public static let snapshotBytes = 1 << 30
     /// Entries in one append.

@@ -8,15 +8,20 @@ public enum FeatureLevel {
     /// Rounds may be about watched servers.
     public static let watchedServers: UInt32 = 1
 
-    /// The level of this program. Earlier ones tell 0.
-    public static let own = watchedServers
+    /// Targets may have modules, timing and sources, problems may have open reasons, and lists may be larger.
+    public static let modules: UInt32 = 2
+
+    /// The level of this program. Those before the first level tell 0.
+    public static let own = modules
 }
 
 extension RosterCommand {
     /// The least `FeatureLevel` that understands the command and the change that it makes.
     public var requiredLevel: UInt32 {
         switch self {
-        case .file, .apply, .maintain: FeatureLevel.watchedServers
+        case .file(let list, _, _), .apply(let list, _): list.requiredLevel
+        case .maintain: FeatureLevel.watchedServers
+        case .poll, .dropSource: FeatureLevel.modules
         }
     }
 }
@@ -29,5 +34,12 @@ extension ClusterHealthView {
     public func member(below level: UInt32) -> String? {
         guard level > roster.requiredLevel else { return nil }
         return rows.values.first { ($0.sample?.featureLevel ?? level) < level }?.name
+    }
+
+    /// The refusal of a command that some member's program would not understand; nil when all would.
+    public func levelRefusal(of command: RosterCommand) -> RosterRefusal? {
+        member(below: command.requiredLevel).map {
+            command.requiredLevel == FeatureLevel.watchedServers ? .memberTooOld($0) : .memberLacksModules($0)
+        }
     }
 }

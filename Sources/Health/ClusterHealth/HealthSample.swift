@@ -14,6 +14,8 @@ public struct HealthSample: Equatable, Sendable {
     public var raft: RaftCounters?
     /// The member's `FeatureLevel`.
     public var featureLevel: UInt32
+    /// A checksum of the member's probe modules, without secrets; nil when it has no module file.
+    public var modulesDigest: UInt64?
     /// Fields of a later version, encoded: they are kept as they came, here and in each part.
     public var extra: [UInt8] = []
 

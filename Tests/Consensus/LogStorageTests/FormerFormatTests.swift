@@ -80,6 +80,7 @@ import Zlib
             try targets() == [
                 cache, "db 127.83.0.2:1 rack=r1 refused -", "web http://127.83.0.1:1/ rack=r1 up move", "late 127.83.0.1:1 rack=r2 up -",
             ])
+        #expect(TargetList(view.roster.targets).digest == view.roster.list?.digest, "a released list keeps its digest")
         #expect(view.roster.list?.isByHand == true && view.roster.files[recovered.incarnation] != nil)
         try store.close()
     }

@@ -76,12 +76,12 @@ import WireFormat
     @Test func aStateRowOfALaterVersionIsRefusedNamingBoth() throws {
         try change { db in
             var state = try StoreRows.readState(db)
-            state.format = 4
+            state.format = 5
             try StoreRows.updateState(state, db)
-            try db.execute(sql: "PRAGMA user_version = 4")
+            try db.execute(sql: "PRAGMA user_version = 5")
         }
         let before = try files(of: path)
-        #expect(refusal(path) == .newerFormat(file: file, found: 4, supported: 3))
+        #expect(refusal(path) == .newerFormat(file: file, found: 5, supported: 4))
         #expect(try files(of: path) == before)
     }
 

@@ -28,10 +28,10 @@ import Testing
     }
 
     @Test func aStoreOfALaterVersionIsNamedAndUnchanged() throws {
-        try change("PRAGMA user_version = 4")
-        let refusal = LogStorageError.newerFormat(file: file, found: 4, supported: 3)
+        try change("PRAGMA user_version = 5")
+        let refusal = LogStorageError.newerFormat(file: file, found: 5, supported: 4)
         try expectRefusal(refusal) { try openStore(path) }
-        #expect(refusal.description.contains("has format 4, and this version reads up to 3"))
+        #expect(refusal.description.contains("has format 5, and this version reads up to 4"))
     }
 
     @Test(arguments: [

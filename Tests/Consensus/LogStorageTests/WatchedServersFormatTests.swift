@@ -64,7 +64,18 @@ import WireFormat
         #expect(try await format(after: [write(1, round(nil)), write(2, round(RosterRound(isBlind: true))), write(3, round(nil))]) == 3)
     }
 
-    @Test(arguments: [(nil, 2), (RosterRound(isBlind: true), 3)])
+    private static let withModules: RosterRound = {
+        var part = RosterRound()
+        part.requiredLevel = FeatureLevel.modules
+        return part
+    }()
+
+    @Test func anEntryThatNeedsModulesRaisesItForGood() async throws {
+        let plain = round(RosterRound(isBlind: true))
+        #expect(try await format(after: [write(1, plain), write(2, round(Self.withModules)), write(3, plain)]) == 4)
+    }
+
+    @Test(arguments: [(nil, 2), (RosterRound(isBlind: true), 3), (withModules, 4)])
     func soDoesASnapshotFromTheLeader(roster: RosterRound?, expected: Int) async throws {
         let received = snapshotWrite(snapshot(of: round(roster)), .replace, hardState: HardState(term: Term(1)))
         #expect(try await format(after: [received]) == expected)

@@ -30,6 +30,8 @@ struct Commands: Equatable, Sendable {
         case leader
         /// This node, for its own list of servers to watch.
         case ownList
+        /// This node, for a poll of the source at this position in `Node.ownSources`.
+        case ownSource(Int)
         /// A node that wants to join, and the node that has brought its request.
         case newcomer(JoinRequest, sender: NodeID)
     }

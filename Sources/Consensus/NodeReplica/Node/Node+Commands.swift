@@ -13,7 +13,7 @@ extension Node {
         if case .transferLeadership(leader) = command { return answer(asker, .done(nil)) }
         if leader == status.id { return decide(command, for: asker, within: budget) }
         switch asker {
-        case .operator, .ownList: forward(command, to: leader, for: asker, within: budget)
+        case .operator, .ownList, .ownSource: forward(command, to: leader, for: asker, within: budget)
         case .member, .leader, .newcomer: break
         }
     }
@@ -73,6 +73,7 @@ extension Node {
             // An unknown outcome is not sent: the sender's own timeout reports it.
             if let reply = outcome.reply(to: request) { emit(.send(.operatorReply(reply), to: sender)) }
         case .ownList: ownListAnswered(outcome)
+        case .ownSource(let position): pollAnswered(position, outcome)
         case .newcomer, .leader: break
         }
     }
@@ -91,9 +92,9 @@ extension Node {
         _ command: OperatorRequest.Command, to leader: NodeID, for asker: Commands.Asker, within budget: Duration
     ) {
         // A leader with an older program ignores the command, so that the outcome would be unknown.
-        if case .changeRoster(let change) = command, let old = published.view.member(below: change.requiredLevel) {
+        if case .changeRoster(let change) = command, let refusal = published.view.levelRefusal(of: change) {
             let words = OperatorWords(membership: published.status.membership)
-            return answer(asker, words.outcome(.rosterRefused(.memberTooOld(old)), of: command))
+            return answer(asker, words.outcome(.rosterRefused(refusal), of: command))
         }
         guard commands.forwarded.count < Commands.maximumRequests else { return answer(asker, .unavailable(OperatorWords.tooMany)) }
         guard published.peers[leader]?.isUp == true else { return answer(asker, .unavailable(OperatorWords.noLeader)) }

@@ -15,6 +15,8 @@ struct OwnList: Equatable, Sendable {
     private(set) var refusal: String?
     /// The leader has just taken the content in. The log does not say yet whether it is in force.
     var isNews = false
+    /// Some member's program was too old for the content when it was last sent.
+    var awaitsUpgrade = false
     /// The time until the next question.
     private(set) var pause = OwnList.shortestPause
 
@@ -52,12 +54,19 @@ extension Node {
         published.view.roster.files[own.id] == ownList.content?.digest ? nil : ownList.refusal
     }
 
+    /// Whether the last member that kept this node's list waiting has been upgraded or removed.
+    var isAwaitedUpgradeDone: Bool {
+        guard ownList.awaitsUpgrade, let content = ownList.content else { return false }
+        return published.view.member(below: content.requiredLevel) == nil
+    }
+
     /// Tells the leader about this node's list, unless the cluster knows its content already.
     mutating func tellOwnList() {
         guard let content = ownList.content, !ownList.isBeingSent, published.caughtUp, published.status.leader != nil,
             published.view.roster.files[own.id] != content.digest, published.view.membership?.member(own.id) != nil
         else { return }
         ownList.isBeingSent = true
+        ownList.awaitsUpgrade = published.view.member(below: content.requiredLevel) != nil
         begin(.changeRoster(.file(content, of: own.id, name: own.name)), for: .ownList, within: OwnList.budget)
     }
 
@@ -94,8 +103,9 @@ extension Node {
         let turn = voters.firstIndex(of: own.id)
         let roster = turn == nil ? Roster() : published.view.roster
         let order = WatchOrder(roster: roster, turn: turn ?? 0, places: max(1, voters.count))
-        guard !order.isSame(as: watchOrder), !order.roster.rows.isEmpty || !watchOrder.roster.rows.isEmpty else { return }
+        guard !order.roster.rows.isEmpty || !watchOrder.roster.rows.isEmpty else { return }
+        if !order.isSame(as: watchOrder) { emit(.watch(order)) }
+        // Arrays that share their storage compare at once, so the newest order is kept even when it means the same.
         watchOrder = order
-        emit(.watch(order))
     }
 }

@@ -24,6 +24,7 @@ public struct Node: Sendable {
     var timers = Timers()
     var restart: Restart
     var ownList = OwnList()
+    var ownSources: [OwnSource] = []
     /// The targets last asked for.
     var watchOrder = WatchOrder(roster: Roster(), turn: 0, places: 1)
     /// The newest state that readers have.
@@ -112,6 +113,7 @@ public struct Node: Sendable {
         case .ownList(let list):
             ownList.received(list)
             tellOwnList()
+        case .polled(let poll): polled(poll)
         case .proofRequested(let ticket, let budget):
             timers.set(.proof(ticket), at: now + budget)
             hand(.proofRequested(ticket: ticket))
@@ -187,6 +189,7 @@ public struct Node: Sendable {
         case .checkAddresses: checkAddresses()
         case .suspicion(let member): tellSuspicion(of: member)
         case .tellOwnList: tellOwnList()
+        case .reportPolls: reportPolls()
         }
     }
 
@@ -233,7 +236,8 @@ public struct Node: Sendable {
         if admission.joining?.learn(applied: new.view.membership) == true { introduce() }
         let isStricter = neighbours.demand(new.view.roster.requiredLevel)
         if isNews || isStricter, replica.membership != nil { refreshPeers() }
-        if !timers.isSet(.tellOwnList) { tellOwnList() }
+        if !timers.isSet(.tellOwnList) || isAwaitedUpgradeDone { tellOwnList() }
+        reportPolls()
         explainOwnList()
         watchTargets()
     }

@@ -70,6 +70,8 @@ public enum NodeInput: Sendable {
     case targetsObserved(TargetReport)
     /// The content of this node's own list of servers to watch. Handed in again whenever the files have changed.
     case ownList(TargetList)
+    /// This node has polled a source of targets. Handed in after every poll, also when nothing has changed.
+    case polled(SourcePoll)
     /// A reader asks for a proof of leadership. Answered by `NodeEffect.answerProof` with the same ticket, within the time.
     case proofRequested(ticket: UInt64, within: Duration)
     /// An operator's command. Answered by `NodeEffect.answerCommand` with the same ticket, within the time.
@@ -161,9 +163,14 @@ public struct WatchOrder: Equatable, Sendable {
     public let turn: Int
     public let places: Int
 
-    /// Whether the order means the same as another one. Numbers of targets are never used again, so the last one and their count tell.
+    /// Whether both have the same targets with the same timing. Numbers are never used again, so the last one and their count tell which.
     func isSame(as other: WatchOrder) -> Bool {
-        (roster.lastID, roster.rows.count, turn, places) == (other.roster.lastID, other.roster.rows.count, other.turn, other.places)
+        guard (roster.lastID, roster.rows.count, turn, places) == (other.roster.lastID, other.roster.rows.count, other.turn, other.places)
+        else { return false }
+        return roster.targets == other.roster.targets
+            || roster.targets.elementsEqual(other.roster.targets) {
+                $0.intervalMilliseconds == $1.intervalMilliseconds && $0.timeoutMilliseconds == $1.timeoutMilliseconds
+            }
     }
 }
 

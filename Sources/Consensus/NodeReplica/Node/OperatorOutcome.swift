@@ -108,6 +108,13 @@ public struct OperatorWords: Equatable, Sendable {
         case .unreadable(let flaw): "the list does not fit the format of the log: \(flaw)"
         case .memberTooOld(let name):
             "the program of member \(name) is too old to probe targets. Install this version there first"
+        case .memberLacksModules(let name):
+            "the program of member \(name) is too old for modules, timing labels, targets from Prometheus and lists above 2 MiB. "
+                + "Install this version there first"
+        case .noSuchSource(let name): "no source is named \(String(decoding: name.utf8.prefix(WireLimits.nameBytes), as: UTF8.self))"
+        case .tooManySources: "the cluster has \(TargetSource.maximumCount) sources, the maximum. Drop a retired one first"
+        case .tooManyTargets(let count):
+            "with those from Prometheus, there would be \(count) targets; allowed: at most \(TargetList.maximumTargets)"
         }
     }
 
@@ -135,6 +142,8 @@ public struct OperatorWords: Equatable, Sendable {
             name(of: node)
         case .changeRoster(.maintain(let targets, _)): targets.count == 1 ? targets[0] : "a group of \(targets.count) targets"
         case .changeRoster(.apply), .changeRoster(.file): "the target list"
+        case .changeRoster(.poll(let report)): report.source
+        case .changeRoster(.dropSource(let name)): name
         }
     }
 

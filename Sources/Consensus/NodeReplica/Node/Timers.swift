@@ -27,6 +27,8 @@ struct Timers: Equatable, Sendable {
         case suspicion(NodeID)
         /// Tell the leader again about this node's own list of servers.
         case tellOwnList
+        /// Send the polls again that no leader could take.
+        case reportPolls
     }
 
     var next: MonotonicInstant { timers.first?.deadline ?? .never }

@@ -11,6 +11,15 @@ extension ReplicaConfiguration {
         for number in [verdict.upAfterMilliseconds, verdict.flapLimit, verdict.flapWindowMilliseconds] { bytes.add(UInt64(number)) }
     }
 
+    func with(probeTimeout: Duration) throws(RecordingProblem) -> ReplicaConfiguration {
+        do {
+            let timing = try RosterTiming(interval: roster.interval, timeout: probeTimeout)
+            return ReplicaConfiguration(raft: raft, observer: observer, rounds: rounds, verdict: verdict, roster: timing)
+        } catch {
+            throw .malformed("configuration: \(error)")
+        }
+    }
+
     init(from cursor: inout RecordingCursor) throws(RecordingProblem) {
         let heartbeat = try cursor.duration("heartbeat interval")
         let election = try cursor.duration("election timeout")

@@ -41,6 +41,8 @@ public struct RecordingHead: Equatable, Sendable {
         bytes.add(signed: moment.wall.milliseconds)
         configuration.write(to: &bytes)
         recovered.write(to: &bytes)
+        // It comes last, so that recordings without it stay readable.
+        if let timeout = configuration.roster.timeout { bytes.add(timeout) }
     }
 
     init(from cursor: inout RecordingCursor) throws(RecordingProblem) {
@@ -52,6 +54,7 @@ public struct RecordingHead: Equatable, Sendable {
         )
         configuration = try ReplicaConfiguration(from: &cursor)
         recovered = try RecoveredState(from: &cursor)
+        if cursor.remaining > 0 { configuration = try configuration.with(probeTimeout: try cursor.duration("probe timeout")) }
     }
 }
 

@@ -1090,12 +1090,30 @@ nonisolated struct WireRosterCommand: Sendable {
     set {body = .maintain(newValue)}
   }
 
+  var poll: WireSourceReport {
+    get {
+      if case .poll(let v)? = body {return v}
+      return WireSourceReport()
+    }
+    set {body = .poll(newValue)}
+  }
+
+  var dropSource: String {
+    get {
+      if case .dropSource(let v)? = body {return v}
+      return String()
+    }
+    set {body = .dropSource(newValue)}
+  }
+
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
   nonisolated enum OneOf_Body: Equatable, Sendable {
     case file(WireRosterCommand.File)
     case apply(WireRosterCommand.Apply)
     case maintain(WireRosterCommand.Maintain)
+    case poll(WireSourceReport)
+    case dropSource(String)
 
   }
 
@@ -1183,9 +1201,209 @@ nonisolated struct WireTargetList: Sendable {
   /// Ascending by name.
   var targets: [WireTarget] = []
 
+  /// In place of targets, for a list that needs feature level 2.
+  var table: WireTargetTable {
+    get {_table ?? WireTargetTable()}
+    set {_table = newValue}
+  }
+  /// Returns true if `table` has been explicitly set.
+  var hasTable: Bool {self._table != nil}
+  /// Clears the value of `table`. Subsequent reads from it will return its default value.
+  mutating func clearTable() {self._table = nil}
+
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
   init() {}
+
+  fileprivate var _table: WireTargetTable? = nil
+}
+
+/// Targets in columns. A text is given by its position in texts, counted from 1; 0 is the empty text.
+nonisolated struct WireTargetTable: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  var texts: [String] = []
+
+  /// These have one item for each target.
+  var names: [UInt32] = []
+
+  var addresses: [UInt32] = []
+
+  var probes: [WireTargetProbe] = []
+
+  var modules: [UInt32] = []
+
+  var hostnames: [UInt32] = []
+
+  var sources: [UInt32] = []
+
+  var intervalsMilliseconds: [UInt32] = []
+
+  var timeoutsMilliseconds: [UInt32] = []
+
+  var labelCounts: [UInt32] = []
+
+  /// The labels of one target after the other, each ascending by name.
+  var labelNames: [UInt32] = []
+
+  var labelValues: [UInt32] = []
+
+  var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  init() {}
+}
+
+/// The open reasons of a list of problems. Absent when none has one.
+nonisolated struct WireReasons: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  var texts: [String] = []
+
+  /// One for each problem, as in TargetTable.
+  var numbers: [UInt32] = []
+
+  var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  init() {}
+}
+
+/// How a source's list differs from the target set of the node that polled it.
+nonisolated struct WireSourceReport: @unchecked Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  var source: String {
+    get {_storage._source}
+    set {_uniqueStorage()._source = newValue}
+  }
+
+  var node: UInt64 {
+    get {_storage._node}
+    set {_uniqueStorage()._node = newValue}
+  }
+
+  var intervalMilliseconds: UInt32 {
+    get {_storage._intervalMilliseconds}
+    set {_uniqueStorage()._intervalMilliseconds = newValue}
+  }
+
+  var failure: String {
+    get {_storage._failure ?? String()}
+    set {_uniqueStorage()._failure = newValue}
+  }
+  /// Returns true if `failure` has been explicitly set.
+  var hasFailure: Bool {_storage._failure != nil}
+  /// Clears the value of `failure`. Subsequent reads from it will return its default value.
+  mutating func clearFailure() {_uniqueStorage()._failure = nil}
+
+  var listed: WireTargetList {
+    get {_storage._listed ?? WireTargetList()}
+    set {_uniqueStorage()._listed = newValue}
+  }
+  /// Returns true if `listed` has been explicitly set.
+  var hasListed: Bool {_storage._listed != nil}
+  /// Clears the value of `listed`. Subsequent reads from it will return its default value.
+  mutating func clearListed() {_uniqueStorage()._listed = nil}
+
+  /// Both ascend.
+  var missing: [UInt32] {
+    get {_storage._missing}
+    set {_uniqueStorage()._missing = newValue}
+  }
+
+  var missingWithJob: [UInt32] {
+    get {_storage._missingWithJob}
+    set {_uniqueStorage()._missingWithJob = newValue}
+  }
+
+  var skipped: UInt32 {
+    get {_storage._skipped}
+    set {_uniqueStorage()._skipped = newValue}
+  }
+
+  var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  init() {}
+
+  fileprivate var _storage = unsafe _StorageClass.defaultInstance
+}
+
+/// A Prometheus server from which targets are imported.
+nonisolated struct WireTargetSource: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  var name: String = String()
+
+  var slot: UInt32 = 0
+
+  var reporter: UInt64 = 0
+
+  var intervalMilliseconds: UInt32 = 0
+
+  /// Set while it is stale.
+  var failure: String {
+    get {_failure ?? String()}
+    set {_failure = newValue}
+  }
+  /// Returns true if `failure` has been explicitly set.
+  var hasFailure: Bool {self._failure != nil}
+  /// Clears the value of `failure`. Subsequent reads from it will return its default value.
+  mutating func clearFailure() {self._failure = nil}
+
+  var sinceWallMilliseconds: Int64 = 0
+
+  var skipped: UInt32 = 0
+
+  var countedMilliseconds: UInt64 {
+    get {_countedMilliseconds ?? 0}
+    set {_countedMilliseconds = newValue}
+  }
+  /// Returns true if `countedMilliseconds` has been explicitly set.
+  var hasCountedMilliseconds: Bool {self._countedMilliseconds != nil}
+  /// Clears the value of `countedMilliseconds`. Subsequent reads from it will return its default value.
+  mutating func clearCountedMilliseconds() {self._countedMilliseconds = nil}
+
+  var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  init() {}
+
+  fileprivate var _failure: String? = nil
+  fileprivate var _countedMilliseconds: UInt64? = nil
+}
+
+nonisolated struct WireTargetListing: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  var target: UInt32 = 0
+
+  /// A bit for each source, by its slot.
+  var sources: UInt32 = 0
+
+  var missingSinceMilliseconds: UInt64 {
+    get {_missingSinceMilliseconds ?? 0}
+    set {_missingSinceMilliseconds = newValue}
+  }
+  /// Returns true if `missingSinceMilliseconds` has been explicitly set.
+  var hasMissingSinceMilliseconds: Bool {self._missingSinceMilliseconds != nil}
+  /// Clears the value of `missingSinceMilliseconds`. Subsequent reads from it will return its default value.
+  mutating func clearMissingSinceMilliseconds() {self._missingSinceMilliseconds = nil}
+
+  var missedPolls: UInt32 = 0
+
+  var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  init() {}
+
+  fileprivate var _missingSinceMilliseconds: UInt64? = nil
 }
 
 /// A server that is watched and holds nothing.
@@ -1577,51 +1795,69 @@ nonisolated struct WireCommand: Sendable {
   init() {}
 }
 
-nonisolated struct WireHealthRound: Sendable {
+/// Reads only the feature level of a Command.
+nonisolated struct WireCommandLevel: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
-  var clusterTimeMilliseconds: UInt64 = 0
-
-  var wallTimeMilliseconds: Int64 = 0
-
-  var ruleVersion: UInt32 = 0
-
-  var settings: WireVerdictSettings {
-    get {_settings ?? WireVerdictSettings()}
-    set {_settings = newValue}
+  var healthRound: WireCommandLevel.Round {
+    get {_healthRound ?? WireCommandLevel.Round()}
+    set {_healthRound = newValue}
   }
-  /// Returns true if `settings` has been explicitly set.
-  var hasSettings: Bool {self._settings != nil}
-  /// Clears the value of `settings`. Subsequent reads from it will return its default value.
-  mutating func clearSettings() {self._settings = nil}
+  /// Returns true if `healthRound` has been explicitly set.
+  var hasHealthRound: Bool {self._healthRound != nil}
+  /// Clears the value of `healthRound`. Subsequent reads from it will return its default value.
+  mutating func clearHealthRound() {self._healthRound = nil}
 
-  /// Ascending by member.
-  var samples: [WireHealthRound.MemberSample] = []
+  var unknownFields = SwiftProtobuf.UnknownStorage()
 
-  /// Ascending by observer.
-  var reports: [WireObserverReport] = []
+  nonisolated struct Round: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
 
-  /// Ascending by member.
-  var decisions: [WireHealthRound.Decision] = []
+    var roster: WireCommandLevel.Part {
+      get {_roster ?? WireCommandLevel.Part()}
+      set {_roster = newValue}
+    }
+    /// Returns true if `roster` has been explicitly set.
+    var hasRoster: Bool {self._roster != nil}
+    /// Clears the value of `roster`. Subsequent reads from it will return its default value.
+    mutating func clearRoster() {self._roster = nil}
 
-  /// Set when no view existed before this round for longer than a change of leader takes.
-  var unwatched: WireUnwatched {
-    get {_unwatched ?? WireUnwatched()}
-    set {_unwatched = newValue}
+    var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    init() {}
+
+    fileprivate var _roster: WireCommandLevel.Part? = nil
   }
-  /// Returns true if `unwatched` has been explicitly set.
-  var hasUnwatched: Bool {self._unwatched != nil}
-  /// Clears the value of `unwatched`. Subsequent reads from it will return its default value.
-  mutating func clearUnwatched() {self._unwatched = nil}
 
-  /// Ascending by member: all that are known.
-  var floors: [WireFloor] = []
+  nonisolated struct Part: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
 
-  /// Absent while nothing about watched servers changes.
-  var roster: WireRosterRound {
-    get {_roster ?? WireRosterRound()}
+    var requiredLevel: UInt32 = 0
+
+    var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    init() {}
+  }
+
+  init() {}
+
+  fileprivate var _healthRound: WireCommandLevel.Round? = nil
+}
+
+/// Reads only the feature level of a ViewSnapshot.
+nonisolated struct WireSnapshotLevel: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  var roster: WireSnapshotLevel.Part {
+    get {_roster ?? WireSnapshotLevel.Part()}
     set {_roster = newValue}
   }
   /// Returns true if `roster` has been explicitly set.
@@ -1631,27 +1867,122 @@ nonisolated struct WireHealthRound: Sendable {
 
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
-  nonisolated struct MemberSample: Sendable {
+  nonisolated struct Part: Sendable {
     // SwiftProtobuf.Message conformance is added in an extension below. See the
     // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
     // methods supported on all messages.
 
-    var member: UInt64 = 0
+    var requiredLevel: UInt32 = 0
+
+    var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    init() {}
+  }
+
+  init() {}
+
+  fileprivate var _roster: WireSnapshotLevel.Part? = nil
+}
+
+nonisolated struct WireHealthRound: @unchecked Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  var clusterTimeMilliseconds: UInt64 {
+    get {_storage._clusterTimeMilliseconds}
+    set {_uniqueStorage()._clusterTimeMilliseconds = newValue}
+  }
+
+  var wallTimeMilliseconds: Int64 {
+    get {_storage._wallTimeMilliseconds}
+    set {_uniqueStorage()._wallTimeMilliseconds = newValue}
+  }
+
+  var ruleVersion: UInt32 {
+    get {_storage._ruleVersion}
+    set {_uniqueStorage()._ruleVersion = newValue}
+  }
+
+  var settings: WireVerdictSettings {
+    get {_storage._settings ?? WireVerdictSettings()}
+    set {_uniqueStorage()._settings = newValue}
+  }
+  /// Returns true if `settings` has been explicitly set.
+  var hasSettings: Bool {_storage._settings != nil}
+  /// Clears the value of `settings`. Subsequent reads from it will return its default value.
+  mutating func clearSettings() {_uniqueStorage()._settings = nil}
+
+  /// Ascending by member.
+  var samples: [WireHealthRound.MemberSample] {
+    get {_storage._samples}
+    set {_uniqueStorage()._samples = newValue}
+  }
+
+  /// Ascending by observer.
+  var reports: [WireObserverReport] {
+    get {_storage._reports}
+    set {_uniqueStorage()._reports = newValue}
+  }
+
+  /// Ascending by member.
+  var decisions: [WireHealthRound.Decision] {
+    get {_storage._decisions}
+    set {_uniqueStorage()._decisions = newValue}
+  }
+
+  /// Set when no view existed before this round for longer than a change of leader takes.
+  var unwatched: WireUnwatched {
+    get {_storage._unwatched ?? WireUnwatched()}
+    set {_uniqueStorage()._unwatched = newValue}
+  }
+  /// Returns true if `unwatched` has been explicitly set.
+  var hasUnwatched: Bool {_storage._unwatched != nil}
+  /// Clears the value of `unwatched`. Subsequent reads from it will return its default value.
+  mutating func clearUnwatched() {_uniqueStorage()._unwatched = nil}
+
+  /// Ascending by member: all that are known.
+  var floors: [WireFloor] {
+    get {_storage._floors}
+    set {_uniqueStorage()._floors = newValue}
+  }
+
+  /// Absent while nothing about watched servers changes.
+  var roster: WireRosterRound {
+    get {_storage._roster ?? WireRosterRound()}
+    set {_uniqueStorage()._roster = newValue}
+  }
+  /// Returns true if `roster` has been explicitly set.
+  var hasRoster: Bool {_storage._roster != nil}
+  /// Clears the value of `roster`. Subsequent reads from it will return its default value.
+  mutating func clearRoster() {_uniqueStorage()._roster = nil}
+
+  var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  nonisolated struct MemberSample: @unchecked Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    var member: UInt64 {
+      get {_storage._member}
+      set {_uniqueStorage()._member = newValue}
+    }
 
     var sample: WireHealthSample {
-      get {_sample ?? WireHealthSample()}
-      set {_sample = newValue}
+      get {_storage._sample ?? WireHealthSample()}
+      set {_uniqueStorage()._sample = newValue}
     }
     /// Returns true if `sample` has been explicitly set.
-    var hasSample: Bool {self._sample != nil}
+    var hasSample: Bool {_storage._sample != nil}
     /// Clears the value of `sample`. Subsequent reads from it will return its default value.
-    mutating func clearSample() {self._sample = nil}
+    mutating func clearSample() {_uniqueStorage()._sample = nil}
 
     var unknownFields = SwiftProtobuf.UnknownStorage()
 
     init() {}
 
-    fileprivate var _sample: WireHealthSample? = nil
+    fileprivate var _storage = unsafe _StorageClass.defaultInstance
   }
 
   nonisolated struct Decision: Sendable {
@@ -1675,114 +2006,164 @@ nonisolated struct WireHealthRound: Sendable {
 
   init() {}
 
-  fileprivate var _settings: WireVerdictSettings? = nil
-  fileprivate var _unwatched: WireUnwatched? = nil
-  fileprivate var _roster: WireRosterRound? = nil
+  fileprivate var _storage = unsafe _StorageClass.defaultInstance
 }
 
 /// The part of a round about watched servers.
-nonisolated struct WireRosterRound: @unchecked Sendable {
+nonisolated struct WireRosterRound: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
   var change: WireRosterChange {
-    get {_storage._change ?? WireRosterChange()}
-    set {_uniqueStorage()._change = newValue}
+    get {_change ?? WireRosterChange()}
+    set {_change = newValue}
   }
   /// Returns true if `change` has been explicitly set.
-  var hasChange: Bool {_storage._change != nil}
+  var hasChange: Bool {self._change != nil}
   /// Clears the value of `change`. Subsequent reads from it will return its default value.
-  mutating func clearChange() {_uniqueStorage()._change = nil}
+  mutating func clearChange() {self._change = nil}
 
   var blind: Bool {
-    get {_storage._blind ?? false}
-    set {_uniqueStorage()._blind = newValue}
+    get {_blind ?? false}
+    set {_blind = newValue}
   }
   /// Returns true if `blind` has been explicitly set.
-  var hasBlind: Bool {_storage._blind != nil}
+  var hasBlind: Bool {self._blind != nil}
   /// Clears the value of `blind`. Subsequent reads from it will return its default value.
-  mutating func clearBlind() {_uniqueStorage()._blind = nil}
+  mutating func clearBlind() {self._blind = nil}
 
   /// The places that could judge: a bit for each voter, in ascending order.
-  var fit: UInt32 {
-    get {_storage._fit}
-    set {_uniqueStorage()._fit = newValue}
-  }
+  var fit: UInt32 = 0
 
   /// The targets whose state changes, ascending. The next two have one item for each.
-  var targets: [UInt32] {
-    get {_storage._targets}
-    set {_uniqueStorage()._targets = newValue}
-  }
+  var targets: [UInt32] = []
 
   /// Kind and status of the problem; 0 for a target that is up.
-  var problems: [UInt32] {
-    get {_storage._problems}
-    set {_uniqueStorage()._problems = newValue}
-  }
+  var problems: [UInt32] = []
 
   /// The places that have lost it, or reach it, as in fit.
-  var places: Data {
-    get {_storage._places}
-    set {_uniqueStorage()._places = newValue}
-  }
+  var places: Data = Data()
 
   /// Targets for which too few probers get a result from now on, and those whose state is confirmed again. Both ascend.
-  var dataLost: [UInt32] {
-    get {_storage._dataLost}
-    set {_uniqueStorage()._dataLost = newValue}
-  }
+  var dataLost: [UInt32] = []
 
-  var dataRegained: [UInt32] {
-    get {_storage._dataRegained}
-    set {_uniqueStorage()._dataRegained = newValue}
-  }
+  var dataRegained: [UInt32] = []
 
   /// The least feature level that can apply the round. Absent: 1.
-  var requiredLevel: UInt32 {
-    get {_storage._requiredLevel}
-    set {_uniqueStorage()._requiredLevel = newValue}
+  var requiredLevel: UInt32 = 0
+
+  var reasons: WireReasons {
+    get {_reasons ?? WireReasons()}
+    set {_reasons = newValue}
   }
+  /// Returns true if `reasons` has been explicitly set.
+  var hasReasons: Bool {self._reasons != nil}
+  /// Clears the value of `reasons`. Subsequent reads from it will return its default value.
+  mutating func clearReasons() {self._reasons = nil}
 
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
   init() {}
 
-  fileprivate var _storage = unsafe _StorageClass.defaultInstance
+  fileprivate var _change: WireRosterChange? = nil
+  fileprivate var _blind: Bool? = nil
+  fileprivate var _reasons: WireReasons? = nil
 }
 
-nonisolated struct WireRosterChange: Sendable {
+nonisolated struct WireRosterChange: @unchecked Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
-  var removed: [UInt32] = []
+  var removed: [UInt32] {
+    get {_storage._removed}
+    set {_uniqueStorage()._removed = newValue}
+  }
 
-  var relabelled: [WireRosterChange.Relabelled] = []
+  var relabelled: [WireRosterChange.Relabelled] {
+    get {_storage._relabelled}
+    set {_uniqueStorage()._relabelled = newValue}
+  }
 
   /// They get the next numbers, in this order.
-  var added: [WireTarget] = []
+  var added: [WireTarget] {
+    get {_storage._added}
+    set {_uniqueStorage()._added = newValue}
+  }
 
   var list: WireRosterChange.ListMark {
-    get {_list ?? WireRosterChange.ListMark()}
-    set {_list = newValue}
+    get {_storage._list ?? WireRosterChange.ListMark()}
+    set {_uniqueStorage()._list = newValue}
   }
   /// Returns true if `list` has been explicitly set.
-  var hasList: Bool {self._list != nil}
+  var hasList: Bool {_storage._list != nil}
   /// Clears the value of `list`. Subsequent reads from it will return its default value.
-  mutating func clearList() {self._list = nil}
+  mutating func clearList() {_uniqueStorage()._list = nil}
 
   var file: WireRosterChange.FileMark {
-    get {_file ?? WireRosterChange.FileMark()}
-    set {_file = newValue}
+    get {_storage._file ?? WireRosterChange.FileMark()}
+    set {_uniqueStorage()._file = newValue}
   }
   /// Returns true if `file` has been explicitly set.
-  var hasFile: Bool {self._file != nil}
+  var hasFile: Bool {_storage._file != nil}
   /// Clears the value of `file`. Subsequent reads from it will return its default value.
-  mutating func clearFile() {self._file = nil}
+  mutating func clearFile() {_uniqueStorage()._file = nil}
 
-  var maintained: [WireRosterChange.Maintained] = []
+  var maintained: [WireRosterChange.Maintained] {
+    get {_storage._maintained}
+    set {_uniqueStorage()._maintained = newValue}
+  }
+
+  /// The rest needs feature level 2. There, this stands in place of added.
+  var addedTable: WireTargetTable {
+    get {_storage._addedTable ?? WireTargetTable()}
+    set {_uniqueStorage()._addedTable = newValue}
+  }
+  /// Returns true if `addedTable` has been explicitly set.
+  var hasAddedTable: Bool {_storage._addedTable != nil}
+  /// Clears the value of `addedTable`. Subsequent reads from it will return its default value.
+  mutating func clearAddedTable() {_uniqueStorage()._addedTable = nil}
+
+  /// Targets that keep their state, ascending, and what they are from now on.
+  var updated: [UInt32] {
+    get {_storage._updated}
+    set {_uniqueStorage()._updated = newValue}
+  }
+
+  var updatedTable: WireTargetTable {
+    get {_storage._updatedTable ?? WireTargetTable()}
+    set {_uniqueStorage()._updatedTable = newValue}
+  }
+  /// Returns true if `updatedTable` has been explicitly set.
+  var hasUpdatedTable: Bool {_storage._updatedTable != nil}
+  /// Clears the value of `updatedTable`. Subsequent reads from it will return its default value.
+  mutating func clearUpdatedTable() {_uniqueStorage()._updatedTable = nil}
+
+  /// Ascending by target.
+  var listings: [WireTargetListing] {
+    get {_storage._listings}
+    set {_uniqueStorage()._listings = newValue}
+  }
+
+  /// The source that makes the change, and lists the added targets.
+  var source: WireTargetSource {
+    get {_storage._source ?? WireTargetSource()}
+    set {_uniqueStorage()._source = newValue}
+  }
+  /// Returns true if `source` has been explicitly set.
+  var hasSource: Bool {_storage._source != nil}
+  /// Clears the value of `source`. Subsequent reads from it will return its default value.
+  mutating func clearSource() {_uniqueStorage()._source = nil}
+
+  var droppedSource: String {
+    get {_storage._droppedSource ?? String()}
+    set {_uniqueStorage()._droppedSource = newValue}
+  }
+  /// Returns true if `droppedSource` has been explicitly set.
+  var hasDroppedSource: Bool {_storage._droppedSource != nil}
+  /// Clears the value of `droppedSource`. Subsequent reads from it will return its default value.
+  mutating func clearDroppedSource() {_uniqueStorage()._droppedSource = nil}
 
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -1858,8 +2239,7 @@ nonisolated struct WireRosterChange: Sendable {
 
   init() {}
 
-  fileprivate var _list: WireRosterChange.ListMark? = nil
-  fileprivate var _file: WireRosterChange.FileMark? = nil
+  fileprivate var _storage = unsafe _StorageClass.defaultInstance
 }
 
 /// The watched servers and their states. Rows are stored in columns, because there may be thousands.
@@ -1983,6 +2363,37 @@ nonisolated struct WireRoster: @unchecked Sendable {
     set {_uniqueStorage()._requiredLevel = newValue}
   }
 
+  /// In place of targets, from feature level 2 on.
+  var table: WireTargetTable {
+    get {_storage._table ?? WireTargetTable()}
+    set {_uniqueStorage()._table = newValue}
+  }
+  /// Returns true if `table` has been explicitly set.
+  var hasTable: Bool {_storage._table != nil}
+  /// Clears the value of `table`. Subsequent reads from it will return its default value.
+  mutating func clearTable() {_uniqueStorage()._table = nil}
+
+  var reasons: WireReasons {
+    get {_storage._reasons ?? WireReasons()}
+    set {_uniqueStorage()._reasons = newValue}
+  }
+  /// Returns true if `reasons` has been explicitly set.
+  var hasReasons: Bool {_storage._reasons != nil}
+  /// Clears the value of `reasons`. Subsequent reads from it will return its default value.
+  mutating func clearReasons() {_uniqueStorage()._reasons = nil}
+
+  /// Ascending by slot.
+  var sources: [WireTargetSource] {
+    get {_storage._sources}
+    set {_uniqueStorage()._sources = newValue}
+  }
+
+  /// Of the imported targets, ascending.
+  var listings: [WireTargetListing] {
+    get {_storage._listings}
+    set {_uniqueStorage()._listings = newValue}
+  }
+
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
   nonisolated enum EventKind: SwiftProtobuf.Enum, Swift.CaseIterable {
@@ -2055,6 +2466,8 @@ nonisolated struct WireRoster: @unchecked Sendable {
 
     var wallTimeMilliseconds: Int64 = 0
 
+    var reason: String = String()
+
     var unknownFields = SwiftProtobuf.UnknownStorage()
 
     init() {}
@@ -2091,9 +2504,23 @@ nonisolated struct WireTargetReport: Sendable {
   /// unless another prober reaches clearly more. A leader that does not know this field ignores the report.
   var provisional: Bool = false
 
+  var reasons: WireReasons {
+    get {_reasons ?? WireReasons()}
+    set {_reasons = newValue}
+  }
+  /// Returns true if `reasons` has been explicitly set.
+  var hasReasons: Bool {self._reasons != nil}
+  /// Clears the value of `reasons`. Subsequent reads from it will return its default value.
+  mutating func clearReasons() {self._reasons = nil}
+
+  /// The targets whose exception is marked as slow, ascending.
+  var slow: [UInt32] = []
+
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
   init() {}
+
+  fileprivate var _reasons: WireReasons? = nil
 }
 
 /// Time during which no view existed, by the clocks of the leaders before and after it.
@@ -2407,6 +2834,16 @@ nonisolated struct WireHealthSample: Sendable {
   /// As in the hello.
   var featureLevel: UInt32 = 0
 
+  /// Of the member's probe modules, without secrets. Absent without a module file.
+  var modulesDigest: UInt64 {
+    get {_modulesDigest ?? 0}
+    set {_modulesDigest = newValue}
+  }
+  /// Returns true if `modulesDigest` has been explicitly set.
+  var hasModulesDigest: Bool {self._modulesDigest != nil}
+  /// Clears the value of `modulesDigest`. Subsequent reads from it will return its default value.
+  mutating func clearModulesDigest() {self._modulesDigest = nil}
+
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
   nonisolated struct Resources: Sendable {
@@ -2510,6 +2947,7 @@ nonisolated struct WireHealthSample: Sendable {
 
   fileprivate var _resources: WireHealthSample.Resources? = nil
   fileprivate var _raft: WireHealthSample.RaftCounters? = nil
+  fileprivate var _modulesDigest: UInt64? = nil
 }
 
 nonisolated struct WireObserverReport: Sendable {
@@ -3948,7 +4386,7 @@ nonisolated extension WireOperatorRequest: SwiftProtobuf.Message, SwiftProtobuf.
 
 nonisolated extension WireRosterCommand: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".RosterCommand"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}file\0\u{1}apply\0\u{1}maintain\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}file\0\u{1}apply\0\u{1}maintain\0\u{1}poll\0\u{3}drop_source\0")
 
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -3995,6 +4433,27 @@ nonisolated extension WireRosterCommand: SwiftProtobuf.Message, SwiftProtobuf._M
           self.body = .maintain(v)
         }
       }()
+      case 4: try {
+        var v: WireSourceReport?
+        var hadOneofValue = false
+        if let current = self.body {
+          hadOneofValue = true
+          if case .poll(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.body = .poll(v)
+        }
+      }()
+      case 5: try {
+        var v: String?
+        try decoder.decodeSingularStringField(value: &v)
+        if let v = v {
+          if self.body != nil {try decoder.handleConflictingOneOf()}
+          self.body = .dropSource(v)
+        }
+      }()
       default: break
       }
     }
@@ -4017,6 +4476,14 @@ nonisolated extension WireRosterCommand: SwiftProtobuf.Message, SwiftProtobuf._M
     case .maintain?: try {
       guard case .maintain(let v)? = self.body else { preconditionFailure() }
       try visitor.visitSingularMessageField(value: v, fieldNumber: 3)
+    }()
+    case .poll?: try {
+      guard case .poll(let v)? = self.body else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
+    }()
+    case .dropSource?: try {
+      guard case .dropSource(let v)? = self.body else { preconditionFailure() }
+      try visitor.visitSingularStringField(value: v, fieldNumber: 5)
     }()
     case nil: break
     }
@@ -4154,7 +4621,7 @@ nonisolated extension WireRosterCommand.Maintain: SwiftProtobuf.Message, SwiftPr
 
 nonisolated extension WireTargetList: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".TargetList"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}targets\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}targets\0\u{1}table\0")
 
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -4163,20 +4630,386 @@ nonisolated extension WireTargetList: SwiftProtobuf.Message, SwiftProtobuf._Mess
       // enabled. https://github.com/apple/swift-protobuf/issues/1034
       switch fieldNumber {
       case 1: try { try decoder.decodeRepeatedMessageField(value: &self.targets) }()
+      case 2: try { try decoder.decodeSingularMessageField(value: &self._table) }()
       default: break
       }
     }
   }
 
   func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
     if !self.targets.isEmpty {
       try visitor.visitRepeatedMessageField(value: self.targets, fieldNumber: 1)
     }
+    try { if let v = self._table {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
   static func ==(lhs: WireTargetList, rhs: WireTargetList) -> Bool {
     if lhs.targets != rhs.targets {return false}
+    if lhs._table != rhs._table {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension WireTargetTable: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  static let protoMessageName: String = _protobuf_package + ".TargetTable"
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}texts\0\u{1}names\0\u{1}addresses\0\u{1}probes\0\u{1}modules\0\u{1}hostnames\0\u{1}sources\0\u{3}intervals_milliseconds\0\u{3}timeouts_milliseconds\0\u{3}label_counts\0\u{3}label_names\0\u{3}label_values\0")
+
+  mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeRepeatedStringField(value: &self.texts) }()
+      case 2: try { try decoder.decodeRepeatedUInt32Field(value: &self.names) }()
+      case 3: try { try decoder.decodeRepeatedUInt32Field(value: &self.addresses) }()
+      case 4: try { try decoder.decodeRepeatedEnumField(value: &self.probes) }()
+      case 5: try { try decoder.decodeRepeatedUInt32Field(value: &self.modules) }()
+      case 6: try { try decoder.decodeRepeatedUInt32Field(value: &self.hostnames) }()
+      case 7: try { try decoder.decodeRepeatedUInt32Field(value: &self.sources) }()
+      case 8: try { try decoder.decodeRepeatedUInt32Field(value: &self.intervalsMilliseconds) }()
+      case 9: try { try decoder.decodeRepeatedUInt32Field(value: &self.timeoutsMilliseconds) }()
+      case 10: try { try decoder.decodeRepeatedUInt32Field(value: &self.labelCounts) }()
+      case 11: try { try decoder.decodeRepeatedUInt32Field(value: &self.labelNames) }()
+      case 12: try { try decoder.decodeRepeatedUInt32Field(value: &self.labelValues) }()
+      default: break
+      }
+    }
+  }
+
+  func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.texts.isEmpty {
+      try visitor.visitRepeatedStringField(value: self.texts, fieldNumber: 1)
+    }
+    if !self.names.isEmpty {
+      try visitor.visitPackedUInt32Field(value: self.names, fieldNumber: 2)
+    }
+    if !self.addresses.isEmpty {
+      try visitor.visitPackedUInt32Field(value: self.addresses, fieldNumber: 3)
+    }
+    if !self.probes.isEmpty {
+      try visitor.visitPackedEnumField(value: self.probes, fieldNumber: 4)
+    }
+    if !self.modules.isEmpty {
+      try visitor.visitPackedUInt32Field(value: self.modules, fieldNumber: 5)
+    }
+    if !self.hostnames.isEmpty {
+      try visitor.visitPackedUInt32Field(value: self.hostnames, fieldNumber: 6)
+    }
+    if !self.sources.isEmpty {
+      try visitor.visitPackedUInt32Field(value: self.sources, fieldNumber: 7)
+    }
+    if !self.intervalsMilliseconds.isEmpty {
+      try visitor.visitPackedUInt32Field(value: self.intervalsMilliseconds, fieldNumber: 8)
+    }
+    if !self.timeoutsMilliseconds.isEmpty {
+      try visitor.visitPackedUInt32Field(value: self.timeoutsMilliseconds, fieldNumber: 9)
+    }
+    if !self.labelCounts.isEmpty {
+      try visitor.visitPackedUInt32Field(value: self.labelCounts, fieldNumber: 10)
+    }
+    if !self.labelNames.isEmpty {
+      try visitor.visitPackedUInt32Field(value: self.labelNames, fieldNumber: 11)
+    }
+    if !self.labelValues.isEmpty {
+      try visitor.visitPackedUInt32Field(value: self.labelValues, fieldNumber: 12)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  static func ==(lhs: WireTargetTable, rhs: WireTargetTable) -> Bool {
+    if lhs.texts != rhs.texts {return false}
+    if lhs.names != rhs.names {return false}
+    if lhs.addresses != rhs.addresses {return false}
+    if lhs.probes != rhs.probes {return false}
+    if lhs.modules != rhs.modules {return false}
+    if lhs.hostnames != rhs.hostnames {return false}
+    if lhs.sources != rhs.sources {return false}
+    if lhs.intervalsMilliseconds != rhs.intervalsMilliseconds {return false}
+    if lhs.timeoutsMilliseconds != rhs.timeoutsMilliseconds {return false}
+    if lhs.labelCounts != rhs.labelCounts {return false}
+    if lhs.labelNames != rhs.labelNames {return false}
+    if lhs.labelValues != rhs.labelValues {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension WireReasons: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  static let protoMessageName: String = _protobuf_package + ".Reasons"
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}texts\0\u{1}numbers\0")
+
+  mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeRepeatedStringField(value: &self.texts) }()
+      case 2: try { try decoder.decodeRepeatedUInt32Field(value: &self.numbers) }()
+      default: break
+      }
+    }
+  }
+
+  func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.texts.isEmpty {
+      try visitor.visitRepeatedStringField(value: self.texts, fieldNumber: 1)
+    }
+    if !self.numbers.isEmpty {
+      try visitor.visitPackedUInt32Field(value: self.numbers, fieldNumber: 2)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  static func ==(lhs: WireReasons, rhs: WireReasons) -> Bool {
+    if lhs.texts != rhs.texts {return false}
+    if lhs.numbers != rhs.numbers {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension WireSourceReport: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  static let protoMessageName: String = _protobuf_package + ".SourceReport"
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}source\0\u{1}node\0\u{3}interval_milliseconds\0\u{1}failure\0\u{1}listed\0\u{1}missing\0\u{3}missing_with_job\0\u{1}skipped\0")
+
+  fileprivate class _StorageClass {
+    var _source: String = String()
+    var _node: UInt64 = 0
+    var _intervalMilliseconds: UInt32 = 0
+    var _failure: String? = nil
+    var _listed: WireTargetList? = nil
+    var _missing: [UInt32] = []
+    var _missingWithJob: [UInt32] = []
+    var _skipped: UInt32 = 0
+
+      // This property is used as the initial default value for new instances of the type.
+      // The type itself is protecting the reference to its storage via CoW semantics.
+      // This will force a copy to be made of this reference when the first mutation occurs;
+      // hence, it is safe to mark this as `nonisolated(unsafe)`.
+      static nonisolated(unsafe) let defaultInstance = _StorageClass()
+
+    private init() {}
+
+    init(copying source: _StorageClass) {
+      _source = source._source
+      _node = source._node
+      _intervalMilliseconds = source._intervalMilliseconds
+      _failure = source._failure
+      _listed = source._listed
+      _missing = source._missing
+      _missingWithJob = source._missingWithJob
+      _skipped = source._skipped
+    }
+  }
+
+  fileprivate mutating func _uniqueStorage() -> _StorageClass {
+    if !isKnownUniquelyReferenced(&_storage) {
+      _storage = _StorageClass(copying: _storage)
+    }
+    return _storage
+  }
+
+  mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    _ = _uniqueStorage()
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      while let fieldNumber = try decoder.nextFieldNumber() {
+        // The use of inline closures is to circumvent an issue where the compiler
+        // allocates stack space for every case branch when no optimizations are
+        // enabled. https://github.com/apple/swift-protobuf/issues/1034
+        switch fieldNumber {
+        case 1: try { try decoder.decodeSingularStringField(value: &_storage._source) }()
+        case 2: try { try decoder.decodeSingularFixed64Field(value: &_storage._node) }()
+        case 3: try { try decoder.decodeSingularUInt32Field(value: &_storage._intervalMilliseconds) }()
+        case 4: try { try decoder.decodeSingularStringField(value: &_storage._failure) }()
+        case 5: try { try decoder.decodeSingularMessageField(value: &_storage._listed) }()
+        case 6: try { try decoder.decodeRepeatedUInt32Field(value: &_storage._missing) }()
+        case 7: try { try decoder.decodeRepeatedUInt32Field(value: &_storage._missingWithJob) }()
+        case 8: try { try decoder.decodeSingularUInt32Field(value: &_storage._skipped) }()
+        default: break
+        }
+      }
+    }
+  }
+
+  func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every if/case branch local when no optimizations
+      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+      // https://github.com/apple/swift-protobuf/issues/1182
+      if !_storage._source.isEmpty {
+        try visitor.visitSingularStringField(value: _storage._source, fieldNumber: 1)
+      }
+      if _storage._node != 0 {
+        try visitor.visitSingularFixed64Field(value: _storage._node, fieldNumber: 2)
+      }
+      if _storage._intervalMilliseconds != 0 {
+        try visitor.visitSingularUInt32Field(value: _storage._intervalMilliseconds, fieldNumber: 3)
+      }
+      try { if let v = _storage._failure {
+        try visitor.visitSingularStringField(value: v, fieldNumber: 4)
+      } }()
+      try { if let v = _storage._listed {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 5)
+      } }()
+      if !_storage._missing.isEmpty {
+        try visitor.visitPackedUInt32Field(value: _storage._missing, fieldNumber: 6)
+      }
+      if !_storage._missingWithJob.isEmpty {
+        try visitor.visitPackedUInt32Field(value: _storage._missingWithJob, fieldNumber: 7)
+      }
+      if _storage._skipped != 0 {
+        try visitor.visitSingularUInt32Field(value: _storage._skipped, fieldNumber: 8)
+      }
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  static func ==(lhs: WireSourceReport, rhs: WireSourceReport) -> Bool {
+    if lhs._storage !== rhs._storage {
+      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
+        let _storage = _args.0
+        let rhs_storage = _args.1
+        if _storage._source != rhs_storage._source {return false}
+        if _storage._node != rhs_storage._node {return false}
+        if _storage._intervalMilliseconds != rhs_storage._intervalMilliseconds {return false}
+        if _storage._failure != rhs_storage._failure {return false}
+        if _storage._listed != rhs_storage._listed {return false}
+        if _storage._missing != rhs_storage._missing {return false}
+        if _storage._missingWithJob != rhs_storage._missingWithJob {return false}
+        if _storage._skipped != rhs_storage._skipped {return false}
+        return true
+      }
+      if !storagesAreEqual {return false}
+    }
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension WireTargetSource: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  static let protoMessageName: String = _protobuf_package + ".TargetSource"
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}slot\0\u{1}reporter\0\u{3}interval_milliseconds\0\u{1}failure\0\u{3}since_wall_milliseconds\0\u{1}skipped\0\u{3}counted_milliseconds\0")
+
+  mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self.name) }()
+      case 2: try { try decoder.decodeSingularUInt32Field(value: &self.slot) }()
+      case 3: try { try decoder.decodeSingularFixed64Field(value: &self.reporter) }()
+      case 4: try { try decoder.decodeSingularUInt32Field(value: &self.intervalMilliseconds) }()
+      case 5: try { try decoder.decodeSingularStringField(value: &self._failure) }()
+      case 6: try { try decoder.decodeSingularSInt64Field(value: &self.sinceWallMilliseconds) }()
+      case 7: try { try decoder.decodeSingularUInt32Field(value: &self.skipped) }()
+      case 8: try { try decoder.decodeSingularUInt64Field(value: &self._countedMilliseconds) }()
+      default: break
+      }
+    }
+  }
+
+  func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    if !self.name.isEmpty {
+      try visitor.visitSingularStringField(value: self.name, fieldNumber: 1)
+    }
+    if self.slot != 0 {
+      try visitor.visitSingularUInt32Field(value: self.slot, fieldNumber: 2)
+    }
+    if self.reporter != 0 {
+      try visitor.visitSingularFixed64Field(value: self.reporter, fieldNumber: 3)
+    }
+    if self.intervalMilliseconds != 0 {
+      try visitor.visitSingularUInt32Field(value: self.intervalMilliseconds, fieldNumber: 4)
+    }
+    try { if let v = self._failure {
+      try visitor.visitSingularStringField(value: v, fieldNumber: 5)
+    } }()
+    if self.sinceWallMilliseconds != 0 {
+      try visitor.visitSingularSInt64Field(value: self.sinceWallMilliseconds, fieldNumber: 6)
+    }
+    if self.skipped != 0 {
+      try visitor.visitSingularUInt32Field(value: self.skipped, fieldNumber: 7)
+    }
+    try { if let v = self._countedMilliseconds {
+      try visitor.visitSingularUInt64Field(value: v, fieldNumber: 8)
+    } }()
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  static func ==(lhs: WireTargetSource, rhs: WireTargetSource) -> Bool {
+    if lhs.name != rhs.name {return false}
+    if lhs.slot != rhs.slot {return false}
+    if lhs.reporter != rhs.reporter {return false}
+    if lhs.intervalMilliseconds != rhs.intervalMilliseconds {return false}
+    if lhs._failure != rhs._failure {return false}
+    if lhs.sinceWallMilliseconds != rhs.sinceWallMilliseconds {return false}
+    if lhs.skipped != rhs.skipped {return false}
+    if lhs._countedMilliseconds != rhs._countedMilliseconds {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension WireTargetListing: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  static let protoMessageName: String = _protobuf_package + ".TargetListing"
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}target\0\u{1}sources\0\u{3}missing_since_milliseconds\0\u{3}missed_polls\0")
+
+  mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt32Field(value: &self.target) }()
+      case 2: try { try decoder.decodeSingularUInt32Field(value: &self.sources) }()
+      case 3: try { try decoder.decodeSingularUInt64Field(value: &self._missingSinceMilliseconds) }()
+      case 4: try { try decoder.decodeSingularUInt32Field(value: &self.missedPolls) }()
+      default: break
+      }
+    }
+  }
+
+  func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    if self.target != 0 {
+      try visitor.visitSingularUInt32Field(value: self.target, fieldNumber: 1)
+    }
+    if self.sources != 0 {
+      try visitor.visitSingularUInt32Field(value: self.sources, fieldNumber: 2)
+    }
+    try { if let v = self._missingSinceMilliseconds {
+      try visitor.visitSingularUInt64Field(value: v, fieldNumber: 3)
+    } }()
+    if self.missedPolls != 0 {
+      try visitor.visitSingularUInt32Field(value: self.missedPolls, fieldNumber: 4)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  static func ==(lhs: WireTargetListing, rhs: WireTargetListing) -> Bool {
+    if lhs.target != rhs.target {return false}
+    if lhs.sources != rhs.sources {return false}
+    if lhs._missingSinceMilliseconds != rhs._missingSinceMilliseconds {return false}
+    if lhs.missedPolls != rhs.missedPolls {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -4918,9 +5751,9 @@ nonisolated extension WireCommand: SwiftProtobuf.Message, SwiftProtobuf._Message
   }
 }
 
-nonisolated extension WireHealthRound: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
-  static let protoMessageName: String = _protobuf_package + ".HealthRound"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_time_milliseconds\0\u{3}wall_time_milliseconds\0\u{3}rule_version\0\u{1}settings\0\u{1}samples\0\u{1}reports\0\u{1}decisions\0\u{1}unwatched\0\u{1}floors\0\u{1}roster\0")
+nonisolated extension WireCommandLevel: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  static let protoMessageName: String = _protobuf_package + ".CommandLevel"
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}health_round\0")
 
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -4928,15 +5761,40 @@ nonisolated extension WireHealthRound: SwiftProtobuf.Message, SwiftProtobuf._Mes
       // allocates stack space for every case branch when no optimizations are
       // enabled. https://github.com/apple/swift-protobuf/issues/1034
       switch fieldNumber {
-      case 1: try { try decoder.decodeSingularUInt64Field(value: &self.clusterTimeMilliseconds) }()
-      case 2: try { try decoder.decodeSingularSInt64Field(value: &self.wallTimeMilliseconds) }()
-      case 3: try { try decoder.decodeSingularUInt32Field(value: &self.ruleVersion) }()
-      case 4: try { try decoder.decodeSingularMessageField(value: &self._settings) }()
-      case 5: try { try decoder.decodeRepeatedMessageField(value: &self.samples) }()
-      case 6: try { try decoder.decodeRepeatedMessageField(value: &self.reports) }()
-      case 7: try { try decoder.decodeRepeatedMessageField(value: &self.decisions) }()
-      case 8: try { try decoder.decodeSingularMessageField(value: &self._unwatched) }()
-      case 9: try { try decoder.decodeRepeatedMessageField(value: &self.floors) }()
+      case 1: try { try decoder.decodeSingularMessageField(value: &self._healthRound) }()
+      default: break
+      }
+    }
+  }
+
+  func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    try { if let v = self._healthRound {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+    } }()
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  static func ==(lhs: WireCommandLevel, rhs: WireCommandLevel) -> Bool {
+    if lhs._healthRound != rhs._healthRound {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension WireCommandLevel.Round: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  static let protoMessageName: String = WireCommandLevel.protoMessageName + ".Round"
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{2}\u{a}roster\0")
+
+  mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
       case 10: try { try decoder.decodeSingularMessageField(value: &self._roster) }()
       default: break
       }
@@ -4948,58 +5806,22 @@ nonisolated extension WireHealthRound: SwiftProtobuf.Message, SwiftProtobuf._Mes
     // allocates stack space for every if/case branch local when no optimizations
     // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
     // https://github.com/apple/swift-protobuf/issues/1182
-    if self.clusterTimeMilliseconds != 0 {
-      try visitor.visitSingularUInt64Field(value: self.clusterTimeMilliseconds, fieldNumber: 1)
-    }
-    if self.wallTimeMilliseconds != 0 {
-      try visitor.visitSingularSInt64Field(value: self.wallTimeMilliseconds, fieldNumber: 2)
-    }
-    if self.ruleVersion != 0 {
-      try visitor.visitSingularUInt32Field(value: self.ruleVersion, fieldNumber: 3)
-    }
-    try { if let v = self._settings {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
-    } }()
-    if !self.samples.isEmpty {
-      try visitor.visitRepeatedMessageField(value: self.samples, fieldNumber: 5)
-    }
-    if !self.reports.isEmpty {
-      try visitor.visitRepeatedMessageField(value: self.reports, fieldNumber: 6)
-    }
-    if !self.decisions.isEmpty {
-      try visitor.visitRepeatedMessageField(value: self.decisions, fieldNumber: 7)
-    }
-    try { if let v = self._unwatched {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 8)
-    } }()
-    if !self.floors.isEmpty {
-      try visitor.visitRepeatedMessageField(value: self.floors, fieldNumber: 9)
-    }
     try { if let v = self._roster {
       try visitor.visitSingularMessageField(value: v, fieldNumber: 10)
     } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
-  static func ==(lhs: WireHealthRound, rhs: WireHealthRound) -> Bool {
-    if lhs.clusterTimeMilliseconds != rhs.clusterTimeMilliseconds {return false}
-    if lhs.wallTimeMilliseconds != rhs.wallTimeMilliseconds {return false}
-    if lhs.ruleVersion != rhs.ruleVersion {return false}
-    if lhs._settings != rhs._settings {return false}
-    if lhs.samples != rhs.samples {return false}
-    if lhs.reports != rhs.reports {return false}
-    if lhs.decisions != rhs.decisions {return false}
-    if lhs._unwatched != rhs._unwatched {return false}
-    if lhs.floors != rhs.floors {return false}
+  static func ==(lhs: WireCommandLevel.Round, rhs: WireCommandLevel.Round) -> Bool {
     if lhs._roster != rhs._roster {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
 }
 
-nonisolated extension WireHealthRound.MemberSample: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
-  static let protoMessageName: String = WireHealthRound.protoMessageName + ".MemberSample"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}member\0\u{1}sample\0")
+nonisolated extension WireCommandLevel.Part: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  static let protoMessageName: String = WireCommandLevel.protoMessageName + ".Part"
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{4}\u{9}required_level\0")
 
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -5007,8 +5829,37 @@ nonisolated extension WireHealthRound.MemberSample: SwiftProtobuf.Message, Swift
       // allocates stack space for every case branch when no optimizations are
       // enabled. https://github.com/apple/swift-protobuf/issues/1034
       switch fieldNumber {
-      case 1: try { try decoder.decodeSingularFixed64Field(value: &self.member) }()
-      case 2: try { try decoder.decodeSingularMessageField(value: &self._sample) }()
+      case 9: try { try decoder.decodeSingularUInt32Field(value: &self.requiredLevel) }()
+      default: break
+      }
+    }
+  }
+
+  func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.requiredLevel != 0 {
+      try visitor.visitSingularUInt32Field(value: self.requiredLevel, fieldNumber: 9)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  static func ==(lhs: WireCommandLevel.Part, rhs: WireCommandLevel.Part) -> Bool {
+    if lhs.requiredLevel != rhs.requiredLevel {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension WireSnapshotLevel: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  static let protoMessageName: String = _protobuf_package + ".SnapshotLevel"
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{2}\u{a}roster\0")
+
+  mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 10: try { try decoder.decodeSingularMessageField(value: &self._roster) }()
       default: break
       }
     }
@@ -5019,18 +5870,254 @@ nonisolated extension WireHealthRound.MemberSample: SwiftProtobuf.Message, Swift
     // allocates stack space for every if/case branch local when no optimizations
     // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
     // https://github.com/apple/swift-protobuf/issues/1182
-    if self.member != 0 {
-      try visitor.visitSingularFixed64Field(value: self.member, fieldNumber: 1)
-    }
-    try { if let v = self._sample {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+    try { if let v = self._roster {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 10)
     } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
+  static func ==(lhs: WireSnapshotLevel, rhs: WireSnapshotLevel) -> Bool {
+    if lhs._roster != rhs._roster {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension WireSnapshotLevel.Part: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  static let protoMessageName: String = WireSnapshotLevel.protoMessageName + ".Part"
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{4}\u{15}required_level\0")
+
+  mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 21: try { try decoder.decodeSingularUInt32Field(value: &self.requiredLevel) }()
+      default: break
+      }
+    }
+  }
+
+  func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.requiredLevel != 0 {
+      try visitor.visitSingularUInt32Field(value: self.requiredLevel, fieldNumber: 21)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  static func ==(lhs: WireSnapshotLevel.Part, rhs: WireSnapshotLevel.Part) -> Bool {
+    if lhs.requiredLevel != rhs.requiredLevel {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension WireHealthRound: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  static let protoMessageName: String = _protobuf_package + ".HealthRound"
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_time_milliseconds\0\u{3}wall_time_milliseconds\0\u{3}rule_version\0\u{1}settings\0\u{1}samples\0\u{1}reports\0\u{1}decisions\0\u{1}unwatched\0\u{1}floors\0\u{1}roster\0")
+
+  fileprivate class _StorageClass {
+    var _clusterTimeMilliseconds: UInt64 = 0
+    var _wallTimeMilliseconds: Int64 = 0
+    var _ruleVersion: UInt32 = 0
+    var _settings: WireVerdictSettings? = nil
+    var _samples: [WireHealthRound.MemberSample] = []
+    var _reports: [WireObserverReport] = []
+    var _decisions: [WireHealthRound.Decision] = []
+    var _unwatched: WireUnwatched? = nil
+    var _floors: [WireFloor] = []
+    var _roster: WireRosterRound? = nil
+
+      // This property is used as the initial default value for new instances of the type.
+      // The type itself is protecting the reference to its storage via CoW semantics.
+      // This will force a copy to be made of this reference when the first mutation occurs;
+      // hence, it is safe to mark this as `nonisolated(unsafe)`.
+      static nonisolated(unsafe) let defaultInstance = _StorageClass()
+
+    private init() {}
+
+    init(copying source: _StorageClass) {
+      _clusterTimeMilliseconds = source._clusterTimeMilliseconds
+      _wallTimeMilliseconds = source._wallTimeMilliseconds
+      _ruleVersion = source._ruleVersion
+      _settings = source._settings
+      _samples = source._samples
+      _reports = source._reports
+      _decisions = source._decisions
+      _unwatched = source._unwatched
+      _floors = source._floors
+      _roster = source._roster
+    }
+  }
+
+  fileprivate mutating func _uniqueStorage() -> _StorageClass {
+    if !isKnownUniquelyReferenced(&_storage) {
+      _storage = _StorageClass(copying: _storage)
+    }
+    return _storage
+  }
+
+  mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    _ = _uniqueStorage()
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      while let fieldNumber = try decoder.nextFieldNumber() {
+        // The use of inline closures is to circumvent an issue where the compiler
+        // allocates stack space for every case branch when no optimizations are
+        // enabled. https://github.com/apple/swift-protobuf/issues/1034
+        switch fieldNumber {
+        case 1: try { try decoder.decodeSingularUInt64Field(value: &_storage._clusterTimeMilliseconds) }()
+        case 2: try { try decoder.decodeSingularSInt64Field(value: &_storage._wallTimeMilliseconds) }()
+        case 3: try { try decoder.decodeSingularUInt32Field(value: &_storage._ruleVersion) }()
+        case 4: try { try decoder.decodeSingularMessageField(value: &_storage._settings) }()
+        case 5: try { try decoder.decodeRepeatedMessageField(value: &_storage._samples) }()
+        case 6: try { try decoder.decodeRepeatedMessageField(value: &_storage._reports) }()
+        case 7: try { try decoder.decodeRepeatedMessageField(value: &_storage._decisions) }()
+        case 8: try { try decoder.decodeSingularMessageField(value: &_storage._unwatched) }()
+        case 9: try { try decoder.decodeRepeatedMessageField(value: &_storage._floors) }()
+        case 10: try { try decoder.decodeSingularMessageField(value: &_storage._roster) }()
+        default: break
+        }
+      }
+    }
+  }
+
+  func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every if/case branch local when no optimizations
+      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+      // https://github.com/apple/swift-protobuf/issues/1182
+      if _storage._clusterTimeMilliseconds != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._clusterTimeMilliseconds, fieldNumber: 1)
+      }
+      if _storage._wallTimeMilliseconds != 0 {
+        try visitor.visitSingularSInt64Field(value: _storage._wallTimeMilliseconds, fieldNumber: 2)
+      }
+      if _storage._ruleVersion != 0 {
+        try visitor.visitSingularUInt32Field(value: _storage._ruleVersion, fieldNumber: 3)
+      }
+      try { if let v = _storage._settings {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
+      } }()
+      if !_storage._samples.isEmpty {
+        try visitor.visitRepeatedMessageField(value: _storage._samples, fieldNumber: 5)
+      }
+      if !_storage._reports.isEmpty {
+        try visitor.visitRepeatedMessageField(value: _storage._reports, fieldNumber: 6)
+      }
+      if !_storage._decisions.isEmpty {
+        try visitor.visitRepeatedMessageField(value: _storage._decisions, fieldNumber: 7)
+      }
+      try { if let v = _storage._unwatched {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 8)
+      } }()
+      if !_storage._floors.isEmpty {
+        try visitor.visitRepeatedMessageField(value: _storage._floors, fieldNumber: 9)
+      }
+      try { if let v = _storage._roster {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 10)
+      } }()
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  static func ==(lhs: WireHealthRound, rhs: WireHealthRound) -> Bool {
+    if lhs._storage !== rhs._storage {
+      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
+        let _storage = _args.0
+        let rhs_storage = _args.1
+        if _storage._clusterTimeMilliseconds != rhs_storage._clusterTimeMilliseconds {return false}
+        if _storage._wallTimeMilliseconds != rhs_storage._wallTimeMilliseconds {return false}
+        if _storage._ruleVersion != rhs_storage._ruleVersion {return false}
+        if _storage._settings != rhs_storage._settings {return false}
+        if _storage._samples != rhs_storage._samples {return false}
+        if _storage._reports != rhs_storage._reports {return false}
+        if _storage._decisions != rhs_storage._decisions {return false}
+        if _storage._unwatched != rhs_storage._unwatched {return false}
+        if _storage._floors != rhs_storage._floors {return false}
+        if _storage._roster != rhs_storage._roster {return false}
+        return true
+      }
+      if !storagesAreEqual {return false}
+    }
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension WireHealthRound.MemberSample: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  static let protoMessageName: String = WireHealthRound.protoMessageName + ".MemberSample"
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}member\0\u{1}sample\0")
+
+  fileprivate class _StorageClass {
+    var _member: UInt64 = 0
+    var _sample: WireHealthSample? = nil
+
+      // This property is used as the initial default value for new instances of the type.
+      // The type itself is protecting the reference to its storage via CoW semantics.
+      // This will force a copy to be made of this reference when the first mutation occurs;
+      // hence, it is safe to mark this as `nonisolated(unsafe)`.
+      static nonisolated(unsafe) let defaultInstance = _StorageClass()
+
+    private init() {}
+
+    init(copying source: _StorageClass) {
+      _member = source._member
+      _sample = source._sample
+    }
+  }
+
+  fileprivate mutating func _uniqueStorage() -> _StorageClass {
+    if !isKnownUniquelyReferenced(&_storage) {
+      _storage = _StorageClass(copying: _storage)
+    }
+    return _storage
+  }
+
+  mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    _ = _uniqueStorage()
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      while let fieldNumber = try decoder.nextFieldNumber() {
+        // The use of inline closures is to circumvent an issue where the compiler
+        // allocates stack space for every case branch when no optimizations are
+        // enabled. https://github.com/apple/swift-protobuf/issues/1034
+        switch fieldNumber {
+        case 1: try { try decoder.decodeSingularFixed64Field(value: &_storage._member) }()
+        case 2: try { try decoder.decodeSingularMessageField(value: &_storage._sample) }()
+        default: break
+        }
+      }
+    }
+  }
+
+  func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every if/case branch local when no optimizations
+      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+      // https://github.com/apple/swift-protobuf/issues/1182
+      if _storage._member != 0 {
+        try visitor.visitSingularFixed64Field(value: _storage._member, fieldNumber: 1)
+      }
+      try { if let v = _storage._sample {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+      } }()
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
   static func ==(lhs: WireHealthRound.MemberSample, rhs: WireHealthRound.MemberSample) -> Bool {
-    if lhs.member != rhs.member {return false}
-    if lhs._sample != rhs._sample {return false}
+    if lhs._storage !== rhs._storage {
+      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
+        let _storage = _args.0
+        let rhs_storage = _args.1
+        if _storage._member != rhs_storage._member {return false}
+        if _storage._sample != rhs_storage._sample {return false}
+        return true
+      }
+      if !storagesAreEqual {return false}
+    }
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -5083,18 +6170,100 @@ nonisolated extension WireHealthRound.Decision: SwiftProtobuf.Message, SwiftProt
 
 nonisolated extension WireRosterRound: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".RosterRound"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}change\0\u{1}blind\0\u{1}fit\0\u{1}targets\0\u{1}problems\0\u{1}places\0\u{3}data_lost\0\u{3}data_regained\0\u{3}required_level\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}change\0\u{1}blind\0\u{1}fit\0\u{1}targets\0\u{1}problems\0\u{1}places\0\u{3}data_lost\0\u{3}data_regained\0\u{3}required_level\0\u{1}reasons\0")
+
+  mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularMessageField(value: &self._change) }()
+      case 2: try { try decoder.decodeSingularBoolField(value: &self._blind) }()
+      case 3: try { try decoder.decodeSingularUInt32Field(value: &self.fit) }()
+      case 4: try { try decoder.decodeRepeatedUInt32Field(value: &self.targets) }()
+      case 5: try { try decoder.decodeRepeatedUInt32Field(value: &self.problems) }()
+      case 6: try { try decoder.decodeSingularBytesField(value: &self.places) }()
+      case 7: try { try decoder.decodeRepeatedUInt32Field(value: &self.dataLost) }()
+      case 8: try { try decoder.decodeRepeatedUInt32Field(value: &self.dataRegained) }()
+      case 9: try { try decoder.decodeSingularUInt32Field(value: &self.requiredLevel) }()
+      case 10: try { try decoder.decodeSingularMessageField(value: &self._reasons) }()
+      default: break
+      }
+    }
+  }
+
+  func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    try { if let v = self._change {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+    } }()
+    try { if let v = self._blind {
+      try visitor.visitSingularBoolField(value: v, fieldNumber: 2)
+    } }()
+    if self.fit != 0 {
+      try visitor.visitSingularUInt32Field(value: self.fit, fieldNumber: 3)
+    }
+    if !self.targets.isEmpty {
+      try visitor.visitPackedUInt32Field(value: self.targets, fieldNumber: 4)
+    }
+    if !self.problems.isEmpty {
+      try visitor.visitPackedUInt32Field(value: self.problems, fieldNumber: 5)
+    }
+    if !self.places.isEmpty {
+      try visitor.visitSingularBytesField(value: self.places, fieldNumber: 6)
+    }
+    if !self.dataLost.isEmpty {
+      try visitor.visitPackedUInt32Field(value: self.dataLost, fieldNumber: 7)
+    }
+    if !self.dataRegained.isEmpty {
+      try visitor.visitPackedUInt32Field(value: self.dataRegained, fieldNumber: 8)
+    }
+    if self.requiredLevel != 0 {
+      try visitor.visitSingularUInt32Field(value: self.requiredLevel, fieldNumber: 9)
+    }
+    try { if let v = self._reasons {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 10)
+    } }()
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  static func ==(lhs: WireRosterRound, rhs: WireRosterRound) -> Bool {
+    if lhs._change != rhs._change {return false}
+    if lhs._blind != rhs._blind {return false}
+    if lhs.fit != rhs.fit {return false}
+    if lhs.targets != rhs.targets {return false}
+    if lhs.problems != rhs.problems {return false}
+    if lhs.places != rhs.places {return false}
+    if lhs.dataLost != rhs.dataLost {return false}
+    if lhs.dataRegained != rhs.dataRegained {return false}
+    if lhs.requiredLevel != rhs.requiredLevel {return false}
+    if lhs._reasons != rhs._reasons {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension WireRosterChange: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  static let protoMessageName: String = _protobuf_package + ".RosterChange"
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}removed\0\u{1}relabelled\0\u{1}added\0\u{1}list\0\u{1}file\0\u{1}maintained\0\u{3}added_table\0\u{1}updated\0\u{3}updated_table\0\u{1}listings\0\u{1}source\0\u{3}dropped_source\0")
 
   fileprivate class _StorageClass {
-    var _change: WireRosterChange? = nil
-    var _blind: Bool? = nil
-    var _fit: UInt32 = 0
-    var _targets: [UInt32] = []
-    var _problems: [UInt32] = []
-    var _places: Data = Data()
-    var _dataLost: [UInt32] = []
-    var _dataRegained: [UInt32] = []
-    var _requiredLevel: UInt32 = 0
+    var _removed: [UInt32] = []
+    var _relabelled: [WireRosterChange.Relabelled] = []
+    var _added: [WireTarget] = []
+    var _list: WireRosterChange.ListMark? = nil
+    var _file: WireRosterChange.FileMark? = nil
+    var _maintained: [WireRosterChange.Maintained] = []
+    var _addedTable: WireTargetTable? = nil
+    var _updated: [UInt32] = []
+    var _updatedTable: WireTargetTable? = nil
+    var _listings: [WireTargetListing] = []
+    var _source: WireTargetSource? = nil
+    var _droppedSource: String? = nil
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -5105,15 +6274,18 @@ nonisolated extension WireRosterRound: SwiftProtobuf.Message, SwiftProtobuf._Mes
     private init() {}
 
     init(copying source: _StorageClass) {
-      _change = source._change
-      _blind = source._blind
-      _fit = source._fit
-      _targets = source._targets
-      _problems = source._problems
-      _places = source._places
-      _dataLost = source._dataLost
-      _dataRegained = source._dataRegained
-      _requiredLevel = source._requiredLevel
+      _removed = source._removed
+      _relabelled = source._relabelled
+      _added = source._added
+      _list = source._list
+      _file = source._file
+      _maintained = source._maintained
+      _addedTable = source._addedTable
+      _updated = source._updated
+      _updatedTable = source._updatedTable
+      _listings = source._listings
+      _source = source._source
+      _droppedSource = source._droppedSource
     }
   }
 
@@ -5132,15 +6304,18 @@ nonisolated extension WireRosterRound: SwiftProtobuf.Message, SwiftProtobuf._Mes
         // allocates stack space for every case branch when no optimizations are
         // enabled. https://github.com/apple/swift-protobuf/issues/1034
         switch fieldNumber {
-        case 1: try { try decoder.decodeSingularMessageField(value: &_storage._change) }()
-        case 2: try { try decoder.decodeSingularBoolField(value: &_storage._blind) }()
-        case 3: try { try decoder.decodeSingularUInt32Field(value: &_storage._fit) }()
-        case 4: try { try decoder.decodeRepeatedUInt32Field(value: &_storage._targets) }()
-        case 5: try { try decoder.decodeRepeatedUInt32Field(value: &_storage._problems) }()
-        case 6: try { try decoder.decodeSingularBytesField(value: &_storage._places) }()
-        case 7: try { try decoder.decodeRepeatedUInt32Field(value: &_storage._dataLost) }()
-        case 8: try { try decoder.decodeRepeatedUInt32Field(value: &_storage._dataRegained) }()
-        case 9: try { try decoder.decodeSingularUInt32Field(value: &_storage._requiredLevel) }()
+        case 1: try { try decoder.decodeRepeatedUInt32Field(value: &_storage._removed) }()
+        case 2: try { try decoder.decodeRepeatedMessageField(value: &_storage._relabelled) }()
+        case 3: try { try decoder.decodeRepeatedMessageField(value: &_storage._added) }()
+        case 4: try { try decoder.decodeSingularMessageField(value: &_storage._list) }()
+        case 5: try { try decoder.decodeSingularMessageField(value: &_storage._file) }()
+        case 6: try { try decoder.decodeRepeatedMessageField(value: &_storage._maintained) }()
+        case 7: try { try decoder.decodeSingularMessageField(value: &_storage._addedTable) }()
+        case 8: try { try decoder.decodeRepeatedUInt32Field(value: &_storage._updated) }()
+        case 9: try { try decoder.decodeSingularMessageField(value: &_storage._updatedTable) }()
+        case 10: try { try decoder.decodeRepeatedMessageField(value: &_storage._listings) }()
+        case 11: try { try decoder.decodeSingularMessageField(value: &_storage._source) }()
+        case 12: try { try decoder.decodeSingularStringField(value: &_storage._droppedSource) }()
         default: break
         }
       }
@@ -5153,114 +6328,67 @@ nonisolated extension WireRosterRound: SwiftProtobuf.Message, SwiftProtobuf._Mes
       // allocates stack space for every if/case branch local when no optimizations
       // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
       // https://github.com/apple/swift-protobuf/issues/1182
-      try { if let v = _storage._change {
-        try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+      if !_storage._removed.isEmpty {
+        try visitor.visitPackedUInt32Field(value: _storage._removed, fieldNumber: 1)
+      }
+      if !_storage._relabelled.isEmpty {
+        try visitor.visitRepeatedMessageField(value: _storage._relabelled, fieldNumber: 2)
+      }
+      if !_storage._added.isEmpty {
+        try visitor.visitRepeatedMessageField(value: _storage._added, fieldNumber: 3)
+      }
+      try { if let v = _storage._list {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
       } }()
-      try { if let v = _storage._blind {
-        try visitor.visitSingularBoolField(value: v, fieldNumber: 2)
+      try { if let v = _storage._file {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 5)
       } }()
-      if _storage._fit != 0 {
-        try visitor.visitSingularUInt32Field(value: _storage._fit, fieldNumber: 3)
+      if !_storage._maintained.isEmpty {
+        try visitor.visitRepeatedMessageField(value: _storage._maintained, fieldNumber: 6)
       }
-      if !_storage._targets.isEmpty {
-        try visitor.visitPackedUInt32Field(value: _storage._targets, fieldNumber: 4)
+      try { if let v = _storage._addedTable {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 7)
+      } }()
+      if !_storage._updated.isEmpty {
+        try visitor.visitPackedUInt32Field(value: _storage._updated, fieldNumber: 8)
       }
-      if !_storage._problems.isEmpty {
-        try visitor.visitPackedUInt32Field(value: _storage._problems, fieldNumber: 5)
+      try { if let v = _storage._updatedTable {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 9)
+      } }()
+      if !_storage._listings.isEmpty {
+        try visitor.visitRepeatedMessageField(value: _storage._listings, fieldNumber: 10)
       }
-      if !_storage._places.isEmpty {
-        try visitor.visitSingularBytesField(value: _storage._places, fieldNumber: 6)
-      }
-      if !_storage._dataLost.isEmpty {
-        try visitor.visitPackedUInt32Field(value: _storage._dataLost, fieldNumber: 7)
-      }
-      if !_storage._dataRegained.isEmpty {
-        try visitor.visitPackedUInt32Field(value: _storage._dataRegained, fieldNumber: 8)
-      }
-      if _storage._requiredLevel != 0 {
-        try visitor.visitSingularUInt32Field(value: _storage._requiredLevel, fieldNumber: 9)
-      }
-    }
-    try unknownFields.traverse(visitor: &visitor)
-  }
-
-  static func ==(lhs: WireRosterRound, rhs: WireRosterRound) -> Bool {
-    if lhs._storage !== rhs._storage {
-      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
-        let _storage = _args.0
-        let rhs_storage = _args.1
-        if _storage._change != rhs_storage._change {return false}
-        if _storage._blind != rhs_storage._blind {return false}
-        if _storage._fit != rhs_storage._fit {return false}
-        if _storage._targets != rhs_storage._targets {return false}
-        if _storage._problems != rhs_storage._problems {return false}
-        if _storage._places != rhs_storage._places {return false}
-        if _storage._dataLost != rhs_storage._dataLost {return false}
-        if _storage._dataRegained != rhs_storage._dataRegained {return false}
-        if _storage._requiredLevel != rhs_storage._requiredLevel {return false}
-        return true
-      }
-      if !storagesAreEqual {return false}
-    }
-    if lhs.unknownFields != rhs.unknownFields {return false}
-    return true
-  }
-}
-
-nonisolated extension WireRosterChange: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
-  static let protoMessageName: String = _protobuf_package + ".RosterChange"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}removed\0\u{1}relabelled\0\u{1}added\0\u{1}list\0\u{1}file\0\u{1}maintained\0")
-
-  mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
-    while let fieldNumber = try decoder.nextFieldNumber() {
-      // The use of inline closures is to circumvent an issue where the compiler
-      // allocates stack space for every case branch when no optimizations are
-      // enabled. https://github.com/apple/swift-protobuf/issues/1034
-      switch fieldNumber {
-      case 1: try { try decoder.decodeRepeatedUInt32Field(value: &self.removed) }()
-      case 2: try { try decoder.decodeRepeatedMessageField(value: &self.relabelled) }()
-      case 3: try { try decoder.decodeRepeatedMessageField(value: &self.added) }()
-      case 4: try { try decoder.decodeSingularMessageField(value: &self._list) }()
-      case 5: try { try decoder.decodeSingularMessageField(value: &self._file) }()
-      case 6: try { try decoder.decodeRepeatedMessageField(value: &self.maintained) }()
-      default: break
-      }
-    }
-  }
-
-  func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
-    // The use of inline closures is to circumvent an issue where the compiler
-    // allocates stack space for every if/case branch local when no optimizations
-    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
-    // https://github.com/apple/swift-protobuf/issues/1182
-    if !self.removed.isEmpty {
-      try visitor.visitPackedUInt32Field(value: self.removed, fieldNumber: 1)
-    }
-    if !self.relabelled.isEmpty {
-      try visitor.visitRepeatedMessageField(value: self.relabelled, fieldNumber: 2)
-    }
-    if !self.added.isEmpty {
-      try visitor.visitRepeatedMessageField(value: self.added, fieldNumber: 3)
-    }
-    try { if let v = self._list {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
-    } }()
-    try { if let v = self._file {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 5)
-    } }()
-    if !self.maintained.isEmpty {
-      try visitor.visitRepeatedMessageField(value: self.maintained, fieldNumber: 6)
+      try { if let v = _storage._source {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 11)
+      } }()
+      try { if let v = _storage._droppedSource {
+        try visitor.visitSingularStringField(value: v, fieldNumber: 12)
+      } }()
     }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   static func ==(lhs: WireRosterChange, rhs: WireRosterChange) -> Bool {
-    if lhs.removed != rhs.removed {return false}
-    if lhs.relabelled != rhs.relabelled {return false}
-    if lhs.added != rhs.added {return false}
-    if lhs._list != rhs._list {return false}
-    if lhs._file != rhs._file {return false}
-    if lhs.maintained != rhs.maintained {return false}
+    if lhs._storage !== rhs._storage {
+      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
+        let _storage = _args.0
+        let rhs_storage = _args.1
+        if _storage._removed != rhs_storage._removed {return false}
+        if _storage._relabelled != rhs_storage._relabelled {return false}
+        if _storage._added != rhs_storage._added {return false}
+        if _storage._list != rhs_storage._list {return false}
+        if _storage._file != rhs_storage._file {return false}
+        if _storage._maintained != rhs_storage._maintained {return false}
+        if _storage._addedTable != rhs_storage._addedTable {return false}
+        if _storage._updated != rhs_storage._updated {return false}
+        if _storage._updatedTable != rhs_storage._updatedTable {return false}
+        if _storage._listings != rhs_storage._listings {return false}
+        if _storage._source != rhs_storage._source {return false}
+        if _storage._droppedSource != rhs_storage._droppedSource {return false}
+        return true
+      }
+      if !storagesAreEqual {return false}
+    }
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -5422,7 +6550,7 @@ nonisolated extension WireRosterChange.Maintained: SwiftProtobuf.Message, SwiftP
 
 nonisolated extension WireRoster: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".Roster"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}ids\0\u{1}targets\0\u{1}states\0\u{1}problems\0\u{3}since_milliseconds\0\u{3}since_wall_milliseconds\0\u{3}times_up\0\u{3}times_down\0\u{3}change_weights\0\u{3}changed_milliseconds\0\u{3}last_id\0\u{1}list\0\u{1}files\0\u{1}maintained\0\u{1}blind\0\u{1}events\0\u{1}revision\0\u{1}chain\0\u{3}incident_offsets_milliseconds\0\u{3}without_data\0\u{3}required_level\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}ids\0\u{1}targets\0\u{1}states\0\u{1}problems\0\u{3}since_milliseconds\0\u{3}since_wall_milliseconds\0\u{3}times_up\0\u{3}times_down\0\u{3}change_weights\0\u{3}changed_milliseconds\0\u{3}last_id\0\u{1}list\0\u{1}files\0\u{1}maintained\0\u{1}blind\0\u{1}events\0\u{1}revision\0\u{1}chain\0\u{3}incident_offsets_milliseconds\0\u{3}without_data\0\u{3}required_level\0\u{1}table\0\u{1}reasons\0\u{1}sources\0\u{1}listings\0")
 
   fileprivate class _StorageClass {
     var _ids: [UInt32] = []
@@ -5446,6 +6574,10 @@ nonisolated extension WireRoster: SwiftProtobuf.Message, SwiftProtobuf._MessageI
     var _incidentOffsetsMilliseconds: [Int64] = []
     var _withoutData: [UInt32] = []
     var _requiredLevel: UInt32 = 0
+    var _table: WireTargetTable? = nil
+    var _reasons: WireReasons? = nil
+    var _sources: [WireTargetSource] = []
+    var _listings: [WireTargetListing] = []
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -5477,6 +6609,10 @@ nonisolated extension WireRoster: SwiftProtobuf.Message, SwiftProtobuf._MessageI
       _incidentOffsetsMilliseconds = source._incidentOffsetsMilliseconds
       _withoutData = source._withoutData
       _requiredLevel = source._requiredLevel
+      _table = source._table
+      _reasons = source._reasons
+      _sources = source._sources
+      _listings = source._listings
     }
   }
 
@@ -5516,6 +6652,10 @@ nonisolated extension WireRoster: SwiftProtobuf.Message, SwiftProtobuf._MessageI
         case 19: try { try decoder.decodeRepeatedSInt64Field(value: &_storage._incidentOffsetsMilliseconds) }()
         case 20: try { try decoder.decodeRepeatedUInt32Field(value: &_storage._withoutData) }()
         case 21: try { try decoder.decodeSingularUInt32Field(value: &_storage._requiredLevel) }()
+        case 22: try { try decoder.decodeSingularMessageField(value: &_storage._table) }()
+        case 23: try { try decoder.decodeSingularMessageField(value: &_storage._reasons) }()
+        case 24: try { try decoder.decodeRepeatedMessageField(value: &_storage._sources) }()
+        case 25: try { try decoder.decodeRepeatedMessageField(value: &_storage._listings) }()
         default: break
         }
       }
@@ -5591,6 +6731,18 @@ nonisolated extension WireRoster: SwiftProtobuf.Message, SwiftProtobuf._MessageI
       if _storage._requiredLevel != 0 {
         try visitor.visitSingularUInt32Field(value: _storage._requiredLevel, fieldNumber: 21)
       }
+      try { if let v = _storage._table {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 22)
+      } }()
+      try { if let v = _storage._reasons {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 23)
+      } }()
+      if !_storage._sources.isEmpty {
+        try visitor.visitRepeatedMessageField(value: _storage._sources, fieldNumber: 24)
+      }
+      if !_storage._listings.isEmpty {
+        try visitor.visitRepeatedMessageField(value: _storage._listings, fieldNumber: 25)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -5621,6 +6773,10 @@ nonisolated extension WireRoster: SwiftProtobuf.Message, SwiftProtobuf._MessageI
         if _storage._incidentOffsetsMilliseconds != rhs_storage._incidentOffsetsMilliseconds {return false}
         if _storage._withoutData != rhs_storage._withoutData {return false}
         if _storage._requiredLevel != rhs_storage._requiredLevel {return false}
+        if _storage._table != rhs_storage._table {return false}
+        if _storage._reasons != rhs_storage._reasons {return false}
+        if _storage._sources != rhs_storage._sources {return false}
+        if _storage._listings != rhs_storage._listings {return false}
         return true
       }
       if !storagesAreEqual {return false}
@@ -5636,7 +6792,7 @@ nonisolated extension WireRoster.EventKind: SwiftProtobuf._ProtoNameProviding {
 
 nonisolated extension WireRoster.Event: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = WireRoster.protoMessageName + ".Event"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}kind\0\u{1}count\0\u{1}names\0\u{1}labels\0\u{1}problem\0\u{3}cluster_time_milliseconds\0\u{3}wall_time_milliseconds\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}kind\0\u{1}count\0\u{1}names\0\u{1}labels\0\u{1}problem\0\u{3}cluster_time_milliseconds\0\u{3}wall_time_milliseconds\0\u{1}reason\0")
 
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -5651,6 +6807,7 @@ nonisolated extension WireRoster.Event: SwiftProtobuf.Message, SwiftProtobuf._Me
       case 5: try { try decoder.decodeSingularUInt32Field(value: &self.problem) }()
       case 6: try { try decoder.decodeSingularUInt64Field(value: &self.clusterTimeMilliseconds) }()
       case 7: try { try decoder.decodeSingularSInt64Field(value: &self.wallTimeMilliseconds) }()
+      case 8: try { try decoder.decodeSingularStringField(value: &self.reason) }()
       default: break
       }
     }
@@ -5678,6 +6835,9 @@ nonisolated extension WireRoster.Event: SwiftProtobuf.Message, SwiftProtobuf._Me
     if self.wallTimeMilliseconds != 0 {
       try visitor.visitSingularSInt64Field(value: self.wallTimeMilliseconds, fieldNumber: 7)
     }
+    if !self.reason.isEmpty {
+      try visitor.visitSingularStringField(value: self.reason, fieldNumber: 8)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -5689,6 +6849,7 @@ nonisolated extension WireRoster.Event: SwiftProtobuf.Message, SwiftProtobuf._Me
     if lhs.problem != rhs.problem {return false}
     if lhs.clusterTimeMilliseconds != rhs.clusterTimeMilliseconds {return false}
     if lhs.wallTimeMilliseconds != rhs.wallTimeMilliseconds {return false}
+    if lhs.reason != rhs.reason {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -5696,7 +6857,7 @@ nonisolated extension WireRoster.Event: SwiftProtobuf.Message, SwiftProtobuf._Me
 
 nonisolated extension WireTargetReport: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".TargetReport"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}observer\0\u{1}fit\0\u{3}known_through\0\u{1}targets\0\u{1}stages\0\u{1}problems\0\u{3}silence_tenths\0\u{1}provisional\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}observer\0\u{1}fit\0\u{3}known_through\0\u{1}targets\0\u{1}stages\0\u{1}problems\0\u{3}silence_tenths\0\u{1}provisional\0\u{1}reasons\0\u{1}slow\0")
 
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -5712,12 +6873,18 @@ nonisolated extension WireTargetReport: SwiftProtobuf.Message, SwiftProtobuf._Me
       case 6: try { try decoder.decodeRepeatedUInt32Field(value: &self.problems) }()
       case 7: try { try decoder.decodeRepeatedUInt32Field(value: &self.silenceTenths) }()
       case 8: try { try decoder.decodeSingularBoolField(value: &self.provisional) }()
+      case 9: try { try decoder.decodeSingularMessageField(value: &self._reasons) }()
+      case 10: try { try decoder.decodeRepeatedUInt32Field(value: &self.slow) }()
       default: break
       }
     }
   }
 
   func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
     if self.observer != 0 {
       try visitor.visitSingularFixed64Field(value: self.observer, fieldNumber: 1)
     }
@@ -5742,6 +6909,12 @@ nonisolated extension WireTargetReport: SwiftProtobuf.Message, SwiftProtobuf._Me
     if self.provisional != false {
       try visitor.visitSingularBoolField(value: self.provisional, fieldNumber: 8)
     }
+    try { if let v = self._reasons {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 9)
+    } }()
+    if !self.slow.isEmpty {
+      try visitor.visitPackedUInt32Field(value: self.slow, fieldNumber: 10)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -5754,6 +6927,8 @@ nonisolated extension WireTargetReport: SwiftProtobuf.Message, SwiftProtobuf._Me
     if lhs.problems != rhs.problems {return false}
     if lhs.silenceTenths != rhs.silenceTenths {return false}
     if lhs.provisional != rhs.provisional {return false}
+    if lhs._reasons != rhs._reasons {return false}
+    if lhs.slow != rhs.slow {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -6253,7 +7428,7 @@ nonisolated extension WireViewSnapshot.StoredTransition: SwiftProtobuf.Message, 
 
 nonisolated extension WireHealthSample: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".HealthSample"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}measured_at_milliseconds\0\u{1}version\0\u{1}stopping\0\u{3}degraded_reasons\0\u{1}resources\0\u{1}raft\0\u{3}feature_level\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}measured_at_milliseconds\0\u{1}version\0\u{1}stopping\0\u{3}degraded_reasons\0\u{1}resources\0\u{1}raft\0\u{3}feature_level\0\u{3}modules_digest\0")
 
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -6268,6 +7443,7 @@ nonisolated extension WireHealthSample: SwiftProtobuf.Message, SwiftProtobuf._Me
       case 5: try { try decoder.decodeSingularMessageField(value: &self._resources) }()
       case 6: try { try decoder.decodeSingularMessageField(value: &self._raft) }()
       case 7: try { try decoder.decodeSingularUInt32Field(value: &self.featureLevel) }()
+      case 8: try { try decoder.decodeSingularFixed64Field(value: &self._modulesDigest) }()
       default: break
       }
     }
@@ -6299,6 +7475,9 @@ nonisolated extension WireHealthSample: SwiftProtobuf.Message, SwiftProtobuf._Me
     if self.featureLevel != 0 {
       try visitor.visitSingularUInt32Field(value: self.featureLevel, fieldNumber: 7)
     }
+    try { if let v = self._modulesDigest {
+      try visitor.visitSingularFixed64Field(value: v, fieldNumber: 8)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -6310,6 +7489,7 @@ nonisolated extension WireHealthSample: SwiftProtobuf.Message, SwiftProtobuf._Me
     if lhs._resources != rhs._resources {return false}
     if lhs._raft != rhs._raft {return false}
     if lhs.featureLevel != rhs.featureLevel {return false}
+    if lhs._modulesDigest != rhs._modulesDigest {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

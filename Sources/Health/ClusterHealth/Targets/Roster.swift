@@ -14,6 +14,8 @@ public struct Roster: Equatable, Sendable {
     public private(set) var list: RosterChange.ListMark?
     /// The digest of each node's own file, as the node last had it.
     public private(set) var files = NodeMap<UInt64>()
+    /// The servers from which targets are imported, ascending by slot.
+    public private(set) var sources: [TargetSource] = []
     /// Targets that were set aside, ascending. The end of some may have passed.
     public private(set) var maintained: [RosterChange.Maintained] = []
     /// Too few places can judge, so that no state is known.
@@ -39,7 +41,7 @@ public struct Roster: Equatable, Sendable {
     public init?(
         rows: [TargetRow], targets: [Target], lastID: TargetID, list: RosterChange.ListMark?, files: NodeMap<UInt64>,
         maintained: [RosterChange.Maintained], isBlind: Bool, events: [RosterEvent], revision: UInt64, chain: UInt64,
-        requiredLevel: UInt32 = FeatureLevel.watchedServers
+        requiredLevel: UInt32 = FeatureLevel.watchedServers, sources: [TargetSource] = []
     ) {
         guard rows.count == targets.count, zip(rows, rows.dropFirst()).allSatisfy({ $0.id < $1.id }), rows.last?.id ?? lastID <= lastID
         else {
@@ -50,6 +52,7 @@ public struct Roster: Equatable, Sendable {
         self.lastID = lastID
         self.list = list
         self.files = files
+        self.sources = sources
         self.maintained = maintained
         self.isBlind = isBlind
         self.events = Array(events.suffix(Roster.maximumEvents))
@@ -64,6 +67,9 @@ public struct Roster: Equatable, Sendable {
     /// The position of a target; nil when there is none with this number.
     /// - Complexity: O(log n)
     public func position(of id: TargetID) -> Int? { rows.position(of: id, by: \.id) }
+
+    /// The positions of all targets, ascending by name.
+    var positionsByName: [Int] { targets.indices.sorted { targets[$0].name < targets[$1].name } }
 
     /// The maintenance that a target is in at a time; nil when it is in none.
     public func maintenance(of id: TargetID, at time: ClusterTime) -> Membership.Maintenance? {
@@ -130,10 +136,14 @@ public struct Roster: Equatable, Sendable {
         let incident = Incident.start(among: rows, at: time, wallTime: wallTime)
         for verdict in verdicts {
             guard let position = position(of: verdict.target) else { continue }
+            // Service discovery adds targets all the time. Their first success would push the outages out of the events.
+            let isRoutine = verdict.isUp && rows[position].isUp == nil && rows[position].isImported
             rows[position].take(isUp: verdict.isUp, problem: verdict.problem, at: time, wallTime: wallTime)
             rows[position].incident = verdict.isUp ? nil : incident
             checksum.add(UInt64(verdict.target.rawValue) << 32 | UInt64(verdict.problem?.code ?? 0))
             checksum.add(UInt64(rows[position].timesUp) << 32 | UInt64(rows[position].timesDown))
+            if requiredLevel >= FeatureLevel.modules, let problem = verdict.problem { checksum.add(Array(problem.reason.utf8)) }
+            guard !isRoutine else { continue }
             if verdict.isUp { changed.up.append(position) } else { changed.down.append(position) }
         }
         return [event(.down, changed.down, at: time, wallTime), event(.up, changed.up, at: time, wallTime)].compactMap { $0 }
@@ -159,10 +169,17 @@ public struct Roster: Equatable, Sendable {
             targets[position].labels = relabelled.labels
             targets[position].add(to: &checksum)
         }
+        for updated in change.updated {
+            guard let position = position(of: updated.id) else { continue }
+            targets[position] = updated.target
+            updated.target.add(to: &checksum)
+        }
+        applySources(of: change, &checksum)
         for target in change.added {
             lastID = TargetID(lastID.rawValue &+ 1)
             let namesake = former.position(of: target.name, by: \.name).map { former[$0] }
             rows.append(TargetRow(id: lastID, at: time, wallTime: wallTime, former: namesake?.row))
+            rows[rows.count - 1].listing.sources = change.source?.bit ?? 0
             if let maintenance = namesake?.maintenance {
                 maintained.append(RosterChange.Maintained(target: lastID, maintenance: maintenance))
             }
@@ -184,6 +201,20 @@ public struct Roster: Equatable, Sendable {
         self.list = list
         checksum.add(list.digest)
         return [RosterEvent(kind: .list, count: UInt32(rows.count), clusterTime: time, wallTime: wallTime)]
+    }
+
+    private mutating func applySources(of change: RosterChange, _ checksum: inout WordChecksum) {
+        for item in change.listings {
+            guard let position = position(of: item.target) else { continue }
+            rows[position].listing = item.listing
+            checksum.add(UInt64(item.target.rawValue) << 32 | UInt64(item.listing.current) << 8 | UInt64(item.listing.missedPolls))
+        }
+        sources.removeAll { $0.name == change.droppedSource || $0.slot == change.source?.slot }
+        if let source = change.source { sources = (sources + [source]).sorted { $0.slot < $1.slot } }
+        for source in sources {
+            checksum.add(Array(source.name.utf8))
+            checksum.add(UInt64(source.slot) << 1 | (source.isStale ? 1 : 0))
+        }
     }
 
     /// What a target with the same name carries on: one that is moved to another address stays in maintenance, for example.

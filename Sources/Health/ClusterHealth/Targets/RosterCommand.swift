@@ -8,6 +8,10 @@ public enum RosterCommand: Equatable, Sendable {
     case apply(TargetList, at: String)
     /// An operator sets targets aside, or takes them back when there is no maintenance.
     case maintain([String], Membership.Maintenance?)
+    /// A node has polled a source.
+    case poll(SourceReport)
+    /// An operator removes a source, with the targets that only it lists.
+    case dropSource(String)
 }
 
 /// Why a command changes nothing.
@@ -25,6 +29,12 @@ public enum RosterRefusal: Error, Equatable, Sendable {
     /// A target has the name of a member, so that their series would be one.
     case nameOfMember(String)
     case notInMaintenance(String)
+    /// The program of this member is below `FeatureLevel.modules`.
+    case memberLacksModules(String)
+    case noSuchSource(String)
+    case tooManySources
+    /// The list and the imported targets would be this many together.
+    case tooManyTargets(Int)
 }
 
 extension Roster {
@@ -42,6 +52,8 @@ extension Roster {
             var change = takesEffect ? try change(to: wanted, source: name, isByHand: false, members, wallTime) : RosterChange()
             change.file = RosterChange.File(node: node, digest: wanted.digest)
             return change
+        case .poll(let report): return try change(for: report, members: members, at: time, wallTime: wallTime)
+        case .dropSource(let name): return try change(dropping: name)
         case .maintain(let names, let maintenance):
             guard let first = names.first else { return nil }
             let ids = try ids(of: names)
@@ -63,34 +75,38 @@ extension Roster {
         return found.map { rows[$0].id }
     }
 
-    /// The difference between the targets here and those of a list.
+    /// The difference between the targets here and those of a list. An imported target stays, unless the list has its name.
     private func change(
         to wanted: TargetList, source: String, isByHand: Bool, _ members: Membership?, _ wallTime: WallTime
     ) throws(RosterRefusal) -> RosterChange {
         for member in members?.members ?? [] where wanted.contains(member.name) { throw .nameOfMember(member.name) }
         var change = RosterChange()
         change.list = RosterChange.ListMark(digest: wanted.digest, source: source, isByHand: isByHand, wallTime: wallTime)
-        let known = targets.indices.sorted { targets[$0].name < targets[$1].name }
+        let known = positionsByName
+        var isWanted = rows.map(\.isImported)
         var next = 0
         for target in wanted.targets {
-            while next < known.count, targets[known[next]].name < target.name {
-                change.removed.append(rows[known[next]].id)
-                next += 1
-            }
+            while next < known.count, targets[known[next]].name < target.name { next += 1 }
             guard next < known.count, targets[known[next]].name == target.name else {
                 change.added.append(target)
                 continue
             }
-            let (former, id) = (targets[known[next]], rows[known[next]].id)
-            next += 1
-            if former.address != target.address || former.probe != target.probe {
-                change.removed.append(id)
+            let (former, row) = (targets[known[next]], rows[known[next]])
+            isWanted[known[next]] = former.hasSameProbe(as: target)
+            if !isWanted[known[next]] {
                 change.added.append(target)
+            } else if max(requiredLevel, wanted.requiredLevel) >= FeatureLevel.modules {
+                if former != target { change.updated.append(RosterChange.Updated(id: row.id, target: target)) }
+                change.set(TargetListing(), of: row)
             } else if former.labels != target.labels {
-                change.relabelled.append(RosterChange.Relabelled(target: id, labels: target.labels))
+                change.relabelled.append(RosterChange.Relabelled(target: row.id, labels: target.labels))
             }
         }
-        change.removed = (change.removed + known[next...].map { rows[$0].id }).sorted()
+        change.removed = rows.indices.filter { !isWanted[$0] }.map { rows[$0].id }
+        let total = rows.count - change.removed.count + change.added.count
+        guard total <= TargetList.maximumTargets else { throw .tooManyTargets(total) }
+        change.updated.sort { $0.id < $1.id }
+        change.listings.sort { $0.target < $1.target }
         change.relabelled.sort { $0.target < $1.target }
         return change
     }

@@ -56,6 +56,34 @@ public struct RosterChange: Equatable, Sendable {
     public var file: File?
     /// Targets that an operator sets aside, or takes back.
     public var maintained: [Maintained] = []
+    /// Targets that keep their state with other labels, timing or job, ascending. Replaces `relabelled` from `FeatureLevel.modules` on.
+    public var updated: [Updated] = []
+    /// Ascending.
+    public var listings: [Listed] = []
+    /// The new state of the source that makes this change. It lists the added targets.
+    public var source: TargetSource?
+    /// The name of a source that an operator drops.
+    public var droppedSource: String?
+
+    public struct Updated: Equatable, Sendable {
+        public var id: TargetID
+        public var target: Target
+
+        public init(id: TargetID, target: Target) {
+            self.id = id
+            self.target = target
+        }
+    }
+
+    public struct Listed: Equatable, Sendable {
+        public var target: TargetID
+        public var listing: TargetListing
+
+        public init(target: TargetID, listing: TargetListing) {
+            self.target = target
+            self.listing = listing
+        }
+    }
 
     public struct Relabelled: Equatable, Sendable {
         public var target: TargetID

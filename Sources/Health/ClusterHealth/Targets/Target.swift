@@ -19,7 +19,7 @@ public struct Target: Equatable, Sendable {
     public var intervalMilliseconds: UInt32 = 0
     /// 0 for the module's or the prober's default.
     public var timeoutMilliseconds: UInt32 = 0
-    /// Who lists it. Empty for files and `watch apply`.
+    /// The Prometheus job that lists it. Empty for files and `watch apply`.
     public var source = ""
 
     /// Marks the modules that need no file, so that one never stands in for a module of the same name in another node's file.
@@ -64,7 +64,18 @@ public struct Target: Equatable, Sendable {
 
     /// UTF-8 bytes of all texts together.
     public var size: Int {
-        labels.reduce(name.utf8.count + address.utf8.count) { $0 + $1.name.utf8.count + $1.value.utf8.count }
+        let probing = module.utf8.count + hostname.utf8.count + source.utf8.count
+        return labels.reduce(name.utf8.count + address.utf8.count + probing) { $0 + $1.name.utf8.count + $1.value.utf8.count }
+    }
+
+    /// Whether both are probed in the same way, so that the state of one holds for the other.
+    func hasSameProbe(as other: Target) -> Bool {
+        address == other.address && probe == other.probe && module == other.module && hostname == other.hostname
+    }
+
+    /// Whether it has only the fields of `FeatureLevel.watchedServers`.
+    var isOfFirstLevel: Bool {
+        module.isEmpty && hostname.isEmpty && source.isEmpty && intervalMilliseconds == 0 && timeoutMilliseconds == 0
     }
 }
 
@@ -122,10 +133,16 @@ public struct TargetProblem: Equatable, Sendable {
     /// The target has responded, and the probe does not accept the response.
     ///
     /// - Parameter reason: a few fixed words, such as `body mismatch`. It is a label value, so it has no text from the target.
-    public init(reason: String) {
-        self.init(.malformed)
-        self.reason = reason
+    public init(reason: String) { self.init(.malformed, reason: reason) }
+
+    /// A failure with a reason of its own. The kind says whether the target has responded.
+    public init(_ kind: Kind, reason: String) {
+        self.init(kind)
+        self.reason = reason.printableASCII(limit: TargetProblem.maximumReasonBytes)
     }
+
+    /// A longer reason is cut.
+    public static let maximumReasonBytes = 64
 
     public static let silent = TargetProblem(.silent)
     public static let refused = TargetProblem(.refused)
@@ -154,15 +171,25 @@ public struct TargetProblem: Equatable, Sendable {
         }
     }
 
-    /// A number that other problems do not have.
+    /// The kind and the status as one number.
     public var code: UInt32 { UInt32(kind.rawValue) << 16 | UInt32(status) }
 
     /// The problem with a code; nil where there is none.
-    public init?(code: UInt32) {
+    public init?(code: UInt32, reason: String = "") {
         guard code >> 24 == 0, let kind = Kind(rawValue: UInt8(truncatingIfNeeded: code >> 16)) else { return nil }
         let status = UInt16(truncatingIfNeeded: code)
         guard kind == .status || status == 0 else { return nil }
         self.kind = kind
         self.status = status
+        self.reason = reason.printableASCII(limit: TargetProblem.maximumReasonBytes)
+    }
+}
+
+extension String {
+    /// The first bytes, with a question mark for each that is not printable ASCII.
+    func printableASCII(limit: Int) -> String {
+        let printable = UInt8(ascii: " ")...UInt8(ascii: "~")
+        if utf8.count <= limit, utf8.allSatisfy({ printable.contains($0) }) { return self }
+        return String(decoding: utf8.prefix(limit).map { printable.contains($0) ? $0 : UInt8(ascii: "?") }, as: UTF8.self)
     }
 }

@@ -6,11 +6,17 @@ public struct TargetList: Equatable, Sendable {
     public let targets: [Target]
     /// A checksum of the content. Lists with the same targets have the same one, whatever their order was.
     public let digest: UInt64
+    /// The least `FeatureLevel` that can hold the list.
+    public let requiredLevel: UInt32
+    /// Whether it has at most `maximumTargets` and `maximumBytes`.
+    public let isWithinLimits: Bool
 
     /// What one entry of the log can hold, with room to spare.
     public static let maximumTargets = 20_000
     /// By `Target.size`.
-    public static let maximumBytes = 2 << 20
+    public static let maximumBytes = 12 << 20
+    /// The first level repeats each label, with six bytes of framing, in entries of at most 4 MiB.
+    private static let firstLevel = (textBytes: 2 << 20, entryBytes: 4 << 20, labelFraming: 6)
 
     /// - Parameter targets: in any order. Of two with the same name, the first one counts.
     /// - Complexity: O(n log n)
@@ -24,6 +30,11 @@ public struct TargetList: Equatable, Sendable {
         for position in order where sorted.last?.name != targets[position].name { sorted.append(targets[position]) }
         self.targets = sorted
         digest = TargetList.digest(of: sorted)
+        let size = sorted.reduce(0) { $0 + $1.size }
+        let framed = sorted.reduce(size) { $0 + $1.labels.count * TargetList.firstLevel.labelFraming }
+        let isSmall = size <= TargetList.firstLevel.textBytes && framed <= TargetList.firstLevel.entryBytes
+        requiredLevel = isSmall && sorted.allSatisfy(\.isOfFirstLevel) ? FeatureLevel.watchedServers : FeatureLevel.modules
+        isWithinLimits = sorted.count <= TargetList.maximumTargets && size <= TargetList.maximumBytes
     }
 
     private static func digest(of targets: [Target]) -> UInt64 {
@@ -43,5 +54,9 @@ extension Target {
             checksum.add(Array(label.name.utf8))
             checksum.add(Array(label.value.utf8))
         }
+        // Programs of the first level must reach the same sum.
+        guard !isOfFirstLevel else { return }
+        checksum.add(UInt64(intervalMilliseconds) << 32 | UInt64(timeoutMilliseconds))
+        for text in [module, hostname, source] { checksum.add(Array(text.utf8)) }
     }
 }

@@ -1,4 +1,4 @@
-/// The state of one target. It holds numbers only, because thousands of rows are copied at once.
+/// The state of one target. It holds little but numbers, because thousands of rows are copied at once.
 public struct TargetRow: Equatable, Sendable {
     public let id: TargetID
     /// Nil until the places have agreed for the first time.
@@ -12,6 +12,7 @@ public struct TargetRow: Equatable, Sendable {
     public internal(set) var incident: WallTime?
     /// Too few probers get a result, so `isUp` is only the last known state.
     public internal(set) var hasNoData = false
+    public internal(set) var listing = TargetListing()
     public internal(set) var timesUp: UInt32
     public internal(set) var timesDown: UInt32
     /// Changes between up and down that count for flapping, each as 1,000. They fade with time.
@@ -39,7 +40,8 @@ public struct TargetRow: Equatable, Sendable {
     /// A row as it was stored.
     public init(
         id: TargetID, isUp: Bool?, problem: TargetProblem?, since: ClusterTime, sinceWall: WallTime, timesUp: UInt32, timesDown: UInt32,
-        changeWeight: UInt32, changedAt: ClusterTime, incident: WallTime? = nil, hasNoData: Bool = false
+        changeWeight: UInt32, changedAt: ClusterTime, incident: WallTime? = nil, hasNoData: Bool = false,
+        listing: TargetListing = TargetListing()
     ) {
         self.id = id
         self.isUp = isUp
@@ -48,11 +50,18 @@ public struct TargetRow: Equatable, Sendable {
         self.sinceWall = sinceWall
         self.incident = isUp == false ? incident ?? sinceWall : nil
         self.hasNoData = hasNoData
+        self.listing = listing
         self.timesUp = timesUp
         self.timesDown = timesDown
         self.changeWeight = changeWeight
         self.changedAt = changedAt
     }
+
+    /// Whether the target belongs to sources, and not to the files or `watch apply`.
+    public var isImported: Bool { listing.sources != 0 }
+
+    /// Whether no source lists it any more. It is probed until its removal, but does not go down.
+    public var isMissing: Bool { listing.missingSince != nil }
 
     /// The parts that only an encoder needs.
     public var storedChanges: (weight: UInt32, at: ClusterTime) { (changeWeight, changedAt) }

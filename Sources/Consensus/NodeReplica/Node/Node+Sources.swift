@@ -1,0 +1,69 @@
+import ClusterHealth
+import RaftCore
+import WireFormat
+
+/// This node's polls of one source, on their way to the leader.
+struct OwnSource: Equatable, Sendable {
+    let name: String
+    /// The newest poll that was not sent yet.
+    var waiting: SourcePoll?
+    var inFlight: SourcePoll?
+    /// Why the cluster refused the last one.
+    var refusal: String?
+
+    /// Before a poll is sent again that no leader could take.
+    static let retryPause = Duration.seconds(1)
+}
+
+extension Node {
+    /// Why the cluster refuses this node's polls; nil when it does not.
+    public var sourceRefusal: String? { ownSources.compactMap(\.refusal).first }
+
+    mutating func polled(_ poll: SourcePoll) {
+        if let position = ownSources.firstIndex(where: { $0.name == poll.source }) {
+            ownSources[position].waiting = poll
+        } else if ownSources.count < TargetSource.maximumCount {
+            ownSources.append(OwnSource(name: poll.source, waiting: poll))
+        } else {
+            tellRefusal(OperatorWords.reason(.tooManySources), of: poll.source)
+        }
+        reportPolls()
+    }
+
+    /// Sends the polls that wait, once this node has a leader and a current target set to compare them with.
+    mutating func reportPolls() {
+        for position in ownSources.indices where ownSources[position].inFlight == nil {
+            guard let poll = ownSources[position].waiting, published.caughtUp, published.status.leader != nil,
+                published.view.membership?.member(own.id) != nil, !timers.isSet(.reportPolls)
+            else { continue }
+            ownSources[position].waiting = nil
+            ownSources[position].inFlight = poll
+            let report = SourceReport(poll, by: own.id, roster: published.view.roster, members: published.view.membership)
+            if let flaw = report.flaw {
+                pollAnswered(position, .refused(OperatorWords.reason(.unreadable(flaw))))
+            } else {
+                begin(.changeRoster(.poll(report)), for: .ownSource(position), within: OwnList.budget)
+            }
+        }
+    }
+
+    mutating func pollAnswered(_ position: Int, _ outcome: OperatorOutcome) {
+        let source = ownSources[position]
+        ownSources[position].inFlight = nil
+        switch outcome {
+        case .done: ownSources[position].refusal = nil
+        case .refused(let reason):
+            ownSources[position].refusal = reason
+            if reason != source.refusal { tellRefusal(reason, of: source.name) }
+        case .unavailable:
+            ownSources[position].waiting = source.waiting ?? source.inFlight
+            timers.set(.reportPolls, at: now + OwnSource.retryPause)
+        // The poll may have counted, so it is not sent again.
+        case .unknown: break
+        }
+    }
+
+    private mutating func tellRefusal(_ reason: String, of source: String) {
+        emit(.tell(.error, "the targets of \(source) are not imported: \(reason)"))
+    }
+}

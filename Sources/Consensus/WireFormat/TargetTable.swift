@@ -1,0 +1,115 @@
+import ClusterHealth
+
+// Targets and reasons in columns, with each distinct text stored once. Decoded targets share the memory of their texts.
+
+/// Numbers texts in the order of their first use. The empty text is 0.
+private struct TextTable {
+    private(set) var texts: [String] = []
+    private var numbers: [Key: UInt32] = [:]
+
+    /// Compares bytes, because `String` equates different spellings of a character, and digests do not.
+    private struct Key: Hashable {
+        let text: String
+
+        static func == (lhs: Key, rhs: Key) -> Bool { lhs.text.utf8.elementsEqual(rhs.text.utf8) }
+    }
+
+    mutating func number(of text: String) -> UInt32 {
+        if text.isEmpty { return 0 }
+        if let known = numbers[Key(text: text)] { return known }
+        texts.append(text)
+        numbers[Key(text: text)] = UInt32(texts.count)
+        return UInt32(texts.count)
+    }
+}
+
+private func text(_ number: UInt32, in texts: [String], _ field: String) throws(WireFormatError) -> String {
+    guard Int(number) <= texts.count else { throw .outOfRange(field: field, value: UInt64(number)) }
+    return number == 0 ? "" : texts[Int(number) - 1]
+}
+
+func wireTable(_ targets: [Target]) -> WireTargetTable {
+    var wire = WireTargetTable()
+    var table = TextTable()
+    for target in targets {
+        wire.labelCounts.append(UInt32(target.labels.count))
+        for label in target.labels {
+            wire.labelNames.append(table.number(of: label.name))
+            wire.labelValues.append(table.number(of: label.value))
+        }
+    }
+    wire.modules = targets.map { table.number(of: $0.module) }
+    wire.sources = targets.map { table.number(of: $0.source) }
+    wire.hostnames = targets.map { table.number(of: $0.hostname) }
+    wire.names = targets.map { table.number(of: $0.name) }
+    wire.addresses = targets.map { table.number(of: $0.address) }
+    wire.probes = targets.map { wireCase($0.probe) }
+    wire.intervalsMilliseconds = targets.map(\.intervalMilliseconds)
+    wire.timeoutsMilliseconds = targets.map(\.timeoutMilliseconds)
+    wire.texts = table.texts
+    return wire
+}
+
+func readTable(_ wire: WireTargetTable, _ field: String) throws(WireFormatError) -> [Target] {
+    try checkColumns(wire, field)
+    let (nameField, addressField, labelField) = (field + ".names", field + ".addresses", field + ".label_names")
+    var targets: [Target] = []
+    targets.reserveCapacity(wire.names.count)
+    var next = 0
+    for row in wire.names.indices {
+        var target = Target(
+            name: try checkedName(try text(wire.names[row], in: wire.texts, nameField), nameField, limit: WireLimits.textBytes),
+            address: try checkedName(try text(wire.addresses[row], in: wire.texts, field), addressField, limit: WireLimits.textBytes),
+            probe: try checkedCase(wire.probes[row], field))
+        target.module = try text(wire.modules[row], in: wire.texts, field)
+        target.hostname = try text(wire.hostnames[row], in: wire.texts, field)
+        target.source = try text(wire.sources[row], in: wire.texts, field)
+        target.intervalMilliseconds = wire.intervalsMilliseconds[row]
+        target.timeoutMilliseconds = wire.timeoutsMilliseconds[row]
+        target.labels.reserveCapacity(Int(wire.labelCounts[row]))
+        for _ in 0..<wire.labelCounts[row] {
+            let name = try checkedName(try text(wire.labelNames[next], in: wire.texts, labelField), labelField)
+            if let last = target.labels.last, last.name >= name { throw .notAscending(field: labelField, position: next) }
+            target.labels.append(Target.Label(name: name, value: try text(wire.labelValues[next], in: wire.texts, field)))
+            next += 1
+        }
+        targets.append(target)
+    }
+    return targets
+}
+
+private func checkColumns(_ wire: WireTargetTable, _ field: String) throws(WireFormatError) {
+    try checkedCount(wire.names.count, field, limit: TargetList.maximumTargets)
+    try checkedCount(wire.texts.lazy.map(\.utf8.count).max() ?? 0, field + ".texts", limit: WireLimits.textBytes)
+    try checkedCount(Int(wire.labelCounts.max() ?? 0), field + ".label_counts", limit: WireLimits.targetLabels)
+    let columns = [
+        wire.addresses, wire.modules, wire.hostnames, wire.sources, wire.intervalsMilliseconds, wire.timeoutsMilliseconds, wire.labelCounts,
+    ]
+    try checkPaired(columns.map(\.count) + [wire.probes.count], with: wire.names.count, field)
+    try checkPaired([wire.labelNames.count, wire.labelValues.count], with: wire.labelCounts.reduce(0) { $0 + Int($1) }, field)
+}
+
+func checkPaired(_ counts: [Int], with expected: Int, _ field: String) throws(WireFormatError) {
+    for count in counts where count != expected { throw .unpaired(field: field, count: count, expected: expected) }
+}
+
+/// - Returns: nil when no problem has a reason of its own.
+func wireReasons(_ problems: some Collection<TargetProblem?>) -> WireReasons? {
+    guard problems.contains(where: { $0?.reason.isEmpty == false }) else { return nil }
+    var wire = WireReasons()
+    var table = TextTable()
+    wire.numbers = problems.map { table.number(of: $0?.reason ?? "") }
+    wire.texts = table.texts
+    return wire
+}
+
+func readProblems(_ codes: [UInt32], _ reasons: WireReasons, _ field: String) throws(WireFormatError) -> [TargetProblem?] {
+    if !reasons.numbers.isEmpty { try checkPaired([reasons.numbers.count], with: codes.count, field) }
+    var problems: [TargetProblem?] = []
+    problems.reserveCapacity(codes.count)
+    for (position, code) in codes.enumerated() {
+        let reason = reasons.numbers.isEmpty ? "" : try text(reasons.numbers[position], in: reasons.texts, field)
+        problems.append(try readProblem(code, reason: reason, field))
+    }
+    return problems
+}

@@ -1,0 +1,109 @@
+import RaftCore
+
+// The changes that polls and operators make to imported targets.
+
+extension Roster {
+    /// - Returns: nil when the poll changes nothing.
+    func change(
+        for report: SourceReport, members: Membership?, at time: ClusterTime, wallTime: WallTime
+    ) throws(RosterRefusal) -> RosterChange? {
+        let former = source(named: report.source)
+        var source = if let former { former } else { try newSource(for: report, wallTime: wallTime) }
+        var change = RosterChange()
+        // A stale source keeps its first reason, because the texts of errors differ between nodes and attempts.
+        if source.isStale != (report.failure != nil) { (source.failure, source.since) = (report.failure, wallTime) }
+        if report.failure == nil {
+            source.intervalMilliseconds = report.intervalMilliseconds
+            let listed = list(report.listed, by: source, members, &change)
+            unlist(report, except: listed, by: &source, wasStale: former?.isStale ?? false, at: time, &change)
+            let excess = max(0, rows.count - change.removed.count + change.added.count - TargetList.maximumTargets)
+            change.added.removeLast(excess)
+            source.skipped = UInt32(clamping: Int(report.skipped) + excess)
+        }
+        guard source != former || change != RosterChange() else { return nil }
+        source.reporter = report.node
+        change.source = source
+        change.removed.sort()
+        change.updated.sort { $0.id < $1.id }
+        change.listings.sort { $0.target < $1.target }
+        return change
+    }
+
+    /// Removes a source with the targets that no other source lists.
+    func change(dropping name: String) throws(RosterRefusal) -> RosterChange {
+        guard let source = source(named: name) else { throw .noSuchSource(name) }
+        var change = RosterChange()
+        change.droppedSource = name
+        for row in rows where row.listing.sources & source.bit != 0 {
+            let others = row.listing.sources & ~source.bit
+            if others == 0 { change.removed.append(row.id) } else { change.set(TargetListing(sources: others), of: row) }
+        }
+        return change
+    }
+
+    private func newSource(for report: SourceReport, wallTime: WallTime) throws(RosterRefusal) -> TargetSource {
+        let free = (0..<UInt8(TargetSource.maximumCount)).first { slot in !sources.contains { $0.slot == slot } }
+        guard let free else { throw .tooManySources }
+        return TargetSource(
+            name: report.source, slot: free, reporter: report.node, intervalMilliseconds: report.intervalMilliseconds, since: wallTime)
+    }
+
+    /// - Returns: the positions of the known targets among them, ascending.
+    private func list(_ list: TargetList, by source: TargetSource, _ members: Membership?, _ change: inout RosterChange) -> [Int] {
+        guard !list.targets.isEmpty else { return [] }
+        let rule = ImportRule(self, members: members, bit: source.bit)
+        var (known, new): ([Int], [Target]) = ([], [])
+        for target in list.targets {
+            switch rule.finding(for: target) {
+            case .inFiles, .nameTaken: break
+            case .new: new.append(target)
+            case .replaces(let position):
+                known.append(position)
+                change.removed.append(rows[position].id)
+                change.added.append(target)
+            case .known(let position, let isUpdate):
+                known.append(position)
+                if isUpdate { change.updated.append(RosterChange.Updated(id: rows[position].id, target: target)) }
+                change.set(TargetListing(sources: rows[position].listing.current | source.bit), of: rows[position])
+            }
+        }
+        // New targets come last, because the last ones are left out when the set is full.
+        change.added += new
+        return known.sorted()
+    }
+
+    private func unlist(
+        _ report: SourceReport, except listed: [Int], by source: inout TargetSource, wasStale: Bool, at time: ClusterTime,
+        _ change: inout RosterChange
+    ) {
+        // Polls in quick succession count once, such as those of a node that restarts or takes over.
+        let counts = source.countedAt.map { time.millisecondsSince($0) >= UInt64(source.intervalMilliseconds / 2) } ?? true
+        for id in report.missing + report.missingWithJob {
+            guard let position = position(of: id), listed.position(of: position) == nil else { continue }
+            var listing = rows[position].listing
+            guard listing.sources == source.bit else {
+                listing.sources &= ~source.bit
+                change.set(listing, of: rows[position])
+                continue
+            }
+            let since = listing.missingSince ?? time
+            listing.missingSince = since
+            var isDue = false
+            if report.missing.position(of: id) == nil {
+                // The first list after an outage may be incomplete.
+                isDue = !wasStale && time.millisecondsSince(since) >= TargetListing.missingJobMilliseconds
+            } else if counts {
+                source.countedAt = time
+                listing.missedPolls &+= 1
+                isDue = listing.missedPolls >= TargetListing.pollsUntilRemoval
+            }
+            if isDue { change.removed.append(id) } else { change.set(listing, of: rows[position]) }
+        }
+    }
+}
+
+extension RosterChange {
+    mutating func set(_ listing: TargetListing, of row: TargetRow) {
+        if listing != row.listing { listings.append(Listed(target: row.id, listing: listing)) }
+    }
+}

@@ -1,0 +1,50 @@
+public import RaftCore
+
+/// A leader's record of which nodes reach each source. It decides whose polls count, and notices a source that nobody polls.
+///
+/// It is not replicated, so that a poll without news writes nothing. A new leader presumes that each source's reporter still reaches it.
+public struct SourcePlanner: Equatable, Sendable {
+    private let leadingSince: MonotonicInstant
+    /// The last poll of each member, for each source.
+    private var polls: [Poll] = []
+
+    private struct Poll: Equatable, Sendable {
+        let source: String
+        let node: NodeID
+        let succeeded: Bool
+        let at: MonotonicInstant
+    }
+
+    public init(leadingSince: MonotonicInstant) { self.leadingSince = leadingSince }
+
+    /// Records a poll.
+    ///
+    /// - Returns: whether it counts. A list counts unless another node is the reporter and reaches the source. A failure counts when no
+    ///   node reaches the source.
+    public mutating func admits(_ report: SourceReport, view: ClusterHealthView, at now: MonotonicInstant) -> Bool {
+        polls.removeAll {
+            ($0.source, $0.node) == (report.source, report.node) || view.roster.source(named: $0.source) == nil
+                || !view.rows.contains($0.node)
+        }
+        polls.append(Poll(source: report.source, node: report.node, succeeded: report.failure == nil, at: now))
+        guard let source = view.roster.source(named: report.source), !source.isStale else { return true }
+        let validity = source.interval * 3 / 2
+        let known = polls.filter { $0.source == source.name }
+        var reaching = known.filter { $0.succeeded && now < $0.at + validity }.map(\.node)
+        if now < leadingSince + validity, !known.contains(where: { $0.node == source.reporter }) { reaching.append(source.reporter) }
+        return report.failure == nil ? report.node == source.reporter || !reaching.contains(source.reporter) : reaching.isEmpty
+    }
+
+    /// The change that marks a source as stale which no node has polled for three intervals; nil when there is none.
+    public func plan(_ roster: Roster, at now: MonotonicInstant, wallTime: WallTime) -> RosterChange? {
+        for var source in roster.sources where !source.isStale {
+            let last = polls.last { $0.source == source.name }?.at ?? leadingSince
+            guard now >= last + source.interval * 3 else { continue }
+            (source.failure, source.since) = ("no node polls it", wallTime)
+            var change = RosterChange()
+            change.source = source
+            return change
+        }
+        return nil
+    }
+}

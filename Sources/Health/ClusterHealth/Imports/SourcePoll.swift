@@ -1,0 +1,94 @@
+public import RaftCore
+
+/// The result of one node's request to a source.
+public struct SourcePoll: Equatable, Sendable {
+    /// As `TargetSource.name`.
+    public var source: String
+    /// Until this node's next poll.
+    public var interval: Duration
+    public var result: Result
+
+    public enum Result: Equatable, Sendable {
+        /// Each target has its job in `Target.source`. An empty list counts as a failure.
+        case listed(TargetList)
+        /// The text is replicated, so it must have no secrets.
+        case failed(String)
+    }
+
+    public init(source: String, interval: Duration, result: Result) {
+        self.source = source
+        self.interval = interval
+        self.result = result
+    }
+}
+
+/// What a node tells the leader about a poll: only the differences from its own copy of the target set.
+///
+/// Each statement is true of the polled list, whatever the age of that copy. The next poll makes up for what an old copy has hidden.
+public struct SourceReport: Equatable, Sendable {
+    public var source: String
+    public var node: NodeID
+    public var intervalMilliseconds: UInt32
+    /// Nil for a successful poll.
+    public var failure: String?
+    /// Targets that are new or have changed.
+    public var listed = TargetList([])
+    /// Targets that the list lacks although it has their job, ascending.
+    public var missing: [TargetID] = []
+    /// Targets whose whole job the list lacks, ascending.
+    public var missingWithJob: [TargetID] = []
+    /// How many targets found no free name.
+    public var skipped: UInt32 = 0
+
+    public static let maximumFailureBytes = 512
+
+    public init(source: String, node: NodeID, intervalMilliseconds: UInt32) {
+        self.source = source
+        self.node = node
+        self.intervalMilliseconds = intervalMilliseconds
+    }
+
+    /// - Complexity: O(n log n)
+    public init(_ poll: SourcePoll, by node: NodeID, roster: Roster, members: Membership?) {
+        self.init(source: poll.source, node: node, intervalMilliseconds: UInt32(clamping: poll.interval.wholeNanoseconds / 1_000_000))
+        switch poll.result {
+        case .failed(let reason): failure = reason.printableASCII(limit: SourceReport.maximumFailureBytes)
+        case .listed(let list) where list.targets.isEmpty: failure = "it lists no targets to import"
+        case .listed(let list) where !list.isWithinLimits:
+            failure = "its list exceeds \(TargetList.maximumTargets) targets or \(TargetList.maximumBytes) bytes of text"
+        case .listed(let list): compare(list, with: roster, members)
+        }
+    }
+
+    private mutating func compare(_ list: TargetList, with roster: Roster, _ members: Membership?) {
+        let bit = roster.source(named: source)?.bit ?? 0
+        let rule = ImportRule(roster, members: members, bit: bit)
+        var isListed = roster.rows.map { _ in false }
+        var changed: [Target] = []
+        for var target in list.targets {
+            var finding = rule.finding(for: target)
+            if finding == .nameTaken {
+                target.name += "@" + target.source
+                if !list.contains(target.name) { finding = rule.finding(for: target) }
+            }
+            switch finding {
+            case .nameTaken: skipped += 1
+            case .inFiles: break
+            case .new: changed.append(target)
+            case .replaces(let position):
+                isListed[position] = true
+                changed.append(target)
+            case .known(let position, let isUpdate):
+                isListed[position] = true
+                if isUpdate || roster.rows[position].listing.current & bit == 0 { changed.append(target) }
+            }
+        }
+        listed = TargetList(changed)
+        let absent = roster.rows.indices.filter { !isListed[$0] && roster.rows[$0].listing.sources & bit != 0 }
+        let jobs = absent.isEmpty ? [] : list.targets.map(\.source).sorted()
+        for position in absent {
+            let id = roster.rows[position].id
+            if jobs.position(of: roster.targets[position].source) == nil { missingWithJob.append(id) } else { missing.append(id) }
+        }
+    }
+}

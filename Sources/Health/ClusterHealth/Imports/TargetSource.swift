@@ -1,0 +1,73 @@
+public import RaftCore
+
+/// A Prometheus server from which targets are imported, as a part of the replicated view.
+public struct TargetSource: Equatable, Sendable {
+    /// Its URL, without credentials.
+    public var name: String
+    /// The position of its bit in `TargetListing.sources`, below `maximumCount`.
+    public var slot: UInt8
+    /// The node whose list counts. Nodes may read different lists, for example while their module files differ.
+    public var reporter: NodeID
+    /// Between two polls of that node.
+    public var intervalMilliseconds: UInt32
+    /// Why the source became stale; nil while it is not.
+    public var failure: String?
+    /// When it was added, became stale or recovered.
+    public var since: WallTime
+    /// How many of its targets are left out, because the target set is full or no name is free.
+    public var skipped: UInt32 = 0
+    /// When a poll last counted against missing targets.
+    public var countedAt: ClusterTime?
+
+    public static let maximumCount = UInt8.bitWidth
+
+    public init(name: String, slot: UInt8, reporter: NodeID, intervalMilliseconds: UInt32, since: WallTime) {
+        self.name = name
+        self.slot = slot
+        self.reporter = reporter
+        self.intervalMilliseconds = intervalMilliseconds
+        self.since = since
+    }
+
+    /// Whether no node gets a list from it. Its last good list stays active.
+    public var isStale: Bool { failure != nil }
+
+    var bit: UInt8 { 1 << slot }
+    var interval: Duration { .milliseconds(intervalMilliseconds) }
+}
+
+/// Which sources list a target.
+public struct TargetListing: Equatable, Sendable {
+    /// A bit for each source; 0 for a target of the files. A missing target keeps the bit of the last source that listed it.
+    public var sources: UInt8
+    /// Since when no source lists it.
+    public var missingSince: ClusterTime?
+    /// The successful polls that had its job, but not the target.
+    public var missedPolls: UInt8
+
+    /// The poll that removes a missing target.
+    static let pollsUntilRemoval: UInt8 = 3
+    /// How long the targets of a missing job stay, because service discovery may be slow after a restart of Prometheus.
+    static let missingJobMilliseconds: UInt64 = 600_000
+
+    public init(sources: UInt8 = 0, missingSince: ClusterTime? = nil, missedPolls: UInt8 = 0) {
+        self.sources = sources
+        self.missingSince = missingSince
+        self.missedPolls = missedPolls
+    }
+
+    /// The sources whose last good list has the target.
+    var current: UInt8 { missingSince == nil ? sources : 0 }
+}
+
+extension Roster {
+    /// How many targets a source lists, and how many more wait for their removal.
+    ///
+    /// - Complexity: O(targets)
+    public func count(of source: TargetSource) -> (listed: Int, missing: Int) {
+        let listed = rows.count { $0.listing.current & source.bit != 0 }
+        return (listed, rows.count { $0.listing.sources & source.bit != 0 } - listed)
+    }
+
+    func source(named name: String) -> TargetSource? { sources.first { $0.name == name } }
+}
