@@ -4,6 +4,7 @@ SHELL := /bin/bash
 .DELETE_ON_ERROR:
 .PHONY: demo test test-bundle test-core scenarios simulate mutants bench bench-watch soak lab build package container test-package lint
 .PHONY: test-tools docs test-notifications test-upgrade screenshots protobuf dashboard bench-dashboard test-outage test-prometheus3
+.PHONY: test-c-ares
 
 # What the build needs, and what the tests need beside it: Debian's packages.
 BUILD_PACKAGES := zlib1g-dev libcrypt-dev libsqlite3-dev libc-ares-dev libre2-dev
@@ -84,7 +85,19 @@ test-prometheus3: .build-prometheus3/usr/bin/promtool test-bundle
 	PATH="$(abspath $(<D)):$$PATH" $(RUN_TESTS) '^AlertRuleTests\.'
 
 .build-prometheus3/usr/bin/promtool:
-	Tests/Metrics/Notifications/fetch-prometheus3.sh .build-prometheus3
+	Tests/Support/unpack-debian-packages.sh .build-prometheus3 sid prometheus promtool prometheus-alertmanager
+	$@ --version | grep 'version 3\.'
+
+# Debian 13's c-ares needs that release's C library, and so its loader.
+test-c-ares: .build-c-ares/usr test-bundle $(PYTHON_READY)
+	set -e; libraries=$$(echo $(abspath $<)/lib/*-linux-gnu); \
+	export QUORUM_LOADER="$$(echo $$libraries/ld-linux*) --library-path $$libraries"; \
+	$$QUORUM_LOADER --list $(BUNDLE) | grep $$libraries/libcares; \
+	$$QUORUM_LOADER $(RUN_TESTS) '^NameResolutionTests\.'; \
+	$(PYTHON) -B -m pytest -q Tests/Probing/Acceptance/test_name_resolution.py --binary=$(DEBUG)/quorum-exporter
+
+.build-c-ares/usr:
+	Tests/Support/unpack-debian-packages.sh $(@D) trixie libcares2 libc6
 
 # Ten minutes: from a death to the notification, with the rules as they are, at three scrape intervals; then the same for targets.
 test-notifications: test-bundle

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Unpacks Prometheus 3, promtool and Alertmanager of Debian unstable into DIRECTORY/usr/bin. It installs nothing and needs no root.
+# Unpacks packages of another Debian release into DIRECTORY. It installs nothing and needs no root.
 #
-# Usage: fetch-prometheus3.sh DIRECTORY
+# Usage: unpack-debian-packages.sh DIRECTORY SUITE PACKAGE...
 #   DEBIAN_MIRROR   the mirror's URL; by default the one that apt uses on this machine
 set -euo pipefail
 
@@ -17,12 +17,11 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 cd "$work"
 mkdir -p lists/partial "$directory"
-echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror sid main" >sources.list
+echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror $2 main" >sources.list
 options=(
     -qq -o "Dir::Etc::SourceList=$work/sources.list" -o Dir::Etc::SourceParts=- -o "Dir::State::Lists=$work/lists"
     -o "Dir::Cache=$work" -o Acquire::Languages=none
 )
 apt-get "${options[@]}" update
-apt-get "${options[@]}" download prometheus promtool prometheus-alertmanager
+apt-get "${options[@]}" download "${@:3}"
 for package in ./*.deb; do dpkg -x "$package" "$directory"; done
-"$directory/usr/bin/promtool" --version | grep 'version 3\.'
