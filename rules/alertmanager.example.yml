@@ -63,11 +63,17 @@ receivers:
   - name: watchdog
   - name: nobody
 
-# The rules keep quiet about mere consequences. These two cover warnings that began before their cause was known.
+# The rules keep quiet about mere consequences. These cover warnings that began before their cause was known.
 inhibit_rules:
   - source_matchers: [alertname=~"QuorumNoLeader|QuorumViewStale|QuorumNoView|QuorumAllTargetsGone|QuorumMixedClusters"]
     target_matchers: [alertname=~"Quorum.+", alertname!~"QuorumServerDown|QuorumMostServersDown", severity="warning"]
     equal: [cluster, job]
   - source_matchers: [alertname=~"QuorumNodeDown|QuorumServerDown"]
     target_matchers: [alertname=~"Quorum.+", severity="warning"]
+    equal: [cluster, job, member]
+  - source_matchers: [alertname="QuorumServersUnwatched"]
+    target_matchers: [alertname=~"QuorumResolverFailing|QuorumProberOverloaded|QuorumServersNotProbed"]
+    equal: [cluster, job]
+  - source_matchers: [alertname="QuorumReloadFailed"]
+    target_matchers: [alertname="QuorumModuleFileRefused"]
     equal: [cluster, job, member]

@@ -107,6 +107,9 @@ groups:
             "metric", "$1", "__name__", "(.*)")
           * on (cluster, job, instance) group_left (member) quorum_node_info
           or
+          label_replace({__name__=~"quorum_(module_file_refused|modules_differ|resolver_failing)"}, "metric", "$1", "__name__", "(.*)")
+          * on (cluster, job, instance) group_left (member) quorum_node_info
+          or
           label_replace(
             {__name__=~"quorum_(tls_certificate_expiry|web_certificate_expiry|replica_diverged)_timestamp_seconds"},
             "metric", "$1", "__name__", "(.*)")
@@ -277,7 +280,7 @@ groups:
             ALERTS{alertstate="firing",alertname=~"QuorumNoSpare|QuorumMemberBehind"}
               and on (cluster, job) changes(job:quorum_raft_term:max[2m]) > 0
             or
-            ALERTS{alertstate="firing",alertname=~"QuorumServersNotProbed|QuorumLogLinesDropped"}
+            ALERTS{alertstate="firing",alertname=~"QuorumServersNotProbed|QuorumProberOverloaded|QuorumLogLinesDropped"}
               and on (cluster, job, instance) instance:quorum_node_metric:last
               unless on (cluster, job, instance) (up == 1 and up offset 35s == 1)
             or
@@ -648,6 +651,56 @@ groups:
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumloglinesdropped{{ end }}'
 
       # --- Single probers, and their target lists.
+      - alert: QuorumResolverFailing
+        # One for the cluster, because nodes share their resolver. It does not start after QuorumServersUnwatched, which names the cause.
+        expr: |
+          max by (cluster, job) (
+            instance:quorum_node_metric:last{metric="quorum_resolver_failing"}
+            unless on (cluster, job, member) member:quorum_member:excused
+          ) == 1
+          unless on (cluster, job)
+          (
+            ALERTS{alertname="QuorumServersUnwatched"}
+            unless on (cluster, job) ALERTS{alertname="QuorumResolverFailing",alertstate="firing"}
+          )
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: DNS lookups fail in cluster {{ or $labels.cluster $labels.job }}
+          description: |-
+            Targets are probed at their last known addresses, and those without one are unknown. Check the resolver of:
+            {{- range $at, $_ := printf "instance:quorum_node_metric:last{metric='quorum_resolver_failing',cluster=%q,job=%q} == 1"
+              $labels.cluster $labels.job | query | sortByLabel "member" }}
+            {{- if $at }},{{ end }} {{ .Labels.member }}
+            {{- end }}.
+          runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumresolverfailing{{ end }}'
+
+      - alert: QuorumProberOverloaded
+        expr: |
+          (increase(quorum_target_probes_overloaded_total[5m]) > 0)
+          * on (cluster, job, instance) group_left (member) instance:quorum_node:up
+          or ignoring (alertname) alert:quorum_alerts:held{alertname="QuorumProberOverloaded"}
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: Prober {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} is overloaded
+          description: |-
+            Some of its probes have no result, so failures are noticed late or not at all.
+            Give it more CPU, or probe less often.
+          runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumproberoverloaded{{ end }}'
+
+      # Probers whose trouble one of these two alerts explains. The next two do not start for them.
+      - record: instance:quorum_prober:explained
+        expr: |
+          group by (cluster, job, instance) (
+            ALERTS{alertname="QuorumProberOverloaded",alertstate="firing"}
+            or
+            quorum_resolver_failing == 1
+              and on (cluster, job) ALERTS{alertname=~"QuorumResolverFailing|QuorumServersUnwatched",alertstate="firing"}
+          )
+
       - alert: QuorumPlaceUnfit
         # It starts only while another prober is ready. When none is, the targets are down or there is no data, and both have alerts.
         expr: |
@@ -657,6 +710,7 @@ groups:
           (
             instance:quorum_node:up and on (cluster, job) last_over_time(quorum_place_fit[2m]) == 1
             unless on (cluster, job) job:quorum_servers:blind == 1
+            unless on (cluster, job, instance) instance:quorum_prober:explained
             or ALERTS{alertname="QuorumPlaceUnfit",alertstate="firing"}
           )
         for: 15m
@@ -673,6 +727,11 @@ groups:
         expr: |
           (sum without (result) (increase(quorum_target_probes_total{result=~"none|name server silent"}[10m])) > 0)
           * on (cluster, job, instance) group_left (member) instance:quorum_node:up
+          unless on (cluster, job, instance)
+          (
+            instance:quorum_prober:explained
+            unless on (cluster, job, instance) ALERTS{alertname="QuorumServersNotProbed",alertstate="firing"}
+          )
           or ignoring (alertname) alert:quorum_alerts:held{alertname="QuorumServersNotProbed"}
         for: 15m
         labels:
@@ -680,9 +739,44 @@ groups:
         annotations:
           summary: Node {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} cannot probe some targets
           description: |-
-            Its log says why: the DNS resolver may not respond, ping may not be permitted, or no CA certificates are installed.
+            Its log says why: a module may be missing or unusable, ping may not be permitted, or no CA certificates are installed.
             A target that no node can probe is unknown, and its failure is not noticed.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumserversnotprobed{{ end }}'
+
+      - alert: QuorumModuleFileRefused
+        expr: |
+          max without (metric) (instance:quorum_node_metric:last{metric="quorum_module_file_refused"}) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Node {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} refuses its module file
+          description: |-
+            The file of `--probe.config-file` has an error. Its changes are not active, and the node would not start with it.
+            `quorum-exporter status` on that node names the line.
+          runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorummodulefilerefused{{ end }}'
+
+      - alert: QuorumModulesDiffer
+        # It does not start while a refused file explains the difference.
+        expr: |
+          max by (cluster, job) (
+            instance:quorum_node_metric:last{metric="quorum_modules_differ"}
+            unless on (cluster, job, member) member:quorum_member:excused
+          ) == 1
+          unless on (cluster, job)
+          (
+            ALERTS{alertname="QuorumModuleFileRefused",alertstate="firing"}
+            unless on (cluster, job) ALERTS{alertname="QuorumModulesDiffer",alertstate="firing"}
+          )
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: The nodes of cluster {{ or $labels.cluster $labels.job }} have different probe modules
+          description: |-
+            They vote on the same targets by different checks. `quorum-exporter status` names the nodes.
+            The file of `--probe.config-file` should be the same on all of them.
+          runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorummodulesdiffer{{ end }}'
 
       - alert: QuorumWatchListRefused
         expr: |
@@ -1064,7 +1158,8 @@ groups:
             {{- else if eq $labels.reason "name server silent" }}the DNS lookup failed
             {{- else if eq $labels.reason "certificate" }}its certificate is not valid
             {{- else if eq $labels.reason "no HTTP" }}its response is not HTTP
-            {{- else }}it responds with {{ $labels.reason }}{{ end }}
+            {{- else if match "^status " $labels.reason }}it responds with {{ $labels.reason }}
+            {{- else }}{{ $labels.reason }}{{ end }}
           description: |-
             {{ if eq $labels.reason "silent" }}Check the machine and the network, including a shared uplink of the probers.
             {{- else if eq $labels.reason "refused" }}Start the service.
@@ -1106,6 +1201,9 @@ groups:
             {{- if $at }},{{ end }} {{ .Labels.name }}
             {{- else }} none that responds
             {{- end }}.
+            {{- if printf "quorum_resolver_failing{cluster=%q,job=%q} == 1" $labels.cluster $labels.job | query }}
+            DNS lookups fail: check the resolver of the nodes.
+            {{- end }}
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumserversunwatched{{ end }}'
 
   # These read a series of each target, and can wait.

@@ -6,6 +6,7 @@ extension HeadlineDocument {
     public init(_ status: StatusDocument, _ view: ViewDocument, isStarting: Bool = false) {
         self = Headline(status: status, view: view, isStarting: isStarting).document
             .with(listErrors: status.targetListErrors ?? [], of: status.node.member)
+            .withModules(of: status)
     }
 }
 

@@ -1,15 +1,23 @@
 extension HeadlineDocument {
-    /// Adds that the node's own target list is refused. An outage stays in the title.
+    /// Adds that the node's own target list is refused.
     func with(listErrors errors: [String], of node: String) -> HeadlineDocument {
+        refusing("The target list of \(node)", errors, runbook: "QuorumWatchListRefused")
+    }
+
+    /// Adds that a file is refused, if it has errors.
+    func refusing(_ file: String, _ errors: [String], runbook: String) -> HeadlineDocument {
         guard let first = errors.first else { return self }
-        let refused = "The target list of \(node) is refused."
         let cause = first + (first.hasSuffix("?") ? "" : ".") + (errors.count > 1 ? " The log has more errors." : "")
+        return warning("\(file) is refused.", cause: cause, runbook: runbook)
+    }
+
+    /// Adds a warning. An outage stays in the title.
+    func warning(_ title: String, cause: String, runbook: String) -> HeadlineDocument {
         guard level == "warning" || level == "critical" else {
-            return HeadlineDocument(
-                level: "warning", title: refused, detail: "\(cause) \(line)", concerns: concerns, runbook: "QuorumWatchListRefused")
+            return HeadlineDocument(level: "warning", title: title, detail: "\(cause) \(line)", concerns: concerns, runbook: runbook)
         }
         var joined = self
-        joined.detail = [detail, refused, cause].compactMap { $0 }.joined(separator: " ")
+        joined.detail = [detail, title, cause].compactMap { $0 }.joined(separator: " ")
         return joined
     }
 }

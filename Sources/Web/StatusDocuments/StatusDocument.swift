@@ -37,6 +37,10 @@ public struct StatusDocument: Codable, Equatable, Sendable {
     public var targets: TargetsSummaryDocument?
     /// Why this node's own target list is refused, each error with its file and line; absent when it is not.
     public var targetListErrors: [String]?
+    /// Why this node's module file is refused, each error with its file and line; absent when it is not.
+    public var moduleFileErrors: [String]?
+    /// The voters whose probe modules differ from this node's; absent when there is none.
+    public var modulesDifferFrom: [String]?
 
     /// The keys as written.
     enum CodingKeys: String, CodingKey {
@@ -51,6 +55,8 @@ public struct StatusDocument: Codable, Equatable, Sendable {
         case isServing = "serving"
         case waitingFor = "waiting_for"
         case targetListErrors = "target_list_errors"
+        case moduleFileErrors = "module_file_errors"
+        case modulesDifferFrom = "modules_differ_from"
     }
 
     public init(

@@ -23,6 +23,7 @@ extension ExampleFacts {
         var facts = leader()
         facts.targetListDiffers = true
         facts.targetListRefused = true
+        facts.proberHealth = ProberHealthFacts(isModuleFileRefused: true, modulesDiffer: false, isResolverFailing: true, overloaded: 3)
         var durations = Histogram()
         for nanoseconds: UInt64 in [400_000, 2_100_000, 1_250_000_000] { durations.observe(nanoseconds: nanoseconds) }
         facts.targetProbes = NodeFacts.TargetProbeFacts(

@@ -32,6 +32,7 @@ struct SubjectNode {
         "cluster.initial-members": "the founders have it", "cluster.tls-certificate": "MembersWithCertificates",
         "cluster.tls-key": "MembersWithCertificates", "cluster.tls-authority": "MembersWithCertificates",
         "web.config.file": "SecuredWeb",
+        "probe.config-file": "test_module_files.py", "watch.timeout": "test_module_files.py",
     ]
 
     init(_ cluster: HarnessCluster) throws {

@@ -116,5 +116,5 @@ extension Timeline {
         },
     ]
 
-    static var all: [Timeline] { ofLeaders + ofQuorums + ofMembers + ofTargets + ofServers + ofMissingData }
+    static var all: [Timeline] { ofLeaders + ofQuorums + ofMembers + ofTargets + ofServers + ofProbers + ofMissingData }
 }

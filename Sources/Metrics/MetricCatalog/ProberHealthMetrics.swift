@@ -1,0 +1,34 @@
+import Exposition
+
+/// What may keep a node from probing as it should.
+public struct ProberHealthFacts: Equatable, Sendable {
+    public var isModuleFileRefused: Bool?
+    public var modulesDiffer: Bool?
+    /// Nil while nothing is probed.
+    public var isResolverFailing: Bool?
+    public var overloaded: UInt64?
+
+    public init(isModuleFileRefused: Bool? = nil, modulesDiffer: Bool? = nil, isResolverFailing: Bool? = nil, overloaded: UInt64? = nil) {
+        self.isModuleFileRefused = isModuleFileRefused
+        self.modulesDiffer = modulesDiffer
+        self.isResolverFailing = isResolverFailing
+        self.overloaded = overloaded
+    }
+}
+
+extension Catalog {
+    static let proberHealth: [Metric<NodeFacts>] = [
+        .gauge(
+            "quorum_module_file_refused", help: "Whether this node's module file is refused because of an error",
+            .value { $0.proberHealth.isModuleFileRefused }),
+        .gauge(
+            "quorum_modules_differ", help: "Whether a voter that is up has other probe modules than this node",
+            .value { $0.proberHealth.modulesDiffer }),
+        .gauge(
+            "quorum_resolver_failing", help: "Whether this node's DNS lookups of targets fail",
+            .value { $0.proberHealth.isResolverFailing }),
+        .counter(
+            "quorum_target_probes_overloaded_total", help: "Probes of targets that had no result because this node was overloaded",
+            .value { $0.proberHealth.overloaded }),
+    ]
+}

@@ -1,0 +1,49 @@
+/// Trouble with modules, the resolver and load. Each cause is one alert.
+extension Timeline {
+    private static let probing = World(voters: ["a", "b", "c"]).watching("r1")
+
+    static let ofProbers: [Timeline] = [
+        Timeline("resolver-fails", "The resolver of all nodes fails, and a new target has no address.", probing) {
+            failResolver(&$0, unknown: ["r1-1"])
+            $0.at(600) { $0.elect("b", term: 2) }
+            $0.fires(Alert("QuorumResolverFailing"))
+            $0.firing(at: 1_140, Alert("QuorumResolverFailing"))
+        },
+        Timeline("resolver-fails-for-all", "The resolver fails, and no target has an address.", probing) {
+            failResolver(&$0, unknown: World.rack("r1"))
+            $0.fires(Alert("QuorumServersUnwatched"))
+        },
+        Timeline("prober-overloaded", "One node is overloaded for good, another one for two minutes.", probing) { timeline in
+            timeline.worlds[0].change { $0.further["quorum_place_fit"] = $0.name == "c" ? 0 : 1 }
+            for minute in 1...19 {
+                timeline.at(60 * minute) { world in
+                    world.change({ $0.name == "c" || ($0.name == "b" && minute <= 2) }) { node in
+                        node.probesWithoutResult += 12
+                        node.further["quorum_target_probes_overloaded_total"] = node.probesWithoutResult
+                    }
+                }
+            }
+            timeline.fires(Alert("QuorumProberOverloaded", node: "c"))
+        },
+        Timeline("module-file-refused", "One node refuses its new file, so its modules differ.", probing) {
+            $0.worlds[0].change { node in
+                node.further["quorum_modules_differ"] = 1
+                node.further["quorum_module_file_refused"] = node.name == "c" ? 1 : 0
+            }
+            $0.fires(Alert("QuorumModuleFileRefused", node: "c"))
+        },
+        Timeline("modules-differ", "A new module file reaches the last node after 18 minutes.", probing) {
+            $0.worlds[0].change { $0.further["quorum_modules_differ"] = 1 }
+            $0.at(1_080) { $0.change { $0.further["quorum_modules_differ"] = 0 } }
+            $0.fires(Alert("QuorumModulesDiffer"))
+            $0.firing(at: 840)
+            $0.firing(at: 1_140)
+        },
+    ]
+
+    private static func failResolver(_ timeline: inout Timeline, unknown: [String]) {
+        timeline.worlds[0].servers.set(.unknown, unknown)
+        timeline.worlds[0].change { $0.further["quorum_resolver_failing"] = 1 }
+        for minute in 1...19 { timeline.at(60 * minute) { $0.change { $0.probesWithoutResult += 12 } } }
+    }
+}
