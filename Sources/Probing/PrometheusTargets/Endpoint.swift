@@ -1,0 +1,35 @@
+import Glibc
+
+/// The host and port of a URL, of `host:port` or of a bare host.
+struct Endpoint: Hashable, CustomStringConvertible {
+    /// In lower case, an IPv6 address without brackets.
+    private(set) var host: String
+    var port: String
+
+    init(_ address: String) {
+        let scheme = address.prefix { $0 != ":" }
+        let rest = address[scheme.endIndex...].hasPrefix("://") ? address[scheme.endIndex...].dropFirst(3) : address[...]
+        let authority = (rest.prefix { $0 != "/" && $0 != "?" && $0 != "#" }.split(separator: "@").last ?? "").lowercased()
+        (host, port) = (authority, scheme == "https" ? "443" : "80")
+        if let colon = authority.lastIndex(of: ":"), authority[..<colon].hasSuffix("]") || !authority[..<colon].contains(":") {
+            (host, port) = (String(authority[..<colon]), String(authority[colon...].dropFirst()))
+        }
+        host.removeAll { $0 == "[" || $0 == "]" }
+    }
+
+    /// Whether it means another machine on each machine. The unspecified address does too.
+    var isLoopback: Bool {
+        let name = host.hasSuffix(".") ? String(host.dropLast()) : host
+        if name == "localhost" || name.hasSuffix(".localhost") || name == "localhost.localdomain" { return true }
+        var bytes = [UInt8](repeating: 0, count: 16)
+        guard unsafe inet_pton(AF_INET6, name.contains(":") ? name : "::ffff:" + name, &bytes) == 1 else { return false }
+        guard bytes[..<10].allSatisfy({ $0 == 0 }) else { return false }
+        if bytes[10..<12] == [255, 255] { return bytes[12] == 127 || bytes[12...] == [0, 0, 0, 0] }
+        return bytes[10..<15].allSatisfy { $0 == 0 } && bytes[15] <= 1
+    }
+
+    /// The same for all usual spellings of the local host.
+    var canonical: Endpoint { ["127.0.0.1", "::1"].contains(host) ? Endpoint("localhost:\(port)") : self }
+
+    var description: String { host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)" }
+}

@@ -1,0 +1,45 @@
+public import RegularExpressions
+
+/// What decides which of a Prometheus server's targets are imported.
+public struct ImportSettings: Sendable {
+    /// The server's URL.
+    public var server: String
+    /// Nil for all jobs that probe.
+    public var jobs: JobPattern?
+    /// The names in the module file; nil without one.
+    public var modules: Set<String>?
+    /// The cluster address and the web URL of each node.
+    public var nodes: [(address: String, webURL: String)] = []
+    /// The names of the targets that the cluster has already.
+    public var knownNames: Set<String> = []
+
+    public init(server: String) { self.server = server }
+
+    /// Whether a loopback address is the same machine for the server and for all nodes.
+    var sharesLoopback: Bool { Endpoint(server).isLoopback && (nodes.count <= 1 || nodes.allSatisfy { Endpoint($0.address).isLoopback }) }
+
+    /// Where Prometheus may ask these nodes for probes.
+    var ownEndpoints: [Endpoint] {
+        nodes.flatMap { node in
+            let web = Endpoint(node.webURL)
+            var byClusterHost = Endpoint(node.address)
+            byClusterHost.port = web.port
+            return [web.canonical, byClusterHost.canonical]
+        }
+    }
+}
+
+/// Chooses jobs by their whole name, as Prometheus's own patterns do.
+public struct JobPattern: Sendable {
+    private let expression: RegularExpression
+
+    public init(_ pattern: String) throws(RegularExpression.SyntaxError) {
+        // By itself first, so that `a)|(b` cannot leave the anchors.
+        _ = try RegularExpression(pattern)
+        expression = try RegularExpression("^(?:\(pattern))$")
+    }
+
+    func chooses(_ target: ActiveTarget) -> Bool {
+        expression.matches(target.pool) || target.labels["job"].map { expression.matches($0) } == true
+    }
+}

@@ -1,0 +1,120 @@
+import ClusterHealth
+import DocumentFiles
+import RaftCore
+import Redaction
+import WatchList
+
+/// Turns Prometheus's targets into ours. The result does not depend on their order.
+struct TargetCollector {
+    private let settings: ImportSettings
+    private let sharesLoopback: Bool
+    private var targets: [String: Target] = [:]
+    private var exporters: Set<Endpoint> = []
+    /// The number of targets, by the words about them.
+    private var omissions: [String: Int] = [:]
+
+    private struct Omission: Error { let cause: String }
+
+    private static let maximumWarnings = 100
+    private static let maximumExporters = 1_000
+    private static let advice = "choose jobs with --watch.prometheus-job"
+
+    init(_ settings: ImportSettings) {
+        self.settings = settings
+        sharesLoopback = settings.sharesLoopback
+    }
+
+    var warnings: [String] { omissions.map { "\($0) (\($1) target\($1 == 1 ? "" : "s"))" }.sorted() }
+
+    var result: SourcePoll.Result {
+        // While jobs move to these nodes, they use two addresses. That raises no doubt if we know one of them, or every target.
+        let others = exporters.subtracting(settings.ownEndpoints).map(\.description.quoted).sorted()
+        if settings.jobs == nil, others.count > 1, !targets.keys.allSatisfy(settings.knownNames.contains) {
+            return .failed("its jobs use \(others.count) exporters, such as \(others[0]) and \(others[1]); \(Self.advice)")
+        }
+        if targets.isEmpty, let first = warnings.first { return .failed("it lists no targets to import: \(first)") }
+        return .listed(TargetList(Array(targets.values)))
+    }
+
+    /// - Throws: when there are too many.
+    mutating func add(_ active: ActiveTarget) throws(ListProblem) {
+        guard settings.jobs?.chooses(active) ?? (active.hasProbePath && active.parameters["target"] != nil) else { return }
+        do throws(Omission) {
+            var target = try probe(of: active)
+            if exporters.count < Self.maximumExporters { exporters.insert(active.endpoint.canonical) }
+            guard sharesLoopback || !Endpoint(target.address).isLoopback else {
+                throw Omission(cause: "a loopback address would be another machine for the nodes")
+            }
+            (target.source, target.labels) = (active.pool, try Self.labels(of: active))
+            keep(target)
+        } catch {
+            omit(active.pool, error.cause)
+        }
+        guard targets.count <= TargetList.maximumTargets else {
+            throw ListProblem(text: "it has more than \(TargetList.maximumTargets) targets to import; \(Self.advice)")
+        }
+    }
+
+    private func probe(of active: ActiveTarget) throws(Omission) -> Target {
+        guard let address = active.parameters["target"] else {
+            return try Self.checked { () throws(AddressError) in try BuiltInModule.tcp.target(active.endpoint.description) }
+        }
+        guard active.hasProbePath else { throw Omission(cause: "a connection to its exporter would say nothing about the target") }
+        let (module, hostname) = (active.parameters["module"] ?? "http_2xx", active.parameters["hostname"] ?? "")
+        var target: Target
+        if settings.modules?.contains(module) == true {
+            target = try Self.checked { () throws(AddressError) in try Target(address: address, module: module, hostname: hostname) }
+        } else if settings.modules == nil, hostname.isEmpty, let builtIn = BuiltInModule(named: module), builtIn.isExact {
+            target = try Self.checked { () throws(AddressError) in try builtIn.target(address) }
+        } else {
+            throw Omission(cause: "the module \(module.quoted) is not in --probe.config-file")
+        }
+        target.name = Self.masked(address)
+        target.name = target.name(qualifiedBy: module)
+        (target.intervalMilliseconds, target.timeoutMilliseconds) = (active.intervalMilliseconds, active.timeoutMilliseconds)
+        return target
+    }
+
+    private static func checked(_ make: () throws(AddressError) -> Target) throws(Omission) -> Target {
+        do { return try make() } catch { throw Omission(cause: "the address \(error.found)") }
+    }
+
+    /// 16 bits tell addresses apart that differ only in a secret, and are too few to find the secret.
+    private static func masked(_ address: String) -> String {
+        let masked = Redaction.text(address)
+        guard masked != address else { return address }
+        var checksum = WordChecksum(purpose: 0x6d61_736b)
+        checksum.add(Array(address.utf8))
+        return masked + "#" + String(checksum.value >> 48, radix: 16)
+    }
+
+    private static func labels(of active: ActiveTarget) throws(Omission) -> [Target.Label] {
+        let kept = active.labels.filter { !$0.key.hasPrefix("__") }.sorted { $0.key < $1.key }
+        guard kept.count <= PublishedLabels.maximumCount else {
+            throw Omission(cause: "there are more than \(PublishedLabels.maximumCount) labels")
+        }
+        let labels = zip(PublishedLabels.names(for: kept.map(\.key)), kept).map { Target.Label(name: $0, value: Redaction.text($1.value)) }
+        let (nameBytes, valueBytes) = (PublishedLabels.maximumNameBytes, PublishedLabels.maximumValueBytes)
+        guard active.pool.utf8.count <= nameBytes,
+            labels.allSatisfy({ $0.name.utf8.count <= nameBytes && $0.value.utf8.count <= valueBytes })
+        else { throw Omission(cause: "a label or the job's name is too long") }
+        return labels.sorted { $0.name < $1.name }
+    }
+
+    /// One probe is one target, however many jobs ask for it. The shortest interval wins, and then the first job by name.
+    private mutating func keep(_ target: Target) {
+        guard let other = targets.updateValue(target, forKey: target.name) else { return }
+        func rank(_ one: Target) -> (UInt32, String, String, UInt32, String) {
+            let labels = one.labels.map { "\($0.name)=\($0.value)" }.joined(separator: "\n")
+            return (one.intervalMilliseconds, one.source, labels, one.timeoutMilliseconds, one.address)
+        }
+        let (first, second) = rank(other) < rank(target) ? (other, target) : (target, other)
+        targets[target.name] = first
+        omit(second.source, "the same probe is imported already")
+    }
+
+    private mutating func omit(_ job: String, _ cause: String) {
+        let words = "skipped in job \(job.quoted), because \(cause)"
+        if omissions.count < Self.maximumWarnings || omissions[words] != nil { omissions[words, default: 0] += 1 }
+    }
+}

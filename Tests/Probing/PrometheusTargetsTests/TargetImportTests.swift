@@ -1,0 +1,104 @@
+import ClusterHealth
+import PrometheusTargets
+import Testing
+
+@Suite struct TargetImportTests {
+    private func entry(_ url: String, job: String = "web", labels: String = "", interval: String = "1m") -> String {
+        """
+        {"discoveredLabels":{"__address__":"x"},"labels":{"job":"\(job)"\(labels)},"scrapePool":"\(job)",\
+        "scrapeUrl":"http://\(url)","lastScrapeDuration":1e-3,"scrapeInterval":"\(interval)","scrapeTimeout":"10s"}
+        """
+    }
+
+    private func response(_ entries: [String]) -> [UInt8] {
+        Array(#"{"status":"success","data":{"activeTargets":[\#(entries.joined(separator: ","))],"droppedTargets":[]}}"#.utf8)
+    }
+
+    private func read(_ entries: [String], jobs: JobPattern? = nil, _ change: (inout ImportSettings) -> Void = { _ in }) -> TargetImport {
+        var settings = ImportSettings(server: "http://prometheus:9090")
+        settings.modules = ["http_2xx", "ping"]
+        settings.nodes = [("10.0.0.1:10311", "http://n1:10310"), ("10.0.0.2:10311", "http://n2:10310")]
+        settings.jobs = jobs
+        change(&settings)
+        return TargetImport(response: response(entries), settings: settings)
+    }
+
+    @Test func aProbeKeepsItsModuleHostnameTimingAndLabels() {
+        let labels = [Target.Label(name: "exported_role", value: "db"), Target.Label(name: "job", value: "web")]
+        var expected = Target(name: "https://a/?q=b c#http_2xx#h", address: "https://a/?q=b c", labels: labels)
+        (expected.module, expected.hostname, expected.source) = ("http_2xx", "h", "web")
+        (expected.intervalMilliseconds, expected.timeoutMilliseconds) = (60_000, 9_500)
+        let url = #"box:9115/prefix/probe?hostname=h\u0026target=https%3A%2F%2Fa%2F%3Fq%3Db+c"#
+        #expect(read([entry(url, labels: #","role":"db""#), entry("db:9100/metrics")]).targets == [expected])
+    }
+
+    @Test func theOrderDoesNotMatter() {
+        let entries = [
+            entry("box/probe?target=a", job: "y"), entry("box/probe?target=a", job: "x"), entry("box/probe?target=a&module=ping"),
+            entry("box/probe?target=a", job: "a", interval: "1w"),
+        ]
+        #expect(read(entries).targets.map { "\($0.name) \($0.source)" } == ["a#http_2xx x", "a#ping web"])
+        #expect(read(entries).result == read(entries.reversed()).result)
+    }
+
+    @Test(arguments: [
+        (["box", "other"], false), (["box", "BOX:80"], true), (["n1:10310", "n2:10310", "10.0.0.1:10310", "box"], true),
+        (["localhost:9115", "127.0.0.1:9115"], true), (["n1:9115", "box"], false),
+    ])
+    func severalExportersNeedChosenJobsOrKnownTargets(exporters: [String], isImported: Bool) throws {
+        let entries = exporters.enumerated().map { entry("\($1)/probe?target=t\($0)") } + [entry("json/probe?target=a&module=json")]
+        #expect(isImported ? read(entries).targets.count == exporters.count : read(entries).failure.contains("--watch.prometheus-job"))
+        let chosen = read(entries, jobs: try JobPattern("web")).targets
+        #expect(chosen.count == exporters.count)
+        #expect(read(entries) { $0.knownNames = Set(chosen.map(\.name)) }.targets == chosen)
+    }
+
+    @Test func onlyAnOrdinaryChosenJobIsProbedByTCP() throws {
+        let entries = [
+            entry("[2001:db8::1]:9100/metrics"), entry("a/metrics"), entry("b/metrics", job: "web2"), entry("box/snmp?target=c"),
+            entry("box/probe?target=d&module=dns"),
+        ]
+        let found = read(entries, jobs: try JobPattern("x|web"))
+        #expect(found.targets.map { "\($0.address) \($0.probe)\($0.module)" } == ["[2001:db8::1]:9100 tcp", "a:80 tcp"])
+        #expect(found.warnings.count == 2)
+    }
+
+    @Test func withoutAModuleFileOnlyExactBuiltInNamesCount() {
+        let entries = ["icmp", "http_post_2xx", "http_2xx&hostname=h"].map { entry("box/probe?target=a&module=\($0)") }
+        #expect(read(entries) { $0.modules = nil }.targets.map(\.probe) == [.icmp])
+    }
+
+    @Test(arguments: ["localhost:80", "http://127.0.0.9/x", "::1", "[::ffff:127.0.0.1]:1", "0.0.0.0:1", "a.localhost."])
+    func loopbackNeedsOneMachine(address: String) {
+        let entries = [address, "127.example"].map { entry("box/probe?target=\($0)") }
+        #expect(read(entries).targets.map(\.address) == ["127.example"] && read(entries).warnings.joined().contains("loopback"))
+        #expect(read(entries) { $0.server = "http://localhost:9090" }.targets.count == 1)
+        #expect(read(entries) { ($0.server, $0.nodes) = ("http://localhost:9090", []) }.targets.count == 2)
+    }
+
+    @Test func credentialsAreInNoNameLabelOrWarning() {
+        let addresses = ["http://me:hunter1@a/", "http://a/?token=hunter2", "http://a/?token=hunter3"]
+        let found = read(addresses.map { entry("box/probe?target=\($0)", labels: #","instance":"\#($0)""#) })
+        #expect(found.targets.count == 2 && found.warnings.count == 1)
+        #expect(!"\(found.targets.map(\.name)) \(found.targets.map(\.labels)) \(found.warnings)".contains("hunter"))
+    }
+
+    @Test func aCutResponseFailsAndADamagedOneGivesValidTargetsAtWorst() {
+        let (whole, settings) = (response(["a", "b"].map { entry("box/probe?target=\($0)%3A80") }), ImportSettings(server: "http://p"))
+        let cut = whole.indices.map { Array(whole[..<$0]) } + [#"{"status":"error"}"#, "<html>", "[]"].map { Array($0.utf8) }
+        #expect(cut.allSatisfy { !TargetImport(response: $0, settings: settings).failure.isEmpty })
+        var state: UInt64 = 1
+        for _ in 0..<1_000 {
+            var bytes = whole
+            state = state &* 6_364_136_223_846_793_005 &+ 1
+            bytes[Int(state >> 40) % bytes.count] = UInt8(truncatingIfNeeded: state >> 32)
+            let targets = TargetImport(response: bytes, settings: settings).targets
+            #expect(targets.allSatisfy { $0.address.hasPrefix("http://") && !$0.source.isEmpty })
+        }
+    }
+}
+
+extension TargetImport {
+    fileprivate var targets: [Target] { if case .listed(let list) = result { list.targets } else { [] } }
+    fileprivate var failure: String { if case .failed(let cause) = result { cause } else { "" } }
+}
