@@ -1,0 +1,25 @@
+import ProbeRuntime
+
+/// Every kind of probe. A new kind is its own file and one line here.
+enum KindTable {
+    /// By the value of `prober`, which is also the key of the kind's section.
+    static let kinds: KeyValuePairs<String, any ProbeKind.Type> = [
+        "dns": DNSProbe.self,
+        "grpc": GRPCProbe.self,
+        "http": HTTPProbe.self,
+        "icmp": ICMPProbe.self,
+        "tcp": TCPProbe.self,
+    ]
+
+    /// Probers that only blackbox_exporter has.
+    static let unsupported = ["unix", "websocket"]
+
+    /// The modules that need no file, by `Target.Probe.label` or by the name after `Target.builtInPrefix`.
+    static let builtIn = [
+        "http": ProbeModule(prober: "http", kind: HTTPProbe.builtIn),
+        "icmp": ProbeModule(prober: "icmp", kind: ICMPProbe.builtIn),
+        "tcp": ProbeModule(prober: "tcp", kind: TCPProbe.builtIn),
+        "ssh_banner": ProbeModule(prober: "tcp", kind: TCPProbe.sshBanner),
+        "tls_connect": ProbeModule(prober: "tcp", kind: TCPProbe.tlsConnect),
+    ]
+}

@@ -1,0 +1,97 @@
+public import ClusterHealth
+import DocumentFiles
+public import ProbeOptions
+import RaftCore
+
+/// The modules of a `blackbox.yml`, and the built-in ones.
+///
+///     let modules = try ModuleSet(OptionFile(path: "blackbox.yml"))
+///     let kind = try modules.module(for: target).get().kind
+public struct ModuleSet: Sendable {
+    /// The prober of each module in the file, also of those that cannot be used.
+    public private(set) var probers: [String: String] = [:]
+    /// Each begins with `file:line:column: `.
+    public private(set) var warnings: [String] = []
+    /// The same for files that differ only in layout, order and secrets. Nil without a file.
+    public private(set) var digest: UInt64?
+    private var modules: [String: Result<ProbeModule, ModuleUnavailable>] = [:]
+
+    /// For a node without a module file.
+    public static let builtIn = ModuleSet()
+
+    static let unknownProber = "unknown"
+    private static let maximumErrors = 20
+
+    private init() {}
+
+    /// Reads the file and those that it names, which waits for the disk.
+    ///
+    /// - Parameter text: stands in for the file's content, if given.
+    /// - Throws: the first error of each module.
+    public init(_ file: OptionFile, text: String? = nil) throws(ModuleFileErrors) {
+        let all = try Self.definitions(in: file, text: text)
+        var errors: [String] = []
+        var checksum = WordChecksum(purpose: 0x6d6f_6475_6c65)
+        for name in all.keys where errors.count < Self.maximumErrors {
+            do throws(OptionError) {
+                let definition = try ModuleDefinition(all.section(name))
+                for text in [name] + definition.settings { checksum.add(Array(text.utf8)) }
+                probers[name] = definition.prober
+                modules[name] = definition.module.mapError { obstacle in
+                    let reason = "module \(name.quoted) cannot be used: \(obstacle.reason)"
+                    file.warn(OptionError(location: obstacle.location, reason: reason + ". Its targets are unknown"))
+                    return ModuleUnavailable(isDefined: true, description: reason)
+                }
+            } catch {
+                if !errors.contains(error.description) { errors.append(error.description) }
+            }
+        }
+        guard errors.isEmpty else { throw ModuleFileErrors(lines: errors) }
+        warnings = file.warnings
+        digest = checksum.value
+    }
+
+    /// Never another module than the target names, because a weaker probe would hide a failure.
+    public func module(for target: Target) -> Result<ProbeModule, ModuleUnavailable> {
+        if let name = target.builtInModule {
+            if let module = KindTable.builtIn[name] { return .success(module) }
+            return .failure(ModuleUnavailable(isDefined: false, description: "module \(name.quoted) is not built into this version"))
+        }
+        if let module = modules[target.module] { return module }
+        let place = digest == nil ? "defined, because --probe.config-file is not set" : "in the module file"
+        return .failure(ModuleUnavailable(isDefined: false, description: "module \(target.module.quoted) is not \(place)"))
+    }
+
+    /// The kind of a target's probe, such as `dns`; `unknown` when its module is missing.
+    public func prober(of target: Target) -> String {
+        target.builtInModule.flatMap { KindTable.builtIn[$0]?.prober } ?? probers[target.module] ?? Self.unknownProber
+    }
+
+    private static func definitions(in file: OptionFile, text: String?) throws(ModuleFileErrors) -> OptionSection {
+        do throws(OptionError) {
+            let root = try file.root(text: text)
+            // An empty file may be half written.
+            guard root.has("modules") || !root.keys.isEmpty else { throw root.error("modules", "is missing; for none, write modules: {}") }
+            try root.rejectUnknownKeys()
+            return try root.section("modules")
+        } catch {
+            throw ModuleFileErrors(lines: [error.description])
+        }
+    }
+}
+
+/// Why a module file is refused.
+public struct ModuleFileErrors: Error, Equatable, Sendable, CustomStringConvertible {
+    /// Never empty. Each names the file, and the line if there is one.
+    public let lines: [String]
+
+    public var description: String { lines.joined(separator: "; ") }
+}
+
+extension Target {
+    /// The name of its built-in module, such as `tcp` or `ssh_banner`; nil when it needs the module file.
+    public var builtInModule: String? {
+        if module.isEmpty { return probe.label }
+        return module.hasPrefix(Target.builtInPrefix) ? String(module.dropFirst(Target.builtInPrefix.count)) : nil
+    }
+}
