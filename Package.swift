@@ -12,6 +12,8 @@ let nioCore: Target.Dependency = .product(name: "NIOCore", package: "swift-nio")
 let nioPosix: Target.Dependency = .product(name: "NIOPosix", package: "swift-nio")
 let nioConcurrencyHelpers: Target.Dependency = .product(name: "NIOConcurrencyHelpers", package: "swift-nio")
 let nioHTTP1: Target.Dependency = .product(name: "NIOHTTP1", package: "swift-nio")
+let nioHTTP2: Target.Dependency = .product(name: "NIOHTTP2", package: "swift-nio-http2")
+let nioEmbedded: Target.Dependency = .product(name: "NIOEmbedded", package: "swift-nio")
 let nioTLS: Target.Dependency = .product(name: "NIOTLS", package: "swift-nio")
 let nioSSL: Target.Dependency = .product(name: "NIOSSL", package: "swift-nio-ssl")
 let logging: Target.Dependency = .product(name: "Logging", package: "swift-log")
@@ -123,18 +125,32 @@ let otherTargets: [Target] = [
         swiftSettings: strict),
 
     // Probing
+    .target(name: "CDNSMessages", path: "Sources/Probing/CDNSMessages", linkerSettings: [.linkedLibrary("resolv")]),
+    .target(name: "CEpoll", path: "Sources/Probing/CEpoll"),
     // epoll, TLS and c-ares, which resolves all names at once, where the C library needs a thread for each.
     .target(name: "CProbes", dependencies: [nioSSL], path: "Sources/Probing/CProbes", linkerSettings: [.linkedLibrary("cares")]),
+    .target(name: "CResolver", path: "Sources/Probing/CResolver", linkerSettings: [.linkedLibrary("cares"), .linkedLibrary("resolv")]),
+    .target(name: "DNSMessages", dependencies: ["CDNSMessages"], path: "Sources/Probing/DNSMessages", swiftSettings: strict),
+    .target(
+        name: "NameResolution", dependencies: ["CResolver", "DNSMessages", "DocumentFiles", "ProbeLoops"],
+        path: "Sources/Probing/NameResolution", swiftSettings: strict),
+    .target(name: "ProbeLoops", dependencies: ["CEpoll"], path: "Sources/Probing/ProbeLoops", swiftSettings: strict),
+    .target(
+        name: "ProbeOptions", dependencies: ["DocumentFiles", "Redaction", "RegularExpressions"], path: "Sources/Probing/ProbeOptions",
+        swiftSettings: strict),
     .target(
         name: "TargetProbes", dependencies: ["CProbes", "ClusterHealth", "ProbeScheduling", "RaftCore"],
         path: "Sources/Probing/TargetProbes", swiftSettings: strict),
     .target(
-        name: "WatchList", dependencies: ["ClusterHealth", "Redaction", yams], path: "Sources/Probing/WatchList", swiftSettings: strict),
+        name: "WatchList", dependencies: ["ClusterHealth", "DocumentFiles", "Redaction"], path: "Sources/Probing/WatchList",
+        swiftSettings: strict),
+    .testTarget(name: "ProbeOptionsTests", dependencies: ["ProbeOptions"], path: "Tests/Probing/ProbeOptionsTests", swiftSettings: strict),
     .testTarget(
         name: "TargetProbesTests", dependencies: ["Certificates", "ClusterHealth", "RaftCore", "TargetProbes", "TestSupport"],
         path: "Tests/Probing/TargetProbesTests", swiftSettings: strict),
     .testTarget(
-        name: "WatchListTests", dependencies: ["ClusterHealth", "WatchList"], path: "Tests/Probing/WatchListTests", swiftSettings: strict),
+        name: "WatchListTests", dependencies: ["ClusterHealth", "DocumentFiles", "WatchList"], path: "Tests/Probing/WatchListTests",
+        swiftSettings: strict),
 
     // Web
     .target(
@@ -168,7 +184,8 @@ let otherTargets: [Target] = [
         name: "DemoCluster", dependencies: ["ExporterConfiguration", "OperatorCommands", "StatusDocuments", argumentParser],
         path: "Sources/App/DemoCluster", swiftSettings: strict),
     .target(
-        name: "ExporterConfiguration", dependencies: ["Redaction", yams], path: "Sources/App/ExporterConfiguration", swiftSettings: strict),
+        name: "ExporterConfiguration", dependencies: ["DocumentFiles", "Redaction", yams], path: "Sources/App/ExporterConfiguration",
+        swiftSettings: strict),
     .target(
         name: "ExporterNode",
         dependencies: [
@@ -178,8 +195,9 @@ let otherTargets: [Target] = [
         ], path: "Sources/App/ExporterNode", resources: [.embedInCode("Resources/runbooks.md")], swiftSettings: strict),
     .target(
         name: "OperatorCommands",
-        dependencies: ["Certificates", "ClusterHealth", "ExporterConfiguration", "StatusDocuments", "WatchList", argumentParser],
-        path: "Sources/App/OperatorCommands", swiftSettings: strict),
+        dependencies: [
+            "Certificates", "ClusterHealth", "DocumentFiles", "ExporterConfiguration", "StatusDocuments", "WatchList", argumentParser,
+        ], path: "Sources/App/OperatorCommands", swiftSettings: strict),
     .executableTarget(
         name: "quorum-exporter",
         dependencies: [
@@ -196,15 +214,15 @@ let otherTargets: [Target] = [
             "ScrapeHistory", "StatusDocuments", "TestSupport", "TestTraits", "WireFormat", "Zlib",
         ], path: "Tests/App/EndToEndTests", exclude: ["Compatibility"], swiftSettings: strict),
     .testTarget(
-        name: "ExporterConfigurationTests", dependencies: ["ExporterConfiguration", "TestSupport"],
+        name: "ExporterConfigurationTests", dependencies: ["DocumentFiles", "ExporterConfiguration", "TestSupport"],
         path: "Tests/App/ExporterConfigurationTests", swiftSettings: strict),
     .testTarget(
         name: "ExporterNodeTests",
         dependencies: [
-            "Certificates", "ClusterHealth", "ClusterTransport", "ExporterConfiguration", "ExporterNode", "Exposition", "HealthProbes",
-            "LogStorage", "MetricCatalog", "MetricsServer", "NodeReplica", "RaftCore", "ScrapeRendering", "StatusDocuments", "TargetProbes",
-            "TestSupport", "WatchList", "WebSecurity", "WireFormat", logging, nioConcurrencyHelpers, nioCore, nioHTTP1, nioPosix,
-            serviceLifecycle, unixSignals,
+            "Certificates", "ClusterHealth", "ClusterTransport", "DocumentFiles", "ExporterConfiguration", "ExporterNode", "Exposition",
+            "HealthProbes", "LogStorage", "MetricCatalog", "MetricsServer", "NodeReplica", "RaftCore", "ScrapeRendering", "StatusDocuments",
+            "TargetProbes", "TestSupport", "WatchList", "WebSecurity", "WireFormat", logging, nioConcurrencyHelpers, nioCore, nioHTTP1,
+            nioPosix, serviceLifecycle, unixSignals,
         ], path: "Tests/App/ExporterNodeTests", swiftSettings: strict),
     .testTarget(
         name: "OperatorCommandsTests",
@@ -216,7 +234,13 @@ let otherTargets: [Target] = [
     .target(name: "CCertificates", dependencies: [nioSSL], path: "Sources/Support/CCertificates"),
     .systemLibrary(name: "CCrypt", path: "Sources/Support/CCrypt", pkgConfig: "libcrypt", providers: [.apt(["libcrypt-dev"])]),
     .target(name: "CProcessStart", path: "Sources/Support/CProcessStart"),
+    .target(name: "CRE2", path: "Sources/Support/CRE2", linkerSettings: [.linkedLibrary("re2")]),
     .target(name: "Certificates", dependencies: ["CCertificates"], path: "Sources/Support/Certificates", swiftSettings: strict),
+    .target(name: "DocumentFiles", dependencies: ["Redaction", yams], path: "Sources/Support/DocumentFiles", swiftSettings: strict),
+    .target(name: "RegularExpressions", dependencies: ["CRE2"], path: "Sources/Support/RegularExpressions", swiftSettings: strict),
+    .testTarget(
+        name: "RegularExpressionsTests", dependencies: ["RegularExpressions"], path: "Tests/Support/RegularExpressionsTests",
+        swiftSettings: strict),
 
     // Laboratory
     .target(name: "CFaultyFileSystem", path: "Sources/Laboratory/CFaultyFileSystem", linkerSettings: [.linkedLibrary("sqlite3")]),
@@ -275,6 +299,8 @@ let package = Package(
         .package(url: "https://github.com/apple/swift-nio", exact: "2.101.2"),
         // Mutual TLS between members, and TLS for the web port.
         .package(url: "https://github.com/apple/swift-nio-ssl", exact: "2.37.6"),
+        // HTTP/2 for the HTTP and gRPC probes.
+        .package(url: "https://github.com/apple/swift-nio-http2", exact: "1.46.0"),
         // Frames, entries and rows whose unknown fields survive a rolling upgrade.
         .package(url: "https://github.com/apple/swift-protobuf", exact: "1.39.0"),
         // SQLite with transactions, torn writes and directory syncs solved.
