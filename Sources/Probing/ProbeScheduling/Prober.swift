@@ -185,9 +185,9 @@ public struct Prober: Sendable {
     public mutating func ended(_ target: TargetID, _ problem: TargetProblem?, at now: MonotonicInstant) {
         guard let position = endProbe(of: target) else { return }
         let began = targets[position].began
-        if began >= anewSince, now.nanoseconds - began.nanoseconds > max(interval, targets[position].rhythm.timeout + interval / 2) {
-            beginAnew(at: now)
-        }
+        // A lookup, a first address and the other addresses may each take a timeout.
+        let longest = max(interval, 3 * targets[position].rhythm.timeout + interval / 2)
+        if began >= anewSince, now.nanoseconds - began.nanoseconds > longest { beginAnew(at: now) }
         // The process stood still while this probe was under way. So it was perhaps not the target that was silent.
         if problem == nil || began >= anewSince { record(problem, at: position, now) }
         schedule(position, at: now)
