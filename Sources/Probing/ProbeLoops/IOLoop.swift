@@ -141,7 +141,8 @@ public final class IOLoop {
         let wasInterrupted = count < 0
         if wasInterrupted { count = unsafe quorum_poll_wait(poll, &ready, 0) }
         let (after, wanted) = (now, Int64(timeout) * MonotonicClock.millisecond)
-        let hasSlept = after - before > MonotonicClock.millisecond
+        // After a long turn, even a slow return from the wait may bring events that are as old as that turn.
+        let hasSlept = timeout != 0 && after - before > max(MonotonicClock.millisecond, before - wokeAt)
         let hasOverslept = wasInterrupted || (timeout >= 0 && after - before > wanted + IOLoop.negligibleLag)
         readySince = hasSlept && !hasOverslept ? after : wokeAt
         wokeAt = after

@@ -1,4 +1,5 @@
 public import ClusterHealth
+import ProbeRuntime
 import RaftCore
 
 /// Counts of all probes since the start.
@@ -9,6 +10,10 @@ public struct ProbeStatistics: Equatable, Sendable {
     private var failures = [UInt64](repeating: 0, count: 256)
     /// Probes that say nothing about their target: not permitted, or this machine lacked something.
     public internal(set) var withoutResult: UInt64 = 0
+    /// Those among them that the prober had no time or no socket for.
+    public internal(set) var overloaded: UInt64 = 0
+    /// Failures with a reason of their own, such as a body that does not match. `failed` leaves them out.
+    public private(set) var rejected: UInt64 = 0
     /// Probes that began late by more than an eighth of the interval.
     public internal(set) var late: UInt64 = 0
     /// Probes that ended with an answer or a problem, by their duration: as many buckets as `durationBounds`, and one for longer ones.
@@ -23,33 +28,19 @@ public struct ProbeStatistics: Equatable, Sendable {
 
     public func failed(_ kind: TargetProblem.Kind) -> UInt64 { failures[Int(kind.rawValue)] }
 
-    mutating func ended(_ problem: TargetProblem?, afterNanoseconds duration: Int64) {
-        if let problem { failures[Int(problem.kind.rawValue)] += 1 } else { answered += 1 }
+    mutating func count(_ result: ProbeResult) {
+        switch result.outcome {
+        case .success: answered += 1
+        case .failure(let problem) where problem.kind == .malformed && !problem.reason.isEmpty: rejected += 1
+        case .failure(let problem): failures[Int(problem.kind.rawValue)] += 1
+        case .noResult(.resolver): failures[Int(TargetProblem.Kind.nameServer.rawValue)] += 1
+        case .noResult(let obstacle):
+            withoutResult += 1
+            if obstacle == .overloaded { overloaded += 1 }
+            return
+        }
+        let duration = result.duration.wholeNanoseconds
         durations[ProbeStatistics.boundNanoseconds.firstIndex { duration <= $0 } ?? ProbeStatistics.boundNanoseconds.count] += 1
         sumNanoseconds &+= duration
-    }
-}
-
-/// The last probe of each target; at most a second old.
-public struct ProbeMeasurements: Sendable {
-    /// Ascending.
-    var ids: [TargetID] = []
-    /// In microseconds, at the same positions; 0 while there was none.
-    var durations: [UInt32] = []
-    /// In seconds since 1970, at the same positions; 0 where none is known.
-    var certificateEnds: [Int64] = []
-
-    /// How long the last probe of a target took; nil when it has not ended yet.
-    /// - Complexity: O(log n)
-    public func duration(of target: TargetID) -> Duration? {
-        guard let position = ids.position(of: target), durations[position] > 0 else { return nil }
-        return .microseconds(Int64(durations[position]))
-    }
-
-    /// When the certificate of an `https` target ends, in seconds since 1970; nil when it is not known.
-    /// - Complexity: O(log n)
-    public func certificateEnd(of target: TargetID) -> Int64? {
-        guard let position = ids.position(of: target), certificateEnds[position] != 0 else { return nil }
-        return certificateEnds[position]
     }
 }

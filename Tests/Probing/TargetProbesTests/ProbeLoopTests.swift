@@ -1,9 +1,12 @@
 import ClusterHealth
 import Glibc
+import ProbeKinds
+import ProbeOptions
 import RaftCore
 import TestSupport
 import Testing
 
+@testable import ProbeRuntime
 @testable import TargetProbes
 
 /// Servers may do anything. Each gets its verdict, and none of them holds up the others.
@@ -28,12 +31,8 @@ import Testing
 
     /// The first is what connecting gives where IPv6 is turned off. It must not keep the place from judging all other targets.
     @Test func anAddressWithoutAWayToItSaysNothingOfThisMachine() {
-        guard case .problem(TargetProblem(.unreachable)) = ConnectionError(EADDRNOTAVAIL, isIPv6: true),
-            case .ofThisMachine = ConnectionError(EADDRNOTAVAIL)
-        else {
-            Issue.record("\(ConnectionError(EADDRNOTAVAIL, isIPv6: true)), \(ConnectionError(EADDRNOTAVAIL))")
-            return
-        }
+        #expect(SocketError(EADDRNOTAVAIL, isIPv6: true) == .target(TargetProblem(.unreachable), "cannot assign requested address"))
+        #expect(SocketError(EADDRNOTAVAIL) == .prober(.shortage("Cannot assign requested address")))
     }
 
     @Test func aPageIsReached() async throws { #expect(try await verdict(.says(ProbeLoopTests.page), .http) == nil) }
@@ -54,7 +53,7 @@ import Testing
     }
     @Test func aServerThatHangsUpHasClosed() async throws { #expect(try await verdict(.hangsUp, .http) == TargetProblem(.closed)) }
     @Test func aServerThatResetsHasClosed() async throws { #expect(try await verdict(.resets, .http) == TargetProblem(.closed)) }
-    @Test func anEndlessBodyIsNotRead() async throws { #expect(try await verdict(.floods(ProbeLoopTests.page), .http) == nil) }
+    @Test func whatFollowsAWholeResponseIsNotRead() async throws { #expect(try await verdict(.floods(ProbeLoopTests.page), .http) == nil) }
     @Test func anEndlessHeadIsNoAnswer() async throws {
         #expect(try await verdict(.floods("HTTP/1.1 "), .http) == TargetProblem(.malformed))
     }
@@ -72,7 +71,7 @@ import Testing
         let lost = try await place.report { $0.exceptions.first?.stage == .lost }
         #expect(lost.observer == NodeID(7) && lost.exceptions.first?.problem == .refused)
         #expect(place.loop.statistics.failed(.refused) >= 2 && place.loop.statistics.answered >= 1)
-        #expect((place.loop.measurements.duration(of: TargetID(1)) ?? .zero) > .zero)
+        #expect(place.loop.measurements.result(of: TargetID(1))?.detail == "127.0.0.1: connection refused")
     }
 
     @Test func echoesAreAnsweredWhereTheKernelPermitsThem() async throws {
@@ -87,10 +86,26 @@ import Testing
         }
     }
 
-    @Test func anAddressThatMakesNoSenseIsNotFound() async throws {
+    @Test func aTargetFollowsItsModuleAndHasNoResultWithoutIt() async throws {
+        let (server, place) = (try TestServer(.says("pong\n")), try TestPlace(interval: .seconds(1)))
+        defer { withExtendedLifetime(server) {} }
+        var target = Target(name: "1", address: "127.0.0.1:\(server.port)")
+        target.module = "chat"
+        place.loop.watch([(TargetID(1), target)], knownThrough: TargetID(1), turn: 0, of: 1)
+        _ = try await place.report { _ in place.notices.contains { $0.description.contains("chat") } }
+        #expect(place.loop.statistics.answered == 0)
+        for (word, stages) in [("pong", []), ("other", [TargetException.Stage.lost])] {
+            let text = "modules: {chat: {prober: tcp, tcp: {query_response: [{send: ping}, {expect_bytes: \(word)}]}}}"
+            place.loop.use(try ModuleSet(OptionFile(path: "modules"), text: text))
+            _ = try await place.report { $0.isFit && $0.exceptions.map(\.stage) == stages }
+        }
+        #expect(place.loop.statistics.rejected > 0 && place.loop.statistics.failed(.malformed) == 0)
+    }
+
+    @Test func anAddressThatMakesNoSenseIsNeverUp() async throws {
         let place = try TestPlace()
         place.watch([(.tcp, "127.0.0.1"), (.http, "ftp://127.0.0.1/")])
         #expect(try await place.verdict() == TargetProblem(.nameNotFound))
-        #expect(try await place.verdict(2) == TargetProblem(.nameNotFound))
+        _ = try await place.report { _ in place.loop.measurements.result(of: TargetID(2))?.obstacle != nil }
     }
 }

@@ -2,7 +2,9 @@ import ClusterHealth
 import Exposition
 import Logging
 import MetricCatalog
+import NameResolution
 import NodeReplica
+import ProbeKinds
 import RaftCore
 import Synchronization
 import TargetProbes
@@ -17,6 +19,7 @@ final class TargetWatcher: Sendable {
 
     private struct State {
         var loop: ProbeLoop?
+        var modules = ModuleSet.builtIn
         var isStopped = false
         /// An order that waits, because its thread could not begin.
         var waiting: WatchOrder?
@@ -41,6 +44,14 @@ final class TargetWatcher: Sendable {
         self.settings = settings
         self.logger = logger
         self.report = report
+    }
+
+    /// Takes other modules, for all probes that begin from now on.
+    func use(_ modules: ModuleSet) {
+        state.withLock { state in
+            state.modules = modules
+            state.loop?.use(modules)
+        }
     }
 
     /// Probes exactly the targets of a roster, as one of several places.
@@ -68,6 +79,11 @@ final class TargetWatcher: Sendable {
         loop?.stop()
     }
 
+    /// These are about the scheduled probes, and nil while there are none.
+    var measurements: ProbeMeasurements? { state.withLock { $0.loop }?.measurements }
+    var statistics: ProbeStatistics? { state.withLock { $0.loop }?.statistics }
+    var resolverHealth: ResolverHealth? { state.withLock { $0.loop }?.resolverHealth }
+
     /// For the metrics; nil while nothing is probed.
     var facts: NodeFacts.TargetProbeFacts? {
         let (loop, fitness, isWaiting) = state.withLock { ($0.loop, $0.fitness, $0.waiting != nil) }
@@ -81,6 +97,7 @@ final class TargetWatcher: Sendable {
         let others = [
             NodeFacts.LabelledCount(label: "up", count: statistics.answered),
             NodeFacts.LabelledCount(label: "none", count: statistics.withoutResult),
+            NodeFacts.LabelledCount(label: "rejected", count: statistics.rejected),
         ]
         return NodeFacts.TargetProbeFacts(
             results: others + failures, late: statistics.late,
@@ -98,16 +115,19 @@ final class TargetWatcher: Sendable {
     ///
     /// An obstacle may be gone by now. Then those servers are judged soon.
     func obstacle(in roster: Roster) -> String? {
-        state.withLock(\.obstacles).first { obstacle in
-            zip(roster.rows, roster.targets).contains { ($0.isUp == nil || $0.hasNoData) && $1.probe == obstacle.impossible }
+        let (obstacles, modules) = state.withLock { ($0.obstacles, $0.modules) }
+        return obstacles.first { obstacle in
+            zip(roster.rows, roster.targets).contains {
+                ($0.isUp == nil || $0.hasNoData) && modules.prober(of: $1) == obstacle.impossible?.label
+            }
         }?.description
     }
 
     /// The ends of the certificates that this node was shown.
     func certificates(of roster: Roster) -> [ViewFacts.TargetCertificate] {
-        guard let measurements = state.withLock({ $0.loop })?.measurements else { return [] }
-        return zip(roster.rows, roster.targets).compactMap { row, target in
-            guard target.probe == .http, let end = measurements.certificateEnd(of: row.id) else { return nil }
+        guard let measurements else { return [] }
+        return roster.rows.compactMap { row in
+            guard let end = measurements.certificateEnd(of: row.id) else { return nil }
             return ViewFacts.TargetCertificate(target: row.id, expiry: WallTime(milliseconds: end * 1_000))
         }
     }
@@ -142,6 +162,7 @@ final class TargetWatcher: Sendable {
             return nil
         }
         if wasWaiting { logger.notice("this node probes the targets now") }
+        loop.use(state.modules)
         state.loop = loop
         return loop
     }

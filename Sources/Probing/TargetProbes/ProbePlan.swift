@@ -1,0 +1,33 @@
+public import ClusterHealth
+public import ProbeKinds
+public import ProbeRuntime
+
+/// How this node probes one target with its current modules.
+struct ProbePlan {
+    let request: ProbeRequest
+    let timing: TargetTiming
+    let isLight: Bool
+
+    init(_ target: Target, modules: ModuleSet, defaults: RosterTiming, isScheduled: Bool) {
+        switch modules.module(for: target) {
+        case .success(let module):
+            timing = TargetTiming(of: target, moduleTimeout: module.timeout, defaults: defaults)
+            isLight = module.kind.isLight
+            request = ProbeRequest(
+                address: target.address, hostname: target.hostname, timeout: timing.timeout, connectTimeout: timing.connectTimeout,
+                isBuiltIn: target.builtInModule != nil, excludesLookup: isScheduled, secrets: module.secrets
+            ) { module.kind.start($0) }
+        case .failure(let unavailable):
+            timing = TargetTiming(of: target, defaults: defaults)
+            isLight = true
+            request = ProbeRequest(address: target.address, timeout: timing.timeout) { $0.giveUp(.module(unavailable.description)) }
+        }
+    }
+}
+
+extension OneOffProbes {
+    /// Probes a target once, with its module and timeouts. A module that cannot be run gives `ProbeObstacle.module`.
+    public func run(_ target: Target, modules: ModuleSet, defaults: RosterTiming = .standard) async -> ProbeResult {
+        await run(ProbePlan(target, modules: modules, defaults: defaults, isScheduled: false).request)
+    }
+}

@@ -1,0 +1,100 @@
+import ClusterHealth
+import ProbeKinds
+import ProbeLoops
+import ProbeRuntime
+import ProbeScheduling
+import RaftCore
+import Synchronization
+
+/// Hosts the `Prober`: each tick hands it the results, starts what is due, and reports. Confined to one thread.
+final class ProbeScheduler {
+    let threads: ProbeThreads
+    private let owner: ProbeLoop
+    private let loop: IOLoop
+    private var prober: Prober
+    private var order: ProbeLoop.Order?
+    private var modules = ModuleSet.builtIn
+    /// Ascending.
+    private var ids: [TargetID] = []
+    /// At the same positions.
+    private var plans: [ProbePlan] = []
+    private var timer: IOLoop.Timer?
+    private var lastStart: Int64 = 0
+    private var lastReport: Int64 = 0
+    private var reportedRevision: UInt64?
+    private var notices = NoticeFilter()
+
+    /// Probes that are due within this time start together, so that the threads sleep in between.
+    private static let startSpacing = 10 * MonotonicClock.millisecond
+    private static let reportSpacing = 100 * MonotonicClock.millisecond
+    private static let reportInterval = MonotonicClock.second
+
+    init(_ loop: IOLoop, owner: ProbeLoop) {
+        self.owner = owner
+        self.loop = loop
+        threads = ProbeThreads(loop, owner.environment) { owner.execute { $0.tick() } }
+        threads.local.mailbox = { job in owner.execute { job($0.threads.local) } }
+        prober = Prober(
+            timing: owner.settings.timing, startedAt: MonotonicInstant(nanoseconds: loop.now),
+            maximumAtOnce: min(Prober.standardMaximumAtOnce, SocketBudget.forScheduledProbes))
+    }
+
+    private var now: MonotonicInstant { MonotonicInstant(nanoseconds: loop.now) }
+    private var wall: WallTime { WallTime(milliseconds: MonotonicClock.wallMilliseconds) }
+    private var nextStart: Int64 { max(prober.nextDue.nanoseconds, lastStart + Self.startSpacing) }
+    private var nextReport: Int64 { lastReport + (prober.revision == reportedRevision ? Self.reportInterval : Self.reportSpacing) }
+
+    /// Takes another list or other modules. Probes in flight end as they began.
+    func apply(_ changes: ProbeLoop.Changes) {
+        modules = changes.modules ?? modules
+        guard changes.order != nil || changes.modules != nil, let new = changes.order ?? order else { return }
+        plans = new.targets.map { id, target in
+            if changes.modules == nil, let known = ids.position(of: id), order?.targets[known].1 == target { return plans[known] }
+            return ProbePlan(target, modules: modules, defaults: owner.settings.timing, isScheduled: true)
+        }
+        (order, ids) = (new, new.targets.map { $0.0 })
+        let timings = plans.map { $0.timing }
+        // Outside the lock, for which the node's event loop may wait.
+        var measurements = owner.measurements
+        measurements.keep(ids, timings: timings)
+        owner.results.withLock { swap(&$0.measurements, &measurements) }
+        threads.size(for: plans)
+        prober.watch(ids, timings: timings, knownThrough: new.knownThrough, turn: new.turn, of: new.places, at: now, wall: wall)
+        tick()
+    }
+
+    private func tick() {
+        let ended = threads.takeEnded()
+        for (target, latest) in ended { judge(latest.result, of: target) }
+        let started = loop.now >= nextStart ? startDue() : 0
+        owner.results.withLock { results in
+            results.statistics.begun += UInt64(started)
+            results.statistics.late = prober.lateProbes
+            for (target, latest) in ended {
+                results.statistics.count(latest.result)
+                results.measurements.record(latest, of: target)
+            }
+        }
+        if loop.now >= nextReport {
+            (lastReport, reportedRevision) = (loop.now, prober.revision)
+            owner.report(prober.report(observer: owner.settings.observer, at: now))
+        }
+        loop.cancel(timer)
+        timer = loop.schedule(at: threads.sleep(until: min(nextStart, nextReport), soon: loop.now + Self.startSpacing), tick)
+    }
+
+    private func judge(_ result: ProbeResult, of target: TargetID) {
+        guard let obstacle = result.obstacle else { return prober.ended(target, result.problem, at: now) }
+        if let notice = ProbeNotice(obstacle), notices.admits(notice, at: now) { owner.notice(notice) }
+        let isShortage = if case .shortage = obstacle { true } else { false }
+        prober.endedWithoutResult(target, isShortage: isShortage, at: now)
+    }
+
+    /// - Returns: how many it has started.
+    private func startDue() -> Int {
+        lastStart = loop.now
+        let due = prober.takeDue(at: now, wall: wall).compactMap { id in ids.position(of: id).map { (target: id, plan: plans[$0]) } }
+        threads.start(due)
+        return due.count
+    }
+}
