@@ -7,9 +7,8 @@ struct QuorumLab: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "quorum-lab", abstract: "Benchmarks, soak test and upgrade test of quorum-exporter.",
         subcommands: [
-            BenchCommand.self, BenchCommitsCommand.self, BenchProbesCommand.self, BenchScrapesCommand.self, BenchWatchCommand.self,
-            SoakCommand.self, UpgradeCommand.self, CommitFollowerCommand.self, ProbeListenerCommand.self, WatchInsideCommand.self,
-            WatchListenerCommand.self,
+            BenchCommand.self, BenchCommitsCommand.self, BenchScrapesCommand.self, BenchWatchCommand.self,
+            SoakCommand.self, UpgradeCommand.self, CommitFollowerCommand.self, WatchInsideCommand.self, WatchListenerCommand.self,
         ])
 
     /// Differs from ArgumentParser's own in that a usage error exits with 2, not 64.

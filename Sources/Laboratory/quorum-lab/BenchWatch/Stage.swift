@@ -8,6 +8,11 @@ final class Stage {
     let folder: String
     let watchdog: Watchdog
 
+    var web: WebServer { WebServer(folder: folder) }
+    /// Defines the modules `tcp` and `http`.
+    var modulesFile: String { "\(folder)/blackbox.yml" }
+    var modulesFlag: String { "--probe.config-file=\(modulesFile)" }
+
     /// Builds the network that this process was started in.
     init(_ options: WatchOptions) throws {
         self.options = options
@@ -16,6 +21,22 @@ final class Stage {
         folder = try TemporaryFolder.make()
         watchdog = try Watchdog(folder: folder)
         _ = try start("/proc/self/exe", [WatchListenerCommand.name, folder])
+        try Data("modules: {tcp: {prober: tcp}, http: {prober: http}}\n".utf8).write(to: URL(filePath: modulesFile))
+        try web.start(on: self)
+    }
+
+    /// Writes a list of the first servers, with the built-in probe.
+    func listFlag(servers count: Int) throws -> String {
+        let path = "\(folder)/servers-\(count).json"
+        try Server.writeList(of: count, to: path)
+        return "--watch.file=\(path)"
+    }
+
+    /// Writes a list of targets with a module.
+    func listFlag(_ targets: [String], module: String) throws -> String {
+        let path = "\(folder)/\(module)-targets.json"
+        try JSONSerialization.data(withJSONObject: [["targets": targets, "labels": ["module": module]]]).write(to: URL(filePath: path))
+        return "--watch.file=\(path)"
     }
 
     /// - Parameter arguments: must contain the folder, so that the watchdog knows the process.
@@ -41,12 +62,18 @@ final class Stage {
     func withCluster<Result>(
         watching count: Int, every interval: String? = nil, _ body: (WatchingCluster) async throws -> Result
     ) async throws -> Result {
+        let flags = [count > 0 ? try listFlag(servers: count) : nil, interval.map { "--watch.interval=\($0)" }]
+        return try await withCluster(.init(up: count, flags: flags.compactMap(\.self)), body)
+    }
+
+    func withCluster<Result>(_ plan: WatchingCluster.Plan, _ body: (WatchingCluster) async throws -> Result) async throws -> Result {
         try Network.heal()
-        let watching = try WatchingCluster(self, count: count, interval: interval)
+        try Network.impose(.silent, on: [WebServer.backend])
+        let watching = try WatchingCluster(self, plan)
         defer { watching.cluster.tearDown() }
         do {
             for node in watching.cluster.nodes { try node.start() }
-            try await watching.ready()
+            if plan.up != nil { try await watching.ready(down: plan.down) }
             return try await body(watching)
         } catch {
             throw HarnessError("\(error)\n\(watching.cluster.logs)")

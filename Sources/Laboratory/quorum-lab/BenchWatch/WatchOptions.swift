@@ -5,18 +5,26 @@ struct WatchOptions: ParsableArguments {
     @Argument(help: "The quorum-exporter binary.") var binary: String
     @Option(help: "Deaths of each kind, 1 to 100.") var runs = 10
     @Option(help: "The length of the part lossy, 1 to 100.") var minutes = 5
+    @Option(help: "The length of each measurement of CPU time, 1 to 600.") var seconds = 20
+    @Option(help: "Targets in the parts from cpu to churn, 200 to 15,000. The goals are for the default.") var targets = 10_000
     @Option(help: "The parts to measure, separated by commas.") var only = CommaList(Part.allCases)
 
     var parts: Set<Part> { Set(only.elements) }
+    var duration: Duration { .seconds(seconds) }
 
     /// Each can be measured alone.
     enum Part: String, CaseIterable, ExpressibleByArgument {
-        case cost, death, quick, rack, lossy, restart, scrape
+        case cpu, channels, overload, cost, death, hanging, churn, quick, rack, lossy, restart, scrape
 
         var summary: String {
             switch self {
+            case .cpu: "CPU time per TCP, HTTP and HTTPS probe"
+            case .channels: "the same for a minimal prober on NIO channels"
+            case .overload: "more HTTPS targets than a node can probe"
             case .cost: "CPU time and memory with 10,000 targets"
             case .death: "seconds until a dead target is shown down"
+            case .hanging: "the same, and memory, beside 1,000 targets that hang"
+            case .churn: "the same, and replicated bytes, while targets from Prometheus change"
             case .quick: "the same with 1,000 targets that are probed every second"
             case .rack: "10 of 1,000 targets die together"
             case .lossy: "targets that lose packets, a prober that reaches only half, and leaders that are killed"
@@ -27,8 +35,13 @@ struct WatchOptions: ParsableArguments {
 
         func measure(on stage: Stage) async throws -> [Comparison] {
             switch self {
+            case .cpu: try await ProbeCost.measure(on: stage)
+            case .channels: try await ProbeCost.measureChannels(on: stage)
+            case .overload: try await Overload.measure(on: stage)
             case .cost: try await Cost.measure(on: stage)
             case .death: try await Deaths.measure(on: stage)
+            case .hanging: try await Deaths.measureBesideHanging(on: stage)
+            case .churn: try await Churn.measure(on: stage)
             case .quick: try await Deaths.measureQuick(on: stage)
             case .rack: try await Rack.measure(on: stage)
             case .lossy: try await Lossy.measure(on: stage)
@@ -40,6 +53,8 @@ struct WatchOptions: ParsableArguments {
 
     func validate() throws {
         try require("--runs", runs, in: 1...100)
+        try require("--seconds", seconds, in: 1...600)
+        try require("--targets", targets, in: 200...15_000)
         try require("--minutes", minutes, in: 1...100)
     }
 }

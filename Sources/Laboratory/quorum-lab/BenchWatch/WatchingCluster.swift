@@ -1,24 +1,31 @@
 import ClusterHarness
 import Foundation
 
-/// Three nodes with a list of servers.
+/// Nodes with a list of servers.
 final class WatchingCluster {
     let cluster: HarnessCluster
     let count: Int
 
-    /// Writes the list; starts nothing.
-    init(_ stage: Stage, count: Int, interval: String?) throws {
-        self.count = count
-        var settings = try HarnessCluster.Settings(count: 3, binary: stage.binary)
+    struct Plan {
+        var nodes = 3
+        /// The targets to wait for; nil to wait for nothing.
+        var up: Int?
+        var down = 0
+        var flags: [String]
+        var niceness = 0
+    }
+
+    /// Starts nothing.
+    init(_ stage: Stage, _ plan: Plan) throws {
+        count = (plan.up ?? 0) + plan.down
+        var settings = try HarnessCluster.Settings(count: plan.nodes, binary: stage.binary)
         settings.clusterName = "bench"
-        settings.flags = interval.map { ["--watch.interval=\($0)"] } ?? []
-        if count > 0 {
-            let list = "\(stage.folder)/servers-\(count).json"
-            try Server.writeList(of: count, to: list)
-            settings.flags.append("--watch.file=\(list)")
-        }
+        settings.flags = plan.flags
         for node in ["a", "b", "c"] {
-            settings.launchers[node] = ["/usr/bin/setpriv", "--regid=\(Network.group(of: node))", "--clear-groups"]
+            settings.launchers[node] = [
+                "/usr/bin/env", "SSL_CERT_FILE=\(stage.web.caFile)", "nice", "-n", "\(plan.niceness)",
+                "setpriv", "--regid=\(Network.group(of: node))", "--clear-groups",
+            ]
         }
         cluster = try HarnessCluster(settings)
     }
@@ -26,14 +33,14 @@ final class WatchingCluster {
     /// Waits until every node can judge, and all servers but these are shown up.
     func ready(down: Int = 0) async throws {
         try await eventually(
-            "\(count - down) targets up, and three ready probers", within: .seconds(60), every: .milliseconds(250)
+            "\(count - down) targets up, and all probers ready", within: .seconds(60), every: .milliseconds(250)
         ) { () -> Void? in
             var picture: TargetPicture?
             for node in cluster.nodes {
                 guard let scrape = try? await scrape(node), scrape.isFit || count == 0 else { return nil }
                 picture = scrape.hasView ? scrape : picture
             }
-            return picture?.up == count - down ? () : nil
+            return picture?.up == count - down && picture?.down.count == down ? () : nil
         }
     }
 
@@ -108,5 +115,27 @@ struct TargetPicture {
             transitions[sample.labels["member"] ?? "", default: 0] += Int(sample.value)
         }
         self.transitions = transitions
+    }
+}
+
+extension HarnessNode {
+    /// The sum of a metric's series in one scrape. Throws if there is none.
+    func sum(_ name: String) async throws -> Double {
+        let series = try Samples(parsing: try await request("/metrics", timeout: .seconds(30)).body, only: [name]).matching(name)
+        guard !series.isEmpty else { throw HarnessError("node \(self.name) has no metric \(name)") }
+        return series.map(\.value).reduce(0, +)
+    }
+}
+
+extension Comparison {
+    static func count(_ what: String, _ value: Double, atMost limit: Double? = nil) -> Comparison {
+        Comparison(what: what, series: Series([value]), target: .init(worst: limit)) { decimal($0, places: 0) }
+    }
+
+    /// Of each node now, in MiB.
+    static func memory(_ what: String, of watching: WatchingCluster, atMost limit: Double?, baselines: [Baseline] = []) -> Comparison {
+        var series = Series()
+        for node in watching.cluster.nodes { series.record(node.current?.residentBytes.map { Double($0) / 1_048_576 }) }
+        return Comparison(what: what, series: series, target: .init(worst: limit), baselines: baselines) { decimal($0, places: 0) + " MiB" }
     }
 }
