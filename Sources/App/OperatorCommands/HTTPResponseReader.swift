@@ -2,7 +2,7 @@
 struct HTTPResponseReader {
     /// The largest head and the largest body, in bytes.
     static let maximumHeadBytes = 16 << 10
-    static let maximumBodyBytes = 8 << 20
+    static let maximumBodyBytes = 64 << 20
 
     private var bytes: [UInt8] = []
     private var head: Head?

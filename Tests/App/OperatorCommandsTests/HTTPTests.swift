@@ -38,7 +38,7 @@ import Testing
         #expect(outcome(["SSH-2.0-x\r\n\r\n"]) == .failed("the response is not HTTP"))
         for status in ["abc", "100", "600"] { #expect(outcome(["HTTP/1.1 \(status)\r\n\r\n"]) == .failed("the response is not HTTP")) }
         #expect(outcome(["HTTP/1.1 200 OK\r\nContent-Length: -1\r\n\r\n"]) == .failed("the response is not HTTP"))
-        #expect(outcome(["HTTP/1.1 200 OK\r\nContent-Length: 8388609\r\n\r\n"]) == .failed("the response is too long"))
+        #expect(outcome(["HTTP/1.1 200 OK\r\nContent-Length: 67108865\r\n\r\n"]) == .failed("the response is too long"))
         #expect(outcome(["HTTP/1.1 200 OK\r\nContent-Length: 8388608\r\n\r\n"]) == nil, "the longest one may still come")
         #expect(outcome([String(repeating: "x", count: 20_000)]) == .failed("the response's head is too long"))
         let long = "HTTP/1.1 200 OK\r\nX: \(String(repeating: "x", count: 15_000))\r\nContent-Length: 2\r\n\r\nok"
@@ -46,7 +46,7 @@ import Testing
         let longer = "HTTP/1.1 200 OK\r\nX: \(String(repeating: "x", count: 17_000))\r\nContent-Length: 2\r\n\r\nok"
         #expect(outcome([longer]) == .failed("the response's head is too long"))
         let endless = String(repeating: "x", count: 1 << 20)
-        #expect(outcome(["HTTP/1.1 200 OK\r\n\r\n"] + Array(repeating: endless, count: 9)) == .failed("the response is too long"))
+        #expect(outcome(["HTTP/1.1 200 OK\r\n\r\n"] + Array(repeating: endless, count: 65)) == .failed("the response is too long"))
     }
 
     @Test func `several are fetched at once, and who refuses or is silent does not hold up the others`() throws {

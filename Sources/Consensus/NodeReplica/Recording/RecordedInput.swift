@@ -21,6 +21,7 @@ public enum RecordedInput: Sendable {
 
     /// About how many bytes it holds in memory: what a queue of inputs is charged with.
     public var approximateBytes: Int {
+        if case .input(.changeRoster(let command, _)) = self { return 256 + (command.list?.size ?? 0) }
         guard case .input(.received(let message, _, _)) = self else { return 256 }
         switch message.body {
         case .append(let request): return request.entries.reduce(256) { $0 + $1.size }
@@ -201,5 +202,15 @@ public enum RecordedInput: Sendable {
         let frame = try recorded { () throws(WireFormatError) in try FrameCoding.decode(bytes) }
         guard case .operatorRequest(let request) = frame else { throw .malformed("command") }
         return request.command
+    }
+}
+
+extension RosterCommand {
+    fileprivate var list: TargetList? {
+        switch self {
+        case .file(let list, _, _), .apply(let list, _): list
+        case .poll(let report): report.listed
+        case .maintain, .dropSource: nil
+        }
     }
 }

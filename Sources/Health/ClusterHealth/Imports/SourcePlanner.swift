@@ -15,6 +15,9 @@ public struct SourcePlanner: Equatable, Sendable {
         let at: MonotonicInstant
     }
 
+    /// A request may take longer than a short interval.
+    private static let shortestSilence = Duration.seconds(30)
+
     public init(leadingSince: MonotonicInstant) { self.leadingSince = leadingSince }
 
     /// Records a poll.
@@ -39,7 +42,7 @@ public struct SourcePlanner: Equatable, Sendable {
     public func plan(_ roster: Roster, at now: MonotonicInstant, wallTime: WallTime) -> RosterChange? {
         for var source in roster.sources where !source.isStale {
             let last = polls.last { $0.source == source.name }?.at ?? leadingSince
-            guard now >= last + source.interval * 3 else { continue }
+            guard now >= last + max(source.interval * 3, SourcePlanner.shortestSilence) else { continue }
             (source.failure, source.since) = ("no node polls it", wallTime)
             var change = RosterChange()
             change.source = source

@@ -8,8 +8,8 @@ public struct TargetList: Equatable, Sendable {
     public let digest: UInt64
     /// The least `FeatureLevel` that can hold the list.
     public let requiredLevel: UInt32
-    /// Whether it has at most `maximumTargets` and `maximumBytes`.
-    public let isWithinLimits: Bool
+    /// The sum of `Target.size`.
+    public let size: Int
 
     /// What one entry of the log can hold, with room to spare.
     public static let maximumTargets = 20_000
@@ -30,12 +30,13 @@ public struct TargetList: Equatable, Sendable {
         for position in order where sorted.last?.name != targets[position].name { sorted.append(targets[position]) }
         self.targets = sorted
         digest = TargetList.digest(of: sorted)
-        let size = sorted.reduce(0) { $0 + $1.size }
+        size = sorted.reduce(0) { $0 + $1.size }
         let framed = sorted.reduce(size) { $0 + $1.labels.count * TargetList.firstLevel.labelFraming }
         let isSmall = size <= TargetList.firstLevel.textBytes && framed <= TargetList.firstLevel.entryBytes
         requiredLevel = isSmall && sorted.allSatisfy(\.isOfFirstLevel) ? FeatureLevel.watchedServers : FeatureLevel.modules
-        isWithinLimits = sorted.count <= TargetList.maximumTargets && size <= TargetList.maximumBytes
     }
+
+    public var isWithinLimits: Bool { targets.count <= TargetList.maximumTargets && size <= TargetList.maximumBytes }
 
     private static func digest(of targets: [Target]) -> UInt64 {
         var checksum = WordChecksum(purpose: 6)
@@ -46,17 +47,33 @@ public struct TargetList: Equatable, Sendable {
 
 extension Target {
     func add(to checksum: inout WordChecksum) {
-        checksum.add(Array(name.utf8))
-        checksum.add(Array(address.utf8))
+        checksum.add(utf8: name)
+        checksum.add(utf8: address)
         checksum.add(UInt64(probe.rawValue))
         checksum.add(UInt64(labels.count))
         for label in labels {
-            checksum.add(Array(label.name.utf8))
-            checksum.add(Array(label.value.utf8))
+            checksum.add(utf8: label.name)
+            checksum.add(utf8: label.value)
         }
         // Programs of the first level must reach the same sum.
         guard !isOfFirstLevel else { return }
         checksum.add(UInt64(intervalMilliseconds) << 32 | UInt64(timeoutMilliseconds))
-        for text in [module, hostname, source] { checksum.add(Array(text.utf8)) }
+        for text in [module, hostname, source] { checksum.add(utf8: text) }
+    }
+}
+
+extension WordChecksum {
+    /// The same as adding an array of the bytes. It allocates none, because a list has half a million texts and is summed on the Raft loop.
+    fileprivate mutating func add(utf8 text: String) {
+        add(UInt64(text.utf8.count))
+        var (word, shift): (UInt64, UInt64) = (0, 0)
+        for byte in text.utf8 {
+            word |= UInt64(byte) &<< shift
+            shift += 8
+            guard shift == 64 else { continue }
+            add(word)
+            (word, shift) = (0, 0)
+        }
+        if shift > 0 { add(word) }
     }
 }

@@ -71,6 +71,7 @@ import Testing
         for (position, path) in RaftConfiguration.Limits.recorded.enumerated() { limits[keyPath: path] += position + 1 }
         #expect(Mirror(reflecting: limits).children.count == RaftConfiguration.Limits.recorded.count)
         var head = try RecordingDamageTests.head(limits: limits)
+        head.configuration = try head.configuration.with(probeTimeout: .seconds(7))
         let membership = RecordedInputTests.membership
         let snapshot = Snapshot(
             position: LogPosition(index: LogIndex(4), term: Term(2)), membership: membership, membershipIndex: LogIndex(1), bytes: [9, 9])
