@@ -7,6 +7,7 @@ import Logging
 import MetricsServer
 import NIOCore
 import NIOPosix
+import ProbeKinds
 import RaftCore
 import StatusDocuments
 import WatchList
@@ -52,15 +53,21 @@ extension Exporter {
     }
 
     private static func checkLists(_ files: [String], moduleFile: String?) throws(ConfigurationMistakes) -> String {
-        guard !files.isEmpty else { return "" }
+        var (modules, errors) = (ModuleSet.builtIn, [String]())
+        do { modules = try ModuleSet(checking: moduleFile) } catch { errors = error.lines }
+        var (summary, warnings) = ("", modules.warnings)
         do throws(WatchMistakes) {
-            let servers = try WatchFiles(patterns: files, hasModuleFile: moduleFile != nil).read()
-            let count = servers.list.targets.count
-            return ", and probes \(count) target\(count == 1 ? "" : "s")" + (count == 0 ? "" : ": \(servers.list.countsByModule)")
-                + (servers.warnings + servers.guesses).map { "\nwarning: \($0)" }.joined()
+            if !files.isEmpty {
+                let servers = try WatchFiles(patterns: files, hasModuleFile: moduleFile != nil).read()
+                let count = servers.list.targets.count
+                summary = ", and probes \(count) target\(count == 1 ? "" : "s")" + (count == 0 ? "" : ": \(servers.list.countsByModule)")
+                warnings += servers.warnings + servers.guesses + modules.obstacles(for: servers.list.targets)
+            }
         } catch {
-            throw ConfigurationMistakes(lines: error.lines)
+            errors += error.lines
         }
+        guard errors.isEmpty else { throw ConfigurationMistakes(lines: errors) }
+        return summary + warnings.map { "\nwarning: \($0)" }.joined()
     }
 
     private static func start(_ cluster: NodeConfiguration.Cluster, _ store: StoreCheck) -> String {
@@ -80,7 +87,7 @@ extension Exporter {
 
     /// The part of `check` that a node begins with, before it makes any file. It checks its store by opening it.
     static func checkAtStart(_ configuration: NodeConfiguration) throws(ConfigurationMistakes) {
-        try run(checksOfEachStart, configuration)
+        try run(checksOfEachStart + [{ _ = try ModuleSet(checking: $0.moduleFile) }], configuration)
     }
 
     private static var checksOfEachStart: [(NodeConfiguration) throws -> Void] {

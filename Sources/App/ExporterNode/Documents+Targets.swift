@@ -68,7 +68,7 @@ extension Documents {
         let (row, target, state) = (view.roster.rows[position], view.roster.targets[position], overview.states[position])
         let isUp = view.roster.isBlind || row.hasNoData ? nil : row.isUp
         let maintenance = view.clusterTime.flatMap { view.roster.maintenance(of: row.id, at: $0) }
-        return TargetDocument(
+        var item = TargetDocument(
             name: target.name, address: Redaction.text(target.address), probe: target.probe.label, labels: document(target.labels),
             state: state.label, isUp: isUp, since: isUp == nil ? nil : timestamp(row.shownSince(resumedAt: resumed)),
             reason: isUp == false ? row.problem?.label : nil,
@@ -78,6 +78,8 @@ extension Documents {
                 TransitionCountDocument(to: TargetState.down.label, count: UInt64(row.timesDown)),
             ],
             maintenance: maintenance.flatMap { document($0, view) })
+        explainer?.explain(&item, target, id: row.id)
+        return item
     }
 
     /// The maintenance that all servers with a label have in common.

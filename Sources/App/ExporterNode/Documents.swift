@@ -13,6 +13,7 @@ struct Documents: Sendable {
     let staleAfter: Duration
     /// How long a start may take until the node knows a leader.
     let startPatience: Duration
+    var explainer: TargetExplainer?
 
     /// - Parameter versions: of the programs of those that this node is connected to.
     func status(_ snapshot: ReplicaSnapshot, versions: [NodeID: String], isReady: Bool, isServing: Bool) -> StatusDocument {

@@ -111,6 +111,8 @@ public enum Exporter {
                 userAgent: "quorum-exporter/\(BuildInfo.version)"),
             logger: logger
         ) { report in eventLoop.execute { driver.received(report) } }
+        let modules = ActiveModules(path: configuration.moduleFile, logger: logger) { watcher.use($0) }
+        try modules.reload()
         await driver.start(transport: transport, watcher: watcher)
         do {
             let listensForMembers = cluster.listensForMembers || (recovered.membership?.members.count ?? 1) > 1
@@ -118,7 +120,7 @@ public enum Exporter {
             return try services(
                 configuration, own: own, driver: driver, transport: transport, watcher: watcher, store: store, recorder: recorder,
                 startedAt: head.moment, listensForMembers: listensForMembers, log: log, reload: reload, signals: signals,
-                stopLimit: stopLimit)
+                stopLimit: stopLimit, modules: modules)
         } catch {
             // What has begun ends before the loop it runs on does.
             await driver.shutDown()
@@ -257,7 +259,7 @@ public enum Exporter {
     private static func services(
         _ configuration: NodeConfiguration, own: Membership.Member, driver: NodeDriver, transport: ClusterTransport, watcher: TargetWatcher,
         store: LogStore, recorder: FlightRecorder?, startedAt: Moment, listensForMembers: Bool, log: NodeLog, reload: ReloadService,
-        signals: [UnixSignal], stopLimit: Duration
+        signals: [UnixSignal], stopLimit: Duration, modules: ActiveModules
     ) throws -> ServiceGroup {
         let logger = log.makeLogger()
         let telemetry = NodeTelemetry()
@@ -268,10 +270,12 @@ public enum Exporter {
         let facts = NodeFactsSource(
             clusterName: configuration.cluster.name, webURL: own.webURL, store: store, transport: transport, security: security,
             telemetry: telemetry, probes: board, log: log.output, reloader: reload.reloader, member: own.name, isStopping: isStopping,
-            watcher: watcher, ownList: ownList, divergedAt: DivergenceMark.found(in: configuration.storagePath, logger: logger)?.at)
+            watcher: watcher, ownList: ownList, divergedAt: DivergenceMark.found(in: configuration.storagePath, logger: logger)?.at,
+            modules: modules)
         let documents = Documents(
             own: own, clusterName: configuration.cluster.name, startedAt: startedAt, staleAfter: configuration.health.downAfter,
-            startPatience: max(.seconds(10), configuration.raft.electionTimeout * 4))
+            startPatience: max(.seconds(10), configuration.raft.electionTimeout * 4),
+            explainer: TargetExplainer(modules: modules, watcher: watcher))
         let routes = WebRoutes(
             driver: driver, facts: facts, renderer: ScrapeRenderer(), documents: documents, telemetry: telemetry,
             telemetryPath: configuration.web.telemetryPath, proofBudget: configuration.raft.electionTimeout)
@@ -317,13 +321,17 @@ public enum Exporter {
         let sampling = SamplingService(
             driver: driver, runner: ProbeRunner(folder: configuration.storagePath), board: board,
             storage: StorageWatch(store, logger: logger), interval: configuration.health.interval,
-            measuresResources: configuration.health.reportsResources)
+            measuresResources: configuration.health.reportsResources, modules: modules)
         var all: [any Service] = [
             DriverService(driver: driver, store: store, recorder: recorder), TransportService(transport: transport),
             WatcherService(watcher: watcher), WaitingService(driver: driver, logger: logger), sampling, web, admin, reload,
         ]
         if !configuration.watch.files.isEmpty {
             all.append(OwnListService(driver: driver, files: ownList, logger: logger))
+        }
+        if configuration.moduleFile != nil {
+            reload.reloader.add(ReloadStep(name: "the module file") { try modules.reload() })
+            all.append(ModuleService(modules: modules, driver: driver, member: own.name, logger: logger))
         }
         all += followed.map { FileFollower(files: $0, logger: logger) }
         all.append(HandoverService(driver: driver, isStopping: isStopping, logger: logger))

@@ -5,8 +5,10 @@ import HealthProbes
 import LogStorage
 import MetricCatalog
 import NIOConcurrencyHelpers
+import NameResolution
 import NodeReplica
 import RaftCore
+import TargetProbes
 import WebSecurity
 
 /// Gathers what a node exports of itself, at the moment of a scrape.
@@ -28,6 +30,7 @@ struct NodeFactsSource: Sendable {
     let ownList: OwnListFiles
     /// When an earlier process stopped because its replica differed.
     let divergedAt: WallTime?
+    var modules = ActiveModules()
 
     /// Whether the node has caught up with the cluster and goes on: what `/-/ready` answers, and every document and metric that says so.
     func isReady(_ snapshot: ReplicaSnapshot) -> Bool { snapshot.caughtUp && !isStopping.isSet }
@@ -61,6 +64,9 @@ struct NodeFactsSource: Sendable {
         facts.certificateExpiry = transport.certificateExpirySeconds.map { WallTime(milliseconds: $0 * 1_000) }
         facts.webCertificateExpiry = security?.certificateExpirySeconds.map { WallTime(milliseconds: $0 * 1_000) }
         facts.targetProbes = watcher.facts
+        facts.proberHealth = ProberHealthFacts(
+            isModuleFileRefused: !modules.errors.isEmpty, modulesDiffer: !modules.differingVoters(in: snapshot.view, own: member).isEmpty,
+            isResolverFailing: watcher.resolverHealth?.isFailing, overloaded: watcher.statistics?.overloaded)
         facts.targetListDiffers = ownList.differ(from: snapshot.view.roster.list?.digest)
         return facts
     }

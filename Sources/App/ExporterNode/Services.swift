@@ -6,6 +6,7 @@ import LogStorage
 import Logging
 import NIOCore
 import NodeReplica
+import ProbeKinds
 import ServiceLifecycle
 import Synchronization
 
@@ -63,6 +64,7 @@ struct SamplingService: Service {
     let interval: Duration
     /// Off where another exporter measures the machine: the sample then says only that the member lives.
     let measuresResources: Bool
+    var modules = ActiveModules()
 
     func run() async throws {
         await cancelWhenGracefulShutdown {
@@ -80,6 +82,7 @@ struct SamplingService: Service {
     private func sample() async -> HealthSample {
         var sample = HealthSample(
             measuredAt: SystemClock.wall(), version: BuildInfo.version, degradedReasons: await storage.degradedReasons())
+        sample.modulesDigest = modules.current.digest
         guard measuresResources else { return sample }
         let round = await runner.measure()
         board.post(round)

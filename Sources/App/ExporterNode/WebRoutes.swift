@@ -157,6 +157,7 @@ struct WebRoutes: Sendable {
         }
         document.targets?.obstacle = facts.watcher.obstacle(in: snapshot.view.roster)
         if let errors = await driver.errors(of: facts.ownList), !errors.isEmpty { document.targetListErrors = errors }
+        facts.modules.describe(in: &document, view: snapshot.view)
         // Last: it names the nodes that are waited for.
         let now = SystemClock.moment()
         document.headline = HeadlineDocument(

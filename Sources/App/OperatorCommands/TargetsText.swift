@@ -59,7 +59,7 @@ struct TargetsText {
 
     private func note(on target: TargetDocument) -> String {
         let maintenance = target.maintenance.map { "Until \($0.until): \($0.reason)." }
-        let reason = target.reason.map { target.maintenance == nil ? $0 : "Down: \($0)" }
+        let reason = target.reason.map { target.maintenance == nil ? $0 : "Down: \($0)" } ?? target.detail
         let address = target.address == target.name ? nil : target.address
         let place = [address, target.labels.text].compactMap { $0 }.filter { !$0.isEmpty }.joined(separator: " ")
         return [maintenance, [reason, place].compactMap { $0 }.filter { !$0.isEmpty }.joined(separator: ", ")]
@@ -83,7 +83,8 @@ struct TargetsText {
         }
         let lines = TextColumns.lines([["SERVER", "STATE", "SINCE", "ADDRESS", "REASON", "LABELS"]] + rows)
         let isWhole = found.total <= rows.count
-        return old + lines
+        let unknown = found.targets.filter { $0.isUp == nil }.compactMap { target in target.detail.map { "\(target.name): \($0)" } }
+        return old + lines + (unknown.isEmpty ? [] : [""] + unknown.map(\.printable))
             + (isWhole ? [] : ["", "\(Words.number(rows.count)) of \(Words.number(found.total)) targets; --limit shows more"])
     }
 

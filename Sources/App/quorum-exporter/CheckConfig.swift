@@ -9,8 +9,10 @@ struct CheckConfig: ParsableCommand {
         commandName: "check-config", abstract: "Checks the configuration without starting a node.",
         usage: "quorum-exporter check-config [--flag=value …]",
         discussion: """
-            Takes the same flags, variables and configuration file as 'serve', and also checks the certificates, the store and the target \
-            lists. Prints every error, and then exits with 2. It does not check whether the ports are free, and can be used beside a \
+            Takes the same flags, variables and configuration file as 'serve', and also checks the certificates, the store, the module \
+            file and the target lists.
+
+            Prints every error, and then exits with 2. It does not check whether the ports are free, and can be used beside a \
             running node.
             """)
 

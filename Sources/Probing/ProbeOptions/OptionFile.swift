@@ -48,9 +48,7 @@ public final class OptionFile {
             if let second = document.second { warn(error(second, "a second document begins here, and only the first one counts")) }
             node = document.root
         } catch {
-            // An unquoted password that begins with a star is an alias, which the reader would name.
-            let alias = "this alias has no anchor; put quotes around a value that begins with *"
-            throw self.error(error.place, error.text.hasPrefix("*") ? alias : error.text)
+            throw self.error(error.place, error.text)
         }
         return try OptionSection(node, name: "the file", file: self, isPrivate: false)
     }

@@ -2,7 +2,7 @@ import Glibc
 
 /// The state of a file, as far as it tells whether the content may have changed.
 public struct FileStamp: Equatable, Sendable {
-    let path: String
+    public let path: String
     /// The error's number when the file cannot be found, otherwise 0.
     private let problem: Int32
     private let inode: UInt64

@@ -38,8 +38,13 @@ public struct TargetDocument: Codable, Equatable, Sendable {
     /// As in the metric label `member`.
     public var name: String
     public var address: String
-    /// `tcp`, `http` or `icmp`.
+    /// The kind of probe, such as `tcp` or `dns`; `unknown` when the asked node lacks the module.
     public var probe: String
+    public var module: String?
+    /// Why it is down or unknown, as the asked node sees it. It may hold text from the target.
+    public var detail: String?
+    /// Of the probe that `detail` is about.
+    public var phases: [PhaseDocument]?
     public var labels: LabelsDocument
     /// `up`, `down`, `maintenance` or `unknown`.
     public var state: String
@@ -57,7 +62,7 @@ public struct TargetDocument: Codable, Equatable, Sendable {
 
     /// The keys as written.
     enum CodingKeys: String, CodingKey {
-        case name, address, probe, labels, state, since, reason, transitions, maintenance
+        case name, address, probe, module, detail, phases, labels, state, since, reason, transitions, maintenance
         case isUp = "up"
         case isFlapping = "flapping"
     }

@@ -1,0 +1,27 @@
+import ClusterHealth
+import ProbeKinds
+import ProbeRuntime
+import StatusDocuments
+import TargetProbes
+
+/// Adds to a target's document what only this node knows: the kind of its module, and why it is down or unknown.
+struct TargetExplainer: Sendable {
+    let modules: ActiveModules
+    let watcher: TargetWatcher
+
+    func explain(_ document: inout TargetDocument, _ target: Target, id: TargetID) {
+        let modules = modules.current
+        document.probe = modules.prober(of: target)
+        document.module = target.builtInModule ?? target.module
+        guard document.isUp != true else { return }
+        if document.isUp == nil, case .failure(let reason) = modules.module(for: target) {
+            document.detail = reason.description
+            return
+        }
+        // This node may be in the minority. Then its result does not explain the verdict.
+        guard let result = watcher.measurements?.result(of: id), document.isUp == nil ? result.obstacle != nil : result.problem != nil
+        else { return }
+        document.detail = result.detail.isEmpty ? nil : result.detail
+        document.phases = result.phases.map { PhaseDocument(name: $0.name, seconds: $0.duration / .seconds(1)) }
+    }
+}
