@@ -53,6 +53,8 @@ enum RosterRule {
         for (row, number) in zip(roster.rows, classes.ofRow) {
             let limits = classes.limits[number]
             let evidence = TargetEvidence(of: row.id, places, &cursors, limits, witnessCycles: witnessCycles, noResult: noResult)
+            // Its source no longer lists it, so it was probably switched off on purpose.
+            if row.isMissing, row.isUp != false, evidence.reaching.nonzeroBitCount < needed { continue }
             if row.hasNoData {
                 let confirming = row.isUp == true ? evidence.reaching : evidence.lost
                 if confirming.nonzeroBitCount >= needed { finding.dataRegained.append(row.id) }
