@@ -1,3 +1,4 @@
+import CSpawn
 import Glibc
 import OperatorCommands
 
@@ -19,7 +20,7 @@ enum Spawn {
         unsafe posix_spawn_file_actions_addopen(&actions, 1, logPath, O_WRONLY | O_CREAT | O_APPEND, 0o600)
         unsafe posix_spawn_file_actions_adddup2(&actions, 1, 2)
         // NIO opens sockets without close-on-exec, and a child with a copy would hold their ports for as long as it lives.
-        unsafe posix_spawn_file_actions_addclosefrom_np(&actions, 3)
+        unsafe quorum_spawn_close_others(&actions)
 
         var attributes = posix_spawnattr_t()
         unsafe posix_spawnattr_init(&attributes)
