@@ -1,0 +1,109 @@
+import ArgumentParser
+import ClusterHealth
+import DocumentFiles
+import ExporterConfiguration
+import ExporterNode
+import Foundation
+import NameResolution
+import OperatorCommands
+import ProbeKinds
+import ProbeOptions
+import ProbeRuntime
+import Redaction
+import StatusDocuments
+import TargetProbes
+import WatchList
+
+/// `quorum-exporter probe`: runs one probe as a node would.
+struct Probe: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        abstract: "Probes one target once, without a cluster.",
+        discussion: """
+            Prints each phase with its time, and the cause of a failure. Exits with 0 when the target is up, with 1 when it is down or \
+            the probe has no result, and with 2 for an error in the arguments or the module file.
+            """)
+
+    @Argument(help: "A URL, a host, or host:port, as in a target list.")
+    var target: String
+
+    @Option(
+        help: ArgumentHelp(
+            "A module of the file. Without a file: http_2xx, tcp_connect, icmp, ssh_banner or tls_connect. "
+                + "By default a URL is probed by HTTP, and any other target by TCP.", valueName: "name"))
+    var module: String?
+
+    @Option(
+        name: .customLong("probe.config-file"),
+        help: ArgumentHelp("File with probe modules. By default QUORUM_PROBE_CONFIG_FILE names it.", valueName: "file"), completion: .file()
+    )
+    var moduleFile: String?
+
+    @Option(help: ArgumentHelp("Replaces the host in the Host header and in the TLS handshake.", valueName: "name"))
+    var hostname: String?
+
+    @Option(help: ArgumentHelp("How long the probe may take, unless its module allows less.", valueName: "duration"))
+    var timeout: String?
+
+    /// Before any thread is started, as in `serve`.
+    func validate() throws { try Serve().validate() }
+
+    func run() async throws {
+        let modules = try readModules()
+        let target = try makeTarget(hasModuleFile: modules.digest != nil)
+        let probes = OneOffProbes(ProbeSettings(userAgent: "quorum-exporter/\(BuildInfo.version)"))
+        let result = await probes.run(target, modules: modules)
+        probes.stop()
+        print(Self.lines(result, of: target).joined(separator: "\n"))
+        guard result.isSuccess else { throw ExitCode.failure }
+    }
+
+    private func readModules() throws -> ModuleSet {
+        let environment = ProcessInfo.processInfo.environment
+        guard let path = moduleFile ?? NodeConfiguration.moduleFile(arguments: [], environment: environment) else { return .builtIn }
+        do throws(ModuleFileErrors) {
+            return try ModuleSet(OptionFile(path: path, environment: environment))
+        } catch {
+            StandardError.write(error.lines.joined(separator: "\n"))
+            throw ExitCode(ConfigurationMistakes.exitStatus)
+        }
+    }
+
+    private func makeTarget(hasModuleFile: Bool) throws -> Target {
+        let name = module ?? (target.lowercased().starts(with: /https?:\/\//) ? "http_2xx" : "tcp_connect")
+        guard !name.isEmpty else { throw ValidationError("--module is empty") }
+        var made: Target
+        do throws(AddressError) {
+            if module == nil || !hasModuleFile, let builtIn = BuiltInModule(named: name), builtIn.isExact {
+                made = try builtIn.target(target)
+                made.hostname = hostname ?? ""
+            } else {
+                made = try Target(address: target, module: name, hostname: hostname ?? "")
+            }
+        } catch {
+            throw ValidationError("the target \(target.quoted) \(error.found)")
+        }
+        guard let timeout else { return made }
+        guard let duration = DurationText.parse(timeout), duration > .zero, duration <= .seconds(3_600) else {
+            throw ValidationError("--timeout is \(timeout.quoted); allowed: 1ms to 1h")
+        }
+        made.timeoutMilliseconds = UInt32(duration / .milliseconds(1))
+        return made
+    }
+
+    private static func lines(_ result: ProbeResult, of target: Target) -> [String] {
+        var rows = [["target", Redaction.text(target.address)], ["module", target.builtInModule ?? target.module]]
+        if let address = result.address { rows.append(["address", address.description]) }
+        if let expiry = result.certificateExpiry {
+            rows.append(["certificate", "expires \(Timestamp(milliseconds: expiry * 1_000))"])
+        }
+        let phases = result.phases.isEmpty ? [] : result.phases + [ProbePhase(name: "total", duration: result.duration)]
+        rows += phases.map { [$0.name, "\(($0.duration / .microseconds(100)).rounded() / 10) ms"] }
+        let verdict =
+            switch result.outcome {
+            case .success: "up"
+            case .failure(let problem): "down: \(problem.label)"
+            case .noResult: "no result"
+            }
+        return TextColumns.lines(rows) + ["", verdict] + (result.detail.isEmpty ? [] : [result.detail])
+    }
+}
