@@ -119,6 +119,16 @@ groups:
           or on (cluster, job)
           (instance:quorum_node_metric:last and on (cluster, job) job:quorum_job:recent)
 
+      # --- Whether a source of targets is stale. A node without a leader may have an old copy. Held while no node has one.
+      - record: source:quorum_target_source_stale:last
+        expr: |
+          max by (cluster, job, source) (quorum_target_source_stale and on (cluster, job, instance) quorum_raft_has_leader == 1)
+          or
+          (
+            source:quorum_target_source_stale:last and on (cluster, job) job:quorum_job:recent
+            unless on (cluster, job) quorum_raft_has_leader == 1
+          )
+
       # --- Voters that Prometheus does not scrape. None while a scrape target has yet to respond, because that one may be the voter.
       - record: member:quorum_node:untargeted
         expr: |
@@ -790,6 +800,18 @@ groups:
             A file of `--watch.file` has an error, so its changes are not active.
             `quorum-exporter status` on that node names the file and the line.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumwatchlistrefused{{ end }}'
+
+      - alert: QuorumTargetSourceStale
+        expr: |
+          source:quorum_target_source_stale:last == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Cluster {{ or $labels.cluster $labels.job }} gets no targets from {{ $labels.source }}
+          description: |-
+            The last good list is still probed, but new targets are not. `quorum-exporter status` names the cause.
+          runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumtargetsourcestale{{ end }}'
 
       - alert: QuorumWatchListDiffers
         expr: |

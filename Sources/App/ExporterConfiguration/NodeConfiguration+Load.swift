@@ -60,10 +60,12 @@ extension NodeConfiguration {
         let raft = Raft.read(&reader)
         let health = Health.read(&reader, raft: raft)
         let watch = Watch.read(&reader)
+        let prometheus = Prometheus.read(&reader)
         moduleFile = reader.value(of: OptionTable.probeConfigFile)?.value
         let log = Log.read(&reader)
         let recordingPath = storagePath.flatMap { Self.readRecordingPath(&reader, files, storagePath: $0) }
-        guard reader.mistakes.isEmpty, let web, let cluster, let storagePath, let socketPath, let raft, let health, let watch, let log
+        guard reader.mistakes.isEmpty, let web, let cluster, let storagePath, let socketPath, let raft, let health, let watch, let log,
+            let prometheus
         else {
             throw ConfigurationMistakes(lines: reader.mistakes.isEmpty ? ["the configuration is incomplete"] : reader.mistakes)
         }
@@ -74,6 +76,7 @@ extension NodeConfiguration {
         self.raft = raft
         self.health = health
         self.watch = watch
+        self.prometheus = prometheus
         self.log = log
         self.recordingPath = recordingPath
         given = reader.texts

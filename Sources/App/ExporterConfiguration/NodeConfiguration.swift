@@ -11,6 +11,7 @@ public struct NodeConfiguration: Equatable, Sendable {
     public let raft: Raft
     public let health: Health
     public let watch: Watch
+    public let prometheus: Prometheus
     /// The path of the file with probe modules; nil when only the built-in probes are used.
     public let moduleFile: String?
     public let log: Log

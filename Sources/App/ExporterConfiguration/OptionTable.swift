@@ -11,7 +11,8 @@ public enum OptionTable {
         clusterTLSAuthority.description, clusterAllowPlaintext.description, storagePath.description,
         raftHeartbeatInterval.description, raftElectionTimeout.description, raftSnapshotEntries.description, healthInterval.description,
         healthDownAfter.description, healthUpAfter.description, healthResourceMetrics.description, watchFile.description,
-        watchInterval.description, watchTimeout.description, probeConfigFile.description,
+        watchInterval.description, watchTimeout.description, prometheus.description, prometheusJob.description,
+        prometheusConfigFile.description, prometheusInterval.description, probeConfigFile.description,
         logLevel.description, logFormat.description,
         debugRecord.description, configFile.description,
     ]
@@ -109,7 +110,7 @@ public enum OptionTable {
     static let watchFile = ConfigurationOption(
         "watch.file", "PATTERN", .repeatable,
         help: "File or pattern, such as `racks/*.json`, with the targets to probe, in the format of Prometheus's file_sd_configs. It is "
-            + "read again when it changes.",
+            + "read again when it changes. `MODULE=PATTERN` gives the files a default module.",
         parse: ValueParsers.path)
     static let watchInterval = ConfigurationOption(
         "watch.interval", "DURATION", default: "5s", help: "Time between two probes of a target.",
@@ -118,6 +119,19 @@ public enum OptionTable {
         "watch.timeout", "DURATION", derived: "5s, or half the interval if that is longer",
         help: "How long a built-in probe waits for a response.",
         parse: ValueParsers.duration(.milliseconds(10), .seconds(3_600)))
+
+    static let prometheus = ConfigurationOption(
+        "watch.prometheus", "URL", .repeatable, help: "Prometheus server whose blackbox_exporter targets are imported.",
+        parse: ValueParsers.url)
+    static let prometheusJob = ConfigurationOption(
+        "watch.prometheus-job", "REGEX", derived: "all jobs that probe",
+        help: "Jobs to import. It must match the whole name. The targets of an ordinary job are probed by TCP.", parse: { $0 })
+    static let prometheusConfigFile = ConfigurationOption(
+        "watch.prometheus-config-file", "FILE",
+        help: "File with TLS and authentication for those servers, in Prometheus's HTTP client format.", parse: ValueParsers.path)
+    static let prometheusInterval = ConfigurationOption(
+        "watch.prometheus-interval", "DURATION", default: "30s", help: "Time between two requests for a Prometheus server's targets.",
+        parse: ValueParsers.duration(.milliseconds(200), .seconds(3_600)))
 
     static let probeConfigFile = ConfigurationOption(
         "probe.config-file", "FILE",

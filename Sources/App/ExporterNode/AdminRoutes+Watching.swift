@@ -19,8 +19,21 @@ extension AdminRoutes {
     var targetRoutes: [Route] {
         [
             Route(.post, "/api/v1/targets", handler: watch),
+            Route(.delete, "/api/v1/targets/sources", handler: dropSource),
             Route(.get, "/api/v1/targets/settings") { _ in try json(ListSettingsDocument(hasModuleFile: hasModuleFile)) },
         ]
+    }
+
+    private func dropSource(_ request: WebRequest) async throws -> WebResponse {
+        guard driver.snapshot.caughtUp else { return try refused(notCaughtUp) }
+        let (given, names) = (request.queryValue("source"), driver.snapshot.view.roster.sources.map(\.name))
+        guard let name = names.first(where: { $0 == given || $0 + "/" == given }) else {
+            return try answer(.refused("there is no such source; the cluster has \(names.isEmpty ? "none" : Words.list(names))"), done: "")
+        }
+        guard !polledSources.contains(name) else {
+            return try answer(.refused("this node still polls \(name). Remove it from --watch.prometheus on all nodes first"), done: "")
+        }
+        return try answer(await driver.request(.changeRoster(.dropSource(name)), within: budget(of: request)), done: "\(name) is dropped")
     }
 
     /// Puts a list of watched servers in force, or with `dry-run=true` only says what it would change.
@@ -104,6 +117,7 @@ extension TargetChangesDocument {
         // A server with another address or probe is removed and added.
         let replaced = added.count { removed.position(of: $0.name) != nil }
         self.init(
-            added: added.count - replaced, removed: removed.count - replaced, changed: replaced + (change?.relabelled.count ?? 0))
+            added: added.count - replaced, removed: removed.count - replaced,
+            changed: replaced + (change.map { $0.relabelled.count + $0.updated.count } ?? 0))
     }
 }

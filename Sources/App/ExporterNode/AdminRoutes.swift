@@ -17,6 +17,8 @@ struct AdminRoutes: Sendable {
     /// Whether certificates prove the names of all nodes. Then a node that joins gets its vote without an operator.
     var provesNames = false
     var hasModuleFile = false
+    /// The values of `--watch.prometheus`.
+    var polledSources: [String] = []
 
     /// The most a request waits, whatever its client would.
     static let maximumBudget = Duration.seconds(60)

@@ -91,7 +91,10 @@ extension Exporter {
     }
 
     private static var checksOfEachStart: [(NodeConfiguration) throws -> Void] {
-        [checkAddresses, checkWeb, checkConsensus, checkTransport]
+        [
+            checkAddresses, checkWeb, checkConsensus, checkTransport, { _ = try $0.prometheus.jobPattern() },
+            { _ = try $0.prometheus.client() },
+        ]
     }
 
     private static func run(

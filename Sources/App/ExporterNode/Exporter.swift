@@ -278,7 +278,8 @@ public enum Exporter {
             explainer: TargetExplainer(modules: modules, watcher: watcher))
         let routes = WebRoutes(
             driver: driver, facts: facts, renderer: ScrapeRenderer(), documents: documents, telemetry: telemetry,
-            telemetryPath: configuration.web.telemetryPath, proofBudget: configuration.raft.electionTimeout)
+            telemetryPath: configuration.web.telemetryPath, proofBudget: configuration.raft.electionTimeout,
+            polledSources: configuration.prometheus.servers)
         var limits = WebLimits()
         limits.requests = configuration.web.maximumRequests
         // The libraries' own lines tell the same as those below, or list all parts of the program.
@@ -311,7 +312,7 @@ public enum Exporter {
             routes: routes.routes
                 + AdminRoutes(
                     driver: driver, listensForMembers: listensForMembers, provesNames: configuration.cluster.tls != nil,
-                    hasModuleFile: configuration.moduleFile != nil
+                    hasModuleFile: configuration.moduleFile != nil, polledSources: configuration.prometheus.servers
                 ).routes
                 + [reload.reloader.route(isAllowed: true)], limits: AdminRoutes.limits, logger: logger,
             onListening: {
@@ -332,6 +333,9 @@ public enum Exporter {
         if configuration.moduleFile != nil {
             reload.reloader.add(ReloadStep(name: "the module file") { try modules.reload() })
             all.append(ModuleService(modules: modules, driver: driver, member: own.name, logger: logger))
+        }
+        all += try configuration.prometheus.servers.map {
+            try PrometheusService(server: $0, options: configuration.prometheus, driver: driver, modules: modules, logger: logger)
         }
         all += followed.map { FileFollower(files: $0, logger: logger) }
         all.append(HandoverService(driver: driver, isStopping: isStopping, logger: logger))

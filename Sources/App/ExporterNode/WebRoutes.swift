@@ -20,6 +20,8 @@ struct WebRoutes: Sendable {
     let telemetryPath: String
     /// How long a scrape waits for a proof when its own timeout allows more.
     let proofBudget: Duration
+    /// The values of `--watch.prometheus`.
+    var polledSources: [String] = []
 
     var routes: [Route] {
         [
@@ -45,6 +47,7 @@ struct WebRoutes: Sendable {
         let snapshot = picture(outcome)
         let view = viewFacts(outcome)
         var node = try await facts.facts(snapshot, servesView: view != nil)
+        node.targetSources = await driver.sources(polled: polledSources).map(\.facts)
         node.targetListRefused = await driver.errors(of: facts.ownList).map { !$0.isEmpty }
         return try await scrape(node: node, view: view, request)
     }
@@ -156,6 +159,8 @@ struct WebRoutes: Sendable {
             document.peers[position].hasLostStore = true
         }
         document.targets?.obstacle = facts.watcher.obstacle(in: snapshot.view.roster)
+        let sources = await driver.sources(polled: polledSources)
+        if !sources.isEmpty { document.targetSources = sources }
         if let errors = await driver.errors(of: facts.ownList), !errors.isEmpty { document.targetListErrors = errors }
         facts.modules.describe(in: &document, view: snapshot.view)
         // Last: it names the nodes that are waited for.

@@ -18,6 +18,7 @@ struct ClusterText {
         let rows = members.map { [$0.member, lastingState(of: $0), role(of: $0), note(on: $0)] }
         let below = rows.isEmpty && servers.isEmpty ? [] : [""]
         return headline + table(head, rows) + servers + below + [origin, leader, guide, log, connections].compactMap { $0?.printable }
+            + sources
     }
 
     /// For `members list`: one word for the state, so that programs can read the columns.
@@ -25,6 +26,8 @@ struct ClusterText {
         let head = ["MEMBER", "ROLE", "STATE", "ADDRESS", "WEB", "ID"]
         return headline + table(head, members.map { [$0.member, role(of: $0), state(of: $0), $0.address, $0.webURL, $0.id] })
     }
+
+    private var sources: [String] { (status.targetSources ?? []).map { "Targets from \($0.line)".printable } }
 
     private var servers: [String] {
         guard let summary = status.targets, summary.counts.total > 0 else { return [] }

@@ -10,7 +10,7 @@ public struct WatchCommand: ParsableCommand {
     public static let configuration = CommandConfiguration(
         commandName: "watch", abstract: "Lists the targets that the members probe, and changes the list.",
         discussion: "A target needs nothing installed: the members probe it and agree on its state. Run this on any node.",
-        subcommands: [List.self, Apply.self], defaultSubcommand: List.self)
+        subcommands: [List.self, Apply.self, DropSource.self], defaultSubcommand: List.self)
 
     public init() {}
 }

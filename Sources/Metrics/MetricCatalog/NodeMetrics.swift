@@ -75,6 +75,13 @@ extension Catalog {
             "quorum_target_list_differs", help: "Whether this node's own target list differs from the active list or has an error",
             .value { $0.targetListDiffers }),
         .gauge(
+            "quorum_target_source_stale", help: "Whether the cluster gets no usable target list from this Prometheus server",
+            .by("source") { $0.targetSources.map { ([$0.name], $0.isStale) } }),
+        .gauge(
+            "quorum_target_source_targets",
+            help: "Targets of this Prometheus server: listed, missing and soon removed, or skipped for lack of room or of a free name",
+            .by("source", "state") { $0.targetSources.flatMap(\.counts) }),
+        .gauge(
             "quorum_target_list_refused", help: "Whether this node's own target list is refused because of an error",
             .value { $0.targetListRefused }),
         .counter(

@@ -10,11 +10,11 @@ extension Catalog {
             .by("state") { view in
                 var counts = TargetFacts.states.map { _ in UInt64(0) }
                 for position in view.targets.indices { counts[view.targets[position].statePosition] += 1 }
-                return view.list == nil ? [] : zip(TargetFacts.states, counts).map { ([$0.label], $1) }
+                return !view.hasTargetSet ? [] : zip(TargetFacts.states, counts).map { ([$0.label], $1) }
             }),
         .gauge(
             "quorum_targets_blind", help: "Whether too few probers are ready, so that the state of every target is unknown",
-            .value { $0.list == nil ? nil : $0.facts.view.roster.isBlind }),
+            .value { !$0.hasTargetSet ? nil : $0.facts.view.roster.isBlind }),
         .info(
             "quorum_target_list_info",
             help: "A constant 1 labelled by the active target list, its source node, and whether it was set by file or by hand",
@@ -29,11 +29,12 @@ extension Catalog {
             .noMembers, targets: .value { $0.incident }),
         .gauge(
             "quorum_target_labels_checksum",
-            help: "Checksum of the target's labels, each repeated as label_NAME; only for down, flapping and HTTPS targets",
+            help: "Checksum of the target's labels, each repeated as label_NAME; only for down, flapping, HTTPS and module targets",
             .noMembers,
             targets: .samples { facts, labels, samples in
                 // Only the targets that an alert can be about.
-                guard facts.problem != nil || facts.isFlapping || facts.target.address.hasPrefix("https://") else { return }
+                let mayHaveCertificate = facts.target.address.hasPrefix("https://") || !facts.target.module.isEmpty
+                guard facts.problem != nil || facts.isFlapping || mayHaveCertificate else { return }
                 // The prefix keeps the labels apart from those that Prometheus gives to the node.
                 let prefixed = Labels(facts.target.labels.map { ("label_" + $0.name, $0.value) })
                 samples.append(Sample(labels.adding(prefixed), .unsigned(facts.target.labelsChecksum)))
@@ -43,6 +44,7 @@ extension Catalog {
 
 extension ScrapedView {
     fileprivate var list: RosterChange.ListMark? { facts.view.roster.list }
+    fileprivate var hasTargetSet: Bool { list != nil || !facts.view.roster.sources.isEmpty }
 }
 
 extension Target {

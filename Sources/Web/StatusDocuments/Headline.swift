@@ -5,6 +5,7 @@ extension HeadlineDocument {
     ///   - isStarting: whether the node has started so recently that it need not know a leader yet.
     public init(_ status: StatusDocument, _ view: ViewDocument, isStarting: Bool = false) {
         self = Headline(status: status, view: view, isStarting: isStarting).document
+            .with(sources: status.targetSources ?? [])
             .with(listErrors: status.targetListErrors ?? [], of: status.node.member)
             .withModules(of: status)
     }

@@ -35,6 +35,8 @@ public struct StatusDocument: Codable, Equatable, Sendable {
     public var waitingFor: [WaitingDocument]?
     /// The watched servers; absent while none was ever watched.
     public var targets: TargetsSummaryDocument?
+    /// The Prometheus servers from which targets are imported; absent without any.
+    public var targetSources: [TargetSourceDocument]?
     /// Why this node's own target list is refused, each error with its file and line; absent when it is not.
     public var targetListErrors: [String]?
     /// Why this node's module file is refused, each error with its file and line; absent when it is not.
@@ -53,6 +55,7 @@ public struct StatusDocument: Codable, Equatable, Sendable {
         case roundAt = "round_at"
         case isReady = "ready"
         case isServing = "serving"
+        case targetSources = "target_sources"
         case waitingFor = "waiting_for"
         case targetListErrors = "target_list_errors"
         case moduleFileErrors = "module_file_errors"

@@ -102,8 +102,8 @@ import Testing
         ("log:\n  level: info\n  \tformat: json", "q.yml:3:3: the line is indented with a tab; allowed: spaces"),
         ("log:\n  level:info", "q.yml:2:3: a space is missing after the colon"),
         (
-            String(repeating: "[", count: 100_000),
-            "q.yml:1:1: is not YAML: Maximum nesting level reached, set with yaml_set_max_nest_level())"
+            String(repeating: "[", count: 100),
+            "q.yml:1:17: is nested more than 16 levels deep; allowed: fewer"
         ),
         ("a:\n" + String(repeating: "- ", count: 100_000), "q.yml:2:31: is nested more than 16 levels deep; allowed: fewer"),
     ])

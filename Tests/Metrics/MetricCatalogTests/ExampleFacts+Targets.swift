@@ -21,6 +21,7 @@ extension ExampleFacts {
     /// The leader of that cluster.
     static func watchingLeader() -> NodeFacts {
         var facts = leader()
+        facts.targetSources = [SourceFacts(name: "http://prometheus:9090", isStale: true, listed: 3, missing: 1, skipped: 0)]
         facts.targetListDiffers = true
         facts.targetListRefused = true
         facts.proberHealth = ProberHealthFacts(isModuleFileRefused: true, modulesDiffer: false, isResolverFailing: true, overloaded: 3)

@@ -29,6 +29,8 @@ struct SubjectNode {
 
     /// Options that exclude one of the others, with the tests that use them.
     private static let usedElsewhere = [
+        "watch.prometheus": "test_prometheus_source.py", "watch.prometheus-job": "test_prometheus_source.py",
+        "watch.prometheus-config-file": "test_prometheus_source.py", "watch.prometheus-interval": "test_prometheus_source.py",
         "cluster.initial-members": "the founders have it", "cluster.tls-certificate": "MembersWithCertificates",
         "cluster.tls-key": "MembersWithCertificates", "cluster.tls-authority": "MembersWithCertificates",
         "web.config.file": "SecuredWeb",

@@ -67,8 +67,9 @@ extension Timeline {
                 "QuorumNodeNotReady", "QuorumReplicaDiverged", "QuorumCertificateEnds", "QuorumWebCertificateEnds", "QuorumReloadFailed",
                 "QuorumLogLinesDropped", "QuorumPlaceUnfit", "QuorumServersNotProbed", "QuorumWatchListRefused",
             ].map { Alert($0, node: "c") } + World.rack("r1").map { Alert("QuorumServerDown", member: $0) }
-                + [Alert("QuorumMostServersDown"), Alert("QuorumAtRisk")]
+                + [Alert("QuorumMostServersDown"), Alert("QuorumAtRisk"), Alert("QuorumTargetSourceStale")]
         ) { world in
+            world.change { $0.isSourceStale = true }
             world.servers.set(.down, World.rack("r1"))
             world.set(.maintenance(up: 0), "a")
             world.change { $0.further["quorum_place_fit"] = 1 }

@@ -96,6 +96,18 @@ extension Timeline {
             $0.at(320) { $0.servers.isBlind = true }
             $0.fires(Alert("QuorumServersUnwatched"))
         },
+        Timeline("source-stale", "A source is stale through a change of leader, until it is dropped.", watching) {
+            $0.at(60) { $0.change { $0.isSourceStale = true } }
+            $0.at(240) { $0.elect("b", term: 2) }
+            $0.at(600) { $0.change { $0.isSourceStale = nil } }
+            $0.fires(Alert("QuorumTargetSourceStale"))
+            $0.firing(at: 480, Alert("QuorumTargetSourceStale"))
+            $0.firing(at: 780)
+        },
+        Timeline("source-restarts", "A source is stale for two minutes.", watching) {
+            $0.at(60) { $0.change { $0.isSourceStale = true } }
+            $0.at(180) { $0.change { $0.isSourceStale = false } }
+        },
         Timeline("list-refused", "A node refuses its list for over an hour, another one for two minutes.", minutes: 70, watching) {
             for metric in ["quorum_target_list_refused", "quorum_target_list_differs"] {
                 $0.at(60) { $0.change { $0.further[metric] = $0.name == "a" ? 0 : 1 } }

@@ -51,6 +51,7 @@ extension World {
             "quorum_target_probes_total{\(target),result=\"none\"}": node.probesWithoutResult,
         ]
         for (name, value) in node.further { series["\(name){\(target)}"] = value }
+        series["quorum_target_source_stale{\(target),source=\"http://p:9090\"}"] = node.isSourceStale.map { $0 ? 1 : 0 }
         for member in node.knows {
             series["quorum_member_info{\(target),member=\"\(member.name)\",role=\"\(member.role)\",address=\"\(member.name):10311\"}"] = 1
         }

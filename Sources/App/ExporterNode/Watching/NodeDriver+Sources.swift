@@ -1,0 +1,26 @@
+import ClusterHealth
+import MetricCatalog
+import NodeReplica
+import RaftCore
+import StatusDocuments
+
+extension NodeDriver {
+    /// The cluster's sources, and those of this node that the cluster refuses.
+    ///
+    /// - Parameter polled: the servers that this node polls.
+    func sources(polled: [String]) -> [TargetSourceDocument] {
+        let roster = snapshot.view.roster
+        let known = roster.sources.map { source in
+            var document = TargetSourceDocument(name: source.name, error: source.failure)
+            (document.listed, document.missing) = roster.count(of: source)
+            (document.skipped, document.since) = (Int(source.skipped), Timestamp(milliseconds: source.since.milliseconds))
+            return document
+        }
+        guard let refusal = node.sourceRefusal else { return known }
+        return known + polled.filter { name in !known.contains { $0.name == name } }.map { TargetSourceDocument(name: $0, error: refusal) }
+    }
+}
+
+extension TargetSourceDocument {
+    var facts: SourceFacts { SourceFacts(name: name, isStale: isStale, listed: listed, missing: missing, skipped: skipped) }
+}

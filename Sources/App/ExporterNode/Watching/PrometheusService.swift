@@ -1,0 +1,116 @@
+import ClusterHealth
+import ExporterConfiguration
+import FoundationEssentials
+import HealthProbes
+import Logging
+import NodeReplica
+import ProbeHTTP
+import ProbeKinds
+import ProbeOptions
+import PrometheusTargets
+import RaftCore
+import ServiceLifecycle
+import WatchList
+
+/// Polls one Prometheus server for its targets, and hands each result to the node.
+struct PrometheusService: Service {
+    private let server: String
+    private let options: NodeConfiguration.Prometheus
+    private let jobs: JobPattern?
+    private let driver: NodeDriver
+    private let modules: ActiveModules
+    private let logger: Logger
+    private let lane = BlockingLane(name: "prometheus", timeout: .seconds(60))
+
+    private static let requestTimeout = Duration.seconds(30)
+
+    init(server: String, options: NodeConfiguration.Prometheus, driver: NodeDriver, modules: ActiveModules, logger: Logger) throws {
+        (self.server, self.options, self.driver, self.modules, self.logger) = (server, options, driver, modules, logger)
+        jobs = try options.jobPattern()
+    }
+
+    func run() async throws {
+        await cancelWhenGracefulShutdown {
+            var logged: [String]?
+            while !Task.isCancelled {
+                var next = ContinuousClock.now + .milliseconds(100)
+                // The import depends on the members and on the targets that the cluster has.
+                if logged != nil || driver.snapshot.caughtUp {
+                    next = .now + options.interval
+                    let found = await poll()
+                    guard !Task.isCancelled else { return }
+                    logged = log(found, after: logged)
+                    await driver.perform(.polled(SourcePoll(source: server, interval: options.interval, result: found.result)))
+                }
+                do { try await Task.sleep(until: next) } catch { return }
+            }
+        }
+    }
+
+    private func poll() async -> TargetImport {
+        // Read for each poll, so that tokens and certificates can rotate.
+        guard case .returned(let client, _) = await lane.run({ Result { try options.client() } }) else {
+            return TargetImport(failure: "this node is too slow to read --watch.prometheus-config-file or the last response")
+        }
+        do {
+            let response = try await fetch(
+                server + TargetImport.path, options: client.get(), limit: TargetImport.maximumResponseBytes, timeout: Self.requestTimeout)
+            guard response.status == 200 else {
+                let hint = [401, 403].contains(response.status) ? "; check --watch.prometheus-config-file" : ""
+                return TargetImport(failure: "it responds with status \(response.status)" + hint)
+            }
+            guard case .returned(let found, _) = await lane.run({ TargetImport(response: response.body, settings: settings()) }) else {
+                return TargetImport(failure: "this node is too slow to read the response")
+            }
+            return found
+        } catch {
+            return TargetImport(failure: "\(error)")
+        }
+    }
+
+    private func settings() -> ImportSettings {
+        let (view, defined) = (driver.snapshot.view, modules.current)
+        var settings = ImportSettings(server: server)
+        settings.jobs = jobs
+        settings.modules = defined.digest == nil ? nil : Set(defined.probers.keys)
+        settings.nodes = view.membership?.members.map { ($0.address, $0.webURL) } ?? []
+        settings.knownNames = Set(view.roster.targets.map(\.name))
+        return settings
+    }
+
+    /// Logs only what differs from the poll before.
+    ///
+    /// - Returns: the warnings of this poll.
+    private func log(_ found: TargetImport, after former: [String]?) -> [String] {
+        var warnings = found.warnings
+        switch found.result {
+        case .failed(let cause): warnings.append("no targets are imported: \(cause)")
+        case .listed(let list) where list.targets.isEmpty: warnings.append("no job has targets to import")
+        case .listed(let list): if warnings != former { logger.info("\(server): lists \(list.countsByModule)") }
+        }
+        for line in warnings where former?.contains(line) != true { logger.warning("\(server): \(line)") }
+        return warnings
+    }
+}
+
+extension NodeConfiguration.Prometheus {
+    func jobPattern() throws(ConfigurationMistakes) -> JobPattern? {
+        guard let jobs else { return nil }
+        do {
+            return try JobPattern(jobs)
+        } catch {
+            throw ConfigurationMistakes(lines: ["--watch.prometheus-job: is not a regular expression: \(error)"])
+        }
+    }
+
+    /// Waits for the disk. As in Prometheus, relative paths begin at the file's directory.
+    func client() throws(OptionError) -> HTTPClientOptions {
+        guard let clientFile else { return HTTPClientOptions() }
+        let directory = clientFile.lastIndex(of: "/").map { String(clientFile[..<$0]) }
+        let root = try OptionFile(path: clientFile, directory: directory, environment: ProcessInfo.processInfo.environment).root()
+        let client = try HTTPClientOptions(root)
+        try root.rejectUnknownKeys()
+        if let error = root.obstacle { throw error }
+        return client
+    }
+}

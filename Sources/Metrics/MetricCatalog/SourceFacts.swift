@@ -1,0 +1,15 @@
+/// A Prometheus server from which the cluster imports targets.
+public struct SourceFacts: Equatable, Sendable {
+    let name: String
+    let isStale: Bool
+    let listed: Int
+    let missing: Int
+    let skipped: Int
+
+    public init(name: String, isStale: Bool, listed: Int, missing: Int, skipped: Int) {
+        (self.name, self.isStale, self.listed, self.missing, self.skipped) = (name, isStale, listed, missing, skipped)
+    }
+
+    /// By the labels `source` and `state`.
+    var counts: [([String], Int?)] { [([name, "listed"], listed), ([name, "missing"], missing), ([name, "skipped"], skipped)] }
+}

@@ -1,0 +1,119 @@
+"""Importing targets from servers that respond as Prometheus does, and fail on demand."""
+
+import http.server
+import json
+import ssl
+import subprocess
+
+import pytest
+from programs import eventually, serve
+
+FAST = ["--watch.prometheus-interval", "300ms", "--watch.interval", "1s"]
+
+
+class Source(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        if self.path != "/api/v1/targets?state=active":
+            status = 200
+        else:
+            status = self.server.status if self.headers["Authorization"] == self.server.authorization else 401
+        targets = [{"scrapePool": "web", "labels": {"job": "web"}, "scrapeInterval": "1s", "scrapeTimeout": "60s",
+                    "scrapeUrl": f"http://127.0.0.1:9115/probe?module=http_2xx&target={url}"} for url in self.server.targets]
+        body = json.dumps({"status": "success", "data": {"activeTargets": targets}}).encode()
+        self.send_response(status)
+        self.send_header("Content-Length", str(len(body)))
+        self.end_headers()
+        self.wfile.write(body)
+
+    def log_message(self, *arguments):
+        pass
+
+
+def source(stack, targets, tls=None):
+    server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Source)
+    if tls:
+        server.socket = tls.wrap_socket(server.socket, server_side=True)
+    server.url = f"{'https' if tls else 'http'}://127.0.0.1:{server.server_port}"
+    server.status, server.authorization, server.targets = 200, None, targets
+    return serve(stack, server)
+
+
+def up(*urls):
+    return {f"{url}#http_2xx": "up" for url in urls}
+
+
+def wait_for_source(cluster, server, error):
+    def check():
+        status = json.loads(cluster.get("/api/v1/status"))
+        errors = {one["name"]: one.get("error", "") for one in status.get("target_sources", [])}
+        assert server.url in errors and error in errors[server.url]
+        assert cluster.metrics().get(f'quorum_target_source_stale{{source="{server.url}"}}') == bool(error)
+        if error:
+            assert f"{server.url} is stale" in json.dumps(status["headline"])
+            assert f"stale: {errors[server.url]}" in cluster.run("status").stdout
+    eventually(check, pause=0.1)
+
+
+def test_a_pair_is_joined_and_a_stale_server_keeps_its_targets_until_it_is_dropped(cleanup, start_cluster):
+    site = source(cleanup, []).url
+    one, both, other = (f"{site}/{name}" for name in ["one", "both", "other"])
+    first, second = source(cleanup, [one, both]), source(cleanup, [both, other])
+    cluster = start_cluster(*FAST, "--watch.prometheus", first.url, "--watch.prometheus", second.url, names="a")
+    cluster.wait_for(up(one, both, other))
+
+    def is_counted():
+        assert cluster.metrics().get('quorum_targets{state="up"}') == 3
+    eventually(is_counted)
+    second.targets = []
+    wait_for_source(cluster, second, "no targets")
+    second.targets = [other]
+    wait_for_source(cluster, second, "")
+    second.status = 503
+    wait_for_source(cluster, second, "status 503")
+    first.targets = [both]
+    cluster.wait_for(up(both, other))
+    assert "still polls" in cluster.run("watch", "drop-source", "--timeout", "60", second.url).stderr
+    cluster.kill("a")
+    del cluster.command[-2:]
+    cluster.start("a")
+    cluster.wait_for(up(both, other))
+
+    def is_dropped():
+        cluster.run("watch", "drop-source", second.url + "/")
+        assert set(cluster.targets()) == set(up(both))
+    eventually(is_dropped)
+    assert second.url not in cluster.get("/metrics")
+
+
+def test_credentials_are_sent_over_tls_read_again_and_never_shown(cleanup, start_cluster, tmp_path):
+    (etc := tmp_path / "etc").mkdir()
+    subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", "/CN=test",
+                    "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", "key", "-out", "ca"], cwd=etc, check=True, capture_output=True)
+    tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    tls.load_cert_chain(etc / "ca", etc / "key")
+    site = source(cleanup, []).url
+    server = source(cleanup, [site], tls)
+    server.authorization = "Basic bWU6aHVudGVyMQ=="
+    (etc / "client.yml").write_text("tls_config: {ca_file: ca}\nbasic_auth: {username: me, password: hunter1}")
+    cluster = start_cluster(*FAST, "--watch.prometheus", server.url, "--watch.prometheus-config-file", "etc/client.yml", names="a")
+    cluster.wait_for(up(site))
+    server.authorization = "Bearer hunter2"
+    wait_for_source(cluster, server, "status 401")
+    shown = cluster.get("/api/v1/status") + cluster.get("/metrics")
+    (etc / "token").write_text("hunter2\n")
+    (etc / "client.yml").write_text("tls_config: {ca_file: ca}\nauthorization: {credentials_file: token}")
+    wait_for_source(cluster, server, "")
+    shown += cluster.log()
+    assert "hunter" not in shown and "bWU6" not in shown
+
+
+@pytest.mark.parametrize(("flag", "error"), [
+    ("--watch.prometheus=http://me:hunter@127.0.0.1:1", "is not a usable URL"),
+    ("--watch.prometheus-job=a)|(b", "is not a regular expression"),
+    ("--watch.prometheus-config-file=client.yml", "client.yml:1:"),
+])
+def test_a_wrong_option_is_refused(binary, tmp_path, flag, error):
+    (tmp_path / "client.yml").write_text("bearer_tokn: hunter")
+    command = [binary, "check-config", "--watch.prometheus=http://127.0.0.1:1", flag]
+    result = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True)
+    assert result.returncode == 2 and error in result.stderr and "hunter" not in result.stderr
