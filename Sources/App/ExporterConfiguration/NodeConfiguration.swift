@@ -41,6 +41,8 @@ public struct NodeConfiguration: Equatable, Sendable {
         public let maximumRequests: Int
         /// Whether the configuration may be reloaded by a request.
         public let allowsReload: Bool
+        /// Whether `/probe` is served.
+        public let allowsProbe: Bool
 
         /// `externalURL` once it is known where the first listen address is bound, for port 0.
         /// - Parameter boundPort: the port the system gave.

@@ -5,7 +5,7 @@ public enum OptionTable {
     /// All options, in the order of the help.
     public static let all: [OptionDescription] = [
         webListenAddress.description, webConfigFile.description, webExternalURL.description, webTelemetryPath.description,
-        webMaxRequests.description, webEnableLifecycle.description, adminSocket.description,
+        webMaxRequests.description, webEnableLifecycle.description, webEnableProbe.description, adminSocket.description,
         clusterName.description, clusterMember.description, clusterListenAddress.description, clusterAdvertiseAddress.description,
         clusterInitialMembers.description, clusterJoin.description, clusterTLSCertificate.description, clusterTLSKey.description,
         clusterTLSAuthority.description, clusterAllowPlaintext.description, storagePath.description,
@@ -36,6 +36,10 @@ public enum OptionTable {
     static let webEnableLifecycle = ConfigurationOption(
         "web.enable-lifecycle", "", .boolean, default: "false",
         help: "Allows `POST /-/reload`, which reads the configuration again, as SIGHUP does.", parse: ValueParsers.boolean)
+    static let webEnableProbe = ConfigurationOption(
+        "web.enable-probe", "", .boolean, default: "false",
+        help: "Serves `/probe` as blackbox_exporter does. Whoever reaches it can send any module, with its credentials, to any address.",
+        parse: ValueParsers.boolean)
 
     static let adminSocket = ConfigurationOption(
         "admin.socket", "FILE", derived: "admin.sock in the storage path",

@@ -282,6 +282,9 @@ public enum Exporter {
             polledSources: configuration.prometheus.servers)
         var limits = WebLimits()
         limits.requests = configuration.web.maximumRequests
+        let probe =
+            configuration.web.allowsProbe ? [ProbeRoute(driver: driver, documents: documents, watcher: watcher, modules: modules)] : []
+        if !probe.isEmpty { limits.slowRequests = ProbeRoute.maximumProbes }
         // The libraries' own lines tell the same as those below, or list all parts of the program.
         var quietLogger = logger
         quietLogger.logLevel = .warning
@@ -297,7 +300,7 @@ public enum Exporter {
         }
         let web = try MetricsServer(
             listenAddresses: configuration.web.listenAddresses.map(\.description),
-            routes: routes.routes + [reload.reloader.route(isAllowed: configuration.web.allowsReload)], limits: limits,
+            routes: routes.routes + [reload.reloader.route(isAllowed: configuration.web.allowsReload)] + probe.map(\.route), limits: limits,
             security: security, logger: logger,
             onListening: { addresses in
                 let url = configuration.web.externalURL(boundPort: addresses.first?.port ?? 0)
@@ -338,6 +341,7 @@ public enum Exporter {
             try PrometheusService(server: $0, options: configuration.prometheus, driver: driver, modules: modules, logger: logger)
         }
         all += followed.map { FileFollower(files: $0, logger: logger) }
+        all += probe
         all.append(HandoverService(driver: driver, isStopping: isStopping, logger: logger))
         var group = ServiceGroupConfiguration(
             services: all.map {

@@ -82,7 +82,7 @@ final class ConnectionTable {
 
     /// Requests that are being answered never give way, so there must be more places than those.
     private var maximumConnections: Int {
-        max(limits.connections, limits.requests + (security == nil ? 0 : WebSecurity.maximumWaiting) + 32)
+        max(limits.connections, limits.requests + (security == nil ? 0 : WebSecurity.maximumWaiting) + 32) + limits.slowRequests
     }
 
     /// Ends the longest idle connection of the host that has most of them.

@@ -153,7 +153,7 @@ public struct MetricsServer: Service {
         named name: String, _ table: NIOLoopBound<ConnectionTable>, _ body: (ServerBootstrap) async throws -> any Channel
     ) async throws -> any Channel {
         let bootstrap = ServerBootstrap(group: table.eventLoop)
-            .serverChannelOption(.backlog, value: 256)
+            .serverChannelOption(.backlog, value: Int32(clamping: 256 + limits.slowRequests))
             .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
             .serverChannelInitializer { channel in
                 channel.eventLoop.makeCompletedFuture {

@@ -3,7 +3,7 @@ public struct Route: Sendable {
     /// Whether a request counts against the limit of requests at once.
     public enum Admission: Sendable, Equatable {
         case counted
-        /// For `/-/healthy` and `/-/ready`, which must answer when everything else is busy.
+        /// For `/-/healthy` and `/-/ready`, which must answer when everything else is busy, and for a route with its own limit.
         case uncounted
     }
 

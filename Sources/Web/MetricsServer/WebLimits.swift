@@ -5,6 +5,8 @@ public struct WebLimits: Sendable, Equatable {
     public var requests = 40
     /// Connections open at once, at least 32 more than requests. One more ends the longest idle one.
     public var connections = 256
+    /// Further connections, for an uncounted route that may take long and limits its requests itself.
+    public var slowRequests = 0
     /// Bytes of answers that wait for clients to read them. Beyond that the slowest readers are cut off.
     public var unreadBytes = 64 << 20
     /// Bytes of a request's body; more gets 413.

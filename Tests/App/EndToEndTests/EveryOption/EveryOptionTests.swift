@@ -58,6 +58,7 @@ extension EndToEnd {
             ("/http_sd", 200, "application/json"), ("/-/healthy", 200, "text/plain"), ("/-/ready", 200, "text/plain"),
             ("/api/v1/status", 200, "application/json"), ("/api/v1/view", 200, "application/json"),
             ("/api/v1/events", 200, "application/json"), ("/runbooks", 200, "text/html"), ("/", 200, "text/html"),
+            ("/probe", 400, "text/plain"),
         ]
 
         private func checkEveryPath(_ subject: SubjectNode) async throws {

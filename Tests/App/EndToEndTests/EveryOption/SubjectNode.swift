@@ -22,6 +22,7 @@ struct SubjectNode {
     /// Options that are read from the file. The flags have the others, so that both ways are used.
     private static let file = [
         "web.telemetry-path": "/numbers", "web.external-url": externalURL, "web.max-requests": "1", "web.enable-lifecycle": "true",
+        "web.enable-probe": "true",
         "raft.heartbeat-interval": "400ms",
         "raft.election-timeout": "2s", "raft.snapshot-entries": "100", "health.interval": "100ms", "health.down-after": "5s",
         "health.up-after": "4s", "health.resource-metrics": "false", "watch.interval": "1s", "log.level": "debug", "log.format": "json",

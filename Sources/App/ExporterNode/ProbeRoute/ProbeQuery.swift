@@ -1,0 +1,63 @@
+import ClusterHealth
+import DocumentFiles
+import MetricsServer
+import ProbeKinds
+import WatchList
+
+/// The parameters of a request to `/probe`, with blackbox_exporter's defaults.
+struct ProbeQuery {
+    let address: String
+    let module: String
+    let hostname: String
+    /// Before the module's own timeout is applied.
+    let timeoutMilliseconds: UInt32
+
+    /// A response without metrics.
+    struct Refusal: Error {
+        let status: Int
+        let text: String
+    }
+
+    private static let timeoutHeader = "X-Prometheus-Scrape-Timeout-Seconds"
+    private static let defaultSeconds = 120.0
+    private static let maximumSeconds = 3_600.0
+    /// For the response's way back.
+    private static let marginSeconds = 0.5
+
+    init(_ request: WebRequest) throws(Refusal) {
+        let header = request.header(Self.timeoutHeader) ?? ""
+        guard let given = header.isEmpty ? 0 : Double(header), !given.isNaN else {
+            throw Refusal(status: 500, text: "\(Self.timeoutHeader) is not a number")
+        }
+        let seconds = given > 0 ? min(given, Self.maximumSeconds) : Self.defaultSeconds
+        timeoutMilliseconds = max(1, UInt32(((seconds > Self.marginSeconds ? seconds - Self.marginSeconds : seconds) * 1_000).rounded()))
+        address = request.queryValue("target") ?? ""
+        guard !address.isEmpty else { throw Refusal(status: 400, text: "Target parameter is missing") }
+        module = request.queryValue("module").flatMap { $0.isEmpty ? nil : $0 } ?? "http_2xx"
+        hostname = request.queryValue("hostname") ?? ""
+        guard hostname.utf8.allSatisfy({ $0 > 32 && $0 != 127 }) else { throw Refusal(status: 400, text: "The hostname is not valid") }
+        guard !module.hasPrefix(Target.builtInPrefix) else { throw unknownModule }
+    }
+
+    var unknownModule: Refusal { Refusal(status: 400, text: "Unknown module \(module.quoted)") }
+
+    /// The target as the set would have it, if a module file defines the module.
+    var fileTarget: Target {
+        do {
+            return try Target(address: address, module: module, hostname: hostname)
+        } catch {
+            // What cannot be replicated, such as a password, can still be probed.
+            var target = Target(name: "", address: address)
+            (target.module, target.hostname) = (module, hostname)
+            return target
+        }
+    }
+
+    /// The target that this node would probe. A built-in module needs its exact name, because a guess could be a weaker probe.
+    func target(among modules: ModuleSet) throws(AddressError) -> Target {
+        guard modules.digest == nil, let builtIn = BuiltInModule(named: module), builtIn.isExact else { return fileTarget }
+        var target = try builtIn.target(address)
+        target.hostname = hostname
+        return target
+    }
+}

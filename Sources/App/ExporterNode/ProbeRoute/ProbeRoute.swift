@@ -1,0 +1,71 @@
+import ClusterHealth
+import MetricsServer
+import NodeReplica
+import ProbeKinds
+import ProbeRuntime
+import ServiceLifecycle
+import TargetProbes
+
+/// blackbox_exporter's `/probe`: the committed verdict where there is one, otherwise a probe by this node alone.
+///
+/// Its probes have their own threads and their own limit, so they delay neither other routes nor scheduled probes.
+struct ProbeRoute: Service {
+    /// Probes in flight. Each occupies a web connection. Verdicts are served beyond it.
+    static let maximumProbes = 1_000
+
+    let driver: NodeDriver
+    let documents: Documents
+    let watcher: TargetWatcher
+    let modules: ActiveModules
+    private let index = VerdictIndex()
+    private let probes = OneOffProbes(ProbeSettings(userAgent: "quorum-exporter/\(BuildInfo.version)"), maximumInFlight: maximumProbes)
+
+    var route: Route {
+        Route(.get, "/probe", admission: .uncounted) { request in
+            do throws(ProbeQuery.Refusal) {
+                return try await response(to: ProbeQuery(request)).rendered(for: request)
+            } catch {
+                return .text(error.text, status: error.status)
+            }
+        }
+    }
+
+    /// Must stop before the web server, which waits for the requests in flight.
+    func run() async throws {
+        defer { probes.stop() }
+        try await gracefulShutdown()
+    }
+
+    private func response(to query: ProbeQuery) async throws(ProbeQuery.Refusal) -> ProbeResponse {
+        if let verdict = verdict(on: query.fileTarget) { return verdict }
+        let modules = modules.current
+        var target: Target
+        do {
+            target = try query.target(among: modules)
+        } catch {
+            let result = ProbeResult(
+                outcome: .failure(TargetProblem(reason: "invalid address")), detail: "the module cannot use the address")
+            return ProbeResponse(isUp: false, isVerdict: false, result: result)
+        }
+        if target.builtInModule != nil, let verdict = verdict(on: target) { return verdict }
+        switch modules.module(for: target) {
+        case .failure(let reason): throw reason.isDefined ? .init(status: 503, text: reason.description) : query.unknownModule
+        case .success(let module):
+            if let conflict = (module.kind as? HTTPProbe)?.conflict(withHostname: query.hostname) {
+                throw .init(status: 400, text: conflict)
+            }
+        }
+        target.timeoutMilliseconds = query.timeoutMilliseconds
+        let result = await probes.run(target, modules: modules)
+        guard result.obstacle == nil else { throw .init(status: 503, text: "This node cannot probe: \(result.detail)") }
+        return ProbeResponse(isUp: result.isSuccess, isVerdict: false, result: result)
+    }
+
+    private func verdict(on target: Target) -> ProbeResponse? {
+        let snapshot = driver.snapshot
+        guard let age = documents.age(of: snapshot, at: SystemClock.moment()), age <= documents.staleAfter,
+            let (id, isUp) = index.verdict(on: target, in: snapshot.view.roster)
+        else { return nil }
+        return ProbeResponse(isUp: isUp, isVerdict: true, result: watcher.measurements?.result(of: id))
+    }
+}
