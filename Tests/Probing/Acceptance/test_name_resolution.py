@@ -1,0 +1,109 @@
+"""Verdicts on names while the name server misbehaves. `make test-c-ares` runs these with a later c-ares."""
+
+import json
+import os
+import shlex
+import socket
+import time
+
+import pytest
+from programs import eventually
+from scripted_dns import CNAME, NXDOMAIN, SERVFAIL, A, record, start_name_server
+
+LIVE, DEAD, UNROUTABLE = "127.0.0.2", "127.0.0.9", "2001:db8::1"
+LOADER = shlex.split(os.environ.get("QUORUM_LOADER", ""))
+
+
+def address(text, ttl=3600, delay=0.0):
+    def respond(query):
+        time.sleep(delay)
+        data = socket.inet_pton(socket.AF_INET6 if ":" in text else socket.AF_INET, text)
+        return [query.response(record(query.kind, data, ttl)) if (query.kind == A) == (len(data) == 4) else query.response()]
+    return respond
+
+
+def alias(text):
+    records = [record(CNAME, b"\1x\0", ttl=1), record(A, socket.inet_aton(text), 3600, owner=b"\1x\0")]
+    return lambda query: [query.response(*records[:2 if query.kind == A else 1])]
+
+
+def error(code):
+    return lambda query: [query.response(code=code)]
+
+
+def silence(query):
+    return []
+
+
+def by_family(v4, v6):
+    return lambda query: (v4 if query.kind == A else v6)(query)
+
+
+@pytest.fixture(scope="module")
+def zone(stack, network):
+    names = {}
+    start_name_server(stack, lambda query: names.get(query.name, error(NXDOMAIN))(query))
+    return names
+
+
+@pytest.fixture
+def watch(network, tmp_path, start_cluster):
+    def start(hosts, *flags):
+        (tmp_path / "targets.json").write_text(json.dumps([{"targets": [f"{host}:80" for host in hosts]}]))
+        return start_cluster("--watch.file=targets.json", *flags, names="a", launcher=lambda name: network.launcher + LOADER)
+    return start
+
+
+def listen(cleanup, host):
+    return cleanup.enter_context(socket.create_server((host, 80), backlog=4096))
+
+
+def test_verdicts_follow_the_host_and_not_the_name_server(network, zone, watch, cleanup):
+    # By name: its response and state at first, then later.
+    cases = {
+        "quiet.test": (silence, "unknown", silence, "unknown"),
+        "missing.test": (error(NXDOMAIN), "down", error(NXDOMAIN), "down"),
+        "no-aaaa.test": (by_family(address(LIVE), silence), "up", silence, "up"),
+        "no-route.test": (by_family(address(LIVE, 1), address(UNROUTABLE)), "up", by_family(error(SERVFAIL), address(UNROUTABLE)), "up"),
+        "alias.test": (alias(LIVE), "up", alias(DEAD), "down"),
+        "moved.test": (address(DEAD), "down", address(LIVE, delay=2.5), "up"),
+        "large.test": (lambda query: address(LIVE)(query) if query.over_tcp else [query.response(truncated=True)], "up", silence, "up"),
+    }
+    steady = {"searched": "up", "live": "up", "dead": "down"}
+    (network.directory / "resolv.conf").write_text("nameserver ::1\nnameserver 127.0.0.1\nsearch a.test b.test\n")
+    (network.directory / "hosts").write_text(f"{LIVE} live shared\n{DEAD} dead shared\n")
+    zone.update({"searched.a.test": error(SERVFAIL), "searched.b.test": address(LIVE)} | {name: case[0] for name, case in cases.items()})
+    listen(cleanup, LIVE)
+    node = watch([*cases, *steady], "--watch.interval=1s")
+    for step in (0, 2):
+        zone.update({name: case[step] for name, case in cases.items()})
+        states = steady | {name: case[step + 1] for name, case in cases.items()}
+        node.wait_for({f"{name}:80": state for name, state in states.items()})
+
+
+def test_an_unreachable_resolver_shows_in_a_metric_until_it_is_replaced(network, zone, watch):
+    def failing_is(value):
+        assert node.metrics().get("quorum_resolver_failing") == value
+
+    (network.directory / "resolv.conf").write_text(f"nameserver {DEAD}\n")
+    node = watch(["missing.test"], "--watch.interval=1s")
+    eventually(lambda: failing_is(1))
+    node.wait_for({"missing.test:80": "unknown"})
+    (network.directory / "resolv.conf").write_text("nameserver 127.0.0.1\n")
+    node.wait_for({"missing.test:80": "down"})
+    eventually(lambda: failing_is(0))
+
+
+@pytest.mark.skipif(not LOADER, reason="needs a name server that is never starved of CPU, so only `make test-c-ares` runs it")
+def test_names_that_move_without_a_gap_are_never_down(zone, watch, cleanup):
+    names = [f"host{index}.test" for index in range(120)]
+    zone.update(dict.fromkeys(names, address("127.0.0.3", ttl=5)))
+    former, new = listen(cleanup, "127.0.0.3"), listen(cleanup, "127.0.0.4")
+    node = watch(names)
+    node.wait_for({f"{name}:80": "up" for name in names})
+    zone.update(dict.fromkeys(names, address("127.0.0.4", ttl=5)))
+    former.close()
+    new.settimeout(60)
+    for _ in range(3 * len(names)):
+        new.accept()[0].close()
+        assert {target["state"] for target in eventually(node.targets).values()} == {"up"}
