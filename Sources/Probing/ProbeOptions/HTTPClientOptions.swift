@@ -51,7 +51,7 @@ public struct HTTPClientOptions: Hashable, Sendable {
         for name in section.keys {
             guard !reservedHeaders.contains(name.lowercased()) else { throw section.error(name, "cannot be set in http_headers") }
             let header = try section.section(name)
-            let files = try header.strings("files").compactMap { header.content(of: $0, "files") }.map(OptionSection.trimmed)
+            let files = try header.strings("files").compactMap { header.text(of: $0, "files") }
             let secrets = try (header.strings("secrets") + files).map(header.conceal)
             headers += try (header.strings("values") + secrets.map(\.revealed)).map { header.header(name, $0) }
         }
@@ -68,7 +68,4 @@ public struct HeaderOption: Hashable, Sendable {
         self.name = name
         self.value = value
     }
-
-    /// Whether the header is one that never holds a credential, such as `Accept`.
-    public var isPublic: Bool { PrivateKeys.isPublicHeader(name) }
 }

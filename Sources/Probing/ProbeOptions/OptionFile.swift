@@ -17,6 +17,8 @@ public final class OptionFile {
     let environment: [String: String]
     /// By text, so that an alias does not compile a pattern again.
     var patterns: [[UInt8]: RegularExpression] = [:]
+    /// By file name, so that modules share one copy of a CA bundle.
+    var texts: [String: String] = [:]
     var sectionsLeft = 100_000
     private let directory: String?
     private var contents: [String: Result<[UInt8], ListProblem>] = [:]

@@ -49,8 +49,6 @@ extension OptionSection {
         try zip(strings(key), elements(key)).map { pair throws(OptionError) in try compile(pair.0, key, at: pair.1.place) }
     }
 
-    public func secret(_ key: String) throws(OptionError) -> Secret? { try string(key).map(conceal) }
-
     /// A mapping of names to one text each, ascending by name.
     public func headers(_ key: String) throws(OptionError) -> [HeaderOption] {
         let section = try section(key)
@@ -65,10 +63,7 @@ extension OptionSection {
         return headers
     }
 
-    /// The content of the file that the key names. A file that cannot be read gives nil and makes the options unusable.
-    public func fileContent(_ key: String) throws(OptionError) -> [UInt8]? { try string(key).flatMap { content(of: $0, key) } }
-
-    /// The value of `key`, or the content of `key_file`. Both together are an error.
+    /// The value of `key`, or the content of `key_file`. Both together are an error. An unreadable file makes the options unusable.
     public func bytesOrFile(_ key: String) throws(OptionError) -> [UInt8]? {
         let (inline, path) = (try bytes(key), try string(key + "_file"))
         guard inline == nil || path == nil else { throw error(key, "and \(key)_file are both given; allowed: one of them") }
@@ -78,11 +73,17 @@ extension OptionSection {
     /// As `bytesOrFile`, without the white space around a file's content.
     func credential(_ key: String) throws(OptionError) -> String? {
         if try string(key + "_ref") != nil { unsupported("a secret manager", key: key + "_ref") }
-        guard let bytes = try bytesOrFile(key) else { return nil }
-        return try string(key) ?? Self.trimmed(bytes)
+        guard try bytesOrFile(key) != nil else { return nil }
+        if let inline = try string(key) { return inline }
+        return try string(key + "_file").flatMap { text(of: $0, key + "_file") }
     }
 
-    func content(of path: String, _ key: String) -> [UInt8]? {
+    func text(of path: String, _ key: String) -> String? {
+        if file.texts[path] == nil { file.texts[path] = content(of: path, key).map(Self.trimmed) }
+        return file.texts[path]
+    }
+
+    private func content(of path: String, _ key: String) -> [UInt8]? {
         do {
             return try file.content(of: path)
         } catch {
@@ -99,13 +100,15 @@ extension OptionSection {
     func header(_ name: String, _ text: String) -> HeaderOption {
         let isToken = !name.isEmpty && name.utf8.allSatisfy { (0x21...0x7E).contains($0) && !"\"(),/:;<=>?@[\\]{}".utf8.contains($0) }
         if !isToken || text.utf8.contains(where: { ($0 < 0x20 && $0 != 0x09) || $0 == 0x7F }) {
-            unusable("a header", "has a line break or another character that HTTP does not allow")
+            unusable(name, "has a line break or another character that no header may have")
         }
         return HeaderOption(name: name, value: PrivateKeys.isCredentialHeader(name) ? conceal(text) : Secret(text))
     }
 
     static func trimmed(_ bytes: [UInt8]) -> String {
-        String(decoding: bytes, as: UTF8.self).trimmingCharacters(in: .whitespacesAndNewlines)
+        let isText = { (byte: UInt8) in !" \t\r\n".utf8.contains(byte) }
+        guard let first = bytes.firstIndex(where: isText), let last = bytes.lastIndex(where: isText) else { return "" }
+        return String(decoding: bytes[first...last], as: UTF8.self)
     }
 
     private func compile(_ pattern: String, _ key: String, at place: TextPlace?) throws(OptionError) -> RegularExpression {

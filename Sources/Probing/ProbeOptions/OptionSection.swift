@@ -59,7 +59,9 @@ public final class OptionSection {
     // MARK: Findings
 
     /// An error that refuses the whole file. The text follows the key, as in `is missing`, and must not repeat a value.
-    public func error(_ key: String, _ text: String) -> OptionError { file.error(entries[key]?.place ?? place, "\(key) \(text)") }
+    public func error(_ key: String, _ text: String) -> OptionError {
+        file.error(entries[key]?.place ?? place, "\(shown(key)) \(text)")
+    }
 
     public func warn(_ key: String, _ text: String) { file.warn(error(key, text)) }
 
@@ -90,10 +92,10 @@ public final class OptionSection {
     public func rejectUnknownKeys() throws(OptionError) {
         if let key = keys.first(where: { !knownKeys.contains($0) }), let entry = entries[key] {
             // A key without a value may be part of a secret: `{password:abc}`, `{password: a,bc}`.
-            let shown = if case .nothing = entry.value.content { "this" } else { String(key.prefix { $0 != ":" && $0 != " " }).quoted }
+            let what = if case .nothing = entry.value.content { "this" } else { shown(key).quoted }
             let known = knownKeys.sorted()
             let hint = NearestName.of(key, among: known).map { "did you mean \($0)?" } ?? "allowed: \(known.joined(separator: ", "))"
-            throw file.error(entry.place, "\(shown) is not a known key in \(name); \(hint)")
+            throw file.error(entry.place, "\(what) is not a known key in \(name); \(hint)")
         }
         for section in descendants { try section.rejectUnknownKeys() }
     }
@@ -131,7 +133,14 @@ public final class OptionSection {
     private func scalar<Value>(_ node: ListNode, _ key: String, _ allowed: String, _ parse: (String) -> Value?) throws(OptionError) -> Value
     {
         if case .text(let text) = node.content, let value = parse(text) { return value }
-        throw file.error(node.place, "\(key) has an invalid value; allowed: \(allowed)")
+        throw file.error(node.place, "\(shown(key)) has an invalid value; allowed: \(allowed)")
+    }
+
+    /// A key of the file up to its first unusual character, because a value may follow there.
+    private func shown(_ key: String) -> String {
+        guard entries[key] != nil else { return key }
+        let word = key.prefix(100).prefix { $0.isLetter || $0.isNumber || "_-.".contains($0) }
+        return word == key ? key : word + "…"
     }
 
     private func record(_ key: String, _ value: String) {

@@ -33,6 +33,9 @@ public struct TLSOptions: Hashable, Sendable {
         if section.obstacle == nil, (certificate == nil) != (key == nil) {
             throw section.error(key == nil ? "key_file" : "cert_file", "is missing; a client certificate and its key go together")
         }
+        for (name, text) in [("ca", ca), ("cert", certificate), ("key", key?.revealed)] where text?.contains("-----BEGIN ") == false {
+            section.warn(section.has(name) ? name : name + "_file", "is not PEM, so handshakes that need it have no result")
+        }
         if let minimumVersion, let maximumVersion, maximumVersion.rawValue < minimumVersion.rawValue {
             section.unusable("max_version", "is below min_version")
         }

@@ -20,6 +20,7 @@ struct ModuleSetTests {
         "prober: http, timeout: 5": "timeout has an invalid value",
         "prober: http, http: {metod: GET}": "did you mean method?",
         "prober: tcp, http: {metod: GET}": "did you mean method?",
+        "prober: http, http: {headers: {'Key: hunter': [a]}}": "Key… has an invalid value",
         "prober: tcp, prober: tcp": "twice",
         "prober: http, http: {valid_status_codes: 200}": "is not a list",
         "prober: tcp, tcp: {query_response: [{expect: '(hunter'}]}": "missing )",
@@ -55,6 +56,10 @@ struct ModuleSetTests {
         #expect(reason?.description.contains(words) == true)
         #expect(modules.warnings.contains { $0.hasPrefix("b.yml:3:") && $0.contains(words) })
         #expect(try modules.module(for: target("good")).get().timeout == .milliseconds(1_500))
+    }
+
+    @Test func `a CA that is not PEM gets a warning`() throws {
+        #expect(try read("prober: tcp, tcp: {tls_config: {ca: ca.pem}}").warnings.first?.contains("ca is not PEM") == true)
     }
 
     @Test func `the section of another prober has no effect`() throws {

@@ -16,7 +16,7 @@ struct ModuleDefinition {
         let names = KindTable.kinds.map(\.key)
         var module = Result<ProbeModule, OptionError>.failure(section.error("prober", "is none of \(names.joined(separator: ", "))"))
         var settings = [prober, timeout.map { "\($0.components)" } ?? ""]
-        for name in names + KindTable.unsupported where section.has(name) && name != prober {
+        for name in names + KindTable.unsupported where section.has(name) && name != prober && names.contains(prober) {
             section.warn(name, "is ignored, because the module has another prober")
         }
         for (name, type) in KindTable.kinds where name == prober || section.has(name) {

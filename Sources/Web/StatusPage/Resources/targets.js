@@ -144,6 +144,8 @@ function showTarget(row, target, now) {
   say(row.note, [
     maintenance(target), state === "flapping" && "It goes up and down again and again.",
     target.reason && (state === "maintenance" ? `It is down: ${reasonText(target.reason)}.` : sentence(reasonText(target.reason))),
+    target.detail && `Cause: ${target.detail}.`,
+    target.phases?.length && `Phases: ${target.phases.map(phase => `${phase.name} ${(phase.seconds * 1000).toFixed(1)} ms`).join(", ")}.`,
     state !== "up" && target.address !== target.name && `Address: ${target.address}`,
   ].filter(Boolean).join(" "));
   return row.item;
