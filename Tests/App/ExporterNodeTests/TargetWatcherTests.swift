@@ -3,6 +3,7 @@ import Dispatch
 import Exposition
 import Logging
 import MetricCatalog
+import ProbeRuntime
 import RaftCore
 import Synchronization
 import TestSupport
@@ -67,11 +68,10 @@ import Testing
         let watcher = TargetWatcher(ProbeLoop.Settings(observer: NodeID(7)), logger: LogLines().logger) { loop throws(ProbeLoopError) in
             loop.results.withLock { results in
                 for problem in [nil, nil, nil, .refused, .refused, TargetProblem(status: 503)] {
-                    results.statistics.ended(problem, afterNanoseconds: 2_000_000)
+                    results.statistics.count(ProbeResult(outcome: problem.map { .failure($0) } ?? .success, duration: .milliseconds(2)))
                 }
                 (results.statistics.withoutResult, results.statistics.late) = (4, 5)
-                results.measurements.ids = [TargetID(1), TargetID(2), TargetID(3)]
-                results.measurements.certificateEnds = [7, 0, 9]
+                results.measurements = ProbeMeasurements(certificateExpiries: [7, nil, 9])
             }
         } report: { _ in
         }
@@ -79,13 +79,13 @@ import Testing
         let facts = try #require(watcher.facts)
         let counts = Dictionary(uniqueKeysWithValues: facts.results.map { ($0.label, $0.count) })
         #expect(counts.filter { $0.value > 0 } == ["up": 3, "none": 4, "refused": 2, "status": 1])
-        #expect(counts.count == 2 + TargetProblem.Kind.allCases.count)
+        #expect(counts.count == 3 + TargetProblem.Kind.allCases.count)
         #expect(facts.late == 5 && facts.isFit == nil)
         #expect(facts.duration?.count == 6 && facts.duration?.sumNanoseconds == 12_000_000)
         let ends = watcher.certificates(of: try order([1, 2, 3], lastID: 3, probe: .http).roster)
         #expect(ends.map(\.target) == [TargetID(1), TargetID(3)])
         #expect(ends.map(\.expiry) == [WallTime(milliseconds: 7_000), WallTime(milliseconds: 9_000)])
-        #expect(watcher.certificates(of: try order([1, 2, 3], lastID: 3).roster).isEmpty, "a port is shown no certificate")
+        #expect(watcher.certificates(of: try order([1, 2, 3], lastID: 3).roster).count == 2, "any module may use TLS")
     }
 
     @Test func anObstacleIsNamedWhileItMayKeepAServerFromBeingJudged() throws {

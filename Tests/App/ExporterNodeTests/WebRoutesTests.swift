@@ -93,8 +93,7 @@ import Testing
         // The thread does not run: its results are given.
         let watcher = TargetWatcher(ProbeLoop.Settings(observer: testedNode.id), logger: LogLines().logger) { loop throws(ProbeLoopError) in
             loop.results.withLock { results in
-                results.measurements.ids = [TargetID(1), TargetID(2)]
-                results.measurements.certificateEnds = [7, 8]
+                results.measurements = ProbeMeasurements(certificateExpiries: [7, 8])
             }
         } report: { _ in
         }
