@@ -235,6 +235,6 @@ import Testing
             return if case .success = AdminRoutes.list(body) { true } else { false }
         }
         #expect(isTaken(TargetList.maximumTargets) && !isTaken(TargetList.maximumTargets + 1))
-        #expect(isTaken(1_000, labelBytes: 2_000) && !isTaken(1_000, labelBytes: 2_200))
+        #expect(isTaken(3_000, labelBytes: 4_000) && !isTaken(3_200, labelBytes: 4_000))
     }
 }
