@@ -47,6 +47,7 @@ public final class HTTPTransfer {
 
     public func start() {
         guard chain.request.authority.utf8.allSatisfy({ $0 > 32 && $0 != 127 }) else { return run.giveUp("the hostname is not valid") }
+        run.reportsLookup = client.looksUpFirstHost
         guard client.looksUpFirstHost else { return send() }
         run.resolve(url.endpoint, client.preference.map { .preferred($0) } ?? .any) { [self] addresses in
             firstAddresses = addresses

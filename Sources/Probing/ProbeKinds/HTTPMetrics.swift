@@ -27,7 +27,7 @@ struct HTTPMetrics: ProbeMetrics {
     }
 
     func samples(of result: ProbeResult) -> [ProbeSample] {
-        let lookup = result.phases.contains { $0.name == "resolve" } ? ["resolve"] : []
+        let lookup = result.lookupDuration != nil || redirects > 0 ? ["resolve"] : []
         var samples = ProbeSample.phases(
             "probe_http_duration_seconds", help: "Seconds in each phase of the request and of its redirects.",
             lookup + (isResolved ? ["connect", "tls", "processing", "transfer"] : []), of: result)

@@ -101,7 +101,7 @@ public final class HTTPProbe: ProbeKind {
 extension HTTPProbe {
     /// Applies the rules to the response of one run.
     private final class Check: ResponseHandler {
-        /// As in blackbox_exporter, a body that cannot be read fails its expressions.
+        /// As in blackbox_exporter, a body that cannot be read fails its expressions, unless it is no gzip at all.
         private(set) var failsByExpression = false
         private let probe: HTTPProbe
         private(set) var statusFailure: HTTPFailure?
@@ -124,10 +124,11 @@ extension HTTPProbe {
             let content = unread == nil ? transfer.body.content : nil
             let other = unread ?? probe.headRules.transportFailure(head, isSecure: transfer.url.isSecure)
             let lacksBody = rules.needsBody && content == nil
+            let isNoGzip = probe.compression == .gzip && length == 0
             run.offload(cost: rules.cost(headers: head.headers, bodyBytes: content?.bytes.count ?? 0)) {
                 rules.failure(headers: head.headers, body: content?.bytes)
             } then: { [self] mismatch in
-                failsByExpression = mismatch != nil || lacksBody
+                failsByExpression = mismatch != nil || lacksBody && !isNoGzip
                 if let failure = mismatch ?? other { return run.fail(failure) }
                 if lacksBody { run.giveUp("the body does not fit into the memory for regular expressions") } else { run.succeed() }
             }

@@ -12,6 +12,8 @@ public final class ProbeRun {
     public var metrics: (any ProbeMetrics)?
     /// Of the latest completed handshake.
     public var tls: TLSFacts?
+    /// False when the first lookup is that of a proxy, which says nothing about the target.
+    public var reportsLookup = true
     /// Runs once however the run ends, before the result is made.
     public var onFinish: (() -> Void)?
     /// Runs at the timeout, and may finish the run in its own way.
@@ -151,7 +153,7 @@ public final class ProbeRun {
         var result = ProbeResult(
             outcome: outcome, detail: detail.isEmpty ? "" : masking(detail), duration: .nanoseconds(phaseBegan - began),
             phases: phases)
-        result.lookupDuration = lookup.began.map { .nanoseconds((lookup.ended ?? phaseBegan) - $0) }
+        if reportsLookup { result.lookupDuration = lookup.began.map { .nanoseconds((lookup.ended ?? phaseBegan) - $0) } }
         (result.address, result.tls, result.certificateExpiry, result.metrics) = (lookup.address, tls, certificateExpiry, metrics)
         let completion = completion.take()
         completion?(result)
