@@ -1,0 +1,63 @@
+"""A server that speaks only HTTP/2, reached directly and through a proxy that has TLS itself."""
+
+import os
+import select
+import socket
+import socketserver
+import ssl
+import subprocess
+from contextlib import suppress
+
+import pytest
+from programs import serve
+
+# Empty settings, and a response that has only status 200.
+FRAMES = bytes.fromhex("000000 04 00 00000000  000001 01 05 00000001 88")
+
+
+def respond(client):
+    if client.selected_alpn_protocol() == "h2" and client.recv(65536).startswith(b"PRI * HTTP/2.0"):
+        client.sendall(FRAMES)
+        while client.recv(65536):
+            pass
+
+
+@pytest.fixture
+def start_server(cleanup, tmp_path):
+    subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", "/CN=test",
+                    "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", "key", "-out", "cert"], cwd=tmp_path, check=True)
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context.load_cert_chain(tmp_path / "cert", tmp_path / "key")
+    context.set_alpn_protocols(["h2"])
+
+    def start(talk):
+        def handle(plain, *_):
+            with suppress(OSError), context.wrap_socket(plain, server_side=True) as client:
+                talk(client)
+        return serve(cleanup, socketserver.ThreadingTCPServer(("127.0.0.1", 0), handle)).server_address[1]
+    return start
+
+
+def expect_up(binary, directory, port, *flags):
+    subprocess.run([binary, "probe", f"https://127.0.0.1:{port}", "--timeout=60s", *flags], cwd=directory, check=True, timeout=150,
+                   env={**os.environ, "SSL_CERT_FILE": "cert"})
+
+
+def test_the_built_in_probe_speaks_http2(binary, tmp_path, start_server):
+    expect_up(binary, tmp_path, start_server(respond))
+
+
+def test_tls_passes_through_an_https_proxy(binary, tmp_path, start_server):
+    port, requests = start_server(respond), []
+
+    def relay(client):
+        requests.append(client.recv(65536).decode().splitlines()[0])
+        with socket.create_connection(("127.0.0.1", port)) as server:
+            client.sendall(b"HTTP/1.1 200 OK\r\n\r\n")
+            while data := (source := select.select([client, server], [], [])[0][0]).recv(65536):
+                (server if source is client else client).sendall(data)
+
+    proxy = f"https://127.0.0.1:{start_server(relay)}"
+    (tmp_path / "modules.yml").write_text(f"modules: {{proxied: {{prober: http, http: {{proxy_url: '{proxy}'}}}}}}")
+    expect_up(binary, tmp_path, port, "--module=proxied", "--probe.config-file=modules.yml")
+    assert requests == [f"CONNECT 127.0.0.1:{port} HTTP/1.1"]
