@@ -85,7 +85,8 @@ extension TransportCore {
             link?.send(.pong(Pong(to: ping)))
             emit(.contact(connection.id, roundTrip: nil))
         case .pong(let pong): emit(.contact(connection.id, roundTrip: link?.answered(pong)))
-        case .raft, .joinRequest, .joinReply, .operatorRequest, .operatorReply: emit(.frame(frame, on: connection.id))
+        case .raft, .joinRequest, .joinReply, .operatorRequest, .operatorReply, .measurementRequest, .measurementReply:
+            emit(.frame(frame, on: connection.id))
         case .rejection:
             connection.finish()
             ended(connection)

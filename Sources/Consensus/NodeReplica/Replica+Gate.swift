@@ -37,7 +37,9 @@ extension Replica {
             let agreed = digests.agreed.map { HealthAttachment(digest: $0) }
             effects.append(.send(outbound.message, health: agreed, to: outbound.to))
         case .heartbeatReply:
-            effects.append(.send(outbound.message, health: attachment(for: outbound), to: outbound.to))
+            var health = attachment(for: outbound)
+            health.withoutUptimeAt = withoutUptimeAt
+            effects.append(.send(outbound.message, health: health, to: outbound.to))
         case .preVoteRequest, .preVoteReply, .voteRequest, .voteReply, .append, .appendReply, .timeoutNow, .snapshotChunk, .snapshotReply:
             effects.append(.send(outbound.message, health: nil, to: outbound.to))
         }

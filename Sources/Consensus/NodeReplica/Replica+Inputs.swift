@@ -14,6 +14,7 @@ extension Replica {
 
     private mutating func note(_ health: HealthAttachment?, of member: NodeID) {
         if let sample = health?.sample { planner?.note(sample, of: member) }
+        if let time = health?.withoutUptimeAt { noteFollower(withoutUptimeAt: time) }
         // Nobody speaks for another observer.
         let instant = now
         if let report = health?.report, report.observer == member { planner?.note(report, at: instant) }

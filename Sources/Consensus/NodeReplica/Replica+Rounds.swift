@@ -92,6 +92,7 @@ extension Replica {
         round.unwatched = timeWithoutView()
         round.floors = view.floors
         for (voter, floor) in raft.floors { round.floors[voter] = floor.raised(by: round.floors[voter]) }
+        round.uptime = uptime(for: round)
         let command = HealthRoundCoding.encode(round)
         if let wish = roster?.wish, let flaw = flaw(in: command) { return refuse(wish, .unreadable(flaw)) }
         do {
@@ -116,8 +117,8 @@ extension Replica {
         guard let lastRound = view.wallTime else { return nil }
         let age = lastView.map { (now - $0.at).wholeNanoseconds / 1_000_000 } ?? moment.wall.milliseconds &- lastRound.milliseconds
         guard age > configuration.unwatchedAfter.wholeNanoseconds / 1_000_000 else { return nil }
-        // A leader that died right after its first round may have told of a part already.
-        let began = max(moment.wall.milliseconds &- age, view.unwatched.last?.to.milliseconds ?? .min)
+        // A leader that died right after its first round may have told of a part already. Its clock may have been ahead.
+        let began = max(moment.wall.milliseconds &- age, view.unwatched.last.map { min($0.to, lastRound).milliseconds } ?? .min)
         guard began < moment.wall.milliseconds else { return nil }
         return Unwatched(from: WallTime(milliseconds: began), to: moment.wall)
     }

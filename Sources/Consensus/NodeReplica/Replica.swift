@@ -34,6 +34,8 @@ public struct Replica: Sendable {
     var proofs = ProofTable()
     var requests = RequestTable()
     var digests = DigestTable()
+    /// The latest time at which a follower's view had no uptime history.
+    var followerWithoutUptimeAt: ClusterTime?
     /// A snapshot is being encoded.
     var isEncodingSnapshot = false
     /// When the newest snapshot was taken or received here, or found at the start.

@@ -18,6 +18,9 @@ public enum Frame: Equatable, Sendable {
     /// An operator's command, on its way to the leader.
     case operatorRequest(OperatorRequest)
     case operatorReply(OperatorReply)
+    /// Asks a member for its latest probe of a target. Earlier versions skip it.
+    case measurementRequest(sequence: UInt64, TargetID)
+    case measurementReply(sequence: UInt64, TargetMeasurement)
 }
 
 /// Who speaks: the first frame of each side of a connection.

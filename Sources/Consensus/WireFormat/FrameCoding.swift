@@ -1,3 +1,4 @@
+import ClusterHealth
 import RaftCore
 
 /// Frames as bytes; the length prefix around them is the transport's.
@@ -23,6 +24,10 @@ public enum FrameCoding {
         case .joinReply(let reply): wire.joinReply = wireJoinReply(reply)
         case .operatorRequest(let request): wire.operatorRequest = wireOperatorRequest(request)
         case .operatorReply(let reply): wire.operatorReply = wireOperatorReply(reply)
+        case .measurementRequest(let sequence, let target):
+            wire.measurementRequest.sequence = sequence
+            wire.measurementRequest.target = target.rawValue
+        case .measurementReply(let sequence, let measurement): wire.measurementReply = wireMeasurement(measurement, sequence: sequence)
         }
         return serialized(wire)
     }
@@ -46,6 +51,8 @@ public enum FrameCoding {
         case .joinReply(let reply): return .joinReply(try readJoinReply(reply))
         case .operatorRequest(let request): return .operatorRequest(try readOperatorRequest(request))
         case .operatorReply(let reply): return .operatorReply(try readOperatorReply(reply))
+        case .measurementRequest(let request): return .measurementRequest(sequence: request.sequence, TargetID(request.target))
+        case .measurementReply(let reply): return .measurementReply(sequence: reply.sequence, try readMeasurement(reply))
         case nil: throw .unknownKind(what: "frame")
         }
     }

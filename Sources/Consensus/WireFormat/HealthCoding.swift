@@ -25,6 +25,7 @@ func wireAttachment(_ attachment: HealthAttachment) -> WireHealthAttachment {
         wire.digest.value = digest.value
     }
     if let targets = attachment.targets { wire.targets = wireTargetReport(targets) }
+    if let time = attachment.withoutUptimeAt { wire.withoutUptimeMilliseconds = time.milliseconds }
     return wire
 }
 
@@ -33,7 +34,8 @@ func readAttachment(_ wire: WireHealthAttachment, _ field: String) throws(WireFo
         sample: wire.hasSample ? try readOwnSample(wire.sample, field + ".sample") : nil,
         report: wire.hasReport ? try readReport(wire.report, field + ".report") : nil,
         digest: wire.hasDigest ? try readDigest(wire.digest, field + ".digest") : nil,
-        targets: wire.hasTargets ? try readTargetReport(wire.targets, field + ".targets") : nil)
+        targets: wire.hasTargets ? try readTargetReport(wire.targets, field + ".targets") : nil,
+        withoutUptimeAt: wire.hasWithoutUptimeMilliseconds ? ClusterTime(milliseconds: wire.withoutUptimeMilliseconds) : nil)
 }
 
 /// A sample that a member sends of itself. What a later version says beside may be dropped, as by versions that know nothing of it.

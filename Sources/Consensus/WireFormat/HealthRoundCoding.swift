@@ -1,4 +1,5 @@
 public import ClusterHealth
+import Foundation
 import RaftCore
 
 /// A health round as the bytes of a command.
@@ -46,6 +47,7 @@ private func wireRound(_ round: HealthRound) -> WireHealthRound {
     if let unwatched = round.unwatched { wire.unwatched = wireUnwatched(unwatched) }
     wire.floors = wireFloors(round.floors)
     if let roster = round.roster { wire.roster = wireRosterRound(roster) }
+    if let uptime = round.uptime { wire.uptime = Data(uptime.encoded) }
     return wire
 }
 
@@ -99,7 +101,14 @@ private func readRound(_ wire: WireHealthRound) throws(WireFormatError) -> Healt
         unwatched: wire.hasUnwatched ? try readUnwatched(wire.unwatched, "health_round.unwatched") : nil)
     round.floors = try readFloors(wire.floors, "health_round.floors")
     if wire.hasRoster { round.roster = try readRosterRound(wire.roster) }
+    round.uptime = try readUptime(wire.uptime, "health_round.uptime")
     return round
+}
+
+func readUptime(_ bytes: Data, _ field: String) throws(WireFormatError) -> UptimeHistory? {
+    guard !bytes.isEmpty else { return nil }
+    guard let history = UptimeHistory(encoded: [UInt8](bytes)) else { throw .malformed(what: field) }
+    return history
 }
 
 private func wireSettings(_ settings: VerdictSettings) -> WireVerdictSettings {

@@ -1,4 +1,5 @@
 public import ClusterHealth
+import Foundation
 public import RaftCore
 
 /// The view as the bytes of a snapshot.
@@ -36,10 +37,11 @@ public enum SnapshotCoding {
 private func wireView(_ view: ClusterHealthView) -> WireViewSnapshot {
     var wire = wireMembers(view)
     if !view.roster.isUnused { wire.roster = wireRoster(view.roster) }
+    if let uptime = view.uptime { wire.uptime = Data(uptime.encoded) }
     return wire
 }
 
-/// All but the roster.
+/// All but the roster and the uptime history.
 private func wireMembers(_ view: ClusterHealthView) -> WireViewSnapshot {
     var wire = WireViewSnapshot()
     if let membership = view.membership { wire.membership = wireMembership(membership) }
@@ -81,7 +83,8 @@ private func readView(_ wire: WireViewSnapshot) throws(WireFormatError) -> Clust
         wallTime: wire.hasWallTimeMilliseconds ? WallTime(milliseconds: wire.wallTimeMilliseconds) : nil,
         transitions: transitions, links: links.map, unwatched: unwatched, unwatchedMilliseconds: wire.unwatchedMilliseconds,
         floors: try readFloors(wire.floors, "view_snapshot.floors"),
-        roster: wire.hasRoster ? try readRoster(wire.roster, "view_snapshot.roster") : Roster())
+        roster: wire.hasRoster ? try readRoster(wire.roster, "view_snapshot.roster") : Roster(),
+        uptime: try readUptime(wire.uptime, "view_snapshot.uptime"))
     // Of members about other members only: a view holds no others.
     guard view.links == links.map else { throw .unpaired(field: "view_snapshot.links", count: links.map.count, expected: view.links.count) }
     return view

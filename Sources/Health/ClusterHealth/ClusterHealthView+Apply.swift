@@ -44,9 +44,10 @@ extension ClusterHealthView {
         let voters = membership?.voters ?? []
         let conclusive = Evidence.isConclusive(round.reports, voters: voters)
         var changes: [Transition] = []
-        let isFirst = clusterTime == nil
+        let previous = clusterTime
+        advanceUptime(to: round)
         rows.updateEach { member, row in
-            if isFirst { row.enter(at: time, wallTime: round.wallTime) }
+            if previous == nil { row.enter(at: time, wallTime: round.wallTime) }
             if let sample = round.samples[member] { row.sample = sample }
             row.take(Evidence(of: member, voters: voters, reports: round.reports), conclusive: conclusive, at: time)
             let from = row.state
@@ -74,6 +75,7 @@ extension ClusterHealthView {
             outcome.events = news.events
             outcome.divergence = outcome.divergence ?? news.divergence
         }
+        recordUptime(after: round, previous: previous)
         return outcome
     }
 

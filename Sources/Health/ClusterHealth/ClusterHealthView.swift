@@ -22,6 +22,8 @@ public struct ClusterHealthView: Equatable, Sendable {
     public internal(set) var floors: NodeMap<StoreFloor> = NodeMap()
     /// The servers that the members watch.
     public internal(set) var roster = Roster()
+    /// Nil until a round has installed it.
+    public internal(set) var uptime: UptimeHistory?
 
     /// How many transitions are kept.
     public static let maximumTransitions = 256
@@ -44,7 +46,7 @@ public struct ClusterHealthView: Equatable, Sendable {
     public init(
         membership: Membership?, rows: NodeMap<MemberRow>, clusterTime: ClusterTime?, wallTime: WallTime?, transitions: [Transition],
         links: NodeMap<ObserverReport> = NodeMap(), unwatched: [Unwatched] = [], unwatchedMilliseconds: UInt64 = 0,
-        floors: NodeMap<StoreFloor> = NodeMap(), roster: Roster = Roster()
+        floors: NodeMap<StoreFloor> = NodeMap(), roster: Roster = Roster(), uptime: UptimeHistory? = nil
     ) {
         self.rows = rows
         self.clusterTime = clusterTime
@@ -55,6 +57,7 @@ public struct ClusterHealthView: Equatable, Sendable {
         self.unwatchedMilliseconds = unwatchedMilliseconds
         self.floors = floors
         self.roster = roster
+        self.uptime = uptime
         if let membership {
             apply(membership)
         } else {

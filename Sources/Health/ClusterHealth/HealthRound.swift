@@ -25,6 +25,8 @@ public struct HealthRound: Equatable, Sendable {
     public var floors: NodeMap<StoreFloor> = NodeMap()
     /// The part about watched servers; nil while nothing about them changes.
     public var roster: RosterRound?
+    /// Replaces every replica's history, as of the round before this one. Nil in almost all rounds.
+    public var uptime: UptimeHistory?
 
     /// The replicated outcome for one member, as it is to stand after the round.
     public struct Decision: Equatable, Sendable {

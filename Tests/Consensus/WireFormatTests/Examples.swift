@@ -204,9 +204,19 @@ enum Examples {
             .joinReply(JoinReply(sequence: 4, outcome: .refused("not now", retry: true))),
             .joinReply(JoinReply(sequence: 5, outcome: .refused("never", retry: false))),
             .joinReply(JoinReply(sequence: 6, outcome: .removed("you were removed"))),
+            .measurementRequest(sequence: 1, TargetID(7)), .measurementReply(sequence: 1, TargetMeasurement()),
+            .measurementReply(sequence: .max, measurement),
             .operatorReply(OperatorReply(sequence: 1, refusal: "no leader", index: .zero)),
             .operatorReply(OperatorReply(sequence: 2, refusal: "no leader", index: .zero, isUnavailable: true)),
             .operatorReply(OperatorReply(sequence: .max, refusal: nil, index: LogIndex(WireLimits.counter))),
         ] + commands.map { .operatorRequest(OperatorRequest(sequence: 7, command: $0)) }
     }()
+
+    private static var measurement: TargetMeasurement {
+        var measurement = TargetMeasurement(isSuccess: false, detail: "the status is 503")
+        (measurement.reason, measurement.ageMicroseconds, measurement.latencyMicroseconds) = ("status 503", 0, 1_200)
+        measurement.phases = [TargetMeasurement.Phase(name: "connect", microseconds: 300)]
+        measurement.certificateExpiry = WallTime(milliseconds: 1_800_000_000_000)
+        return measurement
+    }
 }

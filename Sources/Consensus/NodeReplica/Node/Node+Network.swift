@@ -1,9 +1,14 @@
-import RaftCore
+public import RaftCore
 import WireFormat
 
 // Events of the network: connections begin and end, and frames arrive.
 
 extension Node {
+    /// The member at the other end of a connection; nil for any other node.
+    public func member(on connection: ConnectionID) -> NodeID? {
+        neighbours[connection].flatMap { published.status.membership?.member($0.id)?.id }
+    }
+
     mutating func happened(_ event: NetworkEvent) {
         endLookups { $0.finding(in: event) }
         switch event {
@@ -76,7 +81,7 @@ extension Node {
         case .operatorReply(let reply): received(reply, from: sender)
         case .joinRequest(let request): received(request, from: sender)
         case .joinReply(let reply): received(reply, from: sender)
-        case .hello, .rejection, .ping, .pong: break
+        case .hello, .rejection, .ping, .pong, .measurementRequest, .measurementReply: break
         }
     }
 

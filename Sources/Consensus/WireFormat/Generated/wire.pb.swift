@@ -443,6 +443,22 @@ nonisolated struct WireFrame: Sendable {
     set {body = .operatorReply(newValue)}
   }
 
+  var measurementRequest: WireMeasurementRequest {
+    get {
+      if case .measurementRequest(let v)? = body {return v}
+      return WireMeasurementRequest()
+    }
+    set {body = .measurementRequest(newValue)}
+  }
+
+  var measurementReply: WireMeasurementReply {
+    get {
+      if case .measurementReply(let v)? = body {return v}
+      return WireMeasurementReply()
+    }
+    set {body = .measurementReply(newValue)}
+  }
+
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
   nonisolated enum OneOf_Body: Equatable, Sendable {
@@ -455,6 +471,8 @@ nonisolated struct WireFrame: Sendable {
     case joinReply(WireJoinReply)
     case operatorRequest(WireOperatorRequest)
     case operatorReply(WireOperatorReply)
+    case measurementRequest(WireMeasurementRequest)
+    case measurementReply(WireMeasurementReply)
 
   }
 
@@ -1624,6 +1642,84 @@ nonisolated struct WireOperatorReply: Sendable {
   init() {}
 }
 
+/// Asks a member for its latest probe of a target.
+nonisolated struct WireMeasurementRequest: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  var sequence: UInt64 = 0
+
+  var target: UInt32 = 0
+
+  var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  init() {}
+}
+
+nonisolated struct WireMeasurementReply: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  var sequence: UInt64 = 0
+
+  /// Absent: no result.
+  var success: Bool {
+    get {_success ?? false}
+    set {_success = newValue}
+  }
+  /// Returns true if `success` has been explicitly set.
+  var hasSuccess: Bool {self._success != nil}
+  /// Clears the value of `success`. Subsequent reads from it will return its default value.
+  mutating func clearSuccess() {self._success = nil}
+
+  var reason: String = String()
+
+  var detail: String = String()
+
+  var ageMicroseconds: UInt64 {
+    get {_ageMicroseconds ?? 0}
+    set {_ageMicroseconds = newValue}
+  }
+  /// Returns true if `ageMicroseconds` has been explicitly set.
+  var hasAgeMicroseconds: Bool {self._ageMicroseconds != nil}
+  /// Clears the value of `ageMicroseconds`. Subsequent reads from it will return its default value.
+  mutating func clearAgeMicroseconds() {self._ageMicroseconds = nil}
+
+  var latencyMicroseconds: UInt64 {
+    get {_latencyMicroseconds ?? 0}
+    set {_latencyMicroseconds = newValue}
+  }
+  /// Returns true if `latencyMicroseconds` has been explicitly set.
+  var hasLatencyMicroseconds: Bool {self._latencyMicroseconds != nil}
+  /// Clears the value of `latencyMicroseconds`. Subsequent reads from it will return its default value.
+  mutating func clearLatencyMicroseconds() {self._latencyMicroseconds = nil}
+
+  /// Both have one item for each phase.
+  var phaseNames: [String] = []
+
+  var phaseMicroseconds: [UInt64] = []
+
+  var certificateExpiryMilliseconds: Int64 {
+    get {_certificateExpiryMilliseconds ?? 0}
+    set {_certificateExpiryMilliseconds = newValue}
+  }
+  /// Returns true if `certificateExpiryMilliseconds` has been explicitly set.
+  var hasCertificateExpiryMilliseconds: Bool {self._certificateExpiryMilliseconds != nil}
+  /// Clears the value of `certificateExpiryMilliseconds`. Subsequent reads from it will return its default value.
+  mutating func clearCertificateExpiryMilliseconds() {self._certificateExpiryMilliseconds = nil}
+
+  var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  init() {}
+
+  fileprivate var _success: Bool? = nil
+  fileprivate var _ageMicroseconds: UInt64? = nil
+  fileprivate var _latencyMicroseconds: UInt64? = nil
+  fileprivate var _certificateExpiryMilliseconds: Int64? = nil
+}
+
 nonisolated struct WireEntry: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -1956,6 +2052,12 @@ nonisolated struct WireHealthRound: @unchecked Sendable {
   var hasRoster: Bool {_storage._roster != nil}
   /// Clears the value of `roster`. Subsequent reads from it will return its default value.
   mutating func clearRoster() {_uniqueStorage()._roster = nil}
+
+  /// An encoded UptimeHistory that replaces every replica's. Empty in almost all rounds.
+  var uptime: Data {
+    get {_storage._uptime}
+    set {_uniqueStorage()._uptime = newValue}
+  }
 
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -2595,6 +2697,16 @@ nonisolated struct WireHealthAttachment: @unchecked Sendable {
   /// Clears the value of `targets`. Subsequent reads from it will return its default value.
   mutating func clearTargets() {_uniqueStorage()._targets = nil}
 
+  /// The cluster time of the sender's view, when that has no uptime history.
+  var withoutUptimeMilliseconds: UInt64 {
+    get {_storage._withoutUptimeMilliseconds ?? 0}
+    set {_uniqueStorage()._withoutUptimeMilliseconds = newValue}
+  }
+  /// Returns true if `withoutUptimeMilliseconds` has been explicitly set.
+  var hasWithoutUptimeMilliseconds: Bool {_storage._withoutUptimeMilliseconds != nil}
+  /// Clears the value of `withoutUptimeMilliseconds`. Subsequent reads from it will return its default value.
+  mutating func clearWithoutUptimeMilliseconds() {_uniqueStorage()._withoutUptimeMilliseconds = nil}
+
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
   init() {}
@@ -2679,6 +2791,9 @@ nonisolated struct WireViewSnapshot: Sendable {
   var hasRoster: Bool {self._roster != nil}
   /// Clears the value of `roster`. Subsequent reads from it will return its default value.
   mutating func clearRoster() {self._roster = nil}
+
+  /// An encoded UptimeHistory. No digest includes it, because earlier versions drop it.
+  var uptime: Data = Data()
 
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -3002,7 +3117,7 @@ nonisolated extension WireDownReason: SwiftProtobuf._ProtoNameProviding {
 
 nonisolated extension WireFrame: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".Frame"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}hello\0\u{1}rejection\0\u{1}ping\0\u{1}pong\0\u{1}raft\0\u{3}join_request\0\u{3}join_reply\0\u{3}operator_request\0\u{3}operator_reply\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}hello\0\u{1}rejection\0\u{1}ping\0\u{1}pong\0\u{1}raft\0\u{3}join_request\0\u{3}join_reply\0\u{3}operator_request\0\u{3}operator_reply\0\u{4}\u{1f}measurement_request\0\u{3}measurement_reply\0")
 
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -3127,6 +3242,32 @@ nonisolated extension WireFrame: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
           self.body = .operatorReply(v)
         }
       }()
+      case 40: try {
+        var v: WireMeasurementRequest?
+        var hadOneofValue = false
+        if let current = self.body {
+          hadOneofValue = true
+          if case .measurementRequest(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.body = .measurementRequest(v)
+        }
+      }()
+      case 41: try {
+        var v: WireMeasurementReply?
+        var hadOneofValue = false
+        if let current = self.body {
+          hadOneofValue = true
+          if case .measurementReply(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.body = .measurementReply(v)
+        }
+      }()
       default: break
       }
     }
@@ -3173,6 +3314,14 @@ nonisolated extension WireFrame: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
     case .operatorReply?: try {
       guard case .operatorReply(let v)? = self.body else { preconditionFailure() }
       try visitor.visitSingularMessageField(value: v, fieldNumber: 9)
+    }()
+    case .measurementRequest?: try {
+      guard case .measurementRequest(let v)? = self.body else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 40)
+    }()
+    case .measurementReply?: try {
+      guard case .measurementReply(let v)? = self.body else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 41)
     }()
     case nil: break
     }
@@ -5429,6 +5578,115 @@ nonisolated extension WireOperatorReply: SwiftProtobuf.Message, SwiftProtobuf._M
   }
 }
 
+nonisolated extension WireMeasurementRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  static let protoMessageName: String = _protobuf_package + ".MeasurementRequest"
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}sequence\0\u{1}target\0")
+
+  mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt64Field(value: &self.sequence) }()
+      case 2: try { try decoder.decodeSingularUInt32Field(value: &self.target) }()
+      default: break
+      }
+    }
+  }
+
+  func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.sequence != 0 {
+      try visitor.visitSingularUInt64Field(value: self.sequence, fieldNumber: 1)
+    }
+    if self.target != 0 {
+      try visitor.visitSingularUInt32Field(value: self.target, fieldNumber: 2)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  static func ==(lhs: WireMeasurementRequest, rhs: WireMeasurementRequest) -> Bool {
+    if lhs.sequence != rhs.sequence {return false}
+    if lhs.target != rhs.target {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension WireMeasurementReply: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  static let protoMessageName: String = _protobuf_package + ".MeasurementReply"
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}sequence\0\u{1}success\0\u{1}reason\0\u{1}detail\0\u{3}age_microseconds\0\u{3}latency_microseconds\0\u{3}phase_names\0\u{3}phase_microseconds\0\u{3}certificate_expiry_milliseconds\0")
+
+  mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt64Field(value: &self.sequence) }()
+      case 2: try { try decoder.decodeSingularBoolField(value: &self._success) }()
+      case 3: try { try decoder.decodeSingularStringField(value: &self.reason) }()
+      case 4: try { try decoder.decodeSingularStringField(value: &self.detail) }()
+      case 5: try { try decoder.decodeSingularUInt64Field(value: &self._ageMicroseconds) }()
+      case 6: try { try decoder.decodeSingularUInt64Field(value: &self._latencyMicroseconds) }()
+      case 7: try { try decoder.decodeRepeatedStringField(value: &self.phaseNames) }()
+      case 8: try { try decoder.decodeRepeatedUInt64Field(value: &self.phaseMicroseconds) }()
+      case 9: try { try decoder.decodeSingularSInt64Field(value: &self._certificateExpiryMilliseconds) }()
+      default: break
+      }
+    }
+  }
+
+  func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    if self.sequence != 0 {
+      try visitor.visitSingularUInt64Field(value: self.sequence, fieldNumber: 1)
+    }
+    try { if let v = self._success {
+      try visitor.visitSingularBoolField(value: v, fieldNumber: 2)
+    } }()
+    if !self.reason.isEmpty {
+      try visitor.visitSingularStringField(value: self.reason, fieldNumber: 3)
+    }
+    if !self.detail.isEmpty {
+      try visitor.visitSingularStringField(value: self.detail, fieldNumber: 4)
+    }
+    try { if let v = self._ageMicroseconds {
+      try visitor.visitSingularUInt64Field(value: v, fieldNumber: 5)
+    } }()
+    try { if let v = self._latencyMicroseconds {
+      try visitor.visitSingularUInt64Field(value: v, fieldNumber: 6)
+    } }()
+    if !self.phaseNames.isEmpty {
+      try visitor.visitRepeatedStringField(value: self.phaseNames, fieldNumber: 7)
+    }
+    if !self.phaseMicroseconds.isEmpty {
+      try visitor.visitPackedUInt64Field(value: self.phaseMicroseconds, fieldNumber: 8)
+    }
+    try { if let v = self._certificateExpiryMilliseconds {
+      try visitor.visitSingularSInt64Field(value: v, fieldNumber: 9)
+    } }()
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  static func ==(lhs: WireMeasurementReply, rhs: WireMeasurementReply) -> Bool {
+    if lhs.sequence != rhs.sequence {return false}
+    if lhs._success != rhs._success {return false}
+    if lhs.reason != rhs.reason {return false}
+    if lhs.detail != rhs.detail {return false}
+    if lhs._ageMicroseconds != rhs._ageMicroseconds {return false}
+    if lhs._latencyMicroseconds != rhs._latencyMicroseconds {return false}
+    if lhs.phaseNames != rhs.phaseNames {return false}
+    if lhs.phaseMicroseconds != rhs.phaseMicroseconds {return false}
+    if lhs._certificateExpiryMilliseconds != rhs._certificateExpiryMilliseconds {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
 nonisolated extension WireEntry: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".Entry"
   static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}index\0\u{1}term\0\u{1}noop\0\u{1}membership\0\u{1}command\0")
@@ -5915,7 +6173,7 @@ nonisolated extension WireSnapshotLevel.Part: SwiftProtobuf.Message, SwiftProtob
 
 nonisolated extension WireHealthRound: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".HealthRound"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_time_milliseconds\0\u{3}wall_time_milliseconds\0\u{3}rule_version\0\u{1}settings\0\u{1}samples\0\u{1}reports\0\u{1}decisions\0\u{1}unwatched\0\u{1}floors\0\u{1}roster\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_time_milliseconds\0\u{3}wall_time_milliseconds\0\u{3}rule_version\0\u{1}settings\0\u{1}samples\0\u{1}reports\0\u{1}decisions\0\u{1}unwatched\0\u{1}floors\0\u{1}roster\0\u{2}\u{1e}uptime\0")
 
   fileprivate class _StorageClass {
     var _clusterTimeMilliseconds: UInt64 = 0
@@ -5928,6 +6186,7 @@ nonisolated extension WireHealthRound: SwiftProtobuf.Message, SwiftProtobuf._Mes
     var _unwatched: WireUnwatched? = nil
     var _floors: [WireFloor] = []
     var _roster: WireRosterRound? = nil
+    var _uptime: Data = Data()
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -5948,6 +6207,7 @@ nonisolated extension WireHealthRound: SwiftProtobuf.Message, SwiftProtobuf._Mes
       _unwatched = source._unwatched
       _floors = source._floors
       _roster = source._roster
+      _uptime = source._uptime
     }
   }
 
@@ -5976,6 +6236,7 @@ nonisolated extension WireHealthRound: SwiftProtobuf.Message, SwiftProtobuf._Mes
         case 8: try { try decoder.decodeSingularMessageField(value: &_storage._unwatched) }()
         case 9: try { try decoder.decodeRepeatedMessageField(value: &_storage._floors) }()
         case 10: try { try decoder.decodeSingularMessageField(value: &_storage._roster) }()
+        case 40: try { try decoder.decodeSingularBytesField(value: &_storage._uptime) }()
         default: break
         }
       }
@@ -6018,6 +6279,9 @@ nonisolated extension WireHealthRound: SwiftProtobuf.Message, SwiftProtobuf._Mes
       try { if let v = _storage._roster {
         try visitor.visitSingularMessageField(value: v, fieldNumber: 10)
       } }()
+      if !_storage._uptime.isEmpty {
+        try visitor.visitSingularBytesField(value: _storage._uptime, fieldNumber: 40)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -6037,6 +6301,7 @@ nonisolated extension WireHealthRound: SwiftProtobuf.Message, SwiftProtobuf._Mes
         if _storage._unwatched != rhs_storage._unwatched {return false}
         if _storage._floors != rhs_storage._floors {return false}
         if _storage._roster != rhs_storage._roster {return false}
+        if _storage._uptime != rhs_storage._uptime {return false}
         return true
       }
       if !storagesAreEqual {return false}
@@ -7011,13 +7276,14 @@ nonisolated extension WireVerdictSettings: SwiftProtobuf.Message, SwiftProtobuf.
 
 nonisolated extension WireHealthAttachment: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".HealthAttachment"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}sample\0\u{1}report\0\u{1}digest\0\u{1}targets\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}sample\0\u{1}report\0\u{1}digest\0\u{1}targets\0\u{4}$without_uptime_milliseconds\0")
 
   fileprivate class _StorageClass {
     var _sample: WireHealthSample? = nil
     var _report: WireObserverReport? = nil
     var _digest: WireViewDigest? = nil
     var _targets: WireTargetReport? = nil
+    var _withoutUptimeMilliseconds: UInt64? = nil
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -7032,6 +7298,7 @@ nonisolated extension WireHealthAttachment: SwiftProtobuf.Message, SwiftProtobuf
       _report = source._report
       _digest = source._digest
       _targets = source._targets
+      _withoutUptimeMilliseconds = source._withoutUptimeMilliseconds
     }
   }
 
@@ -7054,6 +7321,7 @@ nonisolated extension WireHealthAttachment: SwiftProtobuf.Message, SwiftProtobuf
         case 2: try { try decoder.decodeSingularMessageField(value: &_storage._report) }()
         case 3: try { try decoder.decodeSingularMessageField(value: &_storage._digest) }()
         case 4: try { try decoder.decodeSingularMessageField(value: &_storage._targets) }()
+        case 40: try { try decoder.decodeSingularUInt64Field(value: &_storage._withoutUptimeMilliseconds) }()
         default: break
         }
       }
@@ -7078,6 +7346,9 @@ nonisolated extension WireHealthAttachment: SwiftProtobuf.Message, SwiftProtobuf
       try { if let v = _storage._targets {
         try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
       } }()
+      try { if let v = _storage._withoutUptimeMilliseconds {
+        try visitor.visitSingularUInt64Field(value: v, fieldNumber: 40)
+      } }()
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -7091,6 +7362,7 @@ nonisolated extension WireHealthAttachment: SwiftProtobuf.Message, SwiftProtobuf
         if _storage._report != rhs_storage._report {return false}
         if _storage._digest != rhs_storage._digest {return false}
         if _storage._targets != rhs_storage._targets {return false}
+        if _storage._withoutUptimeMilliseconds != rhs_storage._withoutUptimeMilliseconds {return false}
         return true
       }
       if !storagesAreEqual {return false}
@@ -7142,7 +7414,7 @@ nonisolated extension WireViewDigest: SwiftProtobuf.Message, SwiftProtobuf._Mess
 
 nonisolated extension WireViewSnapshot: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".ViewSnapshot"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}membership\0\u{1}rows\0\u{3}cluster_time_milliseconds\0\u{3}wall_time_milliseconds\0\u{1}transitions\0\u{1}links\0\u{1}unwatched\0\u{3}unwatched_milliseconds\0\u{1}floors\0\u{1}roster\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}membership\0\u{1}rows\0\u{3}cluster_time_milliseconds\0\u{3}wall_time_milliseconds\0\u{1}transitions\0\u{1}links\0\u{1}unwatched\0\u{3}unwatched_milliseconds\0\u{1}floors\0\u{1}roster\0\u{2}\u{1e}uptime\0")
 
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -7160,6 +7432,7 @@ nonisolated extension WireViewSnapshot: SwiftProtobuf.Message, SwiftProtobuf._Me
       case 8: try { try decoder.decodeSingularUInt64Field(value: &self.unwatchedMilliseconds) }()
       case 9: try { try decoder.decodeRepeatedMessageField(value: &self.floors) }()
       case 10: try { try decoder.decodeSingularMessageField(value: &self._roster) }()
+      case 40: try { try decoder.decodeSingularBytesField(value: &self.uptime) }()
       default: break
       }
     }
@@ -7200,6 +7473,9 @@ nonisolated extension WireViewSnapshot: SwiftProtobuf.Message, SwiftProtobuf._Me
     try { if let v = self._roster {
       try visitor.visitSingularMessageField(value: v, fieldNumber: 10)
     } }()
+    if !self.uptime.isEmpty {
+      try visitor.visitSingularBytesField(value: self.uptime, fieldNumber: 40)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -7214,6 +7490,7 @@ nonisolated extension WireViewSnapshot: SwiftProtobuf.Message, SwiftProtobuf._Me
     if lhs.unwatchedMilliseconds != rhs.unwatchedMilliseconds {return false}
     if lhs.floors != rhs.floors {return false}
     if lhs._roster != rhs._roster {return false}
+    if lhs.uptime != rhs.uptime {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -45,6 +45,7 @@ struct Checkers {
     var roundPace: RoundPace
     let guards: ChangeGuards
     let unwatched: UnwatchedTruth
+    var uptime: UptimeTruth
     /// A replica whose view was changed by hand: what it holds and serves until it notices is not held against it.
     var planted: NodeID?
     /// The wall clock of the process that takes an input.
@@ -68,6 +69,11 @@ struct Checkers {
         unwatched = UnwatchedTruth(
             threshold: configuration.unwatchedAfter, tolerance: 4 * plan.timing.electionTimeout + 2 * plan.timing.healthInterval,
             hasTrueClocks: !plan.faults.contains { [.drift, .wallJump, .wallFreeze, .suspend].contains($0.kind) })
+        let leaderChange = 2 * configuration.unwatchedAfter.wholeNanoseconds + 4 * plan.timing.electionTimeout
+        uptime = UptimeTruth(
+            hasTrueRates: !plan.faults.contains { [.drift, .suspend].contains($0.kind) },
+            hasTrueWalls: !plan.faults.contains { [.wallJump, .wallFreeze].contains($0.kind) },
+            tolerance: (leaderChange + 2 * plan.timing.healthInterval) / RunPlan.millisecond)
         detector = DetectorOracle(
             members: members, settlingTime: plan.settlingTime, detectionBound: plan.detectionBound,
             hearsayBound: plan.hearsayBound)
@@ -161,6 +167,7 @@ struct Checkers {
         try targets.proposed(round, in: entry, by: id, replica, local: local)
         guard planted == nil else { return }
         for (member, sample) in round.samples { try samples.proposed(sample, of: member, by: id) }
+        try uptime.proposed(round, in: entry.term, view, at: now)
         try FloorTruth.proposed(round, by: id, commit: after.commit, ledger)
         try roundPace.proposed(round, in: entry.term, by: id, view, local: local, at: now)
         do throws(Violation) {

@@ -1,0 +1,65 @@
+public import ClusterHealth
+
+/// One prober's latest probe of a target. It is only shown, and never stored.
+public struct TargetMeasurement: Equatable, Sendable {
+    /// Nil when there is no result.
+    public var isSuccess: Bool?
+    public var reason = ""
+    public var detail: String
+    /// Nil when no probe has ended yet.
+    public var ageMicroseconds: UInt64?
+    public var latencyMicroseconds: UInt64?
+    public var phases: [Phase] = []
+    public var certificateExpiry: WallTime?
+
+    public struct Phase: Equatable, Sendable {
+        public var name: String
+        public var microseconds: UInt64
+
+        public init(name: String, microseconds: UInt64) {
+            self.name = name
+            self.microseconds = microseconds
+        }
+    }
+
+    static let maximumPhases = 64
+
+    public init(isSuccess: Bool? = nil, detail: String = "") {
+        self.isSuccess = isSuccess
+        self.detail = detail
+    }
+}
+
+/// Cuts what is too long, because the receiver would close the connection.
+func wireMeasurement(_ measurement: TargetMeasurement, sequence: UInt64) -> WireMeasurementReply {
+    func cut(_ text: String, _ bytes: Int) -> String { String(text.unicodeScalars.prefix(bytes / 4)) }
+    var wire = WireMeasurementReply()
+    wire.sequence = sequence
+    if let isSuccess = measurement.isSuccess { wire.success = isSuccess }
+    wire.reason = cut(measurement.reason, WireLimits.textBytes)
+    wire.detail = cut(measurement.detail, WireLimits.textBytes)
+    if let age = measurement.ageMicroseconds { wire.ageMicroseconds = age }
+    if let latency = measurement.latencyMicroseconds { wire.latencyMicroseconds = latency }
+    for phase in measurement.phases.prefix(TargetMeasurement.maximumPhases) {
+        wire.phaseNames.append(cut(phase.name, WireLimits.nameBytes))
+        wire.phaseMicroseconds.append(phase.microseconds)
+    }
+    if let expiry = measurement.certificateExpiry { wire.certificateExpiryMilliseconds = expiry.milliseconds }
+    return wire
+}
+
+func readMeasurement(_ wire: WireMeasurementReply) throws(WireFormatError) -> TargetMeasurement {
+    let field = "measurement_reply"
+    var measurement = TargetMeasurement(isSuccess: wire.hasSuccess ? wire.success : nil)
+    measurement.reason = try checkedText(wire.reason, field + ".reason", limit: WireLimits.textBytes)
+    measurement.detail = try checkedText(wire.detail, field + ".detail", limit: WireLimits.textBytes)
+    if wire.hasAgeMicroseconds { measurement.ageMicroseconds = wire.ageMicroseconds }
+    if wire.hasLatencyMicroseconds { measurement.latencyMicroseconds = wire.latencyMicroseconds }
+    try checkedCount(wire.phaseNames.count, field + ".phase_names", limit: TargetMeasurement.maximumPhases)
+    for (name, microseconds) in zip(wire.phaseNames, wire.phaseMicroseconds) {
+        let name = try checkedText(name, field + ".phase_names", limit: WireLimits.nameBytes)
+        measurement.phases.append(TargetMeasurement.Phase(name: name, microseconds: microseconds))
+    }
+    if wire.hasCertificateExpiryMilliseconds { measurement.certificateExpiry = WallTime(milliseconds: wire.certificateExpiryMilliseconds) }
+    return measurement
+}

@@ -1,0 +1,71 @@
+/// Reads what `pack` has appended. It accepts any bytes: beyond the end it reads zeros, and sets `isDamaged`.
+///
+/// The history is packed in memory as well, so that a snapshot copies a target's past without parsing it.
+struct PackedReader {
+    private let bytes: [UInt8]
+    private(set) var position = 0
+    private(set) var isDamaged = false
+
+    /// The greatest number: 7 bytes of 7 bits, or 17,000 years in milliseconds.
+    static let maximum: Int64 = (1 << 49) - 1
+
+    init(_ bytes: [UInt8]) { self.bytes = bytes }
+
+    var isAtEnd: Bool { position == bytes.count }
+
+    mutating func number(atMost limit: Int64 = maximum) -> Int64 {
+        var (value, shift): (Int64, Int64) = (0, 0)
+        while position < bytes.count, shift < 49 {
+            let byte = bytes[position]
+            position += 1
+            value |= Int64(byte & 0x7F) &<< shift
+            if value > limit { break }
+            if byte < 0x80 { return value }
+            shift += 7
+        }
+        isDamaged = true
+        return 0
+    }
+
+    /// How many items follow, each of at least one byte.
+    mutating func count(atMost limit: Int = .max) -> Int { Int(number(atMost: Int64(min(limit, bytes.count - position)))) }
+
+    mutating func word() -> UInt64 { UInt64(number(atMost: 0xFFFF_FFFF)) << 32 | UInt64(number(atMost: 0xFFFF_FFFF)) }
+
+    mutating func block(atMost limit: Int) -> ArraySlice<UInt8> {
+        let count = count(atMost: limit)
+        guard count <= bytes.count - position else {
+            isDamaged = true
+            return []
+        }
+        position += count
+        return bytes[(position - count)..<position]
+    }
+}
+
+extension Int64 {
+    /// The nearest number that can be packed.
+    var packable: Int64 { Swift.min(Swift.max(0, self), PackedReader.maximum) }
+}
+
+extension [UInt8] {
+    /// Appends a number as LEB128.
+    mutating func pack(_ number: Int64) {
+        var rest = number.packable
+        while rest >= 0x80 {
+            append(UInt8(truncatingIfNeeded: rest) | 0x80)
+            rest >>= 7
+        }
+        append(UInt8(truncatingIfNeeded: rest))
+    }
+
+    mutating func pack(word: UInt64) {
+        pack(Int64(word >> 32))
+        pack(Int64(word & 0xFFFF_FFFF))
+    }
+
+    mutating func pack(block: [UInt8]) {
+        pack(Int64(block.count))
+        append(contentsOf: block)
+    }
+}

@@ -1,0 +1,116 @@
+import RaftCore
+
+/// 90 days of up and down, derived from the committed rounds.
+///
+///     view.uptime?.targets.totals(of: UInt64(row.id.rawValue), last: UptimeWindow.month.milliseconds).ratio
+///
+/// A round installs a history, and each later round extends it, whichever version proposed that one. So a replica has either the same
+/// history as all others, or none because an earlier version took its snapshot. Then the leader installs its own again. No decision and
+/// no digest depends on it.
+public struct UptimeHistory: Equatable, Sendable {
+    public private(set) var targets = UptimeLedger()
+    public private(set) var nodes = UptimeLedger()
+    /// The time of the round that installed it.
+    public internal(set) var installedAt = ClusterTime(milliseconds: 0)
+    private var restart: Restart?
+
+    /// The last gap that only wall clocks have measured. A clock is often wrong after a boot, so the gap follows its steps for an hour.
+    private struct Restart: Equatable, Sendable {
+        let nodesPosition: Int64
+        let targetsPosition: Int64
+        /// What the wall clock would show without the gap.
+        var wallWithout: Int64
+        var length: Int64
+    }
+
+    /// A wall clock that gains up to so many milliseconds on cluster time between two rounds has not jumped.
+    public static let longestLeaderChange: Int64 = 5_000
+    /// The version of `encoded`.
+    private static let format: Int64 = 1
+    /// Smaller differences between the clocks are delays of messages.
+    private static let shortestRestart: Int64 = 1_000
+
+    public init() {}
+
+    /// - Returns: nil for bytes that are not `encoded`.
+    public init?(encoded: [UInt8]) {
+        var reader = PackedReader(encoded)
+        guard reader.number() == UptimeHistory.format else { return nil }
+        installedAt = ClusterTime(milliseconds: reader.word())
+        if reader.number(atMost: 1) == 1 {
+            restart = Restart(
+                nodesPosition: reader.number(), targetsPosition: reader.number(), wallWithout: reader.number(), length: reader.number())
+        }
+        nodes = UptimeLedger(from: &reader)
+        targets = UptimeLedger(from: &reader)
+        guard reader.isAtEnd, !reader.isDamaged else { return nil }
+    }
+
+    public var encoded: [UInt8] {
+        var bytes: [UInt8] = []
+        bytes.pack(UptimeHistory.format)
+        bytes.pack(word: installedAt.milliseconds)
+        for number in restart.map({ [1, $0.nodesPosition, $0.targetsPosition, $0.wallWithout, $0.length] }) ?? [0] { bytes.pack(number) }
+        nodes.pack(into: &bytes)
+        targets.pack(into: &bytes)
+        return bytes
+    }
+
+    /// What fits into so many bytes: all of it, all but the targets' lists of outages, or nothing.
+    public func fitting(_ bytes: Int) -> UptimeHistory {
+        if encoded.count <= bytes { return self }
+        var smaller = self
+        smaller.targets.forgetEndedOutages()
+        return smaller.encoded.count <= bytes ? smaller : UptimeHistory()
+    }
+
+    /// Books the time from the last round to this one.
+    mutating func advance(to round: HealthRound, from time: ClusterTime, wall lastWall: WallTime, isBlind: Bool) {
+        let wall = round.wallTime.milliseconds.packable
+        let byWall = wall - lastWall.milliseconds.packable
+        let byCluster = Int64(clamping: round.clusterTime.millisecondsSince(time)).packable
+        // Cluster time loses a fraction of a millisecond in each round, and often the whole of a leader change. So the wall clock
+        // counts, unless it has jumped.
+        let drift = 2 + byCluster / 100
+        let lag = round.unwatched == nil ? UptimeHistory.longestLeaderChange : 0
+        let elapsed = (max(0, byCluster - drift)...(byCluster + drift + lag)).contains(byWall) ? byWall : byCluster
+        let gap = min(Int64(clamping: round.unwatched?.milliseconds ?? 0), max(elapsed, byWall))
+        let watched = max(0, elapsed - gap)
+        nodes.timeline.advance(by: watched)
+        nodes.timeline.addGap(gap)
+        targets.timeline.advance(by: isBlind ? 0 : watched)
+        targets.timeline.addGap(isBlind ? watched + gap : gap)
+        guard gap - elapsed >= UptimeHistory.shortestRestart else { return correctRestart(after: watched + gap, wall: wall) }
+        restart = Restart(
+            nodesPosition: nodes.timeline.now, targetsPosition: targets.timeline.now, wallWithout: wall - (gap - elapsed),
+            length: gap - elapsed)
+    }
+
+    mutating func record(_ members: NodeMap<MemberRow>, wall: WallTime) {
+        let rows = Array(members)
+        nodes.record(
+            rows.map { UptimeLedger.Reading(id: $0.rawValue, isUp: $1.isUp, isInMaintenance: $1.state == .maintenance) },
+            wall: wall.milliseconds.packable, name: { rows[$0].value.name }, reason: { rows[$0].value.downReason?.label })
+    }
+
+    /// - Complexity: O(targets), with a small constant.
+    mutating func record(_ roster: Roster, at time: ClusterTime, wall: WallTime) {
+        let readings = roster.rows.map { row in
+            UptimeLedger.Reading(
+                id: UInt64(row.id.rawValue), isUp: row.hasNoData ? nil : row.isUp,
+                isInMaintenance: roster.maintenance(of: row.id, at: time) != nil)
+        }
+        targets.record(
+            readings, wall: wall.milliseconds.packable, name: { roster.targets[$0].name }, reason: { roster.rows[$0].problem?.label })
+    }
+
+    private mutating func correctRestart(after milliseconds: Int64, wall: Int64) {
+        guard var last = restart, nodes.timeline.now - last.nodesPosition <= UptimeTimeline.hour else { return restart = nil }
+        last.wallWithout = (last.wallWithout + milliseconds).packable
+        let change = max(0, wall - last.wallWithout) - last.length
+        nodes.timeline.resizeGap(at: last.nodesPosition, by: change)
+        targets.timeline.resizeGap(at: last.targetsPosition, by: change)
+        last.length += change
+        restart = last
+    }
+}

@@ -1,0 +1,77 @@
+/// A clock that runs only while there is data, with the gaps in which it stood still. Positions are milliseconds on this clock.
+///
+/// A gap is stored once for all targets. Nothing expires during one, so a wrong wall clock cannot erase the history.
+struct UptimeTimeline: Equatable, Sendable {
+    private(set) var now: Int64 = 0
+    /// Ascending by position.
+    private(set) var gaps: [Gap] = []
+
+    struct Gap: Equatable, Sendable {
+        var position: Int64
+        var length: Int64
+    }
+
+    static let maximumGaps = 512
+    static let retention = UptimeWindow.quarter.milliseconds
+    static let hour: Int64 = 3_600_000
+
+    init() {}
+
+    init(from reader: inout PackedReader) {
+        now = reader.number()
+        for _ in 0..<reader.count(atMost: UptimeTimeline.maximumGaps) {
+            gaps.append(Gap(position: max(gaps.last?.position ?? 0, reader.number(atMost: now)), length: reader.number()))
+        }
+    }
+
+    func pack(into bytes: inout [UInt8]) {
+        bytes.pack(now)
+        bytes.pack(Int64(gaps.count))
+        for gap in gaps {
+            bytes.pack(gap.position)
+            bytes.pack(gap.length)
+        }
+    }
+
+    mutating func advance(by milliseconds: Int64) { now = (now + milliseconds).packable }
+
+    mutating func addGap(_ milliseconds: Int64) {
+        guard milliseconds > 0 else { return }
+        guard gaps.last?.position != now else { return resizeGap(at: now, by: milliseconds) }
+        gaps.removeAll { [now] in $0.position < now - UptimeTimeline.retention }
+        gaps.append(Gap(position: now, length: milliseconds))
+        guard gaps.count > UptimeTimeline.maximumGaps else { return }
+        // The two that are closest for their age become one, which keeps the sum.
+        let closeness = zip(gaps, gaps.dropFirst()).map { (now - $1.position) / ($1.position - $0.position + 1) }
+        let merged = gaps.remove(at: closeness.indices.max { closeness[$0] < closeness[$1] } ?? 0)
+        resizeGap(at: merged.position, by: merged.length)
+    }
+
+    /// Changes the first gap at or after a position.
+    mutating func resizeGap(at position: Int64, by milliseconds: Int64) {
+        guard let index = gaps.firstIndex(where: { $0.position >= position }) else { return }
+        gaps[index].length = (gaps[index].length + milliseconds).packable
+    }
+
+    /// Where the clock stood so many real milliseconds ago; negative before it started.
+    func position(ago: Int64) -> Int64 {
+        var (position, left) = (now, ago)
+        for gap in gaps.reversed() {
+            guard left > position - gap.position else { break }
+            left = max(0, left - (position - gap.position) - gap.length)
+            position = gap.position
+        }
+        return position - left
+    }
+
+    /// The real milliseconds since the clock left a position.
+    func age(of position: Int64) -> Int64 { gaps.reduce(now - position) { $0 + ($1.position > position ? $1.length : 0) } }
+
+    /// The positions that a merged span must not cross, ascending: the last 25 full hours, and each UTC midnight before them.
+    func boundaries(wall: Int64) -> [Int64] {
+        let (hour, day) = (UptimeTimeline.hour, UptimeWindow.day.milliseconds)
+        let hours: [Int64] = (0...24).map { wall % hour + $0 * hour }
+        let days: [Int64] = (1...UptimeWindow.quarter.days).map { wall % day + $0 * day }
+        return (hours + days).reversed().map(position(ago:))
+    }
+}

@@ -1,0 +1,105 @@
+/// The history of one target or node. It changes only when the state does.
+struct UptimeTrack: Equatable, Sendable {
+    /// The `TargetID` or `NodeID`.
+    var id: UInt64
+    /// By this a successor of the same name finds the track.
+    let nameChecksum: UInt64
+    var spans: UptimeSpans
+    /// The state since the end of `spans`.
+    private var state = State.noData
+    private var beganOutage = false
+    private var outage: Outage?
+    /// The latest outages that have ended, as packed blocks, oldest first.
+    private var ended: [UInt8] = []
+
+    /// What the time counts as. The raw values are stored.
+    enum State: Int64, Sendable {
+        case noData = 0
+        case up = 1
+        case down = 2
+        case maintenance = 3
+
+        init(isUp: Bool?, isInMaintenance: Bool) { self = isInMaintenance ? .maintenance : isUp.map { $0 ? .up : .down } ?? .noData }
+    }
+
+    init(id: UInt64, nameChecksum: UInt64, at position: Int64) {
+        self.id = id
+        self.nameChecksum = nameChecksum
+        spans = UptimeSpans(at: position)
+    }
+
+    init(from reader: inout PackedReader, now: Int64) {
+        id = reader.word()
+        nameChecksum = reader.word()
+        spans = UptimeSpans(from: &reader, now: now)
+        state = State(rawValue: reader.number(atMost: State.maintenance.rawValue)) ?? .noData
+        beganOutage = reader.number(atMost: 1) == 1
+        let open = reader.block(atMost: Outage.maximumBytes)
+        outage = open.isEmpty ? nil : Outage(packed: open)
+        ended = Array(reader.block(atMost: Outage.maximumListed * Outage.maximumBytes))
+    }
+
+    func pack(into bytes: inout [UInt8]) {
+        bytes.pack(word: id)
+        bytes.pack(word: nameChecksum)
+        spans.pack(into: &bytes)
+        bytes.pack(state.rawValue)
+        bytes.pack(beganOutage ? 1 : 0)
+        bytes.pack(block: outage?.packed ?? [])
+        bytes.pack(block: ended)
+    }
+
+    /// - Parameter isUp: also ends an outage during maintenance.
+    func isChanged(by newState: State, isUp: Bool?) -> Bool { newState != state || (isUp == true && outage != nil) }
+
+    mutating func enter(_ newState: State, isUp: Bool?, reason: String, at position: Int64, wall: Int64) {
+        let span = currentSpan(at: position)
+        spans.append(span)
+        spans.removeExpired()
+        outage?.downMilliseconds += span.down
+        state = newState
+        beganOutage = newState == .down && outage == nil
+        if beganOutage { outage = Outage(start: wall, reason: reason) }
+        guard isUp == true, var last = outage else { return }
+        // The wall clock may have been set back meanwhile.
+        last.end = WallTime(milliseconds: max(wall, last.start.milliseconds + last.downMilliseconds))
+        outage = nil
+        if let oldest = endedBlocks.dropLast(Outage.maximumListed - 1).last { ended = Array(ended[oldest.endIndex...]) }
+        ended.pack(block: last.packed)
+    }
+
+    mutating func forgetEndedOutages() { ended = [] }
+
+    func totals(since position: Int64, now: Int64) -> UptimeTotals {
+        var sum = currentSpan(at: now)
+        if position > spans.end { sum -= sum.prefix(position - spans.end) } else { sum += spans.totals(since: position) }
+        return sum
+    }
+
+    /// Newest first.
+    func outages(now: Int64) -> [Outage] {
+        var all = endedBlocks.map(Outage.init(packed:))
+        if var outage {
+            outage.downMilliseconds += currentSpan(at: now).down
+            all.append(outage)
+        }
+        return all.suffix(Outage.maximumListed).reversed()
+    }
+
+    private var endedBlocks: [ArraySlice<UInt8>] {
+        var reader = PackedReader(ended)
+        var blocks: [ArraySlice<UInt8>] = []
+        while !reader.isAtEnd { blocks.append(reader.block(atMost: Outage.maximumBytes)) }
+        return blocks
+    }
+
+    private func currentSpan(at position: Int64) -> UptimeTotals {
+        let length = position - spans.end
+        switch state {
+        case .noData: return UptimeTotals(noData: length)
+        case .up: return UptimeTotals(up: length)
+        case .down: return UptimeTotals(down: length, outages: beganOutage ? 1 : 0)
+        case .maintenance: return UptimeTotals(maintenance: length)
+        }
+    }
+}

@@ -1,0 +1,104 @@
+import ClusterHealth
+import RaftCore
+
+/// From one round to the next, each history grows by the true time between them, and only in the state that the view showed.
+///
+/// `TargetHonesty` and `DetectorOracle` compare those states with the world, and `StateMachineSafety` the replicas' histories.
+struct UptimeTruth {
+    /// Whether the monotonic clocks, and the wall clocks, show true time.
+    let hasTrueRates: Bool
+    let hasTrueWalls: Bool
+    /// The milliseconds that a change of leader may lose.
+    let tolerance: Int64
+    /// The latest ones, committed or not.
+    private var proposals: [Proposal] = []
+
+    private struct Proposal {
+        let round: HealthRound
+        let term: Term
+        let milliseconds: Int64
+        /// In the view before the round.
+        let accounts: [String: Account]
+        /// The true time since the round before, and whether the same leader proposed that.
+        let step: (milliseconds: Int64, isSameTerm: Bool)?
+    }
+
+    private struct Account {
+        let totals: UptimeTotals
+        let state: KeyPath<UptimeTotals, Int64>
+    }
+
+    private static let maximumProposals = 16
+
+    init(hasTrueRates: Bool, hasTrueWalls: Bool, tolerance: Int64) {
+        self.hasTrueRates = hasTrueRates
+        self.hasTrueWalls = hasTrueWalls
+        self.tolerance = tolerance
+    }
+
+    /// - Parameter view: with the round before this one applied.
+    mutating func proposed(_ round: HealthRound, in term: Term, _ view: ClusterHealthView, at now: Int64) throws(Violation) {
+        let (accounts, milliseconds) = (accounts(in: view), now / RunPlan.millisecond)
+        let matches = proposals.filter { $0.round.clusterTime == view.clusterTime && $0.round.wallTime == view.wallTime }
+        // Under a frozen wall clock, two rounds may have the same times.
+        let last = matches.count == 1 ? matches.first : nil
+        if view.uptime != nil, round.uptime != nil { throw Violation("uptime", "a round replaces a history that no node has lost") }
+        if let last {
+            for (name, before) in last.accounts.sorted(by: { $0.key < $1.key }) {
+                guard var grown = accounts[name]?.totals else { continue }
+                grown -= before.totals
+                guard let step = last.step, !isRight(grown, from: before, step, hasGap: last.round.unwatched != nil) else { continue }
+                throw Violation("uptime", "the history of \(name) grew by \(grown) in \(step.milliseconds) ms")
+            }
+        }
+        let step = last.map { (milliseconds - $0.milliseconds, $0.term == term) }
+        proposals.append(Proposal(round: round, term: term, milliseconds: milliseconds, accounts: accounts, step: step))
+        if proposals.count > UptimeTruth.maximumProposals { proposals.removeFirst() }
+    }
+
+    private func isRight(_ grown: UptimeTotals, from before: Account, _ step: (milliseconds: Int64, isSameTerm: Bool), hasGap: Bool) -> Bool
+    {
+        let known = before.state == \.noData ? 0 : grown[keyPath: before.state]
+        guard abs(grown.up) + abs(grown.down) + abs(grown.maintenance) == known, (0...1).contains(grown.outages) else { return false }
+        guard hasTrueRates, before.totals.length > 0 else { return true }
+        // As in `UnwatchedTruth`: a new leader may have received the last round late.
+        let tolerance = hasGap ? tolerance + step.milliseconds / 2 : tolerance
+        let rounding = hasTrueWalls ? 1 : 4 + step.milliseconds / 100
+        let isExact = step.isSameTerm || (hasTrueWalls && !hasGap && step.milliseconds < UptimeHistory.longestLeaderChange)
+        let (lost, gained) = (isExact ? 0 : tolerance, hasTrueWalls ? 0 : UptimeHistory.longestLeaderChange)
+        let truth = (step.milliseconds - rounding - lost)...(step.milliseconds + rounding + gained)
+        if hasTrueWalls, !truth.contains(grown.length) { return false }
+        if hasGap { return known <= tolerance || !hasTrueWalls }
+        // Only a wall clock can tell for how long all nodes were down.
+        return before.state == \.noData || truth.contains(known) || (!hasTrueWalls && !step.isSameTerm && known < step.milliseconds)
+    }
+
+    private func accounts(in view: ClusterHealthView) -> [String: Account] {
+        guard let history = view.uptime, let time = view.clusterTime else { return [:] }
+        var accounts: [String: Account] = [:]
+        for (id, row) in view.rows {
+            let state: KeyPath<UptimeTotals, Int64> =
+                switch row.state {
+                case .up, .suspect, .degraded: \.up
+                case .down: \.down
+                case .maintenance: \.maintenance
+                case .unknown: \.noData
+                }
+            let totals = history.nodes.totals(of: id.rawValue, last: .max)
+            // A new member gets its history with the next round.
+            if totals.length > 0 { accounts["node \(id)"] = Account(totals: totals, state: state) }
+        }
+        for (position, shown) in RosterOverview(view.roster, at: time).states.enumerated() {
+            let state: KeyPath<UptimeTotals, Int64> =
+                switch view.roster.isBlind ? .unknown : shown {
+                case .up, .flapping: \.up
+                case .down: \.down
+                case .maintenance: \.maintenance
+                case .unknown: \.noData
+                }
+            let totals = history.targets.totals(of: UInt64(view.roster.rows[position].id.rawValue), last: .max)
+            accounts[view.roster.targets[position].name] = Account(totals: totals, state: state)
+        }
+        return accounts
+    }
+}

@@ -1,0 +1,25 @@
+import ClusterHealth
+import RaftCore
+import Testing
+
+@testable import ClusterSimulator
+
+@Suite struct UptimeTruthTests {
+    @Test(arguments: [900, 1_000, 1_100] as [Int64]) func aHistoryThatIsNotTrueTimeIsFound(booked: Int64) {
+        var checker = UptimeTruth(hasTrueRates: true, hasTrueWalls: true, tolerance: 5_000)
+        var view = ClusterHealthView()
+        let member = Membership.Member(id: NodeID(1), name: "a", role: .voter, address: "", webURL: "")
+        view.apply(Membership(clusterID: ClusterID(high: 1, low: 1), members: [member]))
+        var found: String?
+        for second in Int64(0)..<5 {
+            var round = HealthRound(
+                clusterTime: ClusterTime(milliseconds: UInt64(second * booked)), wallTime: WallTime(milliseconds: second * booked),
+                ruleVersion: 0, settings: VerdictSettings())
+            round.uptime = second == 0 ? UptimeHistory() : nil
+            round.decisions[member.id] = HealthRound.Decision(state: .up)
+            do { try checker.proposed(round, in: Term(1), view, at: second * 1_000 * RunPlan.millisecond) } catch { found = error.checker }
+            _ = view.apply(round)
+        }
+        #expect(found == (booked == 1_000 ? nil : "uptime"))
+    }
+}
