@@ -165,8 +165,9 @@ extension NodeConfiguration.Watch {
     static func read(_ reader: inout SettingsReader) -> NodeConfiguration.Watch? {
         let files = readFiles(&reader)
         let timeout = reader.value(of: OptionTable.watchTimeout)
+        let exportsLatency = reader.value(of: OptionTable.watchLatencyMetrics)?.value ?? true
         guard let interval = reader.value(of: OptionTable.watchInterval) else { return nil }
-        return NodeConfiguration.Watch(files: files, interval: interval.value, timeout: timeout?.value)
+        return NodeConfiguration.Watch(files: files, interval: interval.value, timeout: timeout?.value, exportsLatency: exportsLatency)
     }
 
     static func readFiles(_ reader: inout SettingsReader) -> [String] {

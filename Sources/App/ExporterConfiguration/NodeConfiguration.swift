@@ -118,6 +118,8 @@ public struct NodeConfiguration: Equatable, Sendable {
         public let interval: Duration
         /// How long a built-in probe waits for a response; nil for the default.
         public var timeout: Duration?
+        /// Whether `/metrics` has a series for each target's latency.
+        public var exportsLatency = true
     }
 
     /// Logging.

@@ -11,7 +11,8 @@ public enum OptionTable {
         clusterTLSAuthority.description, clusterAllowPlaintext.description, storagePath.description,
         raftHeartbeatInterval.description, raftElectionTimeout.description, raftSnapshotEntries.description, healthInterval.description,
         healthDownAfter.description, healthUpAfter.description, healthResourceMetrics.description, watchFile.description,
-        watchInterval.description, watchTimeout.description, prometheus.description, prometheusJob.description,
+        watchInterval.description, watchTimeout.description, watchLatencyMetrics.description, prometheus.description,
+        prometheusJob.description,
         prometheusConfigFile.description, prometheusInterval.description, probeConfigFile.description,
         logLevel.description, logFormat.description,
         debugRecord.description, configFile.description,
@@ -119,6 +120,9 @@ public enum OptionTable {
     static let watchInterval = ConfigurationOption(
         "watch.interval", "DURATION", default: "5s", help: "Time between two probes of a target.",
         parse: ValueParsers.duration(.milliseconds(200), .seconds(3_600)))
+    static let watchLatencyMetrics = ConfigurationOption(
+        "watch.latency-metrics", "", .boolean, default: "true", help: "Exports this node's latest latency for each target.",
+        parse: ValueParsers.boolean)
     static let watchTimeout = ConfigurationOption(
         "watch.timeout", "DURATION", derived: "5s, or half the interval if that is longer",
         help: "How long a built-in probe waits for a response.",

@@ -64,7 +64,7 @@ extension Documents {
         }
     }
 
-    private func document(at position: Int, _ overview: RosterOverview, _ view: ClusterHealthView, _ resumed: WallTime?) -> TargetDocument {
+    func document(at position: Int, _ overview: RosterOverview, _ view: ClusterHealthView, _ resumed: WallTime?) -> TargetDocument {
         let (row, target, state) = (view.roster.rows[position], view.roster.targets[position], overview.states[position])
         let isUp = view.roster.isBlind || row.hasNoData ? nil : row.isUp
         let maintenance = view.clusterTime.flatMap { view.roster.maintenance(of: row.id, at: $0) }

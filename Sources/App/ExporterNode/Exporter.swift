@@ -279,6 +279,7 @@ public enum Exporter {
         let routes = WebRoutes(
             driver: driver, facts: facts, renderer: ScrapeRenderer(), documents: documents, telemetry: telemetry,
             telemetryPath: configuration.web.telemetryPath, proofBudget: configuration.raft.electionTimeout,
+            exportsLatency: configuration.watch.exportsLatency,
             polledSources: configuration.prometheus.servers)
         var limits = WebLimits()
         limits.requests = configuration.web.maximumRequests

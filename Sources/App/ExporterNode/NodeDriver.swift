@@ -25,7 +25,9 @@ actor NodeDriver {
     private let recorder: FlightRecorder?
     let logger: Logger
     private(set) var transport: ClusterTransport?
-    private var watcher: TargetWatcher?
+    private(set) var watcher: TargetWatcher?
+    /// By their sequence numbers.
+    var polls: [UInt64: MeasurementPoll] = [:]
     private var timer: Scheduled<Void>?
     private let snapshotQueue = DispatchQueue(label: "snapshot")
     private var askers = Askers()
@@ -110,7 +112,7 @@ actor NodeDriver {
     // MARK: On the event loop
 
     /// Takes the transport's events, in order, on its event loop.
-    nonisolated func handle(_ event: NetworkEvent) { assumeIsolated { $0.perform(.network(event)) } }
+    nonisolated func handle(_ event: NetworkEvent) { assumeIsolated { $0.route(event) } }
 
     /// Takes a report of the prober, on the event loop.
     nonisolated func received(_ report: TargetReport) { assumeIsolated { $0.perform(.targetsObserved(report)) } }

@@ -20,6 +20,7 @@ struct WebRoutes: Sendable {
     let telemetryPath: String
     /// How long a scrape waits for a proof when its own timeout allows more.
     let proofBudget: Duration
+    var exportsLatency = true
     /// The values of `--watch.prometheus`.
     var polledSources: [String] = []
 
@@ -36,7 +37,7 @@ struct WebRoutes: Sendable {
             Route(.get, "/api/v1/targets", handler: targets),
             Route(.get, "/runbooks") { _ in .html(Array(RunbookPage.html.utf8)) },
             Route(.get, "/", handler: page),
-        ]
+        ] + historyRoutes
     }
 
     // MARK: Scrapes
@@ -49,6 +50,7 @@ struct WebRoutes: Sendable {
         var node = try await facts.facts(snapshot, servesView: view != nil)
         node.targetSources = await driver.sources(polled: polledSources).map(\.facts)
         node.targetListRefused = await driver.errors(of: facts.ownList).map { !$0.isEmpty }
+        if exportsLatency { node.targetLatencies = facts.watcher.latencies(of: snapshot.view.roster) }
         return try await scrape(node: node, view: view, request)
     }
 
@@ -205,7 +207,7 @@ struct WebRoutes: Sendable {
         return response
     }
 
-    private func json(_ document: some Encodable, status: Int = 200) throws -> WebResponse {
+    func json(_ document: some Encodable, status: Int = 200) throws -> WebResponse {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
         return WebResponse.json(Array(try encoder.encode(document)), status: status)

@@ -57,6 +57,8 @@ public struct NodeFacts: Sendable {
     public var proberHealth = ProberHealthFacts()
     /// This node's probes of targets; nil while it probes none.
     public var targetProbes: TargetProbeFacts?
+    /// No target twice.
+    public var targetLatencies: [TargetLatency] = []
 
     /// Facts of a node of which nothing is known but its consensus.
     public init(

@@ -54,10 +54,11 @@ extension Catalog {
     /// The measuring of this machine.
     static let host: [Metric<NodeFacts>] = [
         .gauge(
-            "quorum_probe_success", help: "Whether the last measurement of this machine succeeded",
+            "quorum_probe_success", help: "Whether the last run of a local collector succeeded; describes this machine, not a target",
             .by("probe") { $0.probes.unique(by: \.name).map { ([$0.name], $0.success) } }),
         .gauge(
-            "quorum_probe_duration_seconds", help: "How long the last measurement of this machine took, or how long it has been hanging",
+            "quorum_probe_duration_seconds",
+            help: "How long the last run of a local collector took, or has been hanging; describes this machine, not a target",
             .by("probe") { $0.probes.unique(by: \.name).map { ([$0.name], $0.duration) } }),
         .gauge(
             "quorum_observer_patience_ratio",
@@ -84,6 +85,9 @@ extension Catalog {
         .gauge(
             "quorum_target_list_refused", help: "Whether this node's own target list is refused because of an error",
             .value { $0.targetListRefused }),
+        .gauge(
+            "quorum_target_latency_seconds", help: "Duration of this node's latest probe of the target; absent when it failed or is stale",
+            Series(labels: ["member"]) { $0.targetLatencies.map(\.sample) }),
         .counter(
             "quorum_target_probes_total", help: "Probes of targets by this node, by result",
             .sums(by: "result") { $0.targetProbes?.results ?? [] }),

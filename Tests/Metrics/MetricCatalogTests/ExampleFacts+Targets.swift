@@ -24,6 +24,7 @@ extension ExampleFacts {
         facts.targetSources = [SourceFacts(name: "http://prometheus:9090", isStale: true, listed: 3, missing: 1, skipped: 0)]
         facts.targetListDiffers = true
         facts.targetListRefused = true
+        facts.targetLatencies = [TargetLatency(target: "db1:5432", duration: .nanoseconds(1_234_567))]
         facts.proberHealth = ProberHealthFacts(isModuleFileRefused: true, modulesDiffer: false, isResolverFailing: true, overloaded: 3)
         var durations = Histogram()
         for nanoseconds: UInt64 in [400_000, 2_100_000, 1_250_000_000] { durations.observe(nanoseconds: nanoseconds) }

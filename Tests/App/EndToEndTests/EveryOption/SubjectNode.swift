@@ -34,7 +34,7 @@ struct SubjectNode {
         "watch.prometheus-config-file": "test_prometheus_source.py", "watch.prometheus-interval": "test_prometheus_source.py",
         "cluster.initial-members": "the founders have it", "cluster.tls-certificate": "MembersWithCertificates",
         "cluster.tls-key": "MembersWithCertificates", "cluster.tls-authority": "MembersWithCertificates",
-        "web.config.file": "SecuredWeb",
+        "web.config.file": "SecuredWeb", "watch.latency-metrics": "test_uptime.py",
         "probe.config-file": "test_module_files.py", "watch.timeout": "test_module_files.py",
     ]
 

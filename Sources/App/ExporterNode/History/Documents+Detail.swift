@@ -1,0 +1,42 @@
+import ClusterHealth
+import RaftCore
+import StatusDocuments
+import WireFormat
+
+extension Documents {
+    /// - Parameter measurements: of the voters that have responded; nil when none was asked.
+    func detail(ofTargetAt position: Int, _ view: ClusterHealthView, _ measurements: NodeMap<TargetMeasurement>?) -> TargetDetailDocument {
+        let overview = RosterOverview(view.roster, at: view.clusterTime ?? ClusterTime(milliseconds: 0))
+        var detail = TargetDetailDocument(kind: "target", target: document(at: position, overview, view, view.targetsResumedAt))
+        detail.module = detail.target.module
+        detail.history = history(of: UInt64(view.roster.rows[position].id.rawValue), in: view.uptime?.targets, wall: view.wallTime)
+        guard let measurements else { return detail }
+        detail.probers = view.rows.filter { $1.role == .voter }.map { prober($1.name, measurements[$0]) }.sorted { $0.name < $1.name }
+        detail.certificateExpires = detail.probers.compactMap(\.certificateExpires).min()
+        return detail
+    }
+
+    func detail(ofNode id: NodeID, _ row: MemberRow, _ view: ClusterHealthView) -> TargetDetailDocument {
+        let node = TargetDocument(
+            name: row.name, address: row.address, state: row.state.label, isUp: row.isUp,
+            since: row.isUp == nil ? nil : timestamp(view.shownSince(row)), reason: row.downReason?.label, isFlapping: row.flapping,
+            transitions: zip(MemberState.allCases, row.transitionsTo).map { TransitionCountDocument(to: $0.label, count: $1) },
+            maintenance: row.maintenance.flatMap { document($0, view) })
+        var detail = TargetDetailDocument(kind: "node", target: node)
+        detail.history = history(of: id.rawValue, in: view.uptime?.nodes, wall: view.wallTime)
+        return detail
+    }
+
+    private func prober(_ name: String, _ measurement: TargetMeasurement?) -> ProberDocument {
+        guard let measurement else { return ProberDocument(name: name, result: "no_response") }
+        func seconds(_ microseconds: UInt64) -> Double { Double(microseconds) / 1e6 }
+        var document = ProberDocument(name: name, result: measurement.isSuccess.map { $0 ? "success" : "failure" } ?? "no_result")
+        document.reason = measurement.reason.isEmpty ? nil : measurement.reason
+        document.detail = measurement.detail.isEmpty ? nil : measurement.detail
+        document.ageSeconds = measurement.ageMicroseconds.map(seconds)
+        document.latencySeconds = measurement.latencyMicroseconds.map(seconds)
+        document.phases = measurement.phases.map { PhaseDocument(name: $0.name, seconds: seconds($0.microseconds)) }
+        document.certificateExpires = measurement.certificateExpiry.map(timestamp)
+        return document
+    }
+}

@@ -1,0 +1,37 @@
+import ClusterHealth
+import StatusDocuments
+
+extension Documents {
+    func grid(_ view: ClusterHealthView, _ question: TargetsQuestion) -> TargetGridDocument {
+        var document = TargetGridDocument()
+        guard let time = view.clusterTime else { return document }
+        let (targets, overview) = (view.roster.targets, RosterOverview(view.roster, at: time))
+        let positions = overview.positions(matching: question.filter).sorted { targets[$0].name < targets[$1].name }
+        let groups = Dictionary(grouping: positions) { question.group.map(targets[$0].value(ofLabel:)) ?? "" }
+        document.revision = view.roster.revision
+        document.total = positions.count
+        document.labels = Set(targets.lazy.flatMap(\.labels).map(\.name)).sorted()
+        document.groups = groups.sorted { !$0.key.isEmpty && ($1.key.isEmpty || $0.key < $1.key) }.map { value, members in
+            TargetGridDocument.Group(
+                value: value, names: members.map { targets[$0].name }, states: String(members.map { overview.states[$0].letter }))
+        }
+        return document
+    }
+}
+
+extension Target {
+    /// Empty when it lacks the label, as in Prometheus.
+    func value(ofLabel name: String) -> String { labels.first { $0.name == name }?.value ?? "" }
+}
+
+extension TargetState {
+    fileprivate var letter: Character {
+        switch self {
+        case .up: "u"
+        case .down: "d"
+        case .flapping: "f"
+        case .maintenance: "m"
+        case .unknown: "n"
+        }
+    }
+}

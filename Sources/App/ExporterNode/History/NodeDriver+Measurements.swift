@@ -1,0 +1,60 @@
+import ClusterHealth
+import ClusterTransport
+import NIOCore
+import NodeReplica
+import RaftCore
+import WireFormat
+
+// Measurements decide nothing, so they pass neither through `Node` nor into a recording.
+
+/// A request that waits for other probers' measurements.
+struct MeasurementPoll {
+    var awaited: [NodeID]
+    var received: NodeMap<TargetMeasurement>
+    let deadline: Scheduled<Void>
+    let continuation: CheckedContinuation<NodeMap<TargetMeasurement>, Never>
+
+    /// Further requests get only this node's measurement, so that web clients cannot fill the queues between nodes.
+    static let maximumInFlight = 64
+}
+
+extension NodeDriver {
+    /// The latest probe of a target by this node, and by each other voter that responds in time.
+    func measurements(of target: TargetID, within timeout: Duration) async -> NodeMap<TargetMeasurement> {
+        let snapshot = snapshot
+        var own = NodeMap<TargetMeasurement>()
+        own[snapshot.status.id] = watcher?.measurement(of: target)
+        let peers = (snapshot.status.membership?.voters ?? []).filter { snapshot.peers[$0]?.isUp == true }
+        guard !peers.isEmpty, polls.count < MeasurementPoll.maximumInFlight else { return own }
+        // Random, so that a late reply to this node's former process matches nothing.
+        let sequence = UInt64.random(in: 0 ... .max)
+        return await withCheckedContinuation { continuation in
+            let deadline = eventLoop.assumeIsolated().scheduleTask(in: .nanoseconds(timeout.wholeNanoseconds)) {
+                self.assumeIsolated { $0.finishPoll(sequence) }
+            }
+            polls[sequence] = MeasurementPoll(awaited: peers, received: own, deadline: deadline, continuation: continuation)
+            for peer in peers { transport?.send(.measurementRequest(sequence: sequence, target), to: peer) }
+        }
+    }
+
+    /// Handles a member's frame about measurements, and gives every other event to the node.
+    func route(_ event: NetworkEvent) {
+        if case .frame(.measurementRequest(let sequence, let target), let connection) = event {
+            guard let member = node.member(on: connection), let measurement = watcher?.measurement(of: target) else { return }
+            transport?.send(.measurementReply(sequence: sequence, measurement), to: member)
+        } else if case .frame(.measurementReply(let sequence, let measurement), let connection) = event {
+            guard let member = node.member(on: connection), let index = polls[sequence]?.awaited.firstIndex(of: member) else { return }
+            polls[sequence]?.awaited.remove(at: index)
+            polls[sequence]?.received[member] = measurement
+            if polls[sequence]?.awaited.isEmpty == true { finishPoll(sequence) }
+        } else {
+            perform(.network(event))
+        }
+    }
+
+    private func finishPoll(_ sequence: UInt64) {
+        guard let poll = polls.removeValue(forKey: sequence) else { return }
+        poll.deadline.cancel()
+        poll.continuation.resume(returning: poll.received)
+    }
+}

@@ -1,0 +1,45 @@
+import ClusterHealth
+import MetricCatalog
+import ProbeRuntime
+import RaftCore
+import TargetProbes
+import WireFormat
+
+extension TargetWatcher {
+    /// This node's latest probe of a target.
+    func measurement(of target: TargetID) -> TargetMeasurement {
+        guard let measurements, let result = measurements.result(of: target) else { return TargetMeasurement(detail: "not probed yet") }
+        return TargetMeasurement(result, isFresh: measurements.timing(of: target)?.isFresh(result) ?? false)
+    }
+
+    /// Of the targets whose latest probe has succeeded and is fresh.
+    func latencies(of roster: Roster) -> [TargetLatency] {
+        guard let measurements else { return [] }
+        return roster.rows.indices.compactMap { position in
+            let id = roster.rows[position].id
+            guard let result = measurements.result(of: id), result.isSuccess, measurements.timing(of: id)?.isFresh(result) == true else {
+                return nil
+            }
+            return TargetLatency(target: roster.targets[position].name, duration: result.duration)
+        }
+    }
+}
+
+extension TargetTiming {
+    /// A result is stale once the next probe is overdue by an interval.
+    func isFresh(_ result: ProbeResult) -> Bool { result.age <= interval * 2 + timeout }
+}
+
+extension TargetMeasurement {
+    fileprivate init(_ result: ProbeResult, isFresh: Bool) {
+        func microseconds(_ duration: Duration) -> UInt64 { UInt64(clamping: duration.wholeNanoseconds / 1_000) }
+        self.init(detail: isFresh || result.obstacle != nil ? result.detail : "the latest probe is stale")
+        ageMicroseconds = microseconds(result.age)
+        guard isFresh, result.obstacle == nil else { return }
+        isSuccess = result.isSuccess
+        reason = result.problem?.label ?? ""
+        latencyMicroseconds = microseconds(result.duration)
+        phases = result.phases.map { Phase(name: $0.name, microseconds: microseconds($0.duration)) }
+        certificateExpiry = result.certificateExpiry.map { WallTime(milliseconds: $0 * 1_000) }
+    }
+}

@@ -1,0 +1,78 @@
+import ClusterHealth
+import MetricsServer
+import NodeReplica
+import RaftCore
+import StatusDocuments
+
+extension WebRoutes {
+    /// How long a request waits for the other probers.
+    private static let measurementTimeout = Duration.seconds(1)
+
+    /// Every node serves them from its own copy of the view.
+    var historyRoutes: [Route] {
+        [
+            Route(.get, "/api/v1/target", handler: detail), Route(.get, "/api/v1/uptime", handler: filtered(uptime)),
+            Route(.get, "/api/v1/grid", handler: filtered(grid)),
+        ]
+    }
+
+    private func detail(_ request: WebRequest) async throws -> WebResponse {
+        guard let name = request.queryValue("name") else { return try badRequest("name is missing") }
+        let snapshot = driver.snapshot
+        let (view, freshness) = (snapshot.view, freshness(of: snapshot))
+        var document: TargetDetailDocument
+        if let position = view.roster.targets.firstIndex(where: { $0.name == name }) {
+            let (id, asksProbers) = (view.roster.rows[position].id, request.queryValue("probers") != "false")
+            let measurements = asksProbers ? await driver.measurements(of: id, within: WebRoutes.measurementTimeout) : nil
+            document = documents.detail(ofTargetAt: position, view, measurements)
+        } else if let (id, row) = view.rows.first(where: { $1.name == name }) {
+            document = documents.detail(ofNode: id, row, view)
+        } else {
+            return try json(ErrorDocument(error: "not_found", message: "no target or node is called \"\(name)\""), status: 404)
+        }
+        (document.ageSeconds, document.isStale, document.isBlind) = freshness
+        return try json(document)
+    }
+
+    private func uptime(_ request: WebRequest, _ question: TargetsQuestion) throws -> WebResponse {
+        let text = request.queryValue("for") ?? UptimeWindow.month.rawValue
+        guard let window = UptimeWindow(rawValue: text) else {
+            return try badRequest("for is \"\(text)\"; allowed are \(Words.list(UptimeWindow.allCases.map(\.rawValue)))")
+        }
+        let snapshot = driver.snapshot
+        guard var document = documents.uptime(snapshot.view, question, window: window) else {
+            let message = "there is no uptime history yet: it starts once all members run a version that supports it"
+            return try json(ErrorDocument(error: "no_history", message: message), status: 503)
+        }
+        (document.ageSeconds, document.isStale, document.isBlind) = freshness(of: snapshot)
+        return try json(document)
+    }
+
+    private func grid(_ request: WebRequest, _ question: TargetsQuestion) throws -> WebResponse {
+        let snapshot = driver.snapshot
+        var document = documents.grid(snapshot.view, question)
+        (document.ageSeconds, document.isStale, document.isBlind) = freshness(of: snapshot)
+        return try json(document)
+    }
+
+    private func filtered(
+        _ respond: @escaping @Sendable (WebRequest, TargetsQuestion) throws -> WebResponse
+    ) -> @Sendable (WebRequest) throws -> WebResponse {
+        { request in
+            do {
+                return try respond(request, TargetsQuestion(request.query))
+            } catch let error as TargetsQuestion.Mistake {
+                return try badRequest(error.text)
+            }
+        }
+    }
+
+    private func freshness(of snapshot: ReplicaSnapshot) -> (ageSeconds: Double?, isStale: Bool, isBlind: Bool) {
+        let age = documents.age(of: snapshot, at: SystemClock.moment())
+        return (age.map { $0 / .seconds(1) }, age.map { $0 > documents.staleAfter } ?? true, snapshot.view.roster.isBlind)
+    }
+
+    private func badRequest(_ message: String) throws -> WebResponse {
+        try json(ErrorDocument(error: "bad_request", message: message), status: 400)
+    }
+}

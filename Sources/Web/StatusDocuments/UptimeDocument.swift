@@ -1,0 +1,69 @@
+/// What `GET /api/v1/uptime` returns.
+public struct UptimeDocument: Codable, Equatable, Sendable {
+    /// These three are as in `TargetsDocument`.
+    public var ageSeconds: Double?
+    public var isStale = false
+    public var isBlind = false
+    /// Such as `30d`.
+    public var window: String
+    /// How many targets match. The lists may be shorter.
+    public var total: Int
+    /// Of all of those together.
+    public var uptime: UptimeTotalsDocument
+    /// Worst first, as are the groups and the nodes. Empty when groups are asked for.
+    public var targets: [Row] = []
+    /// The label whose values name the groups.
+    public var group: String?
+    public var groups: [Row]?
+    public var nodes: [Row] = []
+
+    /// A target, a node or a group.
+    public struct Row: Codable, Equatable, Sendable {
+        /// Empty for the group of targets without the label.
+        public var name: String
+        /// How many a group has.
+        public var targets: Int?
+        public var uptime: UptimeTotalsDocument
+
+        public init(name: String, targets: Int? = nil, uptime: UptimeTotalsDocument) {
+            self.name = name
+            self.targets = targets
+            self.uptime = uptime
+        }
+    }
+
+    enum CodingKeys: String, CodingKey {
+        case window, total, uptime, targets, group, groups, nodes
+        case ageSeconds = "age_seconds"
+        case isStale = "stale"
+        case isBlind = "blind"
+    }
+
+    public init(window: String, total: Int, uptime: UptimeTotalsDocument) {
+        self.window = window
+        self.total = total
+        self.uptime = uptime
+    }
+}
+
+/// How a period divides. The time before a target was added is in none of the parts.
+public struct UptimeTotalsDocument: Codable, Equatable, Sendable {
+    /// The share of up in up and down; absent when there was neither.
+    public var ratio: Double?
+    public var upSeconds = 0.0
+    public var downSeconds = 0.0
+    public var maintenanceSeconds = 0.0
+    public var noDataSeconds = 0.0
+    /// How many began in the period.
+    public var outages = 0
+
+    enum CodingKeys: String, CodingKey {
+        case ratio, outages
+        case upSeconds = "up_seconds"
+        case downSeconds = "down_seconds"
+        case maintenanceSeconds = "maintenance_seconds"
+        case noDataSeconds = "no_data_seconds"
+    }
+
+    public init() {}
+}
