@@ -171,19 +171,21 @@ extension CertificatesCommand {
             discussion: "Exits with 1 when one of them is not valid now.")
 
         @Argument(help: "PEM files.") var files: [String]
+        @OptionGroup var output: OutputOptions
 
         public init() {}
 
         public func run() throws {
             let now = SystemCalls.wallMilliseconds() / 1_000
-            var isValid = true
+            var documents: [CertificateDocument] = []
             for file in files {
                 for certificate in try certificates(in: file) {
-                    for line in CertificateText.lines(certificate, of: file, now: now) { print(line) }
-                    isValid = isValid && certificate.notBeforeSeconds <= now && now <= certificate.notAfterSeconds
+                    for line in CertificateText.lines(certificate, of: file, now: now) where !output.isJSON { print(line) }
+                    documents.append(CertificateDocument(certificate, of: file, now: now))
                 }
             }
-            if !isValid { throw ExitCode.failure }
+            try output.write(documents, or: [])
+            if !documents.allSatisfy(\.valid) { throw ExitCode.failure }
         }
 
         private func certificates(in file: String) throws -> [CertificateDescription] {
@@ -197,6 +199,26 @@ extension CertificatesCommand {
             let what = text.contains("PRIVATE KEY-----") ? "it holds a private key, and no certificate" : "there is no certificate in it"
             throw CommandFailure(description: "\(file): \(what)")
         }
+    }
+}
+
+/// A certificate for `--json`.
+private struct CertificateDocument: Encodable {
+    let file: String
+    let name: String
+    let names: [String]
+    let issuer: String
+    let ca: Bool
+    let starts: Timestamp
+    let expires: Timestamp
+    let valid: Bool
+
+    init(_ certificate: CertificateDescription, of file: String, now: Int64) {
+        self.file = file
+        (name, names, issuer, ca) = (certificate.name, certificate.names, certificate.issuer, certificate.isAuthority)
+        starts = Timestamp(milliseconds: certificate.notBeforeSeconds * 1_000)
+        expires = Timestamp(milliseconds: certificate.notAfterSeconds * 1_000)
+        valid = certificate.notBeforeSeconds <= now && now <= certificate.notAfterSeconds
     }
 }
 

@@ -1,4 +1,5 @@
 public import ArgumentParser
+import ClusterHealth
 import DocumentFiles
 import ExporterConfiguration
 import StatusDocuments
@@ -85,18 +86,20 @@ extension MaintenanceCommand {
             abstract: "Lists the members and targets in maintenance as a node has them.")
 
         @OptionGroup var options: NodeOptions
+        @OptionGroup var output: OutputOptions
 
         public init() {}
 
         public func run() throws {
             let node = try options.node()
-            let paths = ["/api/v1/status", "/api/v1/targets?state=maintenance&limit=1000"]
+            let paths = ["/api/v1/status", "/api/v1/targets?state=maintenance&limit=\(output.isJSON ? TargetList.maximumTargets : 1_000)"]
             let outcomes = HTTPFetch.all(paths.map { node.request($0) }, within: StatusCommand.budgetSeconds)
             guard let status = DocumentReader.document(StatusDocument.self, outcomes[0]) else {
                 throw StatusUnavailable(node: node, outcome: outcomes[0])
             }
             let servers = DocumentReader.document(TargetsDocument.self, outcomes[1])
-            for line in MaintenanceCommand.lines(status, servers?.targets ?? []) { print(line) }
+            let targets = servers?.targets ?? []
+            try output.write(MaintenanceCommand.items(status, targets), or: MaintenanceCommand.lines(status, targets))
         }
     }
 
@@ -108,11 +111,19 @@ extension MaintenanceCommand {
         return duration.components.seconds
     }
 
-    static func lines(_ status: StatusDocument, _ servers: [TargetDocument] = []) -> [String] {
+    private struct Item: Encodable {
+        let name: String
+        let until: Timestamp
+        let reason: String
+    }
+
+    private static func items(_ status: StatusDocument, _ servers: [TargetDocument]) -> [Item] {
         let all = status.members.map { ($0.member, $0.maintenance) } + servers.map { ($0.name, $0.maintenance) }
-        let rows = all.compactMap { name, maintenance in
-            maintenance.map { [name, $0.until.description, $0.reason].map(\.printable) }
-        }
+        return all.compactMap { name, maintenance in maintenance.map { Item(name: name, until: $0.until, reason: $0.reason) } }
+    }
+
+    static func lines(_ status: StatusDocument, _ servers: [TargetDocument] = []) -> [String] {
+        let rows = items(status, servers).map { [$0.name, $0.until.description, $0.reason].map(\.printable) }
         return rows.isEmpty ? ["nothing is in maintenance"] : TextColumns.lines([["NAME", "UNTIL", "REASON"]] + rows)
     }
 }

@@ -24,6 +24,8 @@ extension MembersCommand {
         @Option(help: ArgumentHelp("Where a node's pages are, over plain HTTP; instead of its socket.", valueName: "url"))
         var url: String?
 
+        @OptionGroup var output: OutputOptions
+
         public init() {}
 
         public func run() throws {
@@ -32,7 +34,8 @@ extension MembersCommand {
             guard !text.status.members.isEmpty else {
                 throw CommandFailure(description: "\(node.name): \(text.status.node.member.printable) belongs to no cluster yet")
             }
-            for line in text.list { print(line) }
+            if output.isJSON, text.view == nil { throw CommandFailure(description: "\(node.name): the node did not send its view") }
+            try output.write(text.view, or: text.list)
         }
     }
 

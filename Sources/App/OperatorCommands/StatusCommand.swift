@@ -19,6 +19,7 @@ public struct StatusCommand: ParsableCommand {
     public var url: String?
 
     @OptionGroup var options: NodeOptions
+    @OptionGroup var output: OutputOptions
 
     /// Within this the answer must be there.
     static let budgetSeconds = 5.0
@@ -28,7 +29,7 @@ public struct StatusCommand: ParsableCommand {
     public func run() throws {
         let node = try asked()
         let text = try ClusterText.asked(of: node)
-        for line in text.summary { print(line) }
+        try output.write(text.status, or: text.summary)
         if text.status.leader == nil { throw ExitCode.failure }
     }
 

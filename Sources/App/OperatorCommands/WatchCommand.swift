@@ -10,7 +10,7 @@ public struct WatchCommand: ParsableCommand {
     public static let configuration = CommandConfiguration(
         commandName: "watch", abstract: "Lists the targets that the members probe, and changes the list.",
         discussion: "A target needs nothing installed: the members probe it and agree on its state. Run this on any node.",
-        subcommands: [List.self, Apply.self, DropSource.self], defaultSubcommand: List.self)
+        subcommands: [List.self, Show.self, Uptime.self, Apply.self, DropSource.self], defaultSubcommand: List.self)
 
     public init() {}
 }
@@ -29,21 +29,18 @@ extension WatchCommand {
         @Option(help: ArgumentHelp("Counts the targets for each value of a label, such as rack.", valueName: "label"))
         var group: String?
         @Option(help: ArgumentHelp("The most to list.", valueName: "number")) var limit = 100
-        @OptionGroup var options: NodeOptions
-        @Option(help: ArgumentHelp("Where a node's pages are, over plain HTTP; instead of its socket.", valueName: "url"))
-        var url: String?
+        @OptionGroup var source: DocumentSource
+        @OptionGroup var output: OutputOptions
 
         public init() {}
 
         public func validate() throws { _ = try label.map(WatchCommand.label) }
 
         public func run() throws {
-            let node = try url.map { try AskedNode.at(url: $0) } ?? options.node()
-            let outcome = HTTPFetch.all([node.request(try path)], within: StatusCommand.budgetSeconds)[0]
-            let found = try Administration.document(TargetsDocument.self, outcome, of: node)
+            let found = try source.get(TargetsDocument.self, path)
             let text = TargetsText(
                 colour: .standard(ProcessInfo.processInfo.environment), nowMilliseconds: SystemCalls.wallMilliseconds())
-            for line in text.list(found) { print(line) }
+            try output.write(found, or: text.list(found))
         }
 
         var path: String {

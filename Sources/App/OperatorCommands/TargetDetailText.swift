@@ -1,0 +1,63 @@
+import StatusDocuments
+
+/// One target as `watch show` prints it.
+struct TargetDetailText {
+    let detail: TargetDetailDocument
+    let colour: TextColour
+    /// Since 1970, for how long the state has lasted.
+    let nowMilliseconds: Int64
+
+    var lines: [String] { Array([[headline], facts, probers, windows, outages].filter { !$0.isEmpty }.joined(separator: [""])) }
+
+    private var headline: String {
+        let target = detail.target
+        let isInMaintenance = target.state == "maintenance"
+        var text = "\(target.name) \(detail.isStale ? "was last" : "is") \(isInMaintenance ? "in maintenance" : target.state)"
+        if isInMaintenance, target.isUp == false { text += " and down" }
+        if target.isFlapping { text += " (flapping)" }
+        if let reason = target.reason { text += ": \(reason)" }
+        if detail.isStale { text += ". The node has no current view." }
+        let levels = ["up": "ok", "down": "critical", "maintenance": "notice"]
+        return colour.bold(colour.text(text.printable, level: detail.isStale ? "warning" : levels[target.state] ?? "warning"))
+    }
+
+    private var facts: [String] {
+        let target = detail.target
+        let since = target.since.map { "\($0) (\(Words.span(seconds: Double(nowMilliseconds - $0.milliseconds) / 1_000)))" }
+        let certificate = detail.certificateExpires.map { "\($0.milliseconds < nowMilliseconds ? "expired" : "expires") \($0)" }
+        let facts: [(String, String?)] = [
+            ("Since", since), ("Address", target.address), ("Module", detail.module), ("Labels", target.labels.text),
+            ("Certificate", certificate), ("Maintenance", target.maintenance.map { "until \($0.until): \($0.reason)" }),
+        ]
+        return TextColumns.lines(facts.map { [$0, $1?.printable ?? ""] }.filter { !$0[1].isEmpty })
+    }
+
+    private var probers: [String] {
+        let rows: [[String]] = detail.probers.map { prober in
+            let phases = prober.phases.map { "\($0.name) \(milliseconds($0.seconds))" }.joined(separator: ", ")
+            return [
+                prober.name, prober.result.replacing("_", with: " "), prober.latencySeconds.map(milliseconds) ?? "-",
+                UptimeText.span(prober.ageSeconds ?? 0), phases.isEmpty ? "-" : phases, prober.detail ?? prober.reason ?? "",
+            ]
+        }
+        return table(["PROBER", "RESULT", "LATENCY", "AGE", "PHASES", "DETAIL"], rows)
+    }
+
+    private var windows: [String] {
+        guard let history = detail.history else { return ["The uptime history starts once all members support it."] }
+        return UptimeText.table("LAST", history.windows.map { UptimeDocument.Row(name: $0.window, uptime: $0.uptime) })
+    }
+
+    private var outages: [String] {
+        let rows: [[String]] = (detail.history?.outages ?? []).map {
+            [$0.start.description, $0.end?.description ?? "ongoing", UptimeText.span($0.downSeconds), $0.reason]
+        }
+        return table(["OUTAGE", "END", "DOWN", "REASON"], rows)
+    }
+
+    private func table(_ head: [String], _ rows: [[String]]) -> [String] {
+        rows.isEmpty ? [] : TextColumns.lines([head] + rows.map { $0.map(\.printable) })
+    }
+
+    private func milliseconds(_ seconds: Double) -> String { "\((seconds * 10_000).rounded() / 10) ms" }
+}
