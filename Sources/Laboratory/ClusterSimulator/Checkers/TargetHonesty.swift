@@ -7,6 +7,8 @@ struct TargetHonesty {
     private var places: [Int: [TargetID: Record]] = [:]
     /// The places that have reached no server at all, neither an answer nor a refusal.
     private var deaf: Set<Int> = []
+    /// By machine: when it has waited long enough for its first results, and may vote without the missing ones.
+    var warmAt: [Int: MonotonicInstant] = [:]
 
     /// A target as its probes from one place have found it.
     private struct Record {
@@ -134,7 +136,7 @@ struct TargetHonesty {
         }
         for target in (places[slot] ?? [:]).keys.sorted() {
             let exception = report.exceptions.first { $0.target == target }
-            if report.isProvisional, exception?.stage == .unprobed { continue }
+            if report.isProvisional || local >= warmAt[slot] ?? .never, exception?.stage == .unprobed { continue }
             guard let record = places[slot]?[target], let lie = lie(exception, record, at: local) else { continue }
             let words = exception.map { "\($0.stage), silent for \($0.silenceTenths) tenths of a second" } ?? "reached"
             throw Violation("target-honesty", "\(id) calls \(target) \(words), \(lie)")

@@ -44,6 +44,7 @@ extension Simulator {
         } else {
             targets.places[slot]?.turnedAt = now
         }
+        if targets.places[slot]?.servers.isEmpty == true { beginWarmUp(slot) }
         let ids = order.roster.rows.map(\.id)
         targets.places[slot]?.servers = zip(ids, order.roster.targets).map { ($0, TargetWorld.server(named: $1.name)) }
         targets.places[slot]?.prober.watch(
@@ -110,8 +111,16 @@ extension Simulator {
     /// A process runs on.
     mutating func placeThawed(_ slot: Int) {
         let frozen = local(slot) - machines[slot].frozenSince
-        if frozen.wholeNanoseconds > targets.plan.interval * 3 / 2 { checkers.targets.honesty.stoodStill(slot) }
+        if frozen.wholeNanoseconds > targets.plan.interval * 3 / 2 {
+            checkers.targets.honesty.stoodStill(slot)
+            beginWarmUp(slot)
+        }
         armPlace(slot)
+    }
+
+    private mutating func beginWarmUp(_ slot: Int) {
+        let plain = targets.plan.timing.ofPlainTarget
+        checkers.targets.honesty.warmAt[slot] = local(slot) + plain.pace + plain.timeout
     }
 
     // MARK: Lists
