@@ -127,27 +127,61 @@ let otherTargets: [Target] = [
     // Probing
     .target(name: "CDNSMessages", path: "Sources/Probing/CDNSMessages", linkerSettings: [.linkedLibrary("resolv")]),
     .target(name: "CEpoll", path: "Sources/Probing/CEpoll"),
-    // epoll, TLS and c-ares, which resolves all names at once, where the C library needs a thread for each.
-    .target(name: "CProbes", dependencies: [nioSSL], path: "Sources/Probing/CProbes", linkerSettings: [.linkedLibrary("cares")]),
+    .target(name: "CProbeTLS", dependencies: [nioSSL], path: "Sources/Probing/CProbeTLS"),
     .target(name: "CResolver", path: "Sources/Probing/CResolver", linkerSettings: [.linkedLibrary("cares"), .linkedLibrary("resolv")]),
     .target(name: "DNSMessages", dependencies: ["CDNSMessages"], path: "Sources/Probing/DNSMessages", swiftSettings: strict),
     .target(
         name: "NameResolution", dependencies: ["CResolver", "DNSMessages", "DocumentFiles", "ProbeLoops"],
         path: "Sources/Probing/NameResolution", swiftSettings: strict),
+    .target(
+        name: "ProbeHTTP",
+        dependencies: [
+            "ClusterHealth", "NameResolution", "ProbeOptions", "ProbeRuntime", "Zlib", nioCore, nioEmbedded, nioHTTP1, nioHTTP2,
+        ], path: "Sources/Probing/ProbeHTTP", swiftSettings: strict),
+    .target(
+        name: "ProbeKinds",
+        dependencies: [
+            "ClusterHealth", "DNSMessages", "DocumentFiles", "NameResolution", "ProbeHTTP", "ProbeOptions", "ProbeRuntime", "RaftCore",
+            "RegularExpressions", "Zlib", nioCore, swiftProtobuf,
+        ], path: "Sources/Probing/ProbeKinds", swiftSettings: strict),
     .target(name: "ProbeLoops", dependencies: ["CEpoll"], path: "Sources/Probing/ProbeLoops", swiftSettings: strict),
     .target(
         name: "ProbeOptions", dependencies: ["DocumentFiles", "Redaction", "RegularExpressions"], path: "Sources/Probing/ProbeOptions",
         swiftSettings: strict),
     .target(
-        name: "TargetProbes", dependencies: ["CProbes", "ClusterHealth", "ProbeScheduling", "RaftCore"],
+        name: "ProbeRuntime",
+        dependencies: ["CProbeTLS", "ClusterHealth", "NameResolution", "ProbeLoops", "ProbeOptions", "RaftCore", "Redaction", nioCore],
+        path: "Sources/Probing/ProbeRuntime", swiftSettings: strict),
+    .target(
+        name: "PrometheusTargets",
+        dependencies: ["ClusterHealth", "DocumentFiles", "RaftCore", "Redaction", "RegularExpressions", "WatchList"],
+        path: "Sources/Probing/PrometheusTargets", swiftSettings: strict),
+    .target(
+        name: "TargetProbes",
+        dependencies: ["ClusterHealth", "NameResolution", "ProbeKinds", "ProbeLoops", "ProbeRuntime", "ProbeScheduling", "RaftCore"],
         path: "Sources/Probing/TargetProbes", swiftSettings: strict),
     .target(
         name: "WatchList", dependencies: ["ClusterHealth", "DocumentFiles", "Redaction"], path: "Sources/Probing/WatchList",
         swiftSettings: strict),
+    .testTarget(
+        name: "NameResolutionTests", dependencies: ["DNSMessages", "NameResolution", "ProbeLoops", "TestSupport"],
+        path: "Tests/Probing/NameResolutionTests", swiftSettings: strict),
+    .testTarget(
+        name: "ProbeHTTPTests", dependencies: ["ClusterHealth", "ProbeHTTP", "ProbeOptions", "RaftCore", "Zlib", nioCore],
+        path: "Tests/Probing/ProbeHTTPTests", swiftSettings: strict),
+    .testTarget(
+        name: "ProbeKindsTests", dependencies: ["ClusterHealth", "ProbeHTTP", "ProbeKinds", "ProbeOptions", "RaftCore"],
+        path: "Tests/Probing/ProbeKindsTests", swiftSettings: strict),
     .testTarget(name: "ProbeOptionsTests", dependencies: ["ProbeOptions"], path: "Tests/Probing/ProbeOptionsTests", swiftSettings: strict),
     .testTarget(
-        name: "TargetProbesTests", dependencies: ["Certificates", "ClusterHealth", "RaftCore", "TargetProbes", "TestSupport"],
-        path: "Tests/Probing/TargetProbesTests", swiftSettings: strict),
+        name: "PrometheusTargetsTests", dependencies: ["ClusterHealth", "PrometheusTargets"], path: "Tests/Probing/PrometheusTargetsTests",
+        swiftSettings: strict),
+    .testTarget(
+        name: "TargetProbesTests",
+        dependencies: [
+            "Certificates", "ClusterHealth", "NameResolution", "ProbeKinds", "ProbeLoops", "ProbeOptions", "ProbeRuntime", "RaftCore",
+            "TargetProbes", "TestSupport", nioCore,
+        ], path: "Tests/Probing/TargetProbesTests", swiftSettings: strict),
     .testTarget(
         name: "WatchListTests", dependencies: ["ClusterHealth", "DocumentFiles", "WatchList"], path: "Tests/Probing/WatchListTests",
         swiftSettings: strict),
@@ -181,17 +215,18 @@ let otherTargets: [Target] = [
 
     // App
     .target(
-        name: "DemoCluster", dependencies: ["ExporterConfiguration", "OperatorCommands", "StatusDocuments", argumentParser],
+        name: "DemoCluster", dependencies: ["CSpawn", "ExporterConfiguration", "OperatorCommands", "StatusDocuments", argumentParser],
         path: "Sources/App/DemoCluster", swiftSettings: strict),
     .target(
-        name: "ExporterConfiguration", dependencies: ["DocumentFiles", "Redaction", yams], path: "Sources/App/ExporterConfiguration",
+        name: "ExporterConfiguration", dependencies: ["DocumentFiles", "Redaction"], path: "Sources/App/ExporterConfiguration",
         swiftSettings: strict),
     .target(
         name: "ExporterNode",
         dependencies: [
-            "ClusterHealth", "ClusterTransport", "ExporterConfiguration", "Exposition", "HealthProbes", "LogStorage", "MetricCatalog",
-            "MetricsServer", "NodeReplica", "RaftCore", "Redaction", "ScrapeRendering", "StatusDocuments", "StatusPage", "TargetProbes",
-            "WatchList", "WebSecurity", "WireFormat", logging, nioConcurrencyHelpers, nioCore, nioPosix, serviceLifecycle, unixSignals,
+            "ClusterHealth", "ClusterTransport", "DocumentFiles", "ExporterConfiguration", "Exposition", "HealthProbes", "LogStorage",
+            "MetricCatalog", "MetricsServer", "NameResolution", "NodeReplica", "ProbeHTTP", "ProbeKinds", "ProbeOptions", "ProbeRuntime",
+            "PrometheusTargets", "RaftCore", "Redaction", "ScrapeRendering", "StatusDocuments", "StatusPage", "TargetProbes", "WatchList",
+            "WebSecurity", "WireFormat", logging, nioConcurrencyHelpers, nioCore, nioPosix, serviceLifecycle, unixSignals,
         ], path: "Sources/App/ExporterNode", resources: [.embedInCode("Resources/runbooks.md")], swiftSettings: strict),
     .target(
         name: "OperatorCommands",
@@ -201,7 +236,9 @@ let otherTargets: [Target] = [
     .executableTarget(
         name: "quorum-exporter",
         dependencies: [
-            "CProcessStart", "DemoCluster", "ExporterConfiguration", "ExporterNode", "OperatorCommands", "Redaction", argumentParser,
+            "CProcessStart", "ClusterHealth", "DemoCluster", "DocumentFiles", "ExporterConfiguration", "ExporterNode", "NameResolution",
+            "OperatorCommands", "ProbeKinds", "ProbeOptions", "ProbeRuntime", "Redaction", "StatusDocuments", "TargetProbes", "WatchList",
+            argumentParser,
         ], path: "Sources/App/quorum-exporter", swiftSettings: strict),
     .testTarget(
         name: "DemoClusterTests",
@@ -220,9 +257,9 @@ let otherTargets: [Target] = [
         name: "ExporterNodeTests",
         dependencies: [
             "Certificates", "ClusterHealth", "ClusterTransport", "DocumentFiles", "ExporterConfiguration", "ExporterNode", "Exposition",
-            "HealthProbes", "LogStorage", "MetricCatalog", "MetricsServer", "NodeReplica", "RaftCore", "ScrapeRendering", "StatusDocuments",
-            "TargetProbes", "TestSupport", "WatchList", "WebSecurity", "WireFormat", logging, nioConcurrencyHelpers, nioCore, nioHTTP1,
-            nioPosix, serviceLifecycle, unixSignals,
+            "HealthProbes", "LogStorage", "MetricCatalog", "MetricsServer", "NodeReplica", "ProbeRuntime", "RaftCore", "ScrapeRendering",
+            "StatusDocuments", "TargetProbes", "TestSupport", "WatchList", "WebSecurity", "WireFormat", logging, nioConcurrencyHelpers,
+            nioCore, nioHTTP1, nioPosix, serviceLifecycle, unixSignals,
         ], path: "Tests/App/ExporterNodeTests", swiftSettings: strict),
     .testTarget(
         name: "OperatorCommandsTests",
@@ -235,6 +272,7 @@ let otherTargets: [Target] = [
     .systemLibrary(name: "CCrypt", path: "Sources/Support/CCrypt", pkgConfig: "libcrypt", providers: [.apt(["libcrypt-dev"])]),
     .target(name: "CProcessStart", path: "Sources/Support/CProcessStart"),
     .target(name: "CRE2", path: "Sources/Support/CRE2", linkerSettings: [.linkedLibrary("re2")]),
+    .target(name: "CSpawn", path: "Sources/Support/CSpawn"),
     .target(name: "Certificates", dependencies: ["CCertificates"], path: "Sources/Support/Certificates", swiftSettings: strict),
     .target(name: "DocumentFiles", dependencies: ["Redaction", yams], path: "Sources/Support/DocumentFiles", swiftSettings: strict),
     .target(name: "RegularExpressions", dependencies: ["CRE2"], path: "Sources/Support/RegularExpressions", swiftSettings: strict),
@@ -244,7 +282,8 @@ let otherTargets: [Target] = [
 
     // Laboratory
     .target(name: "CFaultyFileSystem", path: "Sources/Laboratory/CFaultyFileSystem", linkerSettings: [.linkedLibrary("sqlite3")]),
-    .target(name: "ClusterHarness", dependencies: ["ScrapeHistory"], path: "Sources/Laboratory/ClusterHarness", swiftSettings: strict),
+    .target(
+        name: "ClusterHarness", dependencies: ["CSpawn", "ScrapeHistory"], path: "Sources/Laboratory/ClusterHarness", swiftSettings: strict),
     .target(
         name: "ClusterSimulator",
         dependencies: [
@@ -270,8 +309,8 @@ let otherTargets: [Target] = [
         name: "quorum-lab",
         dependencies: [
             "ClusterHarness", "ClusterHealth", "ClusterTransport", "Exposition", "FlippedStores", "LogStorage", "MetricCatalog",
-            "NodeReplica", "RaftCore", "ScrapeHistory", "ScrapeRendering", "TargetProbes", "WireFormat", argumentParser, logging, nioCore,
-            nioPosix,
+            "NodeReplica", "RaftCore", "ScrapeHistory", "ScrapeRendering", "WireFormat", argumentParser, logging, nioCore, nioHTTP1,
+            nioPosix, nioSSL,
         ], path: "Sources/Laboratory/quorum-lab", swiftSettings: strict),
     .executableTarget(
         name: "quorum-simulator", dependencies: ["ClusterSimulator", "NodeReplica", "RaftCore", "RealStoreSimulation", "ScenarioFiles"],

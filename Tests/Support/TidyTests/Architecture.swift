@@ -11,13 +11,14 @@ enum Architecture {
     /// A module outside the project that only these targets may see.
     static let guarded: [String: Set<String>] = [
         "CZlib": ["Zlib"], "CCrypt": ["WebSecurity"], "CCertificates": ["Certificates"],
-        "CProbes": ["TargetProbes"],
+        "CEpoll": ["ProbeLoops"], "CProbeTLS": ["ProbeRuntime"], "CResolver": ["NameResolution"], "CDNSMessages": ["DNSMessages"],
+        "CRE2": ["RegularExpressions"], "NIOHTTP2": ["ProbeHTTP"],
         "GRDB": ["LogStorage"], "SQLite3": [],
-        "SwiftProtobuf": ["WireFormat"], "Yams": ["ExporterConfiguration"], "CYaml": ["WatchList"],
+        "SwiftProtobuf": ["WireFormat", "ProbeKinds"], "Yams": [], "CYaml": ["DocumentFiles"],
         "ArgumentParser": ["OperatorCommands", "DemoCluster", "quorum-exporter"],
         "NIOSSL": ["ClusterTransport", "WebSecurity", "ExporterNode"],
-        "NIOCore": ["ClusterTransport", "MetricsServer", "WebSecurity", "ExporterNode"],
-        "NIOPosix": ["ClusterTransport", "MetricsServer", "WebSecurity", "ExporterNode"], "NIOHTTP1": ["MetricsServer"],
+        "NIOCore": ["ProbeRuntime", "ProbeHTTP", "ProbeKinds", "ClusterTransport", "MetricsServer", "WebSecurity", "ExporterNode"],
+        "NIOPosix": ["ClusterTransport", "MetricsServer", "WebSecurity", "ExporterNode"], "NIOHTTP1": ["MetricsServer", "ProbeHTTP"],
         "Logging": logging,
     ]
 
