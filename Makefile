@@ -203,7 +203,7 @@ bench: lab
 	$(LAB) bench-scrapes
 
 bench-watch: lab
-	@$(call require,iproute2 nftables util-linux prometheus-blackbox-exporter nginx openssl ca-certificates)
+	@$(call require,iproute2 nftables util-linux prometheus-blackbox-exporter nginx openssl ca-certificates chromium)
 	$(LAB) bench-watch .build-release/release/quorum-exporter $(BENCH_WATCH_OPTIONS)
 
 soak: lab

@@ -6,7 +6,7 @@ struct WatchOptions: ParsableArguments {
     @Option(help: "Deaths of each kind, 1 to 100.") var runs = 10
     @Option(help: "The length of the part lossy, 1 to 100.") var minutes = 5
     @Option(help: "The length of each measurement of CPU time, 1 to 600.") var seconds = 20
-    @Option(help: "Targets in the parts from cpu to churn, 200 to 15,000. The goals are for the default.") var targets = 10_000
+    @Option(help: "Targets in the parts from cpu to history, 200 to 15,000. The goals are for the default.") var targets = 10_000
     @Option(help: "The parts to measure, separated by commas.") var only = CommaList(Part.allCases)
 
     var parts: Set<Part> { Set(only.elements) }
@@ -14,7 +14,7 @@ struct WatchOptions: ParsableArguments {
 
     /// Each can be measured alone.
     enum Part: String, CaseIterable, ExpressibleByArgument {
-        case cpu, channels, overload, cost, death, hanging, churn, quick, rack, lossy, restart, scrape
+        case cpu, channels, overload, cost, death, hanging, churn, history, quick, rack, lossy, restart, scrape
 
         var summary: String {
             switch self {
@@ -25,7 +25,8 @@ struct WatchOptions: ParsableArguments {
             case .death: "seconds until a dead target is shown down"
             case .hanging: "the same, and memory, beside 1,000 targets that hang"
             case .churn: "the same, and replicated bytes, while targets from Prometheus change"
-            case .quick: "the same with 1,000 targets that are probed every second"
+            case .history: "memory, scrapes, the status page and snapshots with 90 days of outages"
+            case .quick: "deaths among 1,000 targets that are probed every second"
             case .rack: "10 of 1,000 targets die together"
             case .lossy: "targets that lose packets, a prober that reaches only half, and leaders that are killed"
             case .restart: "all nodes are killed and started at once"
@@ -42,6 +43,7 @@ struct WatchOptions: ParsableArguments {
             case .death: try await Deaths.measure(on: stage)
             case .hanging: try await Deaths.measureBesideHanging(on: stage)
             case .churn: try await Churn.measure(on: stage)
+            case .history: try await LongHistory.measure(on: stage)
             case .quick: try await Deaths.measureQuick(on: stage)
             case .rack: try await Rack.measure(on: stage)
             case .lossy: try await Lossy.measure(on: stage)
