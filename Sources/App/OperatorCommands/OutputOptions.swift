@@ -8,7 +8,7 @@ package struct OutputOptions: ParsableArguments {
 
     package init() {}
 
-    func write(_ document: some Encodable, or lines: @autoclosure () -> [String]) throws {
+    package func write(_ document: some Encodable, or lines: @autoclosure () -> [String]) throws {
         for line in isJSON ? [try OutputOptions.json(document)] : lines() { print(line) }
     }
 

@@ -13,6 +13,7 @@ import Redaction
 import StatusDocuments
 import TargetProbes
 import WatchList
+import WireFormat
 
 /// `quorum-exporter probe`: runs one probe as a node would.
 struct Probe: AsyncParsableCommand {
@@ -44,6 +45,8 @@ struct Probe: AsyncParsableCommand {
     @Option(help: ArgumentHelp("How long the probe may take, unless its module allows less.", valueName: "duration"))
     var timeout: String?
 
+    @OptionGroup var output: OutputOptions
+
     /// Before any thread is started, as in `serve`.
     func validate() throws { try Serve().validate() }
 
@@ -53,7 +56,7 @@ struct Probe: AsyncParsableCommand {
         let probes = OneOffProbes(ProbeSettings(userAgent: "quorum-exporter/\(BuildInfo.version)"))
         let result = await probes.run(target, modules: modules)
         probes.stop()
-        print(Self.lines(result, of: target).joined(separator: "\n"))
+        try output.write(Self.document(result, of: target), or: Self.lines(result, of: target))
         guard result.isSuccess else { throw ExitCode.failure }
     }
 
@@ -88,6 +91,11 @@ struct Probe: AsyncParsableCommand {
         }
         made.timeoutMilliseconds = UInt32(duration / .milliseconds(1))
         return made
+    }
+
+    /// As the API gives a prober's result, under the target's name.
+    private static func document(_ result: ProbeResult, of target: Target) -> ProberDocument {
+        ProberDocument(name: Redaction.text(target.address), TargetMeasurement(result, isFresh: true))
     }
 
     private static func lines(_ result: ProbeResult, of target: Target) -> [String] {

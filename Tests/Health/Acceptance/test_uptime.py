@@ -103,6 +103,7 @@ def test_commands_without_a_node_print_json(tmp_path, binary):
         return subprocess.run([binary, *words], cwd=tmp_path, capture_output=True, text=True, timeout=150)
 
     assert json.loads(run("check-config", "--json").stdout)["ok"] is True
+    assert json.loads(run("probe", "127.0.3.3:1", "--json").stdout)["reason"] == "refused"
     refused = run("check-config", "--json", "--watch.interval=never")
     assert refused.returncode == 2 and "watch.interval" in json.loads(refused.stdout)["errors"][0]
     run("certificates", "create-authority").check_returncode()

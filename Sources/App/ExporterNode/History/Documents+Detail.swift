@@ -1,7 +1,7 @@
 import ClusterHealth
 import RaftCore
-import StatusDocuments
-import WireFormat
+package import StatusDocuments
+package import WireFormat
 
 extension Documents {
     /// - Parameter measurements: of the voters that have responded; nil when none was asked.
@@ -11,7 +11,8 @@ extension Documents {
         detail.module = detail.target.module
         detail.history = history(of: UInt64(view.roster.rows[position].id.rawValue), in: view.uptime?.targets, wall: view.wallTime)
         guard let measurements else { return detail }
-        detail.probers = view.rows.filter { $1.role == .voter }.map { prober($1.name, measurements[$0]) }.sorted { $0.name < $1.name }
+        let voters = view.rows.filter { $1.role == .voter }
+        detail.probers = voters.map { ProberDocument(name: $1.name, measurements[$0]) }.sorted { $0.name < $1.name }
         detail.certificateExpires = detail.probers.compactMap(\.certificateExpires).min()
         return detail
     }
@@ -26,17 +27,20 @@ extension Documents {
         detail.history = history(of: id.rawValue, in: view.uptime?.nodes, wall: view.wallTime)
         return detail
     }
+}
 
-    private func prober(_ name: String, _ measurement: TargetMeasurement?) -> ProberDocument {
-        guard let measurement else { return ProberDocument(name: name, result: "no_response") }
+extension ProberDocument {
+    /// - Parameter measurement: nil when the prober has not responded.
+    package init(name: String, _ measurement: TargetMeasurement?) {
         func seconds(_ microseconds: UInt64) -> Double { Double(microseconds) / 1e6 }
-        var document = ProberDocument(name: name, result: measurement.isSuccess.map { $0 ? "success" : "failure" } ?? "no_result")
-        document.reason = measurement.reason.isEmpty ? nil : measurement.reason
-        document.detail = measurement.detail.isEmpty ? nil : measurement.detail
-        document.ageSeconds = measurement.ageMicroseconds.map(seconds)
-        document.latencySeconds = measurement.latencyMicroseconds.map(seconds)
-        document.phases = measurement.phases.map { PhaseDocument(name: $0.name, seconds: seconds($0.microseconds)) }
-        document.certificateExpires = measurement.certificateExpiry.map(timestamp)
-        return document
+        self.init(name: name, result: "no_response")
+        guard let measurement else { return }
+        result = measurement.isSuccess.map { $0 ? "success" : "failure" } ?? "no_result"
+        reason = measurement.reason.isEmpty ? nil : measurement.reason
+        detail = measurement.detail.isEmpty ? nil : measurement.detail
+        ageSeconds = measurement.ageMicroseconds.map(seconds)
+        latencySeconds = measurement.latencyMicroseconds.map(seconds)
+        phases = measurement.phases.map { PhaseDocument(name: $0.name, seconds: seconds($0.microseconds)) }
+        certificateExpires = measurement.certificateExpiry.map { Timestamp(milliseconds: $0.milliseconds) }
     }
 }

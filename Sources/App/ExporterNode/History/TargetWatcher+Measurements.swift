@@ -1,9 +1,9 @@
 import ClusterHealth
 import MetricCatalog
-import ProbeRuntime
+package import ProbeRuntime
 import RaftCore
 import TargetProbes
-import WireFormat
+package import WireFormat
 
 extension TargetWatcher {
     /// This node's latest probe of a target.
@@ -31,7 +31,7 @@ extension TargetTiming {
 }
 
 extension TargetMeasurement {
-    fileprivate init(_ result: ProbeResult, isFresh: Bool) {
+    package init(_ result: ProbeResult, isFresh: Bool) {
         func microseconds(_ duration: Duration) -> UInt64 { UInt64(clamping: duration.wholeNanoseconds / 1_000) }
         self.init(detail: isFresh || result.obstacle != nil ? result.detail : "the latest probe is stale")
         ageMicroseconds = microseconds(result.age)
