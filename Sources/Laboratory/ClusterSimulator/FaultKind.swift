@@ -24,7 +24,7 @@ public enum FaultKind: Int, CaseIterable, Sendable {
     case deadForGood, frozenForGood, fullForGood, stalledForGood, framesLostForGood, leaderHitForGood
     // Watched servers: of the servers, the ways to them and the lists; and how often a death was measured, alone or in a settled cluster.
     case serverDead, rackDead, halfDeafPlace, answersLost, answersLate, listChanged, listApplied, oldList, listInPartition
-    case serversDie, rackDiesAlone, deafPlace, serversAside
+    case serversDie, rackDiesAlone, deafPlace, serversAside, sourcePolled
 
     /// Drawn for a run, and then coming and going.
     static let passing: [FaultKind] = allCases.filter { $0.rawValue < laterVersion.rawValue }
@@ -71,7 +71,7 @@ public enum FaultKind: Int, CaseIterable, Sendable {
         case .deadForGood, .frozenForGood, .fullForGood, .stalledForGood, .framesLostForGood: return 3
         case .leaderHitForGood: return 5
         case .serverDead, .rackDead, .halfDeafPlace, .answersLost, .answersLate, .listChanged, .listApplied, .oldList, .deafPlace,
-            .serversAside:
+            .serversAside, .sourcePolled:
             return 10
         case .listInPartition, .serversDie: return 3
         // Only in calm, where all clocks and places are right.

@@ -20,6 +20,7 @@ struct TargetPlan: Sendable {
     /// The kinds that come and go.
     private static let passing: [FaultKind] = [
         .serverDead, .rackDead, .halfDeafPlace, .answersLost, .answersLate, .listChanged, .listApplied, .oldList, .deafPlace, .serversAside,
+        .sourcePolled,
     ]
 
     init(_ plan: RunPlan) throws {

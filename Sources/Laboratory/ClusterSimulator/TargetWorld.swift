@@ -70,28 +70,35 @@ struct TargetWorld {
     /// In the order of the servers.
     static func name(of server: Int) -> String { server < 10 ? "s0\(server)" : "s\(server)" }
 
-    static func server(named name: String) -> Int { Int(name.dropFirst()) ?? 0 }
+    static func server(named name: String) -> Int { Int(name.dropFirst().prefix { $0 != "@" }) ?? 0 }
 
     /// Somebody edits the list: servers go, come back, move to another port or get another label.
     ///
     /// - Returns: the position of the new list.
     mutating func writeList() -> Int {
+        lists.append(TargetList(drawTargets()))
+        return lists.count - 1
+    }
+
+    mutating func drawTargets() -> [Target] {
         var targets: [Target] = []
         for server in servers.indices where random.number(below: 6) > 0 || (targets.isEmpty && server == servers.count - 1) {
             targets.append(target(server, port: random.number(below: 8) == 0 ? 81 : 80, isRelabelled: random.number(below: 4) == 0))
         }
-        lists.append(TargetList(targets))
-        return lists.count - 1
+        return targets
     }
 
     /// Somebody writes a list of servers. The list may name servers that do not exist.
     ///
     /// - Returns: the position of the new list.
     mutating func writeList(of names: [String]) -> Int {
-        let known = servers.indices.map { target($0, port: 80, isRelabelled: false) }
-        let targets = names.map { name in known.first { $0.name == name } ?? Target(name: name, address: "\(name):80", labels: []) }
-        lists.append(TargetList(targets))
+        lists.append(TargetList(targets(named: names)))
         return lists.count - 1
+    }
+
+    func targets(named names: [String]) -> [Target] {
+        let known = servers.indices.map { target($0, port: 80, isRelabelled: false) }
+        return names.map { name in known.first { $0.name == name } ?? Target(name: name, address: "\(name):80", labels: []) }
     }
 
     // MARK: Probes

@@ -10,6 +10,8 @@ public struct RosterTwin {
     private var lastNumber: UInt32 = 0
     private var list: RosterChange.ListMark?
     private var files = NodeMap<UInt64>()
+    /// By slot.
+    private var sources = [TargetSource?](repeating: nil, count: 8)
     private var members: [NodeID] = []
     private var isBlind = false
     private var events: [RosterEvent] = []
@@ -28,6 +30,7 @@ public struct RosterTwin {
         var incident: WallTime?
         var counts = Counts()
         var maintenance: Membership.Maintenance?
+        var listing = TargetListing()
     }
 
     /// Numbers that a server keeps when its address changes, as it keeps its maintenance.
@@ -65,13 +68,14 @@ public struct RosterTwin {
             let judged = servers.indices.filter { position in
                 round.verdicts.contains { $0.target.rawValue == servers[position].number && $0.isUp == isUp }
             }
+            let told = judged.filter { !isUp || servers[$0].isUp != nil || servers[$0].target.source.isEmpty }
             for position in judged {
                 let verdict = round.verdicts.first { $0.target.rawValue == servers[position].number }
                 judge(position, verdict?.problem, at: time, wall)
                 servers[position].incident = isUp ? nil : open ?? wall
             }
-            guard let first = judged.first else { continue }
-            let targets = judged.map { servers[$0].target }
+            guard let first = told.first else { continue }
+            let targets = told.map { servers[$0].target }
             happened(
                 RosterEvent(
                     kind: isUp ? .up : .down, count: UInt32(targets.count), names: Array(targets.map(\.name).prefix(32)),
@@ -102,12 +106,20 @@ public struct RosterTwin {
                 servers[position].target.labels = item.labels
             }
         }
+        for position in servers.indices {
+            let id = TargetID(servers[position].number)
+            if let item = change.updated.first(where: { $0.id == id }) { servers[position].target = item.target }
+            if let item = change.listings.first(where: { $0.target == id }) { servers[position].listing = item.listing }
+        }
+        sources = sources.map { $0?.name == change.droppedSource ? nil : $0 }
+        if let source = change.source { sources[Int(source.slot)] = source }
         for target in change.added {
             lastNumber += 1
             var server = Server(number: lastNumber, target: target, since: (time, wall))
             if let former = gone.first(where: { $0.target.name == target.name }) {
                 (server.counts, server.maintenance) = (former.counts, former.maintenance)
             }
+            if let source = change.source { server.listing.sources = 1 << source.slot }
             servers.append(server)
         }
         for item in change.maintained {
@@ -149,6 +161,7 @@ public struct RosterTwin {
         }
         if roster.isBlind != isBlind { return "places that \(isBlind ? "can" : "cannot") judge, the twin says otherwise" }
         if roster.list != list || roster.files != files { return "another list, or another file of a node" }
+        if roster.sources != sources.compactMap({ $0 }) { return "other sources" }
         if roster.events != events { return "the last event \(words(roster.events.last)), the twin has \(words(events.last))" }
         return roster.revision == revision ? nil : "revision \(roster.revision), the twin has \(revision)"
     }
@@ -162,6 +175,7 @@ public struct RosterTwin {
             return "\(String(describing: row.isUp)) and \(String(describing: row.problem)), the twin has \(String(describing: server.isUp))"
         }
         if (row.since, row.sinceWall) != server.since { return "since \(row.since), the twin has \(server.since)" }
+        if row.listing != server.listing { return "\(row.listing), the twin has \(server.listing)" }
         if row.incident != server.incident { return "another incident" }
         if (row.timesUp, row.timesDown) != (counts.timesUp, counts.timesDown) {
             return "up \(row.timesUp) and down \(row.timesDown) times, the twin has \(counts.timesUp) and \(counts.timesDown)"

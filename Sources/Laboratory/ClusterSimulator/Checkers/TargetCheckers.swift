@@ -7,6 +7,7 @@ struct TargetCheckers {
     var honesty = TargetHonesty()
     var evidence = TargetEvidence()
     var lists = TargetLists()
+    var imports = ImportedTargets()
 
     /// A leader has put a round into its log, drawn from the view that it holds.
     mutating func proposed(
@@ -16,6 +17,7 @@ struct TargetCheckers {
         if round.roster?.change == nil { evidence.looked(by: id, in: entry.term, roster, voters: voters, local: local) }
         guard let part = round.roster else { return }
         if let change = part.change { lists.proposed(change, in: entry) }
+        try imports.proposed(part, at: round.clusterTime, roster)
         try evidence.proposed(part, in: entry, by: id, roster, voters: voters, local: local)
     }
 }

@@ -26,6 +26,7 @@ struct TargetLists {
         ///
         /// `held`: those of them that were aside when they were to be taken back.
         case maintain(Int, Membership.Maintenance?, held: [Held])
+        case dropSource
     }
 
     /// A server in maintenance.
@@ -78,6 +79,8 @@ struct TargetLists {
         commands[ticket] = .maintain(names.count, maintenance, held: held)
     }
 
+    mutating func askedToDropSource(ticket: UInt64) { commands[ticket] = .dropSource }
+
     mutating func proposed(_ change: RosterChange, in entry: LogEntry) {
         proposals[Place(index: entry.index.rawValue, term: entry.term.rawValue)] = change
     }
@@ -128,7 +131,8 @@ struct TargetLists {
         let wanted = inForce.last { $0.index <= index }?.digest
         guard roster.list?.digest == wanted else { throw fail("at \(index), another list is in force than the newest that took effect") }
         guard let list = wanted.flatMap({ lists[$0] }) else { return }
-        guard roster.targets.sorted(by: { $0.name < $1.name }) == list.targets else {
+        let own = zip(roster.rows, roster.targets).filter { !$0.0.isImported }.map(\.1)
+        guard own.sorted(by: { $0.name < $1.name }) == list.targets else {
             throw fail("at \(index), other servers are watched than the list in force has")
         }
     }
@@ -154,6 +158,7 @@ struct TargetLists {
         let digest: UInt64
         switch command {
         case .apply(let list): digest = list
+        case .dropSource: return
         case .maintain(let count, let maintenance, _):
             let found = setAside[index?.rawValue ?? 0] ?? []
             guard found.count != count || found.contains(where: { $0 != maintenance }) else { return }
@@ -167,6 +172,7 @@ struct TargetLists {
     /// An operator was told that nothing has changed. So nothing may come of the command later.
     private mutating func deny(_ command: Command) {
         switch command {
+        case .dropSource: break
         case .apply(let list): if let place = applied.firstIndex(of: list) { applied.remove(at: place) }
         case .maintain(_, let maintenance, _): if let maintenance { aside[maintenance.reason] = nil }
         }

@@ -43,7 +43,7 @@ extension Simulator {
         case .putAside: try putAside(for: duration)
         case .permanent, .deadForGood, .frozenForGood, .fullForGood, .stalledForGood, .framesLostForGood, .leaderHitForGood, .laterVersion,
             .serverDead, .rackDead, .halfDeafPlace, .answersLost, .answersLate, .listChanged, .listApplied, .oldList, .listInPartition,
-            .serversDie, .rackDiesAlone, .deafPlace, .serversAside:
+            .serversDie, .rackDiesAlone, .deafPlace, .serversAside, .sourcePolled:
             break
         }
     }

@@ -31,6 +31,7 @@ extension Simulator {
             let servers = someServers().map { TargetWorld.name(of: $0) }
             try setServersAside(servers, for: targets.random.number(below: 2) == 0 ? nil : duration, at: slot)
         case .listChanged, .oldList: if targets.plan.hasFiles { try changeFile(slot, isOld: fault.kind == .oldList) }
+        case .sourcePolled: try troubleSource(at: slot)
         case .listApplied: try applyList(targets.writeList(), at: slot)
         default: begin(ActiveTargetFault(kind: fault.kind), for: duration)
         }
@@ -74,7 +75,10 @@ extension Simulator {
             for server in fault.servers { targets.cuts[(fault.place ?? 0) * targets.servers.count + server] += step }
         default:
             let lastWords: TargetProblem? = targets.random.element(
-                of: [nil, nil, nil, .refused, .refused, TargetProblem(.unreachable), TargetProblem(.closed), TargetProblem(status: 503)])
+                of: [
+                    nil, nil, nil, .refused, .refused, TargetProblem(.unreachable), TargetProblem(reason: "body mismatch"),
+                    TargetProblem(status: 503),
+                ])
             for server in fault.servers {
                 if targets.servers[server].isUp { targets.servers[server].lastWords = lastWords }
                 targets.servers[server].faults += step

@@ -89,7 +89,8 @@ extension Simulator {
             return voters.allSatisfy { !machines[$0].isRunning || checkers.targets.honesty.isSteady(row.id, from: $0) }
         }
         guard !victims.isEmpty else { return false }
-        let isExact = isCalm && victims.count == wanted.count && isSettled(voters)
+        // An imported target of the same server has its own schedule, so it may go down apart from the rack.
+        let isExact = isCalm && victims.count == wanted.count && isSettled(voters) && !targets.shown.rows.contains(where: \.isImported)
         let bound = isCalm ? targetBound : targetBound + targets.plan.interval * 9 / 4 + 2 * plan.timing.electionTimeout
         targets.trial = TargetTrial(
             victims: victims, since: now, deadline: now + bound, isExact: isExact, clusterTime: time, list: list.digest)
@@ -105,9 +106,10 @@ extension Simulator {
         return targets.plan.interval * 15 / 8 + 10 * plan.timing.heartbeat + 4 * travel
     }
 
+    /// Only targets of the files take part in trials, because a late poll may take an imported one away.
     private func row(of server: Int) -> TargetRow? {
         let name = TargetWorld.name(of: server)
-        return targets.shown.targets.firstIndex { $0.name == name }.map { targets.shown.rows[$0] }
+        return zip(targets.shown.rows, targets.shown.targets).first { !$0.isImported && $1.name == name }?.0
     }
 
     /// Whether all places probe in turn and doubt no server, so that servers which die together are found together.

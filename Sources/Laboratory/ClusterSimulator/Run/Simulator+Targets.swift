@@ -217,7 +217,7 @@ extension Simulator {
                 continue
             }
             if trace != nil { trace?("\(now / 1_000)us #\(report.events) \(target.name) is called \(isUp ? "up" : "down") at \(index)") }
-            try checkUndisturbed(TargetWorld.server(named: target.name), wasKnown: old.isUp != nil, isUp: isUp)
+            try checkUndisturbed(TargetWorld.server(named: target.name), wasKnown: old.isUp != nil && !row.isImported, isUp: isUp)
         }
         if phase == .calm(isSettled: true), roster.isBlind, !former.isBlind {
             throw Violation("undisturbed-server", "no state of a server is known any more, though nothing happened to the places")

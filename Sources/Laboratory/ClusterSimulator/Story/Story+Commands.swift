@@ -40,6 +40,7 @@ extension Story {
             try act { (simulator) throws(Violation) in try simulator.scrapeInStory(slot) }
         case "ask": try ask(&words)
         case "servers": try servers(&words)
+        case "source": try source(&words)
         default: return false
         }
         return true
@@ -181,6 +182,17 @@ extension Story {
                 }
             }
         default: throw ScenarioWords.Mistake("servers \(verb): no such command")
+        }
+    }
+
+    private mutating func source(_ words: inout ScenarioWords) throws(ScenarioWords.Mistake) {
+        let (name, verb) = (words.word() ?? "", words.word() ?? "")
+        guard ["lists", "fails", "drop"].contains(verb) else { throw ScenarioWords.Mistake("source \(verb): no such command") }
+        let (slot, names) = (try machine(&words), words.words())
+        try act { (simulator) throws(Violation) in
+            guard verb != "drop" else { return try simulator.dropSource(name, at: slot) }
+            let found = verb == "lists" ? simulator.targets.targets(named: names) : nil
+            try simulator.poll(name, finding: found, every: .seconds(10), at: slot)
         }
     }
 

@@ -34,6 +34,8 @@ public struct Story {
             try begin(&words)
         } else if words.verb == "look" {
             lines = try look(&words)
+        } else if words.verb == "sources" {
+            lines = sources()
         } else if try !carryOut(&words) {
             throw ScenarioWords.Mistake("\(words.verb) is no command")
         }
@@ -98,6 +100,20 @@ public struct Story {
             text += PortraitLine.joined(news, names: simulator.machines.map(\.name))
         }
         return text
+    }
+
+    /// The sources and the targets in the newest view.
+    private func sources() -> [String] {
+        guard let roster = simulator?.targets.shown, let words = simulator?.storyWords(0) else { return [] }
+        let sources = roster.sources.map { source in
+            "  \(source.name) lists \(roster.count(of: source).listed) through \(words.name(of: source.reporter))"
+                + (source.failure.map { ", stale: \($0)" } ?? "")
+        }
+        let targets = zip(roster.rows, roster.targets).map { row, target in
+            "\(target.name) \(row.isUp.map { $0 ? "up" : "down" } ?? "unknown")"
+                + (row.isMissing ? " (missed \(row.listing.missedPolls))" : "")
+        }
+        return sources + ["  revision \(roster.revision): " + targets.joined(separator: ", ")]
     }
 
     private mutating func changes(of subject: String, to lines: [PortraitLine]) -> [PortraitLine] {

@@ -76,6 +76,8 @@ struct StoryWords {
         let changes = row.storedChanges
         return "\(row.id) \(state) since \(since)\(since == wall ? "" : " (wall \(wall))"), \(row.timesUp) times up, "
             + "\(row.timesDown) down, changes weigh \(changes.weight) at \(clock(Int64(changes.at.milliseconds)))"
+            + (row.isImported ? ", sources \(String(row.listing.sources, radix: 2))" : "")
+            + (row.isMissing ? ", missing from \(row.listing.missedPolls) polls of its job" : "")
     }
 
     func text(of gap: Unwatched) -> String { "no view from \(clock(gap.from.milliseconds)) to \(clock(gap.to.milliseconds))" }
