@@ -6,7 +6,7 @@ struct UpgradeCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "upgrade", abstract: "Rolls three nodes to a new binary, back and forward again, and checks every scrape.",
         discussion: """
-            If the former binary cannot probe targets, the cluster then gets some and must refuse that binary.
+            If the former binary lacks targets or modules, the cluster then uses them and must refuse that binary.
 
             Exit status 1: the scrapes show an error; 2: usage error; 3: a step failed, for example a node did not start.
             """)

@@ -11,6 +11,7 @@ struct UpgradeRun {
     private let new: String
     /// Whether the former program can watch servers. It then does so from the start.
     private var formerWatches = false
+    private var formerHasModules = false
     private var course: Course
     private var steps: [(what: String, began: ContinuousClock.Instant)] = []
 
@@ -29,10 +30,11 @@ struct UpgradeRun {
         do {
             // A program without this command ends with another status.
             run.formerWatches = try await run.applyList(at: cluster.nodes[0]).status == 0
+            run.formerHasModules = try await cluster.nodes[0].command(["serve", "--help"]).text.contains("--probe.config-file")
             try await run.roll(to: new, "from the former program to the new one")
             try await run.roll(to: former, "back")
             try await run.roll(to: new, "to the new one again")
-            if !run.formerWatches { try await run.watchServers() }
+            if !run.formerHasModules { try await run.useNewFeature() }
         } catch {
             await run.watch.stop()
             throw HarnessError((["\(error)"] + run.broken.prefix(20) + [cluster.logs]).joined(separator: "\n"))
@@ -68,11 +70,8 @@ struct UpgradeRun {
             try await start(node)
             try await cluster.settled()
             if number == 0 { try await untilSnapshot("received", of: node) }
-            if formerWatches {
-                try await untilServersAreUp()
-            } else if number == 0, program == new {
-                try await expectNoList(at: node)
-            }
+            if formerWatches { try await untilServersAreUp() }
+            if !formerHasModules, number == 0, program == new { try await expectNoList(at: node) }
         }
     }
 
@@ -123,50 +122,64 @@ struct UpgradeRun {
 // MARK: A list of servers
 
 extension UpgradeRun {
+    private struct Group: Encodable {
+        let targets: [String]
+        let labels: [String: String]
+    }
+
     /// The nodes watch each other's web ports.
-    private func applyList(at node: HarnessNode) async throws -> HarnessNode.CommandResult {
+    ///
+    /// - Parameter withModule: adds a target that is down, because a web port does not speak TLS.
+    private func applyList(at node: HarnessNode, withModule: Bool = false) async throws -> HarnessNode.CommandResult {
         let path = cluster.folder + "/servers.json"
-        let list = [["targets": cluster.nodes.map { "\($0.host):\($0.webPort)" }]]
+        let ports = cluster.nodes.map { "\($0.host):\($0.webPort)" }
+        var list = [Group(targets: ports, labels: ["rack": "r1"])]
+        if withModule { list.append(Group(targets: [ports[0]], labels: ["module": "tls_connect", "member": "tls"])) }
         try JSONEncoder().encode(list).write(to: URL(filePath: path))
         return try await node.command(["watch", "apply", path], within: .seconds(60))
     }
 
-    /// While a member has the former program, no list can come into force.
+    /// While a member has the former program, no list that it cannot read becomes active.
     private func expectNoList(at node: HarnessNode) async throws {
-        let refused = try await applyList(at: node)
-        guard refused.status == 1, refused.text.contains("is too old to probe targets") else {
+        let refused = try await applyList(at: node, withModule: formerWatches)
+        guard refused.status == 1, refused.text.contains(formerWatches ? "is too old for modules" : "is too old to probe targets") else {
             throw HarnessError("watch apply with older members, status \(refused.status): \(refused.text)")
         }
     }
 
-    private func untilServersAreUp() async throws {
-        try await eventually("three targets up", within: .seconds(60), every: .milliseconds(200)) {
-            try await samples(of: try await cluster.leader()).value("quorum_targets", ["state": "up"]) == 3 ? () : nil
+    private func untilServersAreUp(down: Double = 0) async throws {
+        try await eventually("three targets up and \(Int(down)) down", within: .seconds(60), every: .milliseconds(200)) {
+            let found = try await samples(of: try await cluster.leader())
+            return ["up", "down"].map { found.value("quorum_targets", ["state": $0]) } == [3, down] ? () : nil
         }
     }
 
-    /// A node that was away while servers came to be watched is refused with the former program:
+    /// A node that was away while the cluster began to use targets or modules is refused with the former program:
     ///
-    /// 1. Its store has nothing about the servers yet. The other nodes refuse its connections.
-    /// 2. It has been back with the new program, so its store has the servers. The former program refuses the store.
-    private mutating func watchServers() async throws {
-        begin("targets are probed, and the former program is refused")
+    /// 1. Its store has nothing about them yet. The other nodes refuse its connections.
+    /// 2. It has been back with the new program, so its store has them. The former program refuses the store, and leaves it unchanged.
+    private mutating func useNewFeature() async throws {
+        begin("\(formerWatches ? "a module is used" : "targets are probed"), and the former program is refused")
         let node = cluster.nodes[2]
         try await stop(node)
-        let applied = try await applyList(at: cluster.nodes[0])
+        let applied = try await applyList(at: cluster.nodes[0], withModule: formerWatches)
         guard applied.status == 0 else { throw HarnessError("watch apply: \(applied.text)") }
         node.install(former)
         let refused = try node.start()
-        try await expectLine("does not support targets, and this cluster has some", of: node)
+        try await expectLine(
+            formerWatches ? "lacks a feature that this cluster uses" : "does not support targets, and this cluster has some", of: node)
         refused.signal(SIGTERM)
         _ = try await refused.waitForEnd(within: .seconds(20))
         try await returnWithNew(node)
 
         try await stop(node)
         node.install(former)
+        let store = URL(filePath: node.storagePath + "/quorum.sqlite")
+        let before = try Data(contentsOf: store)
         let ending = try await node.start().waitForEnd(within: .seconds(20))
         guard ending != .exited(0) else { throw HarnessError("the former program exited with status 0") }
         try await expectLine("made by a later version", of: node)
+        guard try Data(contentsOf: store) == before else { throw HarnessError("the former program changed the store that it refused") }
         try await returnWithNew(node)
     }
 
@@ -174,7 +187,7 @@ extension UpgradeRun {
         node.install(new)
         try await start(node)
         try await cluster.settled()
-        try await untilServersAreUp()
+        try await untilServersAreUp(down: formerWatches ? 1 : 0)
     }
 
     private func expectLine(_ words: String, of node: HarnessNode) async throws {
