@@ -85,6 +85,28 @@ import Zlib
         try store.close()
     }
 
+    /// The store of a node with one target from a file, which was down, and two from Prometheus, of which `blog` was missing. After the
+    /// snapshot, the file gave its target another interval, and Prometheus failed.
+    @Test func aStoreWithModulesOpensWithItsReasonsAndSources() throws {
+        let path = temporary.folder("a")
+        let packed = try FormerFormatTests.fixture("store-format-4.gz.txt")
+        try write([storeName: Data(try gunzip([UInt8](packed), maximumCount: 1 << 20))], to: path)
+        let (store, recovered) = try openStore(path, cluster: "production", member: "alpha")
+        let snapshot = try #require(recovered.state.snapshot)
+        var view = try SnapshotCoding.decode(snapshot.bytes)
+        for entry in recovered.entries where entry.index > snapshot.position.index {
+            guard case .command(let bytes) = entry.content else { continue }
+            _ = view.apply(try HealthRoundCoding.decode(bytes))
+        }
+        let targets = zip(view.roster.targets, view.roster.rows).map { target, row in
+            "\(target.source)/\(target.module) \(target.intervalMilliseconds) \(row.isMissing ? "missing" : row.problem?.label ?? "-")"
+        }
+        #expect(targets == ["/strict 3000 body mismatch", "blog/page 2000 missing", "shop/page 2000 -"])
+        #expect(view.roster.sources.map(\.failure) == ["it responds with status 503"])
+        #expect(TargetList(view.roster.targets.filter(\.source.isEmpty)).digest == view.roster.list?.digest)
+        try store.close()
+    }
+
     @Test(.enabled(if: ProcessInfo.processInfo.environment["QUORUM_WRITE_FIXTURES"] != nil))
     func thePresentBuildsStoreIsWrittenDown() async throws {
         let version = try #require(ProcessInfo.processInfo.environment["QUORUM_WRITE_FIXTURES"])
