@@ -164,11 +164,10 @@ lint: $(PYTHON_READY)
 	.ci/lint $(PYTHON)
 	swift format lint --strict --recursive --parallel Package.swift Sources Tests
 
-# The program as it is installed: optimised, with Swift's libraries inside, and with less Unicode data than Foundation brings.
+# The program as it is installed: optimised, with most libraries inside, and with less Unicode data than Foundation brings.
 build: .build-release/unicode.flags
 	@$(call require,$(BUILD_PACKAGES))
-	swift build $(RELEASE) --product quorum-exporter \
-		$$(cat $<) $$(packaging/static-re2 .build-release/re2) -Xlinker --no-export-dynamic
+	flags=$$(packaging/link-flags .build-release) && swift build $(RELEASE) --product quorum-exporter $$(cat $<) $$flags
 
 .build-release/unicode.flags: packaging/cut-icu-data.py
 	@$(call require,binutils python3)
