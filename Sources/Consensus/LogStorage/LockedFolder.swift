@@ -17,6 +17,7 @@ final class LockedFolder: StoreFolder {
         _ path: String, synchronizeParent: (String) throws(LogStorageError) -> Void = LockedFolder.synchronizeParent
     ) throws(LogStorageError) {
         self.path = path
+        try SQLiteVersion.check(file: LockedFolder.storeFile(in: path))
         try LockedFolder.create(path, synchronizeParent)
         let opened = unsafe open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
         guard opened >= 0 else { throw .cannotOpen(file: path, reason: systemReason()) }
