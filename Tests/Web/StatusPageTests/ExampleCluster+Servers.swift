@@ -4,7 +4,7 @@ extension ExampleCluster {
     /// A list of servers is in force, and all of them are up.
     mutating func watch(servers count: Int) {
         status.targets = TargetsSummaryDocument(counts: TargetCountsDocument(up: count))
-        targets[""] = TargetsDocument(total: 0, groups: [], targets: [])
+        targets = TargetsDocument(total: 0, groups: [], targets: [])
         record.targets = [TargetEventDocument(event: "list", count: count, at: timestamp(secondsAgo: 3_000))]
     }
 
@@ -30,7 +30,7 @@ extension ExampleCluster {
         status.targets = TargetsSummaryDocument(
             counts: TargetCountsDocument(up: total - size - 24, down: size + 3, maintenance: 21), down: others.map(\.name), groups: [group],
             revision: 1)
-        targets[""] = TargetsDocument(total: size + 24, groups: [group, aside], targets: others + [maintained])
+        targets = TargetsDocument(total: size + 24, groups: [group, aside], targets: others + [maintained])
         let death = TargetEventDocument(
             event: "down", count: size, names: (1...32).map { "\(rack)-\($0)" }, labels: labels, reason: "silent",
             at: timestamp(secondsAgo: secondsAgo))

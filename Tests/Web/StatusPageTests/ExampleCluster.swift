@@ -8,8 +8,7 @@ struct ExampleCluster {
     var status: StatusDocument
     var view: ViewDocument
     var record: EventsDocument
-    /// Answers about watched servers: for a question without words, and for searches by their words.
-    var targets: [String: TargetsDocument] = [:]
+    var targets: TargetsDocument?
     let now = Date()
 
     private static let names = ["a", "b", "c", "d", "e", "f", "g"]
@@ -78,17 +77,6 @@ struct ExampleCluster {
         for index in status.peers.indices where names.contains(status.peers[index].member) { status.peers[index].isLinkUp = false }
     }
 
-    /// Serves the files of a folder. An answer to a search is in a file of its own.
-    private static let server = """
-        import functools, http.server, sys, urllib.parse
-        class Handler(http.server.SimpleHTTPRequestHandler):
-            def translate_path(self, path):
-                query = urllib.parse.parse_qs(urllib.parse.urlparse(path).query)
-                return super().translate_path(path) + "".join("=" + words for words in query.get("search", []))
-        handler = functools.partial(Handler, directory=sys.argv[1])
-        http.server.ThreadingHTTPServer(("127.0.0.1", int(sys.argv[2])), handler).serve_forever()
-        """
-
     /// Runs a body with the address of a server that answers as the node would.
     /// - Parameter answersQuestions: whether the API is there, or only the page.
     func served(answersQuestions: Bool = true, _ body: (_ url: String) async throws -> Void) async throws {
@@ -102,14 +90,12 @@ struct ExampleCluster {
             try JSONEncoder().encode(status).write(to: URL(filePath: folder + "/api/v1/status"))
             try JSONEncoder().encode(view).write(to: URL(filePath: folder + "/api/v1/view"))
             try JSONEncoder().encode(record).write(to: URL(filePath: folder + "/api/v1/events"))
-            for (words, answer) in targets {
-                try JSONEncoder().encode(answer).write(to: URL(filePath: folder + "/api/v1/targets" + (words.isEmpty ? "" : "=" + words)))
-            }
+            try JSONEncoder().encode(targets).write(to: URL(filePath: folder + "/api/v1/targets"))
         }
         let port = try FreePorts.take(1)[0]
         let server = try NodeProcess(
             executable: "/usr/bin/env",
-            arguments: ["python3", "-c", ExampleCluster.server, folder, "\(port)"],
+            arguments: ["python3", "-m", "http.server", "--bind", "127.0.0.1", "--directory", folder, "\(port)"],
             logPath: folder + "/log")
         defer { server.killAndWait() }
         _ = try await eventually("an answer of the example's server", within: .seconds(20)) {

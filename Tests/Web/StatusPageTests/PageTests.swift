@@ -9,8 +9,8 @@ import Testing
     @Test func `the document carries everything it needs, and only that may run`() {
         let page = StatusPage(nonce: "n0nce")
         let text = String(decoding: page.html, as: UTF8.self)
-        #expect(text.matches(of: /<(script|style) nonce="n0nce">/).count == 7)
-        #expect(text.matches(of: /<(script|style|link)\b/).count == 8, "seven with a nonce, and the icon")
+        #expect(text.matches(of: /<(script|style) nonce="n0nce">/).count == 13)
+        #expect(text.matches(of: /<(script|style|link)\b/).count == 14, "those with a nonce, and the icon")
         #expect(!text.contains(" src=\"") && !text.contains("href=\"http:") && !text.contains("href=\"https:") && !text.contains("\u{0}"))
         #expect(page.securityPolicy.contains("default-src 'none'; script-src 'nonce-n0nce';"))
         #expect(!page.securityPolicy.contains("unsafe"))
@@ -77,7 +77,7 @@ import Testing
             let page = try await Browser.page(at: url)
             #expect(page.contains("203 of 10,000 targets are down, 200 of them in rack r7."))
             #expect(page.contains(#"<h2 id="servers-title">10,000 targets</h2>"#))
-            let rows = page.matches(of: /class="target[^"]*" data-level="(\w+)">.*?class="name">([^<]+)<.*?class="state">([^<]+)</)
+            let rows = page.matches(of: /class="target[^"]*" data-level="(\w+)">.*?class="name"[^>]*>([^<]+)<.*?class="state">([^<]+)</)
             #expect(
                 rows.prefix(2).map { "\($0.output.1) \($0.output.2) \($0.output.3)" } == [
                     "critical rack r7 all 200 down", "critical web42 down",
@@ -85,18 +85,6 @@ import Testing
             #expect(rows.last.map { "\($0.output.1) \($0.output.2) \($0.output.3)" } == "notice rack r5 all 20 in maintenance")
             #expect(page.contains(": new switch.</p>"))
             #expect(page.contains("200 targets (rack r7) went down, the first one: timed out"))
-        }
-    }
-
-    @Test(.needs("/usr/bin/chromium", "python3")) func `a search asks the node, and its words can be part of the address`() async throws {
-        var cluster = ExampleCluster()
-        cluster.watch(servers: 10_000)
-        cluster.targets["db r3"] = TargetsDocument(
-            total: 1, targets: [TargetDocument(name: "<b>db1</b>", address: "db1:5432", state: "up")])
-        try await cluster.served { url in
-            let page = try await Browser.page(at: url + "#search=db+r3")
-            #expect(page.contains(#"<span class="name">&lt;b&gt;db1&lt;/b&gt;</span>"#))
-            #expect(page.contains("1 target matches."))
         }
     }
 

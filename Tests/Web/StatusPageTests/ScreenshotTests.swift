@@ -41,17 +41,6 @@ private let screenshots = ProcessInfo.processInfo.environment["SCREENSHOTS"]
         try await picture(seven, "seven", height: 1_250)
     }
 
-    @Test(.needs("/usr/bin/chromium", "python3"), .enabled(if: screenshots != nil, "only with SCREENSHOTS=folder"))
-    func `thousands of servers: all well, and one rack down`() async throws {
-        var servers = ExampleCluster()
-        servers.watch(servers: 10_000)
-        try await picture(servers, "servers-well")
-        servers.killRack("r7", of: 200, secondsAgo: 252)
-        try await picture(servers, "rack-down", height: 1_150)
-        try await picture(servers, "rack-down-phone", width: 390, height: 1_500, scale: 2)
-        try await picture(servers, "rack-down-dark", height: 1_150, isDark: true)
-    }
-
     private func picture(
         _ cluster: ExampleCluster, _ name: String, width: Int = 900, height: Int = 760, isDark: Bool = false, scale: Int = 1
     ) async throws {

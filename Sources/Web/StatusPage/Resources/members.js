@@ -5,7 +5,7 @@ const rows = new Map();
 const stateWords = { suspect: "may be down", maintenance: "in maintenance" };
 
 function memberRow() {
-  const row = { item: el("li", "member"), name: el("span", "name"), tags: el("span", "tags"), state: el("span", "state"),
+  const row = { item: el("li", "member"), name: el("span", "name"), tags: el("span", "tags"), state: el("a", "state"),
     since: el("span", "since"), strip: el("div", "strip"), note: el("p", "note"), numbers: el("p", "numbers") };
   row.strip.setAttribute("role", "img");
   row.item.append(el("div", "who", row.name, row.tags), el("div", "how", row.state, row.since), row.strip, row.note, row.numbers);
@@ -31,6 +31,8 @@ function showMembers({ status, view, record }, now, seen) {
 function showMember(row, member, concern, { status, view, record }, now, seen) {
   row.item.dataset.level = concern ? concern.level : view.stale ? "unknown" : "ok";
   nameAndLink(row.name, member);
+  row.state.href = targetAddress(member.member);
+  row.state.title = `Uptime of ${member.member}`;
   say(row.tags, [
     status.leader?.id === member.id && "leader", member.role === "learner" && "learner", status.node.id === member.id && "this node",
   ].filter(Boolean).join(", "));
@@ -64,7 +66,7 @@ function nameAndLink(node, member) {
 
 function maintenance({ maintenance }) {
   if (!maintenance) return "";
-  const until = maintenance.until ? `Until ${clock(maintenance.until).slice(0, 5)}` : "Until it is ended";
+  const until = maintenance.until ? `Until ${moment(maintenance.until, clusterNow())}` : "Until it is ended";
   return maintenance.reason ? `${until}: ${maintenance.reason}.` : `${until}.`;
 }
 
@@ -99,5 +101,7 @@ function showWaiting(waiting) {
 /** Puts the items into the list in this order, and leaves a list alone that has it already. */
 function arrange(list, items) {
   if (items.length === list.children.length && items.every((item, at) => list.children[at] === item)) return;
+  const focused = document.activeElement;
   list.replaceChildren(...items);
+  if (list.contains(focused)) focused.focus({ preventScroll: true });
 }

@@ -14,11 +14,18 @@ const signs = {
 
 const silence = () => Math.max(Date.now() - heardAt.wall, performance.now() - heardAt.steady);
 
+/** The present by the cluster's clock. */
+function clusterNow() {
+  const { round_at: roundAt, age_seconds: age = 0 } = answer.view;
+  return roundAt ? Date.parse(roundAt) + 1000 * age + silence() : Date.now();
+}
+
 async function ask(path) {
   // The node waits for a proof of its leadership for less than this.
   const headers = { "X-Prometheus-Scrape-Timeout-Seconds": "2" };
   const response = await fetch(new URL(path, location.origin + location.pathname), { cache: "no-store", headers, signal: AbortSignal.timeout(3000) });
-  if (!response.ok) throw new Error(`${path}: ${response.status}`);
+  const isUnknownName = response.status === 404 && path.startsWith("api/v1/target?");
+  if (!response.ok && !isUnknownName) throw new Error(`${path}: ${response.status}`);
   return response.json();
 }
 
@@ -40,17 +47,18 @@ async function poll() {
 
 function show() {
   const { status, view, record } = answer;
+  const age = 1000 * (view.age_seconds || 0);
+  source(status, view, age);
+  $("main").hidden = false;
+  $("main").classList.remove("old");
+  if (subject) return requestSubject();
   const { level, title, detail, runbook } = status.headline;
   banner(level, title, detail || "");
   $("guide").hidden = !runbook;
   if (runbook) $("guide").firstChild.href = `runbooks#${runbook.toLowerCase()}`;
   document.title = `${signs[level]?.[0] || "?"} ${title.replace(/\.$/, "")} · ${status.cluster.name}`;
-  const age = 1000 * (view.age_seconds || 0);
   const seen = view.round_at ? Date.parse(view.round_at) : Date.now();
   const now = seen + age;
-  source(status, view, age);
-  $("main").hidden = false;
-  $("main").classList.remove("old");
   // A node that has just started may know its members and have no view of them yet.
   if (view.members.length > 0) showMembers(answer, now, view.stale ? seen : now);
   else showWaiting(status.waiting_for || []);
@@ -58,7 +66,7 @@ function show() {
   const hasGap = view.stale || (record.unwatched || []).some(gap => now - Date.parse(gap.to) < minutes * minute);
   $("legend").hidden = $("scale").hidden || !hasGap;
   $("raft").hidden = status.members.length === 0;
-  showTargets(answer, now);
+  showTargets(answer);
   showEvents(record, now);
   showDetails(answer);
 }
@@ -102,7 +110,7 @@ function watchSilence() {
   const name = answer ? answer.status.node.member : "This node";
   const others = answer ? answer.status.members.filter(member => member.id !== answer.status.node.id && webAddress(member.web_url)) : [];
   const links = others.flatMap((member, at) => [at === 0 ? " Look at " : at === others.length - 1 ? " or " : ", ",
-    link(member.member, member.web_url)]);
+    link(member.member, member.web_url + location.search)]);
   banner("unknown", `${name} does not respond.`,
     `The last response came ${span(silence())} ago.`.replace(/^.*$/, text => answer ? text : ""),
     ...links, links.length ? "." : "");
@@ -115,6 +123,10 @@ function watchSilence() {
 // A page that comes back to the front, or from a sleep, does not wait for its turn.
 document.addEventListener("visibilitychange", watchSilence);
 setInterval(watchSilence, 1000);
+$("overview").hidden = Boolean(subject);
+$("back").hidden = !subject;
+// There it contains a running time, which a screen reader would announce again and again.
+if (subject) $("consequence").setAttribute("aria-live", "off");
 $("raft").open = location.hash === "#raft";
 $("raft").addEventListener("toggle", () => answer && showDetails(answer));
 poll();

@@ -1,10 +1,9 @@
 "use strict";
-// The watched servers: those that need attention, and those that the reader looks for. The node filters, so that few rows travel.
+// The targets that need attention. The node filters, so that few rows travel.
 
 const mostRows = 100;
-/** How long the reader may pause between two letters, and how long an answer is good for while nothing changes; in milliseconds. */
-const typingPause = 250;
-const answerLife = 10_000;
+/** How many rows stand above the grid until the reader asks for more. */
+const firstRows = 6;
 
 const targetStates = {
   down: { word: "down", level: "critical" }, unknown: { word: "unknown", level: "warning" },
@@ -15,86 +14,52 @@ const targetReasons = {
   certificate: "the certificate is not valid", "no HTTP": "the response is not HTTP",
 };
 
-const wanted = { text: new URLSearchParams(location.hash.slice(1)).get("search") || "", state: "" };
-/** The last question with its answer; `key` also changes when the servers do. */
-const asked = { key: "", at: -answerLife, answer: null, isWaiting: false };
+const problemFeed = new Feed(10_000, () => {
+  for (const row of targetRows.values()) row.refresh?.();
+  arrangeTargets();
+});
 let latest = null;
+let showsAllRows = false;
 const targetRows = new Map();
 
-/** Shows the summary at once, and asks for the rows when they may have changed. `now` is by the cluster's clock. */
-function showTargets({ status, view }, now) {
+function showTargets({ status, view }) {
   const summary = status.targets;
-  $("servers").hidden = !summary || summary.counts.total === 0;
-  if ($("servers").hidden) return;
-  latest = { summary, isStale: view.stale, now, at: performance.now() };
-  const { total } = summary.counts;
-  say($("servers-title"), `${number(total)} ${total === 1 ? "target" : "targets"}`);
-  showStates(summary);
-  for (const id of ["states", "targets"]) $(id).classList.toggle("old", Boolean(view.stale));
-  askTargets();
+  const hasTargets = summary?.counts.total > 0;
+  $("servers").hidden = $("nodes-title").hidden = !hasTargets;
+  $("nodes").classList.toggle("compact", hasTargets);
+  // A node in trouble is a problem too, and must not be below thousands of targets.
+  const isTrouble = hasTargets && (view.stale || status.headline.concerns.length > 0);
+  const successor = $(isTrouble ? "all" : "recent");
+  if ($("nodes").nextElementSibling !== successor) successor.before($("nodes"));
+  latest = hasTargets ? { summary, isStale: view.stale, version: JSON.stringify([summary.revision, summary.counts, view.stale]) } : null;
+  refreshTargets();
+}
+
+/** Shows the summary at once, and asks for the rows and the grid when they may have changed. */
+function refreshTargets() {
+  if (!latest) return;
+  const { counts } = latest.summary;
+  say($("servers-title"), plural(counts.total, "target"));
+  showFilters(counts);
+  $("states").classList.toggle("old", Boolean(latest.isStale));
+  problemFeed.request(problemPath(latest.summary), latest.version);
+  requestGrid();
   arrangeTargets();
 }
 
-/** One button for each state that any server has. */
-function showStates({ counts }) {
-  const present = Object.keys(targetStates).filter(state => counts[state] > 0 || state === wanted.state);
-  for (const button of [...$("states").children]) if (!present.includes(button.value)) button.remove();
-  present.forEach((state, at) => {
-    let button = [...$("states").children].find(one => one.value === state);
-    if (!button) {
-      button = el("button");
-      button.type = "button";
-      button.value = state;
-      button.dataset.level = targetStates[state].level;
-      button.addEventListener("click", () => {
-        wanted.state = wanted.state === state ? "" : state;
-        showStates(latest.summary);
-        askTargets();
-      });
-    }
-    if ($("states").children[at] !== button) $("states").insertBefore(button, $("states").children[at] || null);
-    // Those that go up and down are up at the moment.
-    say(button, `${number(state === "up" ? counts.up - counts.flapping : counts[state])} ${targetStates[state].word}`);
-    button.setAttribute("aria-pressed", wanted.state === state);
-  });
-}
-
-/** Without a wish of the reader: all servers that are not simply up. */
-function targetQuestion({ counts }) {
-  const query = new URLSearchParams({ limit: mostRows });
-  const isOpen = !wanted.text && !wanted.state;
+/** The matching targets that are not simply up. */
+function problemPath({ blind }) {
   // While no state is known, there is no worst one.
-  const troubles = counts.unknown === counts.total ? "maintenance" : "down,unknown,flapping,maintenance";
-  const state = wanted.state || (isOpen ? troubles : "");
-  if (state) query.set("state", state);
-  if (wanted.text) query.set("search", wanted.text);
-  else query.set("fold", "true");
-  return `api/v1/targets?${query}`;
-}
-
-async function askTargets() {
-  const path = targetQuestion(latest.summary);
-  const key = `${path} ${latest.summary.revision}`;
-  if (asked.isWaiting || (asked.key === key && performance.now() - asked.at < answerLife)) return;
-  asked.isWaiting = true;
-  try {
-    asked.answer = await ask(path);
-    asked.key = key;
-    for (const row of targetRows.values()) if (row.refresh) await row.refresh();
-  } catch (error) {
-    console.warn(error);
-  }
-  asked.at = performance.now();
-  asked.isWaiting = false;
-  arrangeTargets();
-  // The reader may have typed on meanwhile.
-  if (targetQuestion(latest.summary) !== path) askTargets();
+  const troubles = blind ? "maintenance" : "down,unknown,flapping,maintenance";
+  const state = filters.state === "up" ? "flapping" : filters.state || troubles;
+  const fold = !filters.search && filters.labels.length === 0;
+  return `api/v1/targets?${filterQuery({ state, group: null })}&fold=${fold}&limit=${mostRows}`;
 }
 
 function arrangeTargets() {
-  if (!asked.answer) return;
-  const { groups = [], targets, total } = asked.answer;
-  const now = latest.now + performance.now() - latest.at;
+  if (!latest) return;
+  const { groups = [], targets = [], total = 0 } = problemFeed.response || {};
+  const now = clusterNow();
   const shown = new Map();
   const row = (key, make) => {
     shown.set(key, targetRows.get(key) || make());
@@ -111,46 +76,57 @@ function arrangeTargets() {
   ];
   targetRows.clear();
   for (const [key, one] of shown) targetRows.set(key, one);
-  arrange($("targets"), items);
-  $("targets").hidden = items.length === 0;
+  const hiddenRows = showsAllRows ? 0 : Math.max(0, items.length - firstRows);
+  arrange($("targets"), items.slice(0, items.length - hiddenRows));
+  say($("more-problems"), hiddenRows > 0 ? `Show ${hiddenRows} more` : "");
+  $("targets").classList.toggle("old", Boolean(latest.isStale) || problemFeed.hasFailed);
+  $("problems").hidden = items.length === 0;
   say($("found"), foundText(total - groups.reduce((sum, group) => sum + group.counts[foldedState(group)], 0), targets.length));
 }
 
 /** What the rows leave out. */
 function foundText(total, rows) {
   if (latest.isStale) return "These are the last known states.";
-  if (latest.summary.blind && !wanted.text) return "Too few probers are ready at the moment.";
-  if (total > rows) return `${number(rows)} of ${number(total)} targets are shown. A search finds the others.`;
-  if (wanted.text) return total === 0 ? "No target matches." : `${number(total)} ${total === 1 ? "target matches" : "targets match"}.`;
+  if (problemFeed.hasFailed) return "The problems could not be loaded.";
+  if (latest.summary.blind) return "Too few probers are ready at the moment.";
+  if (total > rows) return `The list has ${number(rows)} of ${number(total)} targets. The grid and the search have the others.`;
   return "";
 }
 
 // MARK: One server
 
 function targetRow() {
-  const row = { item: el("li", "target"), name: el("span", "name"), tags: el("span", "tags"), state: el("span", "state"),
-    since: el("span", "since"), note: el("p", "note") };
-  row.item.append(el("div", "who", row.name, row.tags), el("div", "how", row.state, row.since), row.note);
+  const row = { item: el("li", "target"), name: el("a", "name"), tags: el("span", "tags"), state: el("span", "state"),
+    since: el("span", "since"), note: el("p", "note"), numbers: el("p", "numbers") };
+  row.item.append(el("div", "who", row.name, row.tags), el("div", "how", row.state, row.since), row.note, row.numbers);
   return row;
 }
 
 function showTarget(row, target, now) {
-  const state = target.state === "up" && target.flapping ? "flapping" : target.state;
+  const state = stateOf(target);
   row.item.dataset.level = targetStates[state]?.level || "unknown";
   say(row.name, target.name);
+  row.name.href = targetAddress(target.name);
   say(row.tags, Object.entries(target.labels).map(([name, value]) => `${name} ${value}`).join(" · "));
   say(row.state, targetStates[state]?.word || state);
   say(row.since, target.since && state !== "maintenance" ? `for ${span(now - Date.parse(target.since))}` : "");
   say(row.note, [
     maintenance(target), state === "flapping" && "It goes up and down again and again.",
-    target.reason && (state === "maintenance" ? `It is down: ${reasonText(target.reason)}.` : sentence(reasonText(target.reason))),
-    target.detail && `Cause: ${target.detail}.`,
-    target.phases?.length && `Phases: ${target.phases.map(phase => `${phase.name} ${(phase.seconds * 1000).toFixed(1)} ms`).join(", ")}.`,
-    state !== "up" && target.address !== target.name && `Address: ${target.address}`,
+    state === "maintenance" && target.reason && "It is down.", causeText(target),
   ].filter(Boolean).join(" "));
+  say(row.numbers, [target.address !== target.name && target.address, phaseText(target.phases || [])].filter(Boolean).join(" · "));
   return row.item;
 }
 
+/** The majority's reason and this node's detail, which often starts with the same words. */
+function causeText({ reason, detail }) {
+  const text = reasonText(reason);
+  if (!text || !detail) return text || detail ? sentence(text || detail) : "";
+  return sentence(detail.toLowerCase().startsWith(text.toLowerCase()) ? detail : `${text}: ${detail}`);
+}
+
+const stateOf = target => target.state === "up" && target.flapping ? "flapping" : target.state;
+const phaseText = phases => phases.map(phase => `${phase.name} ${milliseconds(phase.seconds)}`.replaceAll(" ", "\u00a0")).join(" · ");
 const reasonText = reason => targetReasons[reason] || reason;
 const sentence = phrase => `${phrase[0].toUpperCase()}${phrase.slice(1)}.`;
 
@@ -161,21 +137,12 @@ const foldedState = ({ counts }) => counts.down === 0 && counts.maintenance > 0 
 
 function groupRow({ label, value }, state) {
   const row = { item: el("li", "target group"), box: el("details"), name: el("span", "name"), state: el("span", "state"),
-    since: el("span", "since"), note: el("p", "note"), list: el("ul", "inner"), rows: new Map(), answer: null };
+    since: el("span", "since"), note: el("p", "note"), list: el("ul", "inner"), rows: new Map(), feed: new Feed(0, arrangeTargets) };
   row.box.append(el("summary", "", el("div", "who", row.name), el("div", "how", row.state, row.since), row.note), row.list);
   row.item.append(row.box);
-  row.refresh = async () => {
-    if (!row.box.open) return;
-    row.answer = await ask(`api/v1/targets?${new URLSearchParams({ state, label: `${label}:${value}`, limit: mostRows })}`);
-  };
-  row.box.addEventListener("toggle", async () => {
-    try {
-      await row.refresh();
-      arrangeTargets();
-    } catch (error) {
-      console.warn(error);
-    }
-  });
+  const path = `api/v1/targets?${new URLSearchParams({ state, label: `${label}:${value}`, limit: mostRows })}`;
+  row.refresh = () => row.box.open && row.feed.request(path);
+  row.box.addEventListener("toggle", row.refresh);
   return row;
 }
 
@@ -187,12 +154,12 @@ function showGroup(row, group, state, now) {
   say(row.state, `${count === total ? `all ${number(total)}` : `${number(count)} of ${number(total)}`} ${targetStates[state].word}`);
   say(row.since, group.since && state === "down" ? `for ${span(now - Date.parse(group.since))}` : "");
   say(row.note, state === "maintenance" ? maintenance(group) : group.reason ? sentence(reasonText(group.reason)) : "");
-  if (!row.box.open || !row.answer) return row.item;
-  const items = row.answer.targets.map(target => {
+  if (!row.box.open || !row.feed.response) return row.item;
+  const items = row.feed.response.targets.map(target => {
     if (!row.rows.has(target.name)) row.rows.set(target.name, targetRow());
     return showTarget(row.rows.get(target.name), target, now);
   });
-  const more = row.answer.total - items.length;
+  const more = row.feed.response.total - items.length;
   if (more > 0) {
     row.more ||= el("li", "target quiet");
     say(row.more, `and ${number(more)} more`);
@@ -202,16 +169,8 @@ function showGroup(row, group, state, now) {
   return row.item;
 }
 
-// MARK: The reader's search
-
-let typing = 0;
-$("search").value = wanted.text;
-$("search").addEventListener("input", () => {
-  clearTimeout(typing);
-  typing = setTimeout(() => {
-    wanted.text = $("search").value.trim();
-    // So that the address can be passed on.
-    history.replaceState(null, "", wanted.text ? `#${new URLSearchParams({ search: wanted.text })}` : location.pathname + location.search);
-    askTargets();
-  }, typingPause);
+$("more-problems").addEventListener("click", () => {
+  showsAllRows = true;
+  arrangeTargets();
+  $("targets").children[firstRows].querySelector("a, summary").focus();
 });

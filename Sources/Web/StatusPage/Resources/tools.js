@@ -17,6 +17,25 @@ function say(node, text) {
   node.hidden = text === "";
 }
 
+/** Gives `node` the content of `children` and changes only what differs, so that focus, tab stops and selections stay. */
+function patch(node, children) {
+  while (node.childNodes.length > children.length) node.lastChild.remove();
+  children.forEach((next, at) => {
+    const old = node.childNodes[at];
+    if (!old) return node.append(next);
+    if (old.isEqualNode(next)) return;
+    if (old.nodeName !== next.nodeName || old.className !== next.className || !next.attributes) return old.replaceWith(next);
+    for (const { name, value } of next.attributes) {
+      // The security policy forbids setting this attribute.
+      if (name === "style") old.style.cssText = value;
+      else if (name !== "tabindex") old.setAttribute(name, value);
+    }
+    patch(old, [...next.childNodes]);
+  });
+}
+
+const targetAddress = name => `?target=${encodeURIComponent(name)}`;
+
 /** A link for addresses of the web, otherwise the bare text. */
 function link(text, address) {
   const url = webAddress(address);
@@ -42,8 +61,8 @@ function span(milliseconds) {
   if (s < 60) return `${s} s`;
   if (s < 600) return s % 60 ? `${Math.floor(s / 60)} min ${s % 60} s` : `${s / 60} min`;
   if (s < 3600) return `${Math.floor(s / 60)} min`;
-  if (s < 86400) return `${Math.floor(s / 3600)} h ${Math.floor(s % 3600 / 60)} min`;
-  return `${Math.floor(s / 86400)} d ${Math.floor(s % 86400 / 3600)} h`;
+  if (s < 86400) return `${Math.floor(s / 3600)} h ${Math.floor(s % 3600 / 60)} min`.replace(" 0 min", "");
+  return `${Math.floor(s / 86400)} d ${Math.floor(s % 86400 / 3600)} h`.replace(" 0 h", "");
 }
 
 /** How long something is past, in its greatest unit. */
@@ -54,9 +73,17 @@ function ago(milliseconds) {
 }
 
 /** The time of day where the reader is. */
-const clock = time => new Date(time).toLocaleTimeString([], { hour: "2-digit", minute: "2-digit", second: "2-digit", hour12: false });
+const clock = time => new Date(time).toLocaleTimeString([], { hour: "2-digit", minute: "2-digit", second: "2-digit", hourCycle: "h23" });
 const day = time => new Date(time).toLocaleDateString([], { day: "numeric", month: "short" });
 
+/** A time with as much of its date as differs from today's. */
+function moment(time, now) {
+  const [date, today] = [new Date(time), new Date(now)];
+  if (date.toDateString() === today.toDateString()) return clock(time);
+  return `${day(time)}${date.getFullYear() === today.getFullYear() ? "" : ` ${date.getFullYear()}`}, ${clock(time).slice(0, 5)}`;
+}
+
+const plural = (count, one, many = `${one}s`) => `${number(count)} ${count === 1 ? one : many}`;
 const percent = ratio => ratio === undefined ? "–" : `${Math.round(100 * ratio)} %`;
 const number = n => n === undefined ? "–" : n.toLocaleString("en");
 const milliseconds = s => s === undefined ? "–" : `${(s * 1000).toFixed(s < 0.01 ? 2 : 0)} ms`;

@@ -1,0 +1,86 @@
+"use strict";
+// The page of one target or node, at `?target=NAME`. Its banner says why it is down, since when, from where and how often.
+/* global $, el, say, patch, span, ago, moment, plural, milliseconds, sentence, reasonText, phaseText, maintenance, targetStates, stateOf */
+/* global Feed, answer, clusterNow, banner, signs, silence, patience, drawHistory */
+/* exported subject, requestSubject */
+
+const subject = new URLSearchParams(location.search).get("target");
+const subjectFeed = new Feed(1500, drawSubject);
+const probeResults = {
+  failure: { mark: "down", word: "failed", summary: "Fails from" },
+  success: { mark: "up", word: "succeeded", summary: "Succeeds from" },
+  no_result: { mark: "unknown", word: "no result", summary: "No result from" },
+  no_response: { mark: "unknown", word: "prober does not respond", summary: "No response from prober" },
+};
+
+const requestSubject = () => subjectFeed.request(`api/v1/target?name=${encodeURIComponent(subject)}`);
+
+function drawSubject() {
+  if (silence() >= patience) return;
+  const { response, hasFailed } = subjectFeed;
+  const { headline, cluster } = answer.status;
+  const now = clusterNow();
+  const [level, title, ...lines] = hasFailed ? ["unknown", `The state of ${subject} could not be loaded.`] : verdict(response, now);
+  banner(level, title, lines.filter(Boolean).join("\n"));
+  document.title = `${signs[level][0]} ${title.replace(/\.$/, "")} · ${cluster.name}`;
+  say($("elsewhere"), headline.title);
+  $("subject").hidden = !response?.target;
+  if ($("subject").hidden) return;
+  $("subject").classList.toggle("old", hasFailed || response.stale);
+  $("seen").hidden = response.probers.length === 0;
+  const slowest = Math.max(...response.probers.map(prober => prober.latency_seconds || 0));
+  patch($("probers"), response.probers.map(prober => proberCard(prober, slowest)));
+  drawHistory(response.history, now);
+  patch($("facts"), facts(response, now).flatMap(([name, value]) => value ? [el("dt", "quiet", name), el("dd", "", value)] : []));
+}
+
+/** The banner's level, title and further lines. */
+function verdict({ target, stale, blind, kind, probers, history }, now) {
+  const absence = answer.view.stale ? "This node has no current data." : "It may have been removed.";
+  if (!target) return ["unknown", `No target is named ${subject}.`, absence];
+  const { word, level } = targetStates[stateOf(target)] || { word: target.state, level: "warning" };
+  if (stale) return ["unknown", `No current data on ${subject}.`, `Its last known state is ${word}.`, whence(probers)];
+  const since = target.since && `${moment(target.since, now)} (${span(now - Date.parse(target.since))}).`;
+  // A target's `since` ignores maintenance and flapping.
+  const lead = kind === "node" ? "Since" : target.up ? "Up since" : "Down since";
+  const cause = blind && kind === "target" ? "too few probers are ready" : reasonText(target.reason) || target.detail;
+  const outages = history?.windows.map(({ uptime }) => uptime.outages);
+  return [
+    level, target.state === "unknown" ? `The state of ${subject} is unknown.` : `${subject} is ${word}.`, maintenance(target),
+    cause && sentence(cause), since && `${lead} ${since}`, whence(probers),
+    outages && `${plural(outages[0], "outage")} in 24 hours, ${outages[3]} in 90 days.`,
+  ];
+}
+
+function whence(probers) {
+  return Object.entries(probeResults).flatMap(([result, { summary }]) => {
+    const names = probers.filter(prober => prober.result === result).map(prober => prober.name);
+    return names.length > 0 ? [`${summary} ${names.join(", ")}.`] : [];
+  }).join(" ");
+}
+
+function proberCard(prober, slowest) {
+  const { mark, word } = probeResults[prober.result] || probeResults.no_result;
+  const name = el("h3", "", prober.name);
+  name.dataset.mark = mark;
+  const isTimed = prober.latency_seconds !== undefined;
+  const bar = el("span");
+  bar.style.width = `${100 * prober.latency_seconds / slowest || 0}%`;
+  const cause = prober.detail || reasonText(prober.reason);
+  const when = prober.age_seconds === undefined ? "" : ` ${ago(1000 * prober.age_seconds)}`;
+  return el("li", "card",
+    el("header", "", name, el("span", "quiet", word + when), el("span", "state", isTimed ? milliseconds(prober.latency_seconds) : "")),
+    isTimed ? el("div", "latency", bar) : null, cause ? el("p", "cause", cause) : null,
+    prober.phases.length > 0 ? el("p", "quiet", phaseText(prober.phases)) : null);
+}
+
+function facts({ target, module, certificate_expires: expires }, now) {
+  const left = Date.parse(expires) - now;
+  const labels = Object.entries(target.labels).map(([name, value]) =>
+    Object.assign(el("a", "", `${name} ${value}`), { href: `?${new URLSearchParams({ label: `${name}:${value}` })}` }));
+  return [
+    ["Address", target.address], ["Module", module], ["Labels", labels.length > 0 && el("span", "labels", ...labels)],
+    ["Certificate", expires && `${left > 0 ? `Expires in ${span(left)}` : `Expired ${ago(-left)}`} (${moment(expires, now)})`],
+    ["Maintenance", maintenance(target) || "None"],
+  ];
+}
