@@ -59,6 +59,7 @@ receivers:
     #     channel: "#monitoring"
     #     send_resolved: true
     #     title: '{{ template "quorum.title" . }}'
+    #     title_link: '{{ template "quorum.link" . }}'
     #     text: '{{ template "quorum.text" . }}'
   - name: watchdog
   - name: nobody

@@ -33,6 +33,18 @@ groups:
             process_start_time_seconds
           ))
 
+      # --- Where a cluster's status page is: the node that has run longest, among those with a leader if there are any. Alerts have the
+      # link as an annotation, because a label that changes would restart them.
+      - record: job:quorum_page:info
+        expr: |
+          bottomk by (cluster, job) (1, max by (cluster, job, url) (
+            label_replace(
+              (quorum_web_info and on (cluster, job, instance) quorum_raft_has_leader == 1) or on (cluster, job) quorum_web_info,
+              "url", "$1", "url", "(.*?)/?")
+            * on (cluster, job, instance) group_left ()
+            process_start_time_seconds
+          ))
+
       # --- Jobs that have delivered this exporter's metrics, for as long as they have scrape targets. It reads its own previous value.
       - record: job:quorum_job:seen
         expr: |
@@ -1158,6 +1170,9 @@ groups:
             {{- if $at }},{{ end }} {{ .Labels.member }}
             {{- end }}.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorummostserversdown{{ end }}'
+          page_url: >-
+            {{ with printf "job:quorum_page:info{cluster=%q,job=%q}" $labels.cluster $labels.job | query -}}
+            {{ . | first | label "url" }}/?state=down{{ end }}
 
       - alert: QuorumServerDown
         expr: |
@@ -1195,6 +1210,9 @@ groups:
           # Empty without external labels. alertmanager.tmpl leaves these out of titles.
           external_labels: '{{ range $name, $_ := $externalLabels }}{{ if not (index $labels $name) }}{{ $name }} {{ end }}{{ end }}'
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumserverdown{{ end }}'
+          page_url: >-
+            {{ with printf "job:quorum_page:info{cluster=%q,job=%q}" $labels.cluster $labels.job | query -}}
+            {{ . | first | label "url" }}/?target={{ urlquery $labels.member }}{{ end }}
 
       - alert: QuorumServersUnwatched
         # Too few probers are ready, or most targets are unknown because their probes have no result.
@@ -1271,6 +1289,9 @@ groups:
             Does its service exit again and again, or does its network lose packets?
             QuorumServerDown waits until it has been down for five minutes.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumserverflapping{{ end }}'
+          page_url: >-
+            {{ with printf "job:quorum_page:info{cluster=%q,job=%q}" $labels.cluster $labels.job | query -}}
+            {{ . | first | label "url" }}/?target={{ urlquery $labels.member }}{{ end }}
 
       - alert: QuorumServerCertificateEnds
         # Once it has expired, the target is down.
@@ -1283,3 +1304,6 @@ groups:
           description: |-
             After that, the target is down. Renew the certificate.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumservercertificateends{{ end }}'
+          page_url: >-
+            {{ with printf "job:quorum_page:info{cluster=%q,job=%q}" $labels.cluster $labels.job | query -}}
+            {{ . | first | label "url" }}/?target={{ urlquery $labels.member }}{{ end }}

@@ -41,6 +41,7 @@ tests:
           - exp_labels: {severity: critical, cluster: demo, job: quorum, member: db1, address: "10.0.7.1:5432", reason: silent, rack: r7,
               since: "1970-01-01 00:02:01 UTC", incident: "1970-01-01 00:02:01 UTC"}
             exp_annotations:
+              page_url: http://a.example:10310/?target=db1
               summary: "db1 at 10.0.7.1:5432 is down: the probe timed out"
               description: Check the machine and the network, including a shared uplink of the probers.
               external_labels: ""
@@ -48,6 +49,7 @@ tests:
           - exp_labels: {severity: critical, cluster: demo, job: quorum, member: db2, address: "10.0.7.2:5432", reason: silent, rack: r7,
               since: "1970-01-01 00:02:05 UTC", incident: "1970-01-01 00:02:01 UTC"}
             exp_annotations:
+              page_url: http://a.example:10310/?target=db2
               summary: "db2 at 10.0.7.2:5432 is down: the probe timed out"
               description: Check the machine and the network, including a shared uplink of the probers.
               external_labels: ""

@@ -46,7 +46,7 @@ struct RulesTests {
         let file = try RulesFile.ours()
         var queries: [String] = []
         for alert in file.alerts {
-            let texts = ["summary", "description", "runbook_url"].compactMap { alert.fields[$0] }.joined(separator: "\n")
+            let texts = ["summary", "description", "runbook_url", "page_url"].compactMap { alert.fields[$0] }.joined(separator: "\n")
             for match in texts.matches(of: #/(?:printf|query) "([^"]+)"/#) {
                 queries.append(String(match.1).replacing("%q", with: "\"x\""))
             }

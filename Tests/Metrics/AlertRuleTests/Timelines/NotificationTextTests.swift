@@ -188,6 +188,10 @@ struct NotificationTextTests {
                 checks.append("          - exp_labels: {severity: \(severity), job: quorum, \(one.labels)}")
                 checks.append("            exp_annotations:")
                 if alert == "QuorumServerDown" { checks.append("              external_labels: ''") }
+                if alert == "QuorumServerDown", let member = one.labels.firstMatch(of: /member: ([^,]+)/) {
+                    checks.append("              page_url: http://a:10310/?target=\(member.1)")
+                }
+                if alert == "QuorumMostServersDown" { checks.append("              page_url: http://a:10310/?state=down") }
                 checks.append("              summary: '\(one.summary)'")
                 checks.append("              description: |-")
                 checks += one.description.split(separator: "\n").map { "                " + $0 }

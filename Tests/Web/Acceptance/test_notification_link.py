@@ -1,0 +1,73 @@
+"""From a target's failure to its page: real nodes, Prometheus, Alertmanager and Chromium, with the bundled files."""
+
+import json
+import re
+import shutil
+
+from browser import PHONE, Browser, each, text
+from page_site import Handler, Server, Site
+from programs import ROOT, Prometheus, bundled, eventually, fetch, free_addresses, serve, start
+
+NAME = "shop/ü 1+1&a=%41?#<b>\"x\""
+
+
+def start_alertmanager(stack, directory, messages):
+    class Chat(Handler):
+        def do_POST(self):
+            messages.extend(json.loads(self.rfile.read(int(self.headers["Content-Length"])))["attachments"])
+            self.respond(200, "ok")
+
+    chat = {key: f'{{{{ template "quorum.{name}" . }}}}' for key, name in [("title", "title"), ("title_link", "link"), ("text", "text")]}
+    chat |= {"api_url": f"http://127.0.0.1:{serve(stack, Server(('127.0.0.1', 0), Chat)).server_port}/", "channel": "#pager"}
+    (directory / "alertmanager.yml").write_text(bundled("rules/alertmanager.example.yml", {
+        "  - name: pager\n": f"  - name: pager\n    slack_configs: [{json.dumps(chat)}]\n", "group_wait: 7s": "group_wait: 0s",
+    }))
+    shutil.copy(ROOT / "rules/alertmanager.tmpl", directory)
+    (address,) = free_addresses(1)
+    start(stack, directory, "alertmanager", "prometheus-alertmanager", "--config.file=alertmanager.yml", "--storage.path=notified",
+          "--cluster.listen-address=", f"--web.listen-address={address}")
+    eventually(lambda: fetch(f"http://{address}/-/ready"))
+    return address
+
+
+def test_one_tap_on_a_phone_shows_why_from_where_since_when_and_how_often(cleanup, tmp_path, binary):
+    site, messages = Site(cleanup, tmp_path, binary, {NAME: {}, "db1": {}, "db2": {}}, [NAME]), []
+    # The link names the node that has run longest. That is now the leader, so its death below also changes the leader.
+    for follower in set("abc") - {eventually(site.cluster.leader)}:
+        site.cluster.kill(follower)
+        site.cluster.start(follower)
+        eventually(lambda name=follower: site.cluster.get("/-/ready", name))
+    alerting = f"alerting: {{alertmanagers: [{{static_configs: [{{targets: ['{start_alertmanager(cleanup, tmp_path, messages)}']}}]}}]}}"
+    (tmp_path / "faster.yml").write_text(bundled("rules/quorum.rules.yml", {"interval: 5s": "interval: 2s", "35s": "10s"}))
+    prometheus = Prometheus(cleanup, tmp_path, site.cluster.prometheus_configuration({"rules/*.rules.yml": "faster.yml"}) + alerting)
+    browser = Browser(cleanup, tmp_path)
+
+    def notification():
+        found = [message for message in messages if message["title"].startswith("shop/")]
+        assert found, messages
+        return found[0]
+
+    link = eventually(notification)["title_link"]
+    assert f"\nDetails: {link}\n" in notification()["text"]
+    browser.open(link, PHONE)
+    browser.wait(text("#banner"), re.compile(
+        re.escape(NAME) + r" is down.\s+Status 503.\nDown since .*\d\d:\d\d.*\nFails from a, b, c.\n1 outage in 24 hours, 1 in 90 days."))
+    assert browser.value("$('banner').getBoundingClientRect().bottom") < PHONE[1]
+    browser.wait(each("#probers li") + r".filter(card => /failed.*\d ms.*503.*connect/s.test(card)).length", 3)
+
+    def alert(without="nobody"):
+        alerts = json.loads(fetch(f"{prometheus.url}/api/v1/alerts"))["data"]["alerts"]
+        found = [one for one in alerts if one["labels"]["alertname"] == "QuorumServerDown"]
+        assert len(found) == 1 and re.search(f"/status/(?!{without})", found[0]["annotations"]["page_url"])
+        return found[0]
+
+    # The link moves to a node that is alive, and the alert stays the same one.
+    before = eventually(alert)
+    linked = re.search(r"/status/(\w)/", before["annotations"]["page_url"])[1]
+    site.cluster.kill(linked)
+    after = eventually(lambda: alert(without=linked))
+    assert (after["labels"], after["activeAt"]) == (before["labels"], before["activeAt"])
+    browser.open(after["annotations"]["page_url"], PHONE)
+    browser.wait(text("#banner"), re.compile(rf"is down.*Fails from \w, \w. No response from prober {linked}.\n1 outage", re.S))
+    browser.picture("from-notification")
+    assert browser.errors == []
