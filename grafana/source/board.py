@@ -39,6 +39,8 @@ class Board(dashboard.Dashboard):
             ("Status page", "external link", "${page}/"), ("Runbooks", "doc", "${page}/runbooks"), ("Alerts", "bolt", "/alerting/list"),
         ]:
             self.link(dashboard.DashboardLink(name).type(model.DashboardLinkType.LINK).icon(icon).url(url).target_blank(True))
+        others = dashboard.DashboardLink("Dashboards").type(model.DashboardLinkType.DASHBOARDS).tags(["quorum-exporter"])
+        self.link(others.keep_time(True).include_vars(True))
         source = dashboard.DatasourceVariable("datasource").id("datasource").label("Data source").type("prometheus")
         source.build().refresh = model.VariableRefresh.ON_DASHBOARD_LOAD
         started = f"{series('quorum_web_info')} * on ({NODE}) group_left () max by ({NODE}) ({series('process_start_time_seconds')})"
@@ -70,6 +72,16 @@ class Board(dashboard.Dashboard):
         return json.dumps({"id": None, **self.build().to_json()}, cls=JSONEncoder, indent=2, sort_keys=True, ensure_ascii=False) + "\n"
 
 
+def text_box(name: str, title: str, default: str) -> dashboard.TextBoxVariable:
+    option = model.VariableOption(True, default, default)
+    return dashboard.TextBoxVariable(name).id(name).label(title).default_value(default).current(option).options([option])
+
+
+def result_choice(name: str, title: str, query: str, label: str) -> dashboard.QueryVariable:
+    """Offers the values that `label` has in the result of `query`."""
+    return _multiple(_variable(name, f"query_result({query})").label(title).regex(f'/{label}="([^"]+)"/'))
+
+
 def _variable(name: str, query: str) -> dashboard.QueryVariable:
     return (
         dashboard.QueryVariable(name).id(name).datasource(DATASOURCE).query({"query": query, "refId": f"Prometheus-{name}"})
@@ -78,5 +90,8 @@ def _variable(name: str, query: str) -> dashboard.QueryVariable:
 
 
 def _choice(label: str, selector: str) -> dashboard.QueryVariable:
-    variable = _variable(label, f"label_values({selector}, {label})").label(label.capitalize())
+    return _multiple(_variable(label, f"label_values({selector}, {label})").label(label.capitalize()))
+
+
+def _multiple(variable: dashboard.QueryVariable) -> dashboard.QueryVariable:
     return variable.multi(True).include_all(True).current(model.VariableOption(True, ["All"], ["$__all"]))

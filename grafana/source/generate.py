@@ -4,8 +4,9 @@ import argparse
 from pathlib import Path
 
 import quorum_cluster
+import quorum_targets
 
-DASHBOARDS = {"quorum-cluster.json": quorum_cluster.build}
+DASHBOARDS = {"quorum-cluster.json": quorum_cluster.build, "quorum-targets.json": quorum_targets.build}
 
 if __name__ == "__main__":
     parser = argparse.ArgumentParser(description=__doc__)

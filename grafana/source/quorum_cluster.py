@@ -1,26 +1,22 @@
 """The layout of quorum-cluster.json. Its first screen answers "what is down?"."""
 
-from grafana_foundation_sdk.builders.dashboard import TextBoxVariable
-from grafana_foundation_sdk.models.dashboard import VariableOption
-
 import alerts
 import members
 import nodes
 import targets
-from board import Board, Event, line
+from board import Board, Event, line, text_box
 from promql import CLUSTER
 
 
 def build() -> Board:
     new_term = f"max by ({CLUSTER}) ({nodes.TERM}) - max by ({CLUSTER}) ({nodes.TERM} offset 1m) > 0"
-    rack = VariableOption(True, "rack", "rack")
     return (
         Board(
             "quorum-exporter", "Quorum cluster", "Targets and members as a majority of the nodes sees them, and how well the nodes agree.",
             Event("New term", "purple", new_term, "New term in {{cluster}}"),
             Event("Member down", "red", members.in_state("down"), "{{member}} down"),
         )
-        .with_variable(TextBoxVariable("label").id("label").label("Target label").default_value("rack").current(rack).options([rack]))
+        .with_variable(text_box("label", "Target label", "rack"))
         .lines(
             line(4, (31, 4, targets.down()), (30, 4, targets.up()), (2, 4, members.down()), (1, 4, members.up()),
                  (4, 4, nodes.failure_tolerance()), (6, 4, alerts.count())),

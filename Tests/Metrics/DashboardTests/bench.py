@@ -10,7 +10,7 @@ from pathlib import Path
 from backfill import FLAGS, backfill
 from history import RACK_SIZE, Phase
 from programs import Prometheus
-from screen import Screen
+from screen import DASHBOARD, TARGETS, Screen
 
 LIMIT_SECONDS = 5
 
@@ -29,12 +29,16 @@ def main():
     with tempfile.TemporaryDirectory() as directory, ExitStack() as stack:
         prometheus = Prometheus(stack, Path(directory), "{}", *FLAGS)
         backfill(prometheus, "bench", phases, end, options.interval)
-        screen = Screen(prometheus, end, 3600 * options.hours, options.interval)
-        for title in screen.panels:
-            began = time.monotonic()
-            screen[title]
-            seconds[title] = time.monotonic() - began
-        assert screen["Targets down"] == (targets, "red")
+        for name, dashboard, filters, tile, down in [
+            ("cluster", DASHBOARD, {}, "Targets down", targets), ("targets", TARGETS, {}, "Down", targets),
+            ("one rack", TARGETS, {"value": "r0"}, "Down", RACK_SIZE),
+        ]:
+            screen = Screen(prometheus, end, 3600 * options.hours, options.interval, dashboard, **filters)
+            for title in [*screen.panels, *(["value", "target"] if dashboard == TARGETS else [])]:
+                began = time.monotonic()
+                screen[title] if title in screen.panels else screen.options(title)
+                seconds[f"{name}: {title}"] = time.monotonic() - began
+            assert screen[tile] == (down, "red")
     for title in sorted(seconds, key=seconds.get):
         print(f"{seconds[title]:6.2f} s  {title}")
     print(f"{sum(seconds.values()):6.2f} s  all panels, one after the other")

@@ -55,6 +55,9 @@ class Phase:
             yield "quorum_member_info", {"member": other, "role": "voter", "address": f"{other}:10311"}, 1
         if self.targets:
             yield "quorum_place_fit", {}, len(self.down) + len(self.unknown) < self.targets
+        for target in range(self.targets):
+            if target not in self.down and target not in self.unknown:
+                yield "quorum_target_latency_seconds", {"member": f"db{target}"}, (number + 1) * (target % 50 + 1) / 1000
         if self.leader:
             yield "quorum_raft_leader_info", {"member": self.leader}, 1
         if member == self.leader:
@@ -92,6 +95,7 @@ class Phase:
             yield "quorum_member_state", own | {"state": state}, 1
             if state != "unknown":
                 yield "quorum_member_up", own | rack, number not in self.down
+                yield "quorum_member_certificate_expiry_timestamp_seconds", own, since + 86400 * (number % 50)
             if state == "maintenance":
                 yield "quorum_member_maintenance_info", own | {"reason": "new disk"}, 1
             else:

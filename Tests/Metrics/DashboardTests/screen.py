@@ -14,6 +14,7 @@ from typing import NamedTuple
 from programs import ROOT
 
 DASHBOARD = ROOT / "grafana/quorum-cluster.json"
+TARGETS = ROOT / "grafana/quorum-targets.json"
 GREY = "#808080"
 NO_DATA = ("no data", GREY)
 DEFAULT_THRESHOLDS = {"steps": [{"color": "green"}, {"value": 80, "color": "red"}]}
@@ -42,8 +43,8 @@ class Screen:
     - a graph: the legend's first figure for each line.
     """
 
-    def __init__(self, prometheus, end=None, seconds=None, scrape_interval=15, **variables):
-        self.json = json.loads(DASHBOARD.read_text())
+    def __init__(self, prometheus, end=None, seconds=None, scrape_interval=15, dashboard=DASHBOARD, **variables):
+        self.json = json.loads(dashboard.read_text())
         self.panels = {panel["title"]: panel for panel in panels_of(self.json) if panel["type"] != "row"}
         self.prometheus, self.end = prometheus, end or round(time.time(), 3)
         self.seconds = seconds or 3600 * int(re.fullmatch(r"now-(\d+)h", self.json["time"]["from"])[1])
@@ -52,6 +53,17 @@ class Screen:
             "__range": f"{self.seconds}s", "__range_s": str(self.seconds),
             "__rate_interval": f"{max(4 * scrape_interval, self.step + scrape_interval)}s",
         }
+        for one in self.json["templating"]["list"]:
+            # Without a value of its own, "All" stands for every option.
+            if one.get("includeAll") and not one.get("allValue") and one["name"] not in variables:
+                self.variables[one["name"]] = "(" + "|".join(map(re.escape, self.options(one["name"]))).replace("\\", "\\\\") + ")"
+
+    def options(self, name):
+        """What a variable with `query_result` offers."""
+        (variable,) = (one for one in self.json["templating"]["list"] if one["name"] == name)
+        result = self.series({"expr": re.fullmatch(r"query_result\((.+)\)", variable["query"]["query"])[1], "instant": True})
+        lines = (",".join(f'{key}="{value}"' for key, value in labels.items()) for labels, _ in result)
+        return sorted(re.search(variable["regex"][1:-1], line)[1] for line in lines)
 
     def __getitem__(self, title):
         panel = self.panels[title]

@@ -78,5 +78,7 @@ def test_queries_read_documented_metrics_and_no_recording_rule(dashboard):
             known[name + suffix] = re.findall(r"\w+", labels)
     queries = re.sub(r'"[^"]*"', "", " ".join(one["expr"] for one in objects(dashboard) if "expr" in one))
     assert set() < set(re.findall(r"[\w:]*(?:quorum|process)[\w:]+", queries)) <= known.keys()
+    # The label that the reader chooses, and one that must not exist.
+    queries = re.sub(r"(exported_)?\$label|\bunset\b", "", queries)
     for name, matchers in re.findall(r"([\w:]+)\{(.*?)\}", queries):
         assert set(re.findall(r"\w+", matchers)) <= {"cluster", "job", "instance", "le", *known[name]}, name

@@ -1,10 +1,13 @@
 """The panels with the scrapes of real nodes, which have the metrics that the simulated histories leave out."""
 
+import json
+import socket
 from itertools import permutations
 
 from programs import Cluster, Prometheus, eventually
-from screen import GREY, NO_DATA, Screen
+from screen import GREY, NO_DATA, TARGETS, Screen
 
+FASTER = {"scrape_interval: 5s": "scrape_interval: 1s", "scrape_timeout: 4s": "scrape_timeout: 1s"}
 UP = ("● up", "green")
 
 
@@ -71,8 +74,7 @@ def check_quorum_lost(screen, cluster):
 
 def test_the_panels_follow_a_cluster_that_loses_a_member_and_then_its_quorum(stack, tmp_path, pytestconfig):
     cluster = Cluster(stack, tmp_path, pytestconfig.getoption("binary"))
-    faster = {"scrape_interval: 5s": "scrape_interval: 1s", "scrape_timeout: 4s": "scrape_timeout: 1s"}
-    prometheus = Prometheus(stack, tmp_path, cluster.prometheus_configuration(faster))
+    prometheus = Prometheus(stack, tmp_path, cluster.prometheus_configuration(FASTER))
 
     def expect(check):
         eventually(lambda: check(Screen(prometheus, seconds=60, scrape_interval=1), cluster), pause=1)
@@ -82,3 +84,26 @@ def test_the_panels_follow_a_cluster_that_loses_a_member_and_then_its_quorum(sta
     expect(check_view)
     cluster.kill(eventually(cluster.leader))
     expect(check_quorum_lost)
+
+
+def test_the_targets_dashboard_filters_by_a_label_that_prometheus_renames(cleanup, tmp_path, start_cluster):
+    groups = []
+    for name, job in [("db.1", "db"), ("db.2", "db"), ("web", "web")]:
+        server = cleanup.enter_context(socket.socket())
+        server.bind(("127.0.0.1", 0))
+        if name != "db.2":
+            server.listen(1024)
+        groups.append({"targets": ["{}:{}".format(*server.getsockname())], "labels": {"member": name, "job": job}})
+    (tmp_path / "targets.json").write_text(json.dumps(groups))
+    cluster = start_cluster("--watch.file=tcp=targets.json", "--watch.interval=1s")
+    prometheus = Prometheus(cleanup, tmp_path, cluster.prometheus_configuration(FASTER))
+
+    def check():
+        screen = Screen(prometheus, seconds=60, scrape_interval=1, dashboard=TARGETS, label="job", value="db")
+        assert screen.options("value") == ["db", "web"]
+        assert screen.column("Down now", "Target", "Why") == {"db.2": "connection refused"}
+        assert {name: bar[-1] for name, bar in screen["State over time"].items()} == {"db.1": UP, "db.2": ("▼ down", "red")}
+        assert screen.column("Uptime by target", "Target", "Uptime") == {"db.1": (1, "blue"), "db.2": (0, "red")}
+        assert positive(screen["Latency by prober"]) == {"a demo", "b demo", "c demo"}
+
+    eventually(check, pause=1)

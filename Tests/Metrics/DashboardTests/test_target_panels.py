@@ -1,0 +1,97 @@
+"""The values and colours of the targets' dashboard, with and without its filters."""
+
+import time
+
+import pytest
+from pytest import approx
+
+from backfill import FLAGS, backfill
+from history import Phase
+from programs import Prometheus
+from screen import GREY, NO_DATA, TARGETS, Screen
+
+BEFORE = Phase(65)
+HISTORIES = {
+    "healthy": [BEFORE],
+    "leader dead": [BEFORE, Phase(12, down=range(1)), Phase(6, down=range(1), dead="a", leader="b", term=2)],
+    "two views": [Phase(65, down=range(1)), Phase(0.5, leader="b", term=2, after_restart=True)],
+    "quorum lost": [BEFORE, Phase(6, dead="ab", leader="")],
+    "all nodes gone": [BEFORE, Phase(6, dead="abc", leader="")],
+    "rack unknown": [BEFORE, Phase(6, unknown=range(24))],
+    "never known": [Phase(65, unknown=range(48))],
+    "maintenance": [BEFORE, Phase(30, down=range(1), maintenance=range(1)), Phase(10, down=range(1))],
+    "nodes in a rack": [Phase(65, down=range(24), node_labels={"rack": "r1"})],
+    "no targets": [Phase(65, targets=0)],
+}
+UP, DOWN, NO_TARGETS, UNKNOWN = ("● up", "green"), ("▼ down", "red"), ("no targets", GREY), ("some unknown", "orange")
+
+
+@pytest.fixture(scope="module")
+def show(stack, tmp_path_factory):
+    prometheus = Prometheus(stack, tmp_path_factory.mktemp("targets"), "{}", *FLAGS)
+    end = int(time.time()) // 60 * 60
+    for cluster, phases in HISTORIES.items():
+        backfill(prometheus, cluster, phases, end)
+    return lambda cluster, **filters: Screen(prometheus, end, dashboard=TARGETS, cluster=cluster, **filters)
+
+
+@pytest.mark.parametrize("cluster, filters, down, up, unknown, listed", [
+    ("healthy", {}, (0, "green"), 48, 0, "none"),
+    ("healthy", {"value": "r0", "search": "db2"}, (0, "green"), 5, 0, "none"),
+    ("healthy", {"label": "team"}, (0, "green"), 48, 0, "none"),
+    ("healthy", {"value": "r9"}, NO_TARGETS, "no targets", "no targets", "none"),
+    ("no targets", {}, NO_TARGETS, "no targets", "no targets", "none"),
+    ("leader dead", {"value": "(r0|r1)"}, (1, "red"), 47, 0, "db0"),
+    ("leader dead", {"value": "r1"}, (0, "green"), 24, 0, "none"),
+    ("two views", {}, (0, "green"), 48, 0, "none"),
+    ("rack unknown", {"value": "r0"}, UNKNOWN, 0, 24, "no data"),
+    ("rack unknown", {"value": "r1"}, (0, "green"), 24, 0, "none"),
+    ("never known", {}, UNKNOWN, 0, 48, "no data"),
+    ("never known|healthy", {"value": "r0"}, UNKNOWN, 24, 0, "no data"),
+    ("nodes in a rack", {"value": "r1"}, (0, "green"), 24, 0, "none"),
+    ("healthy|quorum lost", {}, NO_DATA, "no data", "no data", "no data"),
+])
+def test_the_present_follows_the_filters(show, cluster, filters, down, up, unknown, listed):
+    screen = show(cluster, **filters)
+    assert (screen["Down"], screen["Up"].value, screen["Unknown"].value) == (down, up, unknown)
+    assert [row["Target"] for row in screen["Down now"]] == [listed]
+
+
+@pytest.mark.parametrize("cluster", ["quorum lost", "all nodes gone", "never known", "no targets", "not scraped"])
+def test_nothing_is_green_without_data(show, cluster):
+    assert show(cluster).green() == set()
+
+
+@pytest.mark.parametrize("cluster", ["healthy", "nodes in a rack", "quorum lost"])
+def test_the_choices_are_the_targets_own_values(show, cluster):
+    assert show(cluster).options("value") == ["r0", "r1"]
+
+
+def test_the_graphs_have_the_target_that_was_down_and_the_slowest(show):
+    assert set(show("leader dead")["State over time"]) == {f"db{number}" for number in [0, *range(29, 48)]}
+
+
+@pytest.mark.parametrize("cluster, bar, uptime", [
+    ("leader dead", [UP, DOWN], (approx(0.8), "red")), ("quorum lost", [UP, None], (1, "blue")),
+    ("maintenance", [UP, ("■ maintenance", "blue"), DOWN], (0.75, "red")), ("nodes in a rack", [DOWN], (0, "red")),
+    ("rack unknown", [UP, ("? unknown", GREY)], (1, "blue")), ("two views", [DOWN, UP], (approx(2 / 240), "red")),
+])
+def test_a_target_has_one_bar_and_one_uptime_across_leaders(show, cluster, bar, uptime):
+    screen = show(cluster, search="db0")
+    assert screen["State over time"] == {"db0": bar}
+    assert screen.column("Uptime by target", "Target", "Uptime") == {"db0": uptime}
+    assert screen["Uptime"] == uptime
+
+
+def test_latency_is_by_prober_and_ends_with_it(show):
+    screen = show("leader dead", search="db9")
+    assert screen["Latency by prober"] == {"a leader dead": None, "b leader dead": 0.02, "c leader dead": 0.03}
+    assert screen["Latency by target"] == {"db9": approx(0.025)}
+    assert screen["Slowest now"] == [{"member\\prober": "db9", "b": 0.02, "c": 0.03}]
+
+
+def test_certificates_that_expire_first_come_first(show):
+    days = show("two views").column("Certificates", "Target", "Days left")
+    assert [(name, round(cell.value), cell.colour) for name, cell in days.items()][::20] == [
+        ("db0", 0, "red"), ("db20", 20, "orange"), ("db40", 40, "blue"),
+    ]

@@ -1,0 +1,58 @@
+"""Which targets the filters of quorum-targets.json select."""
+
+from promql import MEMBER, series
+from targets import TARGET
+
+MOST_GRAPHED = 20
+NAMED = 'member=~".*($search).*"'
+# The graphs select by name, because a join would read every target at every step.
+GRAPHED = 'member=~"$target"'
+# No series has the label `unset`. So the first matches all series while the value is "All", and the second at any other time.
+_UNFILTERED, _FILTERED = 'unset=~"$value"', 'unset!~"$value"'
+
+
+def _labelled(own: str, renamed: str, *matchers: str) -> tuple[str, str]:
+    """Targets by their label, which Prometheus renames if the node has one too. It looks back, because an unknown target has no labels."""
+    def seen(*more: str) -> str:
+        return f"last_over_time({series('quorum_member_up', TARGET, *matchers, *more)}[$__range])"
+
+    return seen(own, 'exported_$label=""'), seen(renamed, 'exported_$label!=""')
+
+
+def values() -> str:
+    """The values of the chosen label, in the label `value`."""
+    own, renamed = _labelled('$label!=""', 'exported_$label=~".+"')
+    return (
+        f'group by (value) (label_replace({own}, "value", "$1", "$label", "(.*)")'
+        f' or label_replace({renamed}, "value", "$1", "exported_$label", "(.*)"))'
+    )
+
+
+def selected(name: str, *matchers: str, over: str = "") -> str:
+    """A metric of the selected targets: its present value, or the function `over` of the time range."""
+    def read(switch: str) -> str:
+        selector = series(name, NAMED, switch, *matchers)
+        return f"{over}({selector}[$__range])" if over else selector
+
+    matching = " or ".join(_labelled('$label=~"$value"', 'exported_$label=~"$value"', NAMED, _FILTERED))
+    return f"({read(_UNFILTERED)} or {read(_FILTERED)} and on ({MEMBER}) ({matching}))"
+
+
+def in_state(states: str, over: str = "") -> str:
+    return selected("quorum_member_state", TARGET, f'state=~"{states}"', over=over)
+
+
+def maybe_unknown() -> str:
+    """Unknown targets that may belong to the selection: one without a verdict in the time range has no labels to filter by."""
+    unknown = series("quorum_member_state", TARGET, NAMED, _FILTERED, 'state="unknown"')
+    known = f"last_over_time({series('quorum_member_up', TARGET, NAMED, _FILTERED)}[$__range])"
+    return f"({in_state('unknown')} or {unknown} unless on ({MEMBER}) {known})"
+
+
+def worst() -> str:
+    """The targets for the graphs: those with the most downtime, then those that are not up, then the slowest."""
+    ranks = [
+        f"2e6 + sum by (member) {in_state('down', 'count_over_time')}", f"1e6 * group by (member) {in_state('unknown|maintenance')}",
+        f"max by (member) {selected('quorum_target_latency_seconds')}", f"0 * group by (member) {in_state('.+', 'count_over_time')}",
+    ]
+    return f"topk({MOST_GRAPHED}, {' or '.join(ranks)})"
