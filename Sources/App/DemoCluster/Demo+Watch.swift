@@ -14,8 +14,9 @@ extension Demo {
     /// - Returns: the flags with which a node watches them.
     mutating func startServers(in folder: String) throws(DemoError) -> [String] {
         let list = "\(folder)/servers.json"
+        let command = ["demo-servers", list] + (settings.hasRacks ? [] : ["--services"])
         try table.start(
-            name: Demo.serversProcess, executable: settings.executable, arguments: settings.leadingArguments + ["demo-servers", list],
+            name: Demo.serversProcess, executable: settings.executable, arguments: settings.leadingArguments + command,
             logPath: "\(folder)/servers.log", takesOrders: true)
         let deadline = SystemCalls.monotonicSeconds() + Demo.startSeconds
         while !FileManager.default.fileExists(atPath: list), StopSignals.count == 0 {
@@ -25,7 +26,7 @@ extension Demo {
             }
             usleep(10_000)
         }
-        servers = DemoServers()
+        servers = DemoServers(hasRacks: settings.hasRacks)
         return ["--watch.file=\(list)", "--watch.interval=1s"]
     }
 

@@ -31,6 +31,8 @@ struct Demo {
         var isChaotic = false
         /// Whether the nodes also watch servers.
         var hasServers = false
+        /// Whether those are ten racks, or a few services.
+        var hasRacks = true
         /// Nil: until stopped.
         var durationSeconds: Int?
         /// The program that the nodes run, and what comes before its command.
@@ -109,7 +111,11 @@ struct Demo {
                 logPath: "\(folder)/\(member.name).log")
         }
         say("Three nodes run on this machine. Their logs and data are in \(folder) until the demo exits.")
-        if servers != nil { say("They probe \(DemoServers.all.count) targets in ten racks. The list is \(folder)/servers.json.") }
+        if let servers {
+            let kinds = servers.hasRacks ? "targets in ten racks" : "HTTP and TCP targets"
+            say("They probe \(servers.listed.count) \(kinds). The list is \(folder)/servers.json.")
+            if !servers.hasRacks { say("One is slow: \(plan.members[0].url)?target=\(DemoServers.slowService)") }
+        }
         if let port = settings.prometheusPort { try startPrometheus(in: folder, port: port) }
     }
 
@@ -123,7 +129,7 @@ struct Demo {
             name: "prometheus", executable: prometheus.executable, arguments: prometheus.arguments, logPath: "\(folder)/prometheus.log")
         say("Prometheus: http://127.0.0.1:\(port)/alerts, \(prometheus.note)")
         if let alertmanagerPort { say("Alertmanager: http://127.0.0.1:\(alertmanagerPort)/. Its notifications appear here.") }
-        say("Grafana: import grafana/quorum-cluster.json with this Prometheus as its data source")
+        say("Grafana: import grafana/quorum-cluster.json and quorum-targets.json with this Prometheus as their data source")
     }
 
     private mutating func say(_ line: String) { write(line + "\n") }

@@ -7,7 +7,7 @@ public struct DemoCommand: ParsableCommand {
         commandName: "demo", abstract: "Starts three nodes on this machine and shows how they agree.",
         discussion: """
             The nodes listen on loopback only, on the ports of the bundled prometheus.yml, and keep their data in a temporary directory \
-            that is removed at the end. Ctrl-C stops them all.
+            that is removed at the end. They probe a few local HTTP and TCP targets, one of them slow. Ctrl-C stops them all.
             """)
 
     @Flag(help: "Also run a Prometheus found on the PATH, with the bundled configuration.")
@@ -16,7 +16,7 @@ public struct DemoCommand: ParsableCommand {
     @Option(help: ArgumentHelp("The port of that Prometheus on 127.0.0.1.", valueName: "port"))
     public var prometheusPort = PrometheusPlan.standardPort
 
-    @Flag(help: "Let the nodes probe 200 targets in ten racks, which you break by pressing a key.")
+    @Flag(help: "Let the nodes probe 200 targets in ten racks instead, which you break by pressing a key.")
     public var watch = false
 
     @Flag(help: "Kill, freeze and restart one member after the other.")
@@ -49,7 +49,8 @@ public struct DemoCommand: ParsableCommand {
         settings.basePort = basePort
         settings.prometheusPort = prometheus ? UInt16(prometheusPort) : nil
         settings.isChaotic = chaos
-        settings.hasServers = watch
+        settings.hasServers = true
+        settings.hasRacks = watch
         settings.durationSeconds = duration
         settings.environment = ProcessInfo.processInfo.environment
         try Demo.run(settings)

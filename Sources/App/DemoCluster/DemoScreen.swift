@@ -40,8 +40,8 @@ struct DemoScreen {
     }
 
     private func serversLine(_ picture: DemoPicture) -> [String] {
-        guard servers != nil else { return [] }
-        guard let seen = picture.servers else { return ["\(DemoServers.all.count) targets: not known at the moment"] }
+        guard let servers else { return [] }
+        guard let seen = picture.servers else { return ["\(servers.listed.count) targets: not known at the moment"] }
         return [colour.text(seen.line.printable, level: seen.level)]
     }
 
@@ -98,7 +98,8 @@ struct DemoScreen {
 
     private var serversHints: [String] {
         guard let servers, takesEnter else { return [] }
-        let breaking = "Press 7 to break rack r7, or another digit for another rack. Press s to break a single target."
+        let racks = servers.hasRacks ? "Press 7 to break rack r7, or another digit for another rack. " : ""
+        let breaking = racks + "Press s to break a single target."
         guard !servers.broken.isEmpty else { return [breaking] }
         let notification = hasNotifications ? " The notification about them takes up to a minute." : ""
         return [breaking, "Press Enter to restore all targets.\(notification)"]

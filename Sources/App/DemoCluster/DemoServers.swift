@@ -1,5 +1,6 @@
-/// The servers that the demo's nodes watch, and which of them are broken: ten racks on addresses of this machine.
+/// The servers that the demo's nodes watch, and which of them are broken: ten racks or a few services, on addresses of this machine.
 struct DemoServers: Equatable, Sendable {
+    let hasRacks: Bool
     /// The names of the broken ones.
     private(set) var broken: Set<String> = []
 
@@ -8,6 +9,8 @@ struct DemoServers: Equatable, Sendable {
         let name: String
         let rack: String
         let address: String
+        /// How long an HTTP response takes; nil for a TCP target.
+        var delaySeconds: Double?
     }
 
     /// Ten racks, so that each has a digit as its key.
@@ -21,10 +24,26 @@ struct DemoServers: Equatable, Sendable {
         }
     }
 
+    /// The targets of the demo without `--watch`.
+    static let services = [
+        Server(name: "shop", rack: "front", address: "127.77.0.1", delaySeconds: 0.02),
+        Server(name: "api", rack: "front", address: "127.77.0.2", delaySeconds: 0.01),
+        Server(name: slowService, rack: "front", address: "127.77.0.3", delaySeconds: 0.6),
+        Server(name: "database", rack: "back", address: "127.77.0.4"), Server(name: "cache", rack: "back", address: "127.77.0.5"),
+        Server(name: "queue", rack: "back", address: "127.77.0.6"),
+    ]
+    static let slowService = "slow-search"
+
+    init(hasRacks: Bool = true) { self.hasRacks = hasRacks }
+
+    var listed: [Server] { hasRacks ? DemoServers.all : DemoServers.services }
+
     /// The list for `--watch.file`. Each server is a group of its own, because only so it has a name.
-    static func list(port: UInt16) -> String {
-        let groups = all.map { server in
-            #"{"targets": ["\#(server.address):\#(port)"], "labels": {"member": "\#(server.name)", "rack": "\#(server.rack)"}}"#
+    static func list(_ servers: [Server] = all, port: UInt16) -> String {
+        let groups = servers.map { server in
+            let (scheme, module) = server.delaySeconds == nil ? ("", "tcp_connect") : ("http://", "http_2xx")
+            let labels = #"{"member": "\#(server.name)", "rack": "\#(server.rack)", "__param_module": "\#(module)"}"#
+            return #"{"targets": ["\#(scheme)\#(server.address):\#(port)"], "labels": \#(labels)}"#
         }
         return "[\n  " + groups.joined(separator: ",\n  ") + "\n]\n"
     }
@@ -33,8 +52,8 @@ struct DemoServers: Equatable, Sendable {
     /// - Returns: what happened, in words; nil for keys without a meaning.
     mutating func press(_ key: UInt8, using random: inout some RandomNumberGenerator) -> String? {
         switch key {
-        case UInt8(ascii: "0"): return toggle(rack: "r10")
-        case UInt8(ascii: "1")...UInt8(ascii: "9"): return toggle(rack: "r\(key - UInt8(ascii: "0"))")
+        case UInt8(ascii: "0") where hasRacks: return toggle(rack: "r10")
+        case UInt8(ascii: "1")...UInt8(ascii: "9") where hasRacks: return toggle(rack: "r\(key - UInt8(ascii: "0"))")
         case UInt8(ascii: "s"): return breakOne(using: &random)
         default: return nil
         }
@@ -58,7 +77,7 @@ struct DemoServers: Equatable, Sendable {
     }
 
     private mutating func breakOne(using random: inout some RandomNumberGenerator) -> String? {
-        guard let server = DemoServers.all.filter({ !broken.contains($0.name) }).randomElement(using: &random) else { return nil }
+        guard let server = listed.filter({ !broken.contains($0.name) }).randomElement(using: &random) else { return nil }
         broken.insert(server.name)
         return "target \(server.name) breaks"
     }

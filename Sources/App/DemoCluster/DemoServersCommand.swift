@@ -13,11 +13,15 @@ public struct DemoServersCommand: ParsableCommand {
     @Argument(help: "The file for the target list.")
     public var list: String
 
+    @Flag(help: "A few HTTP and TCP services instead of the racks.")
+    public var services = false
+
     public init() {}
 
     public func run() throws {
-        var listeners = try DemoListeners()
-        try PrivateFiles.write([(list, DemoServers.list(port: listeners.port), 0o600)], replacing: true)
+        let servers = DemoServers(hasRacks: !services).listed
+        var listeners = try DemoListeners(servers)
+        try PrivateFiles.write([(list, DemoServers.list(servers, port: listeners.port), 0o600)], replacing: true)
         listeners.serve()
     }
 }
@@ -26,39 +30,45 @@ public struct DemoServersCommand: ParsableCommand {
 private struct DemoListeners {
     private(set) var port: UInt16 = 0
     private var sockets: [(name: String, descriptor: CInt, isListening: Bool)] = []
+    private let servers: [DemoServers.Server]
+    private var requests = DemoRequests()
     private var input: [UInt8] = []
 
     /// - Throws: `CommandFailure` when the system has no port or no sockets for them.
-    init() throws(CommandFailure) {
+    init(_ servers: [DemoServers.Server]) throws(CommandFailure) {
+        self.servers = servers
         // The system chooses a port that is free on the first address. Another program may have it on all addresses, so there are tries.
         for _ in 0..<10 {
-            guard let free = LoopbackSocket.bound(to: DemoServers.all[0].address) else { break }
+            guard let free = LoopbackSocket.bound(to: servers[0].address) else { break }
             port = LoopbackSocket.port(of: free)
             // A socket keeps its port after it has stopped listening only if it asked for that port. So each server asks for it.
             close(free)
             sockets = []
-            for server in DemoServers.all {
+            for server in servers {
                 guard let descriptor = LoopbackSocket.bound(to: server.address, port: port) else { break }
                 sockets.append((server.name, descriptor, false))
             }
-            if sockets.count == DemoServers.all.count {
+            if sockets.count == servers.count {
                 apply(broken: [])
                 return
             }
             for socket in sockets { close(socket.descriptor) }
         }
-        throw CommandFailure(description: "cannot listen on \(DemoServers.all.count) addresses: \(SystemCalls.reason())")
+        throw CommandFailure(description: "cannot listen on \(servers.count) addresses: \(SystemCalls.reason())")
     }
 
-    /// Accepts connections and closes them, until the input ends.
+    /// Accepts connections until the input ends. A TCP target closes them at once.
     mutating func serve() {
         while true {
             var entries = [pollfd(fd: 0, events: Int16(POLLIN), revents: 0)]
             // Poll passes over negative descriptors.
             entries += sockets.map { pollfd(fd: $0.isListening ? $0.descriptor : -1, events: Int16(POLLIN), revents: 0) }
-            guard unsafe poll(&entries, nfds_t(entries.count), -1) > 0 else { continue }
-            for entry in entries.dropFirst() where entry.revents != 0 {
-                while case let connection = accept(entry.fd, nil, nil), connection >= 0 { close(connection) }
+            requests.respond()
+            guard unsafe poll(&entries, nfds_t(entries.count), requests.pollTimeout) > 0 else { continue }
+            for (entry, server) in zip(entries.dropFirst(), servers) where entry.revents != 0 {
+                while case let connection = accept(entry.fd, nil, nil), connection >= 0 {
+                    if let delay = server.delaySeconds { requests.add(connection, delaySeconds: delay) } else { close(connection) }
+                }
             }
             if entries[0].revents != 0, !readInput() { return }
         }

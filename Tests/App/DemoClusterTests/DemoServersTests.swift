@@ -19,7 +19,15 @@ import Testing
         }
         let groups = try JSONDecoder().decode([Group].self, from: Data(DemoServers.list(port: 4_711).utf8))
         #expect(groups.count == 200 && Set(groups.flatMap(\.targets)).count == 200)
-        #expect(groups[122].targets == ["127.77.7.3:4711"] && groups[122].labels == ["member": "r7-03", "rack": "r7"])
+        #expect(groups[122].targets == ["127.77.7.3:4711"])
+        #expect(groups[122].labels == ["member": "r7-03", "rack": "r7", "__param_module": "tcp_connect"])
+    }
+
+    @Test mutating func `without racks a digit does nothing, and s breaks a service`() {
+        servers = DemoServers(hasRacks: false)
+        #expect([press("7"), press("0")] == [nil, nil])
+        #expect(press("s") != nil)
+        #expect(servers.broken.isSubset(of: DemoServers.services.map(\.name)))
     }
 
     @Test mutating func `a digit breaks a rack and mends it`() {
