@@ -130,7 +130,7 @@ public struct RosterTwin {
         if let file = change.file, members.contains(file.node) { files[file.node] = file.digest }
         guard let list = change.list else { return }
         self.list = list
-        happened(RosterEvent(kind: .list, count: UInt32(servers.count), clusterTime: time, wallTime: wall))
+        happened(RosterEvent(kind: .list, count: UInt32(servers.count { $0.target.source.isEmpty }), clusterTime: time, wallTime: wall))
     }
 
     /// Servers that come back within ten seconds after others are one event with them.

@@ -200,7 +200,7 @@ public struct Roster: Equatable, Sendable {
         guard let list = change.list else { return [] }
         self.list = list
         checksum.add(list.digest)
-        return [RosterEvent(kind: .list, count: UInt32(rows.count), clusterTime: time, wallTime: wallTime)]
+        return [RosterEvent(kind: .list, count: UInt32(rows.count { !$0.isImported }), clusterTime: time, wallTime: wallTime)]
     }
 
     private mutating func applySources(of change: RosterChange, _ checksum: inout WordChecksum) {
