@@ -194,9 +194,11 @@ let otherTargets: [Target] = [
     .target(
         name: "StatusPage", path: "Sources/Web/StatusPage",
         resources: [
-            .embedInCode("Resources/details.js"), .embedInCode("Resources/history.js"), .embedInCode("Resources/members.js"),
-            .embedInCode("Resources/page.css"), .embedInCode("Resources/page.html"), .embedInCode("Resources/page.js"),
-            .embedInCode("Resources/targets.js"), .embedInCode("Resources/tools.js"),
+            .embedInCode("Resources/arrows.js"), .embedInCode("Resources/details.js"), .embedInCode("Resources/feed.js"),
+            .embedInCode("Resources/filters.js"), .embedInCode("Resources/grid.js"), .embedInCode("Resources/history.js"),
+            .embedInCode("Resources/members.js"), .embedInCode("Resources/page.css"), .embedInCode("Resources/page.html"),
+            .embedInCode("Resources/page.js"), .embedInCode("Resources/target.js"), .embedInCode("Resources/targets.js"),
+            .embedInCode("Resources/tools.js"), .embedInCode("Resources/uptime.js"),
         ], swiftSettings: strict),
     .target(
         name: "WebSecurity", dependencies: ["CCrypt", "ExporterConfiguration", nioConcurrencyHelpers, nioCore, nioPosix, nioSSL, nioTLS],
@@ -238,7 +240,7 @@ let otherTargets: [Target] = [
         dependencies: [
             "CProcessStart", "ClusterHealth", "DemoCluster", "DocumentFiles", "ExporterConfiguration", "ExporterNode", "NameResolution",
             "OperatorCommands", "ProbeKinds", "ProbeOptions", "ProbeRuntime", "Redaction", "StatusDocuments", "TargetProbes", "WatchList",
-            argumentParser,
+            "WireFormat", argumentParser,
         ], path: "Sources/App/quorum-exporter", swiftSettings: strict),
     .testTarget(
         name: "DemoClusterTests",
@@ -309,8 +311,8 @@ let otherTargets: [Target] = [
         name: "quorum-lab",
         dependencies: [
             "ClusterHarness", "ClusterHealth", "ClusterTransport", "Exposition", "FlippedStores", "LogStorage", "MetricCatalog",
-            "NodeReplica", "RaftCore", "ScrapeHistory", "ScrapeRendering", "WireFormat", argumentParser, logging, nioCore, nioHTTP1,
-            nioPosix, nioSSL,
+            "NodeReplica", "RaftCore", "ScrapeHistory", "ScrapeRendering", "StatusDocuments", "WireFormat", argumentParser, logging,
+            nioCore, nioHTTP1, nioPosix, nioSSL,
         ], path: "Sources/Laboratory/quorum-lab", swiftSettings: strict),
     .executableTarget(
         name: "quorum-simulator", dependencies: ["ClusterSimulator", "NodeReplica", "RaftCore", "RealStoreSimulation", "ScenarioFiles"],
