@@ -67,11 +67,11 @@ class Browser:
             for kind in ["keyDown", "keyUp"]:
                 self.call("Input.dispatchKeyEvent", type=kind, key=key, windowsVirtualKeyCode=KEYS[key], text="\r" * (key == "Enter"))
 
-    def picture(self, name):
-        """Saves the whole page, if SCREENSHOTS names a directory."""
+    def picture(self, name, height=1800):
+        """Saves the page down to `height`, if SCREENSHOTS names a directory."""
         if directory := os.environ.get("SCREENSHOTS"):
             clip = self.call("Page.getLayoutMetrics")["cssContentSize"] | {"scale": 1}
-            image = self.call("Page.captureScreenshot", captureBeyondViewport=True, clip=clip | {"height": min(clip["height"], 1800)})
+            image = self.call("Page.captureScreenshot", captureBeyondViewport=True, clip=clip | {"height": min(clip["height"], height)})
             Path(directory).mkdir(parents=True, exist_ok=True)
             Path(directory, f"{name}.png").write_bytes(base64.b64decode(image["data"]))
 

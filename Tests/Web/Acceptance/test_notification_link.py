@@ -21,6 +21,7 @@ def start_alertmanager(stack, directory, messages):
     chat |= {"api_url": f"http://127.0.0.1:{serve(stack, Server(('127.0.0.1', 0), Chat)).server_port}/", "channel": "#pager"}
     (directory / "alertmanager.yml").write_text(bundled("rules/alertmanager.example.yml", {
         "  - name: pager\n": f"  - name: pager\n    slack_configs: [{json.dumps(chat)}]\n", "group_wait: 7s": "group_wait: 0s",
+        "group_interval: 1m": "group_interval: 1s",
     }))
     shutil.copy(ROOT / "rules/alertmanager.tmpl", directory)
     (address,) = free_addresses(1)
@@ -28,6 +29,22 @@ def start_alertmanager(stack, directory, messages):
           "--cluster.listen-address=", f"--web.listen-address={address}")
     eventually(lambda: fetch(f"http://{address}/-/ready"))
     return address
+
+
+def test_a_notification_about_many_targets_links_to_three_and_to_the_overview(cleanup, tmp_path):
+    messages, page = [], "http://127.0.0.1/status/"
+    alerts = [
+        {"labels": {"alertname": "QuorumServerDown", "member": name}, "annotations": {"page_url": f"{page}?target={name}"}}
+        for name in "vwxyz"
+    ]
+    address = start_alertmanager(cleanup, tmp_path, messages)
+    fetch(f"http://{address}/api/v2/alerts", json.dumps(alerts).encode(), {"Content-Type": "application/json"})
+    lines = ["v, w, x, y, z", *(f"Details: {page}?target={name}" for name in "vwx"), f"All of them: {page}"]
+
+    def check():
+        assert (page, lines) in [(message["title_link"], message["text"].splitlines()) for message in messages]
+
+    eventually(check)
 
 
 def test_one_tap_on_a_phone_shows_why_from_where_since_when_and_how_often(cleanup, tmp_path, binary):

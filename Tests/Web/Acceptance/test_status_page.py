@@ -33,6 +33,7 @@ def chromium(stack, tmp_path_factory):
 
 @pytest.fixture
 def browser(chromium, site):
+    chromium.open("about:blank")
     chromium.errors.clear()
     site.changes.clear()
     yield chromium
@@ -73,7 +74,8 @@ def test_problems_come_first_then_the_grid_then_one_row_of_nodes(browser, site, 
     browser.wait(each("#problems, #grid, #nodes", "id"), ["problems", "grid", "nodes"])
     assert browser.value("document.documentElement.scrollWidth") == size[0]
     assert (int(browser.value(r"getComputedStyle(document.body).backgroundColor.match(/\d+/)[0]")) < 128) == (theme == "dark")
-    browser.picture(name)
+    browser.picture(name, browser.value("$('recent').offsetTop"))
+    browser.wait(f"(document.querySelector('.group details').open = true) && {each('.inner a')}.length", 10)
 
 
 def test_filters_are_in_the_url_and_back_undoes_them(browser, site):
