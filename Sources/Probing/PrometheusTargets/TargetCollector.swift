@@ -9,7 +9,10 @@ struct TargetCollector {
     private let settings: ImportSettings
     private let sharesLoopback: Bool
     private var targets: [String: Target] = [:]
+    private let ownEndpoints: Set<Endpoint>
     private var exporters: Set<Endpoint> = []
+    /// Whether an exporter other than these nodes has a target that is not imported yet, and whether its job is not either.
+    private var othersHaveNew = (target: false, job: false)
     /// The number of targets, by the words about them.
     private var omissions: [String: Int] = [:]
 
@@ -22,15 +25,17 @@ struct TargetCollector {
     init(_ settings: ImportSettings) {
         self.settings = settings
         sharesLoopback = settings.sharesLoopback
+        ownEndpoints = Set(settings.ownEndpoints)
     }
 
     var warnings: [String] { omissions.map { "\($0) (\($1) target\($1 == 1 ? "" : "s"))" }.sorted() }
 
     var result: SourcePoll.Result {
-        // While jobs move to these nodes, they use two addresses. That raises no doubt if we know one of them, or every target.
-        let others = exporters.subtracting(settings.ownEndpoints).map(\.description.quoted).sorted()
-        if settings.jobs == nil, others.count > 1, !targets.keys.allSatisfy(settings.knownNames.contains) {
-            return .failed("its jobs use \(others.count) exporters, such as \(others[0]) and \(others[1]); \(Self.advice)")
+        // These nodes count as one exporter. Imported jobs that move to them one at a time raise no doubt.
+        let others = exporters.subtracting(ownEndpoints).map(\.description.quoted).sorted()
+        let all = others + (exporters.isDisjoint(with: ownEndpoints) ? [] : ["these nodes"])
+        if settings.jobs == nil, all.count > 1, others.count > 1 ? othersHaveNew.target : othersHaveNew.job {
+            return .failed("its jobs use \(all.count) exporters, such as \(all[0]) and \(all[1]); \(Self.advice)")
         }
         if targets.isEmpty, let first = warnings.first { return .failed("it lists no targets to import: \(first)") }
         return .listed(TargetList(Array(targets.values)))
@@ -46,6 +51,9 @@ struct TargetCollector {
                 throw Omission(cause: "a loopback address would be another machine for the nodes")
             }
             (target.source, target.labels) = (active.pool, try Self.labels(of: active))
+            if !settings.knownNames.contains(target.name), !ownEndpoints.contains(active.endpoint.canonical) {
+                othersHaveNew = (true, othersHaveNew.job || !settings.knownJobs.contains(active.pool))
+            }
             keep(target)
         } catch {
             omit(active.pool, error.cause)
@@ -62,15 +70,19 @@ struct TargetCollector {
         guard active.hasProbePath else { throw Omission(cause: "a connection to its exporter would say nothing about the target") }
         let (module, hostname) = (active.parameters["module"] ?? "http_2xx", active.parameters["hostname"] ?? "")
         var target: Target
-        if settings.modules?.contains(module) == true {
-            target = try Self.checked { () throws(AddressError) in try Target(address: address, module: module, hostname: hostname) }
-        } else if settings.modules == nil, hostname.isEmpty, let builtIn = BuiltInModule(named: module), builtIn.isExact {
+        var named = Target(name: Self.masked(address), address: address)
+        named.hostname = hostname
+        let name = named.name(qualifiedBy: module)
+        let allowsBuiltIn = settings.modules == nil && hostname.isEmpty && !settings.knownModules.contains(module)
+        if allowsBuiltIn, let builtIn = BuiltInModule(named: module), builtIn.isExact {
             target = try Self.checked { () throws(AddressError) in try builtIn.target(address) }
+        } else if settings.modules?.contains(module) == true || settings.knownNames.contains(name) {
+            // One node's outdated module file must not remove targets and resolve their alerts.
+            target = try Self.checked { () throws(AddressError) in try Target(address: address, module: module, hostname: hostname) }
         } else {
             throw Omission(cause: "the module \(module.quoted) is not in --probe.config-file")
         }
-        target.name = Self.masked(address)
-        target.name = target.name(qualifiedBy: module)
+        target.name = name
         (target.intervalMilliseconds, target.timeoutMilliseconds) = (active.intervalMilliseconds, active.timeoutMilliseconds)
         return target
     }

@@ -42,8 +42,8 @@ import Testing
     }
 
     @Test(arguments: [
-        (["box", "other"], false), (["box", "BOX:80"], true), (["n1:10310", "n2:10310", "10.0.0.1:10310", "box"], true),
-        (["localhost:9115", "127.0.0.1:9115"], true), (["n1:9115", "box"], false),
+        (["box", "other"], false), (["box", "BOX:80"], true), (["n1:10310", "n2:10310", "10.0.0.1:10310"], true),
+        (["localhost:9115", "127.0.0.1:9115"], true), (["n1:9115", "box"], false), (["n1:10310", "box"], false),
     ])
     func severalExportersNeedChosenJobsOrKnownTargets(exporters: [String], isImported: Bool) throws {
         let entries = exporters.enumerated().map { entry("\($1)/probe?target=t\($0)") } + [entry("json/probe?target=a&module=json")]
@@ -51,6 +51,20 @@ import Testing
         let chosen = read(entries, jobs: try JobPattern("web")).targets
         #expect(chosen.count == exporters.count)
         #expect(read(entries) { $0.knownNames = Set(chosen.map(\.name)) }.targets == chosen)
+    }
+
+    @Test func importedJobsGainTargetsWhileTheyMoveToTheNodes() {
+        let entries = [entry("n1:10310/probe?target=a", job: "moved"), entry("box/probe?target=b")]
+        #expect(read(entries) { $0.knownJobs = ["web"] }.targets.count == 2)
+        #expect(read(entries) { $0.knownJobs = ["moved"] }.failure.contains("and these nodes"))
+        #expect(read(entries + [entry("far/probe?target=c")]) { $0.knownJobs = ["web"] }.failure.contains("3 exporters"))
+    }
+
+    @Test(arguments: [nil, ["other"]] as [Set<String>?])
+    func aNodeThatLacksAModuleNeitherDropsNorWeakensItsTargets(modules: Set<String>?) {
+        let entries = [entry("box/probe?target=a")]
+        let found = read(entries) { ($0.modules, $0.knownNames, $0.knownModules) = (modules, ["a#http_2xx"], ["http_2xx"]) }
+        #expect(found.result == read(entries).result)
     }
 
     @Test func onlyAnOrdinaryChosenJobIsProbedByTCP() throws {

@@ -74,7 +74,11 @@ struct PrometheusService: Service {
         settings.jobs = jobs
         settings.modules = defined.digest == nil ? nil : Set(defined.probers.keys)
         settings.nodes = view.membership?.members.map { ($0.address, $0.webURL) } ?? []
-        settings.knownNames = Set(view.roster.targets.map(\.name))
+        for target in view.roster.targets where !target.source.isEmpty {
+            settings.knownNames.insert(target.name)
+            settings.knownJobs.insert(target.source)
+            settings.knownModules.insert(target.module)
+        }
         return settings
     }
 
