@@ -1,6 +1,13 @@
 import DocumentFiles
 
 extension NodeConfiguration {
+    /// The options that protect a node, and what follows without each.
+    private static let protections = [
+        (OptionTable.webConfigFile.description, "the web port has neither TLS nor a password"),
+        (OptionTable.webListenAddress.description, "the web port listens on its default address"),
+        (OptionTable.clusterTLSCertificate.description, "connections between members have no TLS"),
+    ]
+
     /// Reads the configuration of `serve`: a flag wins over the environment, that over the file, that over the default.
     ///
     /// - Parameters:
@@ -42,7 +49,12 @@ extension NodeConfiguration {
         guard let path = reader.value(of: OptionTable.configFile) else { return reader }
         do throws(FileProblem) {
             let file = YAMLSource(path: path.value, bytes: try files.read(path.value), options: OptionTable.all)
-            return SettingsReader(settings: file.settings.merging(outer) { $1 }, mistakes: reader.mistakes + file.mistakes)
+            let settings = file.settings.merging(outer) { $1 }
+            reader = SettingsReader(settings: settings, mistakes: reader.mistakes + file.mistakes)
+            for (option, consequence) in protections where settings[option.key] == nil {
+                reader.warnings += file.warning(ifEmpty: [option.key], so: consequence)
+            }
+            return reader
         } catch {
             reader.note(path.place, path.value, error.text, allowed: "a readable YAML file")
             return reader
@@ -79,6 +91,7 @@ extension NodeConfiguration {
         self.prometheus = prometheus
         self.log = log
         self.recordingPath = recordingPath
+        warnings = reader.warnings + (web.file?.warnings ?? []) + [web.file?.clientWarning].compactMap(\.self)
         given = reader.texts
     }
 

@@ -17,6 +17,8 @@ public struct NodeConfiguration: Equatable, Sendable {
     public let log: Log
     /// Where to record what the replica takes in; nil for nowhere.
     public let recordingPath: String?
+    /// About empty values that leave a protection off.
+    public let warnings: [String]
     /// The values given for each option, as text by its key; defaults are not among them.
     let given: [String: [String]]
 

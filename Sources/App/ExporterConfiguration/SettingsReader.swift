@@ -1,6 +1,7 @@
 /// The settings of all sources, the strongest source's for each option, and the mistakes found so far.
 struct SettingsReader {
     private(set) var mistakes: [String]
+    var warnings: [String] = []
     private let settings: [String: [Located<String>]]
 
     /// - Parameters:

@@ -10,6 +10,10 @@ public struct WebFile: Equatable, Sendable {
     public let users: [String: String]
     /// Further headers of every answer.
     public let headers: [Header]
+    /// About empty values that leave TLS or passwords off.
+    var warnings: [String] = []
+    /// About an empty value that leaves a check of client certificates off.
+    public internal(set) var clientWarning: String?
 
     /// A header of every answer.
     public struct Header: Equatable, Sendable {

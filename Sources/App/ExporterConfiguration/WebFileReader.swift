@@ -5,7 +5,7 @@ struct WebFileReader {
     private let path: String
     private let files: ConfigurationFiles
     private let hasTLS: Bool
-    private let emptyClientNames: SettingPlace?
+    private let source: YAMLSource
     private var settings: SettingsReader
 
     init(path: String, source: YAMLSource, files: ConfigurationFiles) {
@@ -17,7 +17,7 @@ struct WebFileReader {
             Options.prefersServerSuites.description, Options.curves.description,
         ].map(\.key)
         hasTLS = source.settings.keys.contains { $0.hasPrefix("tls_server_config.") && !tuning.contains($0) }
-        emptyClientNames = source.emptyLists[Options.allowedClientNames.description.key]
+        self.source = source
         settings = SettingsReader(settings: source.settings, mistakes: source.mistakes)
     }
 
@@ -33,7 +33,24 @@ struct WebFileReader {
         _ = settings.value(of: Options.http2)
         for option in Options.unsupported { _ = settings.value(of: option) }
         guard settings.mistakes.isEmpty else { throw ConfigurationMistakes(lines: settings.mistakes) }
-        return WebFile(path: path, tls: tls, users: users, headers: headers)
+        var file = WebFile(path: path, tls: tls, users: users, headers: headers)
+        if users.isEmpty { file.warnings = source.warning(ifEmpty: [Options.users.description.key], so: "the web port has no password") }
+        if let tls { file.clientWarning = clientWarning(tls) } else { file.warnings += plainTextWarnings }
+        return file
+    }
+
+    private var plainTextWarnings: [String] {
+        guard source.settings.keys.contains(where: { $0.hasPrefix("tls_server_config.") }) else {
+            let keys = [Options.certificateFile, Options.certificate].map(\.description.key)
+            return source.warning(ifEmpty: keys + ["tls_server_config"], so: "the web port has no TLS")
+        }
+        return ["\(path): tls_server_config has no certificate, so the web port has no TLS"]
+    }
+
+    private func clientWarning(_ tls: WebFile.TLS) -> String? {
+        tls.clientCertificates == .none
+            ? source.warning(ifEmpty: [Options.clientCertificates.description.key], so: "clients need no certificate").first
+            : source.warning(ifEmpty: [Options.allowedClientNames.description.key], so: "clients may have any name").first
     }
 
     // MARK: TLS
@@ -73,7 +90,7 @@ struct WebFileReader {
             settings.note("\(path): tls_server_config.client_ca_file is missing; client_auth_type \(clients.rawValue) needs it")
         }
         // Read as no list, it would admit every client.
-        if let place = emptyClientNames, clients != .none {
+        if let place = source.emptyLists[Options.allowedClientNames.description.key], clients != .none {
             settings.note("\(place): is empty, so no client could connect; allowed: at least one name, or the file without this key")
         }
         if let name = names.first, !clients.isRequired {

@@ -8,6 +8,8 @@ struct YAMLSource {
     private(set) var mistakes: [String] = []
     /// The options that are written as `[]`.
     private(set) var emptyLists: [String: SettingPlace] = [:]
+    /// The options and sections that are written without a value, in any way.
+    private var emptyKeys: [String: SettingPlace] = [:]
     private let path: String
     private let options: [OptionDescription]
 
@@ -29,6 +31,11 @@ struct YAMLSource {
             let place = error.place ?? .start
             mistakes.append("\(path):\(place.line):\(place.column): \(error.text)")
         }
+    }
+
+    /// For a protection that is off: a warning if one of its keys is empty, because a template may have lacked a variable.
+    func warning(ifEmpty keys: [String], so consequence: String) -> [String] {
+        keys.compactMap { emptyKeys[$0] }.prefix(1).map { "\($0): is empty, so \(consequence)" }
     }
 
     private var isFull: Bool { mistakes.count >= Self.maximumMistakes }
@@ -53,7 +60,9 @@ struct YAMLSource {
         if let option = options.first(where: { $0.key.lowercased() == lowercased && $0.shape != .notInFile }) {
             add(option, entry)
         } else if options.contains(where: { $0.key.hasPrefix(lowercased + ".") && $0.shape != .notInFile }) {
+            let formerCount = settings.count
             read(entry.value, key)
+            if settings.count == formerCount { emptyKeys[lowercased] = place(entry.place, key) }
         } else {
             mistakes.append(unknownKey(key, entry.place))
         }
@@ -85,6 +94,7 @@ struct YAMLSource {
             mistakes.append("\(valuePlace): has too many values; allowed: at most \(Self.maximumListElements)")
             values = []
         }
+        if values.isEmpty { emptyKeys[option.key] = place(entry.place, option.key) }
         if !values.isEmpty || mistakes.count > formerMistakes { settings[option.key] = values }
     }
 

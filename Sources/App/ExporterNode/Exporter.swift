@@ -294,6 +294,7 @@ public enum Exporter {
             .memberCertificates(transport, try transportConfiguration(configuration, own: own)), security.map { .web($0) },
         ].compactMap { (files: FollowedFiles?) in files }
         for files in followed { reload.reloader.add(ReloadStep(name: files.name) { _ = try files.reload() }) }
+        for line in configuration.warnings { logger.warning("\(line)") }
         // A file without users and TLS protects nothing either.
         let isOpen = configuration.web.file.map { $0.users.isEmpty && $0.tls == nil } ?? true
         if isOpen, !configuration.web.listenAddresses.allSatisfy(\.isLoopback) {

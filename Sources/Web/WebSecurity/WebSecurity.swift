@@ -58,6 +58,12 @@ public final class WebSecurity: Sendable {
         guard former.users.isEmpty || !file.users.isEmpty else {
             throw ConfigurationMistakes(lines: ["\(file.path): it has no passwords any more; turning them off needs a restart"])
         }
+        // A warning is only logged at the start.
+        let checksOtherwise =
+            file.tls?.clientCertificates != former.tls?.clientCertificates || file.tls?.allowedClientNames != former.tls?.allowedClientNames
+        if checksOtherwise, let warning = file.clientWarning {
+            throw ConfigurationMistakes(lines: ["\(warning); if you mean that, remove the key"])
+        }
         let next = try Settings(file)
         settings.withLockedValue { $0 = next }
         return true
