@@ -132,6 +132,10 @@ extension Exporter {
         return store
     }
 
+    static func lacksAnAddress(_ configuration: NodeConfiguration) -> Bool {
+        if case .failure = Result(catching: { try checkAddresses(configuration) }) { true } else { false }
+    }
+
     /// Whether this machine has the addresses; a socket that cannot be connected to tries them, at any port.
     private static func checkAddresses(_ configuration: NodeConfiguration) throws {
         let cluster = configuration.cluster

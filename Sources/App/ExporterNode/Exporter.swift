@@ -45,7 +45,8 @@ public enum Exporter {
         } catch {
             let failure = ReportedFailure(error, logger)
             DivergenceMark.leave(after: failure.cause, in: configuration.storagePath, logger: logger)
-            exitStatus = failure.exitStatus
+            let mayPass = ServiceManager.isPresent && failure.cause is ConfigurationMistakes && lacksAnAddress(configuration)
+            exitStatus = mayPass ? ServiceManager.retryExitStatus : failure.exitStatus
         }
         await end(group)
         // The last lines say why the process ends.
@@ -289,7 +290,10 @@ public enum Exporter {
         // The libraries' own lines tell the same as those below, or list all parts of the program.
         var quietLogger = logger
         quietLogger.logLevel = .warning
-        let ports = PortCount(2) { Task { await driver.perform(.portsOpened) } }
+        let ports = PortCount(2) {
+            ServiceManager.reportReady(logger: logger)
+            Task { await driver.perform(.portsOpened) }
+        }
         let followed = [
             .memberCertificates(transport, try transportConfiguration(configuration, own: own)), security.map { .web($0) },
         ].compactMap { (files: FollowedFiles?) in files }
