@@ -3,7 +3,7 @@
 SHELL := /bin/bash
 .DELETE_ON_ERROR:
 .PHONY: demo test test-bundle test-core scenarios simulate mutants bench bench-watch soak lab build package container test-package lint
-.PHONY: test-tools docs test-notifications test-upgrade screenshots protobuf dashboard bench-dashboard test-outage test-prometheus3
+.PHONY: test-tools docs test-notifications test-upgrade screenshots protobuf dashboard bench-dashboard bench-page test-outage test-prometheus3
 .PHONY: test-c-ares
 
 # What the build needs, and what the tests need beside it: Debian's packages.
@@ -130,6 +130,10 @@ test-outage:
 dashboard: $(PYTHON_READY)
 	$(PYTHON) -B grafana/source/generate.py grafana
 
+bench-page: lab
+	@$(call require,python3 chromium)
+	python3 -B Tests/Web/Acceptance/bench_page.py .build-release/release/quorum-exporter
+
 bench-dashboard:
 	@$(call require,prometheus python3)
 	python3 -B Tests/Metrics/DashboardTests/bench.py $(BENCH_DASHBOARD_OPTIONS)
@@ -153,10 +157,12 @@ protobuf:
 
 SCREENSHOTS ?= screenshots
 
-# The responses that the page shows are made up, so that it has an hour of history to show.
-screenshots: test-bundle
+# Some responses are made up, so that the page has a history to show. overview.png is the README's picture.
+screenshots: test-bundle $(PYTHON_READY)
 	@$(call require,python3 chromium)
 	SCREENSHOTS=$(abspath $(SCREENSHOTS)) $(RUN_TESTS) ScreenshotTests
+	SCREENSHOTS=$(abspath $(SCREENSHOTS)) $(PYTHON) -B -m pytest -q Tests/Web/Acceptance/test_status_page.py \
+		--binary=$(DEBUG)/quorum-exporter
 	@ls $(SCREENSHOTS)
 
 lint: $(PYTHON_READY)
