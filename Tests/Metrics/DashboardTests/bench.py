@@ -29,11 +29,12 @@ def main():
     with tempfile.TemporaryDirectory() as directory, ExitStack() as stack:
         prometheus = Prometheus(stack, Path(directory), "{}", *FLAGS)
         backfill(prometheus, "bench", phases, end, options.interval)
-        for name, dashboard, filters, tile, down in [
-            ("cluster", DASHBOARD, {}, "Targets down", targets), ("targets", TARGETS, {}, "Down", targets),
-            ("one rack", TARGETS, {"value": "r0"}, "Down", RACK_SIZE),
+        # Before the total outage, the targets still have latencies.
+        for name, dashboard, filters, at, tile, down in [
+            ("cluster", DASHBOARD, {}, end, "Targets down", targets), ("targets", TARGETS, {}, end, "Down", targets),
+            ("targets, most up", TARGETS, {}, end - 600, "Down", RACK_SIZE), ("one rack", TARGETS, {"value": "r0"}, end, "Down", RACK_SIZE),
         ]:
-            screen = Screen(prometheus, end, 3600 * options.hours, options.interval, dashboard, **filters)
+            screen = Screen(prometheus, at, 3600 * options.hours, options.interval, dashboard, **filters)
             for title in [*screen.panels, *(["value", "target"] if dashboard == TARGETS else [])]:
                 began = time.monotonic()
                 screen[title] if title in screen.panels else screen.options(title)
