@@ -9,7 +9,7 @@ final class Stage {
     let watchdog: Watchdog
 
     var web: WebServer { WebServer(folder: folder) }
-    /// Defines the modules `tcp` and `http`.
+    /// Defines the modules `tcp`, `http`, and `brief`, which is HTTP with a timeout of 4 s.
     var modulesFile: String { "\(folder)/blackbox.yml" }
     var modulesFlag: String { "--probe.config-file=\(modulesFile)" }
 
@@ -21,7 +21,7 @@ final class Stage {
         folder = try TemporaryFolder.make()
         watchdog = try Watchdog(folder: folder)
         _ = try start("/proc/self/exe", [WatchListenerCommand.name, folder])
-        try Data("modules: {tcp: {prober: tcp}, http: {prober: http}}\n".utf8).write(to: URL(filePath: modulesFile))
+        try Data("modules: {tcp: {prober: tcp}, http: {prober: http}, brief: {prober: http, timeout: 4s}}\n".utf8).write(to: URL(filePath: modulesFile))
         try web.start(on: self)
     }
 

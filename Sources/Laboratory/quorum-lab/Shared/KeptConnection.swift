@@ -11,7 +11,7 @@ final class KeptConnection {
     /// An answer.
     struct Answer: Sendable {
         let status: Int
-        /// As sent, that is compressed where that was asked for.
+        /// As sent, that is compressed where that was asked for, and with the sizes of any chunks.
         let body: [UInt8]
     }
 
@@ -68,17 +68,20 @@ final class KeptConnection {
     }
 
     private func answer(on open: CInt, by deadline: ContinuousClock.Instant) throws -> Answer {
-        var head: (status: Int, end: Int, length: Int)?
+        var head: (status: Int, end: Int, length: Int?)?
         while true {
             head = try head ?? parseHead()
-            if let head, buffer.count >= head.end + head.length {
-                let body = Array(buffer[head.end..<head.end + head.length])
-                buffer.removeFirst(head.end + head.length)
+            if let head, let end = head.length.map({ head.end + $0 }) ?? endOfChunks, buffer.count >= end {
+                let body = Array(buffer[head.end..<end])
+                buffer.removeFirst(end)
                 return Answer(status: head.status, body: body)
             }
             try receive(on: open, by: deadline)
         }
     }
+
+    /// Right only for a body without carriage returns, such as blackbox_exporter's text.
+    private var endOfChunks: Int? { buffer.suffix(7).elementsEqual("\r\n0\r\n\r\n".utf8) ? buffer.count : nil }
 
     private func receive(on open: CInt, by deadline: ContinuousClock.Instant) throws {
         let left = ContinuousClock.now.duration(to: deadline) / .milliseconds(1)
@@ -90,15 +93,15 @@ final class KeptConnection {
     }
 
     /// Nil while the head is not whole.
-    private func parseHead() throws -> (status: Int, end: Int, length: Int)? {
+    private func parseHead() throws -> (status: Int, end: Int, length: Int?)? {
         let scanned = buffer.prefix(4_096)
         guard let end = scanned.indices.first(where: { scanned[$0...].starts(with: [13, 10, 13, 10]) }) else { return nil }
         let lines = String(decoding: buffer[..<end], as: UTF8.self).lowercased().split(separator: "\r\n")
         let words = lines.first?.split(separator: " ") ?? []
         let length = lines.first { $0.hasPrefix("content-length:") }?.dropFirst(15).drop { $0 == " " }
-        guard words.count >= 2, let status = Int(words[1]), let length = length.flatMap({ Int($0) }) else {
+        guard words.count >= 2, let status = Int(words[1]), length != nil || lines.contains("transfer-encoding: chunked") else {
             throw HarnessError("a response without a status or a length")
         }
-        return (status, end + 4, length)
+        return (status, end + 4, length.flatMap { Int($0) })
     }
 }
