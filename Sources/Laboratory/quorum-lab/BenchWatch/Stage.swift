@@ -21,7 +21,8 @@ final class Stage {
         folder = try TemporaryFolder.make()
         watchdog = try Watchdog(folder: folder)
         _ = try start("/proc/self/exe", [WatchListenerCommand.name, folder])
-        try Data("modules: {tcp: {prober: tcp}, http: {prober: http}, brief: {prober: http, timeout: 4s}}\n".utf8).write(to: URL(filePath: modulesFile))
+        try Data("modules: {tcp: {prober: tcp}, http: {prober: http}, brief: {prober: http, timeout: 4s}}\n".utf8).write(
+            to: URL(filePath: modulesFile))
         try web.start(on: self)
     }
 
