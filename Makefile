@@ -4,7 +4,7 @@ SHELL := /bin/bash
 .DELETE_ON_ERROR:
 .PHONY: demo test test-bundle test-core scenarios simulate mutants bench bench-watch soak lab build package container test-package lint
 .PHONY: test-tools docs test-notifications test-upgrade screenshots protobuf dashboard bench-dashboard bench-page test-outage test-prometheus3
-.PHONY: test-c-ares
+.PHONY: kubernetes test-deploy test-c-ares
 
 # What the build needs, and what the tests need beside it: Debian's packages.
 BUILD_PACKAGES := zlib1g-dev libcrypt-dev libsqlite3-dev libc-ares-dev libre2-dev
@@ -181,21 +181,40 @@ build: .build-release/unicode.flags
 	packaging/cut-icu-data.py "$$(swiftc -print-target-info | \
 		sed -n 's|.*"runtimeResourcePath": "\(.*\)/swift".*|\1|p')/swift_static/linux/lib_FoundationICU.a" $(@D)/unicode.o >$@
 
-package: build
+# The targets below take a finished program from BINARY. CHECKOUTS then names the sources of its dependencies, for their licenses.
+PROGRAM = $(or $(BINARY),.build-release/release/quorum-exporter)
+CHECK_DEPLOYMENT = $(PYTHON) -B -m pytest -q --exitfirst --tb=short --binary=$(PROGRAM)
+
+package: $(if $(BINARY),,build)
 	@$(call require,dpkg-dev xz-utils)
-	packaging/build .build-release/release/quorum-exporter .build-package
+	packaging/build $(PROGRAM) .build-package
 
-# The files of an image that holds only the program and its shared libraries.
-container: build
-	packaging/container .build-release/release/quorum-exporter .build-package/container
-	@echo "Now: docker build --tag quorum-exporter .build-package/container"
+# The files of a container image.
+container: $(if $(BINARY),,build)
+	@$(call require,ca-certificates)
+	packaging/container $(PROGRAM) .build-package/container
+	@echo "Now: docker build --tag quorum-exporter --file .build-package/container/Containerfile .build-package/container"
 
-test-package: package container
-	@$(call require,debootstrap buildah systemd curl iproute2 procps openssh-client python3)
+kubernetes:
+	packaging/kubernetes/monitoring/generate-rule rules/quorum.rules.yml >packaging/kubernetes/monitoring/prometheus-rule.yaml
+
+# The first run bootstraps Debian 12 and 13 in ROOTS, by default .build-roots.
+test-package: package container .build-release/unicode.flags $(PYTHON_READY)
+	@$(call require,debootstrap buildah systemd-container iproute2 procps openssh-client python3,--no-install-recommends)
 	packaging/tests/compare-foundation $$(cat .build-release/unicode.flags)
-	packaging/tests/packages .build-package
+	$(CHECK_DEPLOYMENT) Tests/App/Deployment/check_packages.py
 	packaging/tests/walkthrough .build-package README.md
 	packaging/tests/walkthrough .build-package docs/three-machines.md
+
+DEPLOY_TOOLS ?= .build-deploy
+
+test-deploy: $(if $(BINARY),,build) kubernetes $(DEPLOY_TOOLS)/bin/kube-apiserver $(PYTHON_READY)
+	@$(call require,ca-certificates dnsmasq-base iproute2 openssl procps prometheus prometheus-alertmanager)
+	PATH="$(abspath $(DEPLOY_TOOLS))/bin:$$PATH" $(CHECK_DEPLOYMENT) Tests/App/Deployment/check_{kubernetes,compose}.py
+
+$(DEPLOY_TOOLS)/bin/kube-apiserver:
+	micromamba create --yes --quiet --prefix $(abspath $(DEPLOY_TOOLS)) --channel conda-forge \
+		kubernetes-server=1.34 kubernetes-client=1.34 etcd kustomize docker-compose
 
 lab: build
 	swift build $(RELEASE) --product quorum-lab

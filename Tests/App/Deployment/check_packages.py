@@ -1,0 +1,181 @@
+"""The package, the archive and the image in .build-package, for `make test-package`."""
+
+import base64
+import http.server
+import json
+import os
+import re
+import socket
+import ssl
+import subprocess
+import tempfile
+from pathlib import Path
+
+import pytest
+from containers import run, wait_for_targets
+from programs import ROOT, eventually, fetch, request, serve, start
+
+PACKAGES, SCRIPTS = ROOT / ".build-package", ROOT / "packaging/tests"
+METRICS = "http://127.0.0.1:10310/metrics"
+LOGIN = {"Authorization": "Basic " + base64.b64encode(b"reader:secret").decode()}
+TARGET = "https://localhost:8443/"
+INSTALL = {
+    "package": "dpkg --install /mnt/*.deb",
+    "archive": "cd /tmp && tar -xf /mnt/*.tar.gz && quorum-exporter-*/install",
+}
+
+
+@pytest.fixture(scope="session")
+def roots():
+    """Of wider scope than `network`, so that it comes first and can download."""
+    return {release: subprocess.check_output([SCRIPTS / "base-system", release], text=True).strip() for release in ["bookworm", "trixie"]}
+
+
+@pytest.fixture(scope="module")
+def settings(stack, network, binary):
+    """Serves the target, and returns files that make a node use SQLite, the resolver, TLS, RE2 and libcrypt."""
+    directory = network.directory
+    run(binary, "certificates", "create-authority", "--cluster.name=test", cwd=directory)
+    run(binary, "certificates", "issue", "localhost", cwd=directory)
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context.load_cert_chain(directory / "localhost.pem", directory / "localhost.key")
+    server = http.server.ThreadingHTTPServer(("127.0.0.1", 8443), lambda *a: http.server.SimpleHTTPRequestHandler(*a, directory=SCRIPTS))
+    server.socket = context.wrap_socket(server.socket, server_side=True)
+    serve(stack, server)
+    etc = "/etc/quorum-exporter"
+    page = {"preferred_ip_protocol": "ip4", "fail_if_body_not_matches_regexp": ["walk.+ugh"], "tls_config": {"ca_file": f"{etc}/ca.pem"}}
+    return {
+        "ca.pem": (directory / "authority.pem").read_text(),
+        "modules.yml": json.dumps({"modules": {"page": {"prober": "http", "http": page}, "ping": {"prober": "icmp"}}}),
+        "targets.yml": json.dumps([{"targets": [TARGET], "labels": {"module": "page"}},
+                                   {"targets": ["127.0.0.1"], "labels": {"module": "ping"}}]),
+        "web.yml": "basic_auth_users: {reader: '$2y$04$abcdefghijklmnopqrstuu2r9OfJnfCsdneAXAGHnS4UpFFP8WIrW'}",
+        "config.yml": json.dumps({"storage.path": "/var/lib/quorum-exporter", "web.config.file": f"{etc}/web.yml", "watch.interval": "1s",
+                                  "probe.config-file": f"{etc}/modules.yml", "watch.file": f"{etc}/targets.yml"}),
+    }
+
+
+def check_probes_and_password():
+    wait_for_targets("127.0.0.1", {TARGET: "up", "127.0.0.1": "up"}, LOGIN)
+    assert request(METRICS, {"Authorization": "Basic " + base64.b64encode(b"reader:wrong").decode()})[0] == 401
+
+
+def check_notices(text):
+    headings = "\n".join(re.findall(r"^======== .*", text, re.MULTILINE))
+    packages = re.findall(r'url: ".*/(.*?)"', (ROOT / "Package.swift").read_text())
+    for name in [*packages, "BoringSSL", "llhttp", "libyaml", "ICU", "Foundation", "SQLite", "c-ares", "RE2", "libstdc++"]:
+        assert name in headings
+
+
+def children(pid):
+    return Path(f"/proc/{pid}/task/{pid}/children").read_text().split()
+
+
+class Machine:
+    """A Debian with a running systemd. It has a cgroup of its own below the test's."""
+
+    def __init__(self, stack, directory, root):
+        own = re.search(r"^0::(.*)", Path("/proc/self/cgroup").read_text(), re.MULTILINE)[1]
+        cgroup = tempfile.mkdtemp(dir=run("findmnt", "--types=cgroup2", "--first-only", "--noheadings", "--output=TARGET").strip() + own)
+        stack.callback(eventually, lambda: [os.rmdir(path) for path, _, _ in os.walk(cgroup, topdown=False)])
+        process = start(stack, directory, "boot", "sh", "-ec", 'echo $$ >"$0/cgroup.procs"; exec "$@"', cgroup, "unshare", "--mount",
+                        "--cgroup", "--pid", "--fork", "--kill-child", "--mount-proc", SCRIPTS / "boot", root, PACKAGES)
+
+        def has_booted():
+            if process.poll() is not None:
+                pytest.fail((directory / "boot.log").read_text())
+            found = [pid for one in children(process.pid) for pid in children(one) if Path(f"/proc/{pid}/comm").read_text() == "systemd\n"]
+            assert found
+            self.init = found[0]
+            self.sh("systemctl is-active basic.target")
+        eventually(has_booted)
+
+    def sh(self, commands, **options):
+        environment = {"PATH": "/usr/sbin:/usr/bin:/sbin:/bin"}
+        return run("nsenter", "--target", self.init, "--all", "--root", "--wd", "sh", "-ec", commands, env=environment, **options)
+
+    def expect(self, commands, pattern):
+        def check():
+            assert re.search(pattern, self.sh(commands))
+        eventually(check, seconds=60)
+
+    def fail_to_restart(self, flags, state, message):
+        self.sh(f"systemctl reset-failed; echo 'ARGS={flags}' >/etc/default/quorum-exporter; ! systemctl restart quorum-exporter")
+        self.expect("systemctl show --value --property=SubState quorum-exporter", state)
+        self.expect("journalctl --identifier=quorum-exporter", message)
+
+
+def test_sizes_checksums_and_symbol_versions(tmp_path):
+    run("sha256sum", "--check", "sha256sums.txt", cwd=PACKAGES)
+    (package,) = PACKAGES.glob("*.deb")
+    assert package.stat().st_size <= 15e6
+    run("tar", "--strip-components=1", "-xf", *PACKAGES.glob("*.tar.gz"), cwd=tmp_path)
+    assert (tmp_path / "quorum-exporter").stat().st_size <= 55e6
+    run(SCRIPTS / "symbols", tmp_path / "quorum-exporter")
+
+
+@pytest.mark.parametrize("kind", INSTALL)
+@pytest.mark.parametrize("release", ["bookworm", "trixie"])
+def test_the_service_runs_under_systemd(roots, settings, cleanup, tmp_path, release, kind):
+    machine = Machine(cleanup, tmp_path, roots[release])
+    machine.sh(INSTALL[kind])
+    check_notices(machine.sh("cat /usr/share/doc/quorum-exporter/THIRD-PARTY-NOTICES"))
+    assert machine.sh("systemd-analyze verify --man=no quorum-exporter.service 2>&1") == ""
+    machine.expect("systemd-analyze security quorum-exporter", r"exposure level for quorum-exporter.service: [01]\.")
+    machine.expect("quorum-exporter check-config --config.file /etc/quorum-exporter/config.yml", "^ok: member machine-a of default")
+
+    machine.sh("systemctl enable --now quorum-exporter")
+    assert "quorum_build_info" in fetch(METRICS)
+
+    def shows_its_machine():
+        scrape = fetch(METRICS)
+        assert all(f'quorum_member_{name}{{member="machine-a"}}' in scrape for name in ["up", "load1", "memory_total_bytes"])
+    eventually(shows_its_machine)
+    machine.expect("ps -o user:20= -C quorum-exporter", "^quorum-exporter")
+    machine.expect("quorum-exporter members list", "machine-a")
+
+    for name, text in settings.items():
+        machine.sh(f"cat >/etc/quorum-exporter/{name}", input=text)
+    # An upgrade keeps the configuration.
+    machine.sh(INSTALL[kind])
+    machine.sh("systemctl restart quorum-exporter; systemctl reload quorum-exporter")
+    check_probes_and_password()
+    machine.expect("systemctl stop quorum-exporter; systemctl show --value --property=Result quorum-exporter", "success")
+
+    machine.fail_to_restart("--log.level=loud", "^failed$", "log.level.*loud")
+    machine.fail_to_restart("--probe.config-file=/missing.yml", "^failed$", "/missing.yml")
+    # These two can pass by themselves, so systemd tries again.
+    with socket.create_server(("127.0.0.1", 10399)):
+        machine.fail_to_restart("--web.listen-address=127.0.0.1:10399", "auto-restart", "127.0.0.1:10399")
+        machine.sh("systemctl stop quorum-exporter")
+    machine.fail_to_restart("--web.listen-address=192.0.2.1:10310", "auto-restart", "192.0.2.1")
+
+    if kind == "package":
+        machine.sh("systemctl disable quorum-exporter; dpkg --remove quorum-exporter")
+        machine.sh("ls /var/lib/quorum-exporter/quorum.sqlite /etc/quorum-exporter/config.yml")
+        machine.sh(f"cd /etc/quorum-exporter; rm {' '.join(set(settings) - {'config.yml'})}; cd /; dpkg --purge quorum-exporter")
+        assert machine.sh("find /etc /usr /var/lib -name '*quorum*'") == ""
+
+
+def test_the_image_probes_https(settings, network, cleanup, tmp_path):
+    buildah = [*network.launcher, "BUILDAH_ISOLATION=chroot", "unshare", "--pid", "--fork", "--kill-child", "--mount-proc",
+               "buildah", "--storage-driver=vfs", f"--root={tmp_path}/images", f"--runroot={tmp_path}/run"]
+    run(*buildah, "build", "--tag=quorum-exporter", PACKAGES / "container")
+    container = run(*buildah, "from", "--pull-never", "quorum-exporter").strip()
+    root = Path(run(*buildah, "mount", container).strip())
+    check_notices((root / "usr/share/doc/quorum-exporter/THIRD-PARTY-NOTICES").read_text())
+    bundle = root / "etc/ssl/certs/ca-certificates.crt"
+    assert "ISRG Root X1" in str(ssl.create_default_context(cafile=bundle).get_ca_certs())
+
+    # `buildah run` ignores the image's entry point, but not its user, variables and directories.
+    program = [*buildah, "run", container, "--", "/usr/bin/quorum-exporter"]
+    with pytest.raises(AssertionError, match="(?s)down.*certificate"):
+        run(*program, "probe", TARGET)
+    bundle.write_text(bundle.read_text() + settings["ca.pem"])
+    run(*program, "probe", TARGET)
+
+    (root / "etc/quorum-exporter").mkdir()
+    for name, text in settings.items():
+        (root / "etc/quorum-exporter" / name).write_text(text)
+    start(cleanup, tmp_path, "node", *program, "serve", "--config.file=/etc/quorum-exporter/config.yml")
+    check_probes_and_password()
