@@ -25,6 +25,8 @@ public struct Prober: Sendable {
     public private(set) var revision: UInt64 = 0
     /// Probes that began late by more than an eighth of the interval.
     public private(set) var lateProbes: UInt64 = 0
+    /// How often overdue probes were dropped, because the prober had no time or no room for them.
+    public private(set) var overruns: UInt64 = 0
 
     /// Ascending.
     private var ids: [TargetID] = []
@@ -52,8 +54,8 @@ public struct Prober: Sendable {
     private var isRecovering = false
     private var lastShortage: MonotonicInstant?
 
-    /// Enough for 20,000 silent targets that are all probed twice an interval.
-    public static let standardMaximumAtOnce = 10_000
+    /// Every target of the longest list, because a silent one is nearly always in flight when its timeout exceeds its interval.
+    public static let standardMaximumAtOnce = TargetList.maximumTargets
     /// Probes that begin together. The host handles events before it begins more.
     public static let maximumPerTurn = 256
     /// With fewer targets, a place that reaches none of them can still judge.
@@ -157,6 +159,7 @@ public struct Prober: Sendable {
     public mutating func takeDue(at now: MonotonicInstant, wall: WallTime) -> [TargetID] {
         setWall(wall, at: now)
         guard !isLate(at: now) else {
+            overruns += 1
             beginAnew(at: now)
             spreadAnew(at: now)
             return []

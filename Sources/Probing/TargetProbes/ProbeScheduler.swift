@@ -66,10 +66,12 @@ final class ProbeScheduler {
     private func tick() {
         let ended = threads.takeEnded()
         for (target, latest) in ended { judge(latest.result, of: target) }
+        let formerOverruns = prober.overruns
         let started = loop.now >= nextStart ? startDue() : 0
         owner.results.withLock { results in
             results.statistics.begun += UInt64(started)
             results.statistics.late = prober.lateProbes
+            results.statistics.overloaded += prober.overruns - formerOverruns
             for (target, latest) in ended {
                 results.statistics.count(latest.result)
                 results.measurements.record(latest, of: target)

@@ -10,7 +10,7 @@ public struct ProbeStatistics: Equatable, Sendable {
     private var failures = [UInt64](repeating: 0, count: 256)
     /// Probes that say nothing about their target: not permitted, or this machine lacked something.
     public internal(set) var withoutResult: UInt64 = 0
-    /// Those among them that the prober had no time or no socket for.
+    /// Those among them that the prober had no time or no socket for, and one for each time that it dropped overdue probes.
     public internal(set) var overloaded: UInt64 = 0
     /// Failures with a reason of their own, such as a body that does not match. `failed` leaves them out.
     public private(set) var rejected: UInt64 = 0

@@ -210,5 +210,19 @@ import Testing
         #expect(prober.takeDue(at: now, wall: wall).isEmpty && prober.nextDue > now)
         prober.ended(TargetID(1), nil, at: now)
         #expect(prober.takeDue(at: now, wall: wall).count == 1)
+        #expect(prober.overruns == 0)
+        #expect(prober.takeDue(at: now + .seconds(3), wall: wall).isEmpty && prober.overruns == 1)
+    }
+
+    @Test func theLongestListMayHangAllAtOnce() {
+        let start = MonotonicInstant(nanoseconds: 0)
+        var prober = Prober(timing: .standard, startedAt: start)
+        let ids = (1...20_000).map { TargetID($0) }
+        prober.watch(ids, knownThrough: TargetID(20_000), turn: 0, of: 1, at: start, wall: WallTime(milliseconds: 0))
+        var begun = 0
+        for time in stride(from: Int64(0), to: 9_500, by: 10) {
+            begun += prober.takeDue(at: start + .milliseconds(time), wall: WallTime(milliseconds: time)).count
+        }
+        #expect(begun == TargetList.maximumTargets && prober.overruns == 0)
     }
 }
