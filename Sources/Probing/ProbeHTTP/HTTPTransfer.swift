@@ -24,6 +24,8 @@ public final class HTTPTransfer {
     public private(set) var head: ResponseHead?
     public private(set) var body = ResponseBody(limit: 0)
     public private(set) var trailers = HeaderFields()
+    /// The time that the run had left when the latest bytes of the body came.
+    public private(set) var remainingAtLastBytes = Duration.zero
 
     private let client: HTTPClient
     private let handler: any ResponseHandler
@@ -55,6 +57,12 @@ public final class HTTPTransfer {
         }
     }
 
+    /// Starts at the addresses that another transfer of the same request has found.
+    public func start(after former: HTTPTransfer) {
+        firstAddresses = former.firstAddresses
+        send()
+    }
+
     private func send() {
         isResolved = true
         let destination = HTTPClient.Destination(
@@ -76,6 +84,7 @@ public final class HTTPTransfer {
         switch part {
         case .head(let head): receive(head)
         case .body(let bytes):
+            remainingAtLastBytes = run.remaining
             body.append(bytes)
             advance()
         case .end(let trailers):

@@ -1,6 +1,6 @@
 /// Decides what is sent where while redirects are followed.
 ///
-/// Any configured header may hold a secret. So a server other than the first one gets only headers that are known to be harmless.
+/// The body and any configured header may hold a secret. So a server other than the first one gets only headers known to be harmless.
 struct RedirectChain {
     static let maximumRedirects = 10
     private static let harmlessHeaders = [
@@ -60,7 +60,10 @@ struct RedirectChain {
             if request.method != "HEAD" { request.method = "GET" }
         }
         var headers = first.headers
-        if !isAtFirstServer { headers.fields.removeAll { !Self.harmlessHeaders.contains($0.name.lowercased()) } }
+        if !isAtFirstServer {
+            headers.fields.removeAll { !Self.harmlessHeaders.contains($0.name.lowercased()) }
+            request.body = []
+        }
         headers["Cookie"] = cookies.header(for: url, host: request.hostName, configured: headers["Cookie"])
         if headers["Referer"] == nil, url.isSecure || !former.url.isSecure {
             // A path or a query may hold a token.

@@ -18,6 +18,8 @@ public final class ProbeRun {
     public var onFinish: (() -> Void)?
     /// Runs at the timeout, and may finish the run in its own way.
     public var onTimeout: (() -> Void)?
+    /// Runs at the first failure before the timeout, with the sockets closed. Returns whether it has begun another attempt.
+    public var retry: ((TargetProblem) -> Bool)?
     public private(set) var isFinished = false
 
     let id: UInt64
@@ -131,7 +133,13 @@ public final class ProbeRun {
     public func succeed() { finish(.success, "") }
 
     /// - Parameter detail: the cause in a few words. It is shortened and loses control characters and credentials.
-    public func fail(_ problem: TargetProblem, _ detail: String) { finish(.failure(problem), detail) }
+    public func fail(_ problem: TargetProblem, _ detail: String) {
+        if let retry = retry.take(), remaining > .zero {
+            for socket in sockets { socket.close() }
+            if retry(problem) { return }
+        }
+        finish(.failure(problem), detail)
+    }
 
     /// Finishes without a result, because of trouble at the prober.
     public func giveUp(_ reason: String) { giveUp(.other(reason)) }
@@ -147,7 +155,7 @@ public final class ProbeRun {
         for socket in sockets { socket.close() }
         for timer in timers { loop.cancel(timer) }
         loop.cancel(deadlineTimer)
-        (sockets, continuations, onTimeout) = ([], [], nil)
+        (sockets, continuations, onTimeout, retry) = ([], [], nil, nil)
         worker.remove(self)
         if case .failure = outcome { for name in lookup.names { worker.environment.resolver.doubt(name) } }
         var result = ProbeResult(

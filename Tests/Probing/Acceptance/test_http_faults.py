@@ -22,10 +22,12 @@ RESPONSES = {
     "page": lambda: [OK + b"Content-Length: 262148\r\n\r\n", BLOCK * 4 + b"fine"],
     "no-body": lambda: [OK + b"Content-Length: 5\r\n\r\n"],
     "no-error-body": lambda: [b"HTTP/1.1 503 No\r\nContent-Length: 5\r\n\r\n"],
+    "error": lambda: [b"HTTP/1.1 503 No\r\nContent-Length: 0\r\n\r\n"],
     "silent": lambda: [],
     "slow": lambda: [OK + b"Content-Length: 0\r\n\r\n"],
     "reset": lambda: [b"HTTP/1.0 200\n\nhello"],
     "stream": lambda: [OK + b"\r\n" + BLOCK * 5],
+    "cut": lambda: [OK + b"Content-Length: 999999\r\n\r\n" + BLOCK * 5],
     "endless": lambda: chain([OK + b"\r\n"], repeat(BLOCK)),
     "bomb": lambda: chain([OK + b"\r\n"], repeat(BOMB)),
     "header": lambda: chain([OK + b"X: "], repeat(BLOCK)),
@@ -51,7 +53,7 @@ class Handler(socketserver.StreamRequestHandler):
             path = self.request.recv(65536).split()[1].decode()[1:]
             if path == "slow":
                 time.sleep(3)
-            for piece in RESPONSES[path.split("?")[0]]():
+            for piece in RESPONSES[re.split("[?/]", path)[0]]():
                 self.wfile.write(piece)
             if path == "reset":
                 self.request.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
@@ -106,6 +108,7 @@ def test_a_probe_ends_without_its_timeout(probe, module, path, expected):
     ("http_2xx", "silent", "in the processing phase"),
     ("http_2xx", "no-body", "in the transfer phase"),
     ("http_2xx", "no-error-body", "failed (status 503)"),
+    ("http_2xx", "cut", "in the transfer phase"),
     ("http_2xx", "stream", "succeeded"),
     ("plain", "no-error-body", "failed (status 503)"),
     ("plain", "stream", "in the transfer phase"),
@@ -120,6 +123,20 @@ def test_a_timeout_says_how_far_the_response_came(probe, module, path, expected)
 def test_a_large_page_is_read_and_closed_without_a_reset(probe, server, module):
     assert samples(probe(module, "page?watched"))["probe_http_uncompressed_body_length"] == 262148
     assert server.clean_closes.get(timeout=60)
+
+
+def test_a_stream_that_has_stalled_is_down(probe):
+    def check():
+        assert "in the transfer phase" in probe("http_2xx", "stream", timeout=2.5)
+    eventually(check)
+
+
+def test_many_scheduled_targets_each_get_their_own_verdict(start_cluster, tmp_path, server):
+    """Above 100 probes a second, they run on several threads."""
+    kinds = {"loop": "up", "error": "down"}
+    states = {f"{server.url}{path}/{n}": state for path, state in kinds.items() for n in range(260)}
+    (tmp_path / "targets.yml").write_text(f"- targets: {list(states)}")
+    start_cluster("--watch.file=targets.yml", names="a").wait_for(states)
 
 
 def test_a_page_may_take_three_seconds_by_default(start_cluster, tmp_path, server):

@@ -43,8 +43,32 @@ def expect_up(binary, directory, port, *flags):
                    env={**os.environ, "SSL_CERT_FILE": "cert"})
 
 
-def test_the_built_in_probe_speaks_http2(binary, tmp_path, start_server):
-    expect_up(binary, tmp_path, start_server(respond))
+@pytest.mark.parametrize("refusal", [b"", FRAMES[:9], b"HTTP/1.0 403 Forbidden\r\n\r\n"])
+def test_the_built_in_probe_speaks_http2(binary, tmp_path, start_server, refusal):
+    def talk(client):
+        if client.selected_alpn_protocol() is None and client.recv(65536):
+            client.sendall(refusal)
+        respond(client)
+    expect_up(binary, tmp_path, start_server(talk))
+
+
+def test_the_built_in_probe_does_not_depend_on_advertised_http2(binary, tmp_path, start_server):
+    expect_up(binary, tmp_path, start_server(lambda client: client.recv(65536) and client.sendall(b"HTTP/1.1 204 OK\r\n\r\n")))
+
+
+def test_a_body_does_not_follow_a_redirect_to_another_server(binary, tmp_path, start_server):
+    requests = []
+
+    def start(head):
+        def talk(client):
+            requests.append(client.recv(65536))
+            client.sendall(f"HTTP/1.1 {head}\r\n\r\n".encode())
+        return start_server(talk)
+
+    port = start(f"307 Moved\r\nLocation: https://127.0.0.1:{start('204 OK')}/")
+    (tmp_path / "modules.yml").write_text("modules: {post: {prober: http, http: {method: POST, body: hunter2, enable_http2: false}}}")
+    expect_up(binary, tmp_path, port, "--module=post", "--probe.config-file=modules.yml")
+    assert [b"hunter2" in request for request in requests] == [True, False]
 
 
 def test_tls_passes_through_an_https_proxy(binary, tmp_path, start_server):

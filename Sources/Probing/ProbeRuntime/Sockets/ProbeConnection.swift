@@ -164,7 +164,11 @@ public final class ProbeConnection {
             onData(bytes)
         }
         guard wantsInput, let ending else { return }
-        if case .failed(let problem, let detail) = ending { return run.fail(problem, detail) }
+        if case .failed(let problem, let detail) = ending {
+            // Another attempt would only hide the cause of a TLS error after the handshake.
+            if onHandshake == nil { run.retry = nil }
+            return run.fail(problem, detail)
+        }
         if let detail = layers.last?.causeOfEarlyClose { return run.fail(TargetProblem(.closed), detail) }
         if case .broken(let code) = ending, !treatsResetAsEnd || code != ECONNRESET {
             return run.fail(SocketError(code), at: socket.address)
