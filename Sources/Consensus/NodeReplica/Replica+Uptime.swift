@@ -3,6 +3,9 @@ import RaftCore
 import WireFormat
 
 extension Replica {
+    /// The longest entry that earlier versions propose. The history does not raise the required level, so they must be able to read it.
+    private static let maximumUptimeEntryBytes = 4 << 20
+
     /// For a heartbeat reply: the time of this node's view, if that has no history.
     var withoutUptimeAt: ClusterTime? { view.uptime == nil ? view.clusterTime : nil }
 
@@ -14,7 +17,8 @@ extension Replica {
         // A follower that is behind the installing round gets the history from there.
         guard let lostAt = followerWithoutUptimeAt, lostAt > history.installedAt else { return nil }
         let framingBytes = 16
-        return history.fitting(configuration.raft.limits.entryBytes - HealthRoundCoding.encode(round).count - framingBytes)
+        let entryBytes = min(configuration.raft.limits.entryBytes, Replica.maximumUptimeEntryBytes)
+        return history.fitting(entryBytes - HealthRoundCoding.encode(round).count - framingBytes)
     }
 
     mutating func noteFollower(withoutUptimeAt time: ClusterTime) {
