@@ -7,7 +7,7 @@ import RaftCore
 struct UptimeTruth {
     /// Whether the monotonic clocks, and the wall clocks, show true time.
     let hasTrueRates: Bool
-    let hasTrueWalls: Bool
+    var hasTrueWalls: Bool
     /// The milliseconds that a change of leader may lose.
     let tolerance: Int64
     /// The latest ones, committed or not.
