@@ -20,6 +20,8 @@ final class QueryResponse {
     private var hasSent = false
     /// The first one that the current step did not match.
     private var unmatchedLine: [UInt8]?
+    /// What another thread has found for the current step.
+    private var offloadedMatch: RegularExpressionMatch?
 
     /// Its parts happen in this order.
     struct Step: Sendable {
@@ -34,6 +36,8 @@ final class QueryResponse {
     private static let maximumLine = 65_536
     private static let maximumLabelValue = 1_024
     private static let linesPerTurn = 128
+    /// In bytes times instructions of the pattern. A line that costs more is searched on another thread.
+    private static let costPerTurn = 1 << 17
     private static let mismatch = TargetProblem(reason: "response mismatch")
     private static let newline = UInt8(ascii: "\n")
 
@@ -68,7 +72,7 @@ final class QueryResponse {
         while let step = steps.first {
             var reply = step.send
             if let pattern = step.expect {
-                guard let match = matchLine(pattern) else { return }
+                guard let match = offloadedMatch.take() ?? matchLine(pattern) else { return }
                 reply = match.expand(reply)
                 for label in step.labels {
                     let value = run.masking(match.expand(label.value)).utf8.prefix(QueryResponse.maximumLabelValue)
@@ -92,7 +96,8 @@ final class QueryResponse {
     ///
     /// - Returns: nil when the run has failed, or `advance` will be called again.
     private func matchLine(_ pattern: RegularExpression) -> RegularExpressionMatch? {
-        for _ in 0..<QueryResponse.linesPerTurn {
+        var spent = 0
+        for _ in 0..<QueryResponse.linesPerTurn where spent < QueryResponse.costPerTurn {
             guard let line = takeLine() else {
                 if buffer.readableBytes >= QueryResponse.maximumLine {
                     fail("a line is longer than 64 KiB", got: nil)
@@ -102,15 +107,34 @@ final class QueryResponse {
                 }
                 return nil
             }
+            let cost = pattern.programSize * line.count
+            guard cost <= QueryResponse.costPerTurn else {
+                offloadSearch(for: pattern, in: line, cost: cost)
+                return nil
+            }
+            spent += cost
             if let match = pattern.firstMatch(in: line) { return match }
             unmatchedLine = unmatchedLine ?? line
         }
         connection.pause()
-        run.later { [self] in
-            connection.resume()
-            advance()
-        }
+        run.later(resume)
         return nil
+    }
+
+    private func offloadSearch(for pattern: RegularExpression, in line: [UInt8], cost: Int) {
+        connection.pause()
+        run.offload(cost: cost) {
+            pattern.firstMatch(in: line)
+        } then: { [self] match in
+            if match == nil { unmatchedLine = unmatchedLine ?? line }
+            offloadedMatch = match
+            resume()
+        }
+    }
+
+    private func resume() {
+        connection.resume()
+        advance()
     }
 
     /// Without its LF or CRLF. The last line needs neither.
