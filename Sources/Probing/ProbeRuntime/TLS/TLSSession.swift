@@ -25,6 +25,7 @@ import ProbeLoops
         "WRONG_VERSION_NUMBER": "the server does not speak TLS on this port",
         "UNSUPPORTED_PROTOCOL": "the server's TLS version is too old; see min_version",
         "TLSV1_ALERT_PROTOCOL_VERSION": "no TLS version in common with the server; see min_version and max_version",
+        "KEY_USAGE_BIT_INCORRECT": "the certificate's key usage forbids this handshake, most likely because it lacks digitalSignature",
         "NO_RENEGOTIATION": "the server asks for TLS renegotiation, which is not supported",
         "SSLV3_ALERT_HANDSHAKE_FAILURE": "the server refused the TLS handshake, most likely because there is no cipher in common",
         "TLSV1_ALERT_INSUFFICIENT_SECURITY": "no TLS cipher in common with the server",
