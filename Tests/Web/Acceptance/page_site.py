@@ -1,7 +1,9 @@
 """Real nodes behind a reverse proxy with a path prefix, and targets for them."""
 
+import contextlib
 import http.server
 import json
+import socketserver
 import urllib.parse
 
 from programs import Cluster, eventually, request, serve
@@ -18,6 +20,10 @@ class TargetServer(http.server.HTTPServer):
 
 
 class Handler(http.server.BaseHTTPRequestHandler):
+    def handle(self):
+        with contextlib.suppress(ConnectionError):
+            super().handle()
+
     def respond(self, status, body="", headers=()):
         self.send_response_only(status)
         for name, value in [*headers, ("Content-Length", len(body.encode()))]:
@@ -27,7 +33,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
 
 class Site:
-    """`targets` has the labels by name. Those in `broken` respond with status 503.
+    """`targets` has the labels by name. Those in `broken` respond with status 503, and the others accept TCP connections.
 
     `changes` has, by API route, a function that rewrites its document in the proxy, or returns None for status 502.
     """
@@ -37,7 +43,7 @@ class Site:
 
         class Target(Handler):
             def do_GET(self):
-                self.respond(503 if names[int(self.path[1:])] in broken else 200)
+                self.respond(503)
 
         class Proxy(Handler):
             def do_GET(self):
@@ -49,13 +55,15 @@ class Site:
                 self.respond(status, body, [(name, value) for name, value in headers.items() if name.lower() != "content-length"])
 
         port = serve(stack, TargetServer(("127.0.0.1", 0), Target)).server_port
+        healthy = serve(stack, TargetServer(("127.0.0.1", 0), socketserver.BaseRequestHandler)).server_port
         self.port = serve(stack, Server(("127.0.0.1", 0), Proxy)).server_port
         (directory / "targets.json").write_text(json.dumps([
-            {"targets": [f"http://127.0.0.1:{port}/{at}"], "labels": {"member": name, **targets[name]}} for at, name in enumerate(names)
+            {"targets": [f"http://127.0.0.1:{port}/" if name in broken else f"127.0.0.1:{healthy}"], "labels": {"member": name, **labels}}
+            for name, labels in targets.items()
         ]))
         self.cluster = Cluster(
-            stack, directory, binary, "--watch.file=http_2xx=targets.json", "--watch.timeout=30s", "--cluster.name=production",
-            f"--watch.interval={1 + len(names) // 50}s", launcher=lambda name: ["env", f"QUORUM_WEB_EXTERNAL_URL={self.url(name)}"])
+            stack, directory, binary, "--watch.file=targets.json", "--watch.timeout=30s", "--cluster.name=production",
+            f"--watch.interval={1 + len(names) // 25}s", launcher=lambda name: ["env", f"QUORUM_WEB_EXTERNAL_URL={self.url(name)}"])
         self.cluster.wait_for({name: "down" if name in broken else "up" for name in names})
 
     def url(self, node="a"):
