@@ -121,7 +121,16 @@ public struct RaftNode: Sendable {
         guard message.term.rawValue <= term.rawValue &+ RaftNode.maximumTermAdvance else {
             return reject(from: sender, "term \(message.term), where this node is in term \(term)")
         }
-        if message.term > term, message.body.isReply, !isPeer(sender) { return }
+        if message.term > term, !isPeer(sender) {
+            if message.body.isReply { return }
+            // A non-member cannot depose a leader that works. It may be a voter that this node does not know yet, so it resets no timer,
+            // and is followed once the former leader has been silent for an election timeout.
+            let hasLeader = role.leading.map { self.now < quorumDeadline(of: $0) } ?? isLeaderAlive
+            switch message.body {
+            case .append, .heartbeat, .timeoutNow, .snapshotChunk: if hasLeader { return }
+            case .preVoteRequest, .voteRequest, .preVoteReply, .voteReply, .appendReply, .heartbeatReply, .snapshotReply: break
+            }
+        }
         switch message.body {
         case .preVoteRequest(let request): answerPreVote(request, term: message.term, from: sender)
         case .preVoteReply(let reply): takePreVote(reply, term: message.term, from: sender)
