@@ -36,6 +36,16 @@ extension HostAndPort {
         try parse(text, allowed: "host:port, the port from 1 to 65535, an IPv6 address in brackets", mayBeAnywhere: false)
     }
 
+    /// Why members could not dial an address, and what is allowed; nil when they can.
+    public static func problem(dialling text: String) -> String? {
+        do {
+            _ = try dialled(text)
+            return nil
+        } catch {
+            return "\(error.found); allowed: \(error.allowed)"
+        }
+    }
+
     private static func parse(_ text: String, allowed: String, mayBeAnywhere: Bool) throws(ValueProblem) -> HostAndPort {
         if text.hasPrefix("http://") || text.hasPrefix("https://") { throw ValueProblem(found: "is a URL", allowed: allowed) }
         guard let colon = text.lastIndex(of: ":") else {

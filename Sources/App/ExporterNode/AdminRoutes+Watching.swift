@@ -60,6 +60,7 @@ extension AdminRoutes {
 
     /// The difference that a list would make, or the reason why it would be refused.
     private func changes(_ list: TargetList, at node: String) throws -> WebResponse {
+        guard driver.snapshot.status.leader != nil else { return try answer(.unavailable(OperatorWords.noLeader), done: "") }
         let view = driver.snapshot.view
         let (time, wallTime) = (view.clusterTime ?? ClusterTime(milliseconds: 0), view.wallTime ?? WallTime(milliseconds: 0))
         let change: RosterChange?

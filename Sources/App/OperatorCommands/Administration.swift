@@ -39,17 +39,21 @@ struct Administration {
     static func document<Document: Decodable>(
         _ type: Document.Type, _ outcome: HTTPOutcome, of node: AskedNode, otherwise consequence: String = ""
     ) throws -> Document {
+        guard let document = decoded(type, try body(outcome, of: node, otherwise: consequence)) else {
+            throw CommandFailure(description: "\(node.name): something other than quorum-exporter responds there\(consequence)")
+        }
+        return document
+    }
+
+    /// The body of a 200; otherwise as `document`.
+    static func body(_ outcome: HTTPOutcome, of node: AskedNode, otherwise consequence: String = "") throws -> [UInt8] {
         switch outcome {
         case .failed(let reason) where AskedNode.isUnreached(reason): throw CommandFailure(description: node.explanation(of: reason))
         case .failed(let reason): throw CommandFailure(description: "\(node.name): \(reason)\(consequence)")
-        case .answered(200, let body):
-            guard let document = decoded(type, body) else {
-                throw CommandFailure(description: "\(node.name): something other than quorum-exporter responds there\(consequence)")
-            }
-            return document
+        case .answered(200, let body): return body
         case .answered(let status, let body):
             guard let error = decoded(ErrorDocument.self, body) else {
-                throw CommandFailure(description: "\(node.name): responds with \(status); is it a node of this version?")
+                throw CommandFailure(description: node.explanation(ofStatus: status) ?? "\(node.name): responds with \(status); is it a node of this version?")
             }
             throw CommandFailure(description: error.message.printable)
         }

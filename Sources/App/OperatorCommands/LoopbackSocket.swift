@@ -1,4 +1,5 @@
 import Glibc
+import NameResolution
 
 /// Sockets on addresses of this machine that no other machine reaches.
 package enum LoopbackSocket {
@@ -9,19 +10,14 @@ package enum LoopbackSocket {
     /// - Returns: nil when the port is taken; `errno` says more.
     package static func bound(to address: String = "127.0.0.1", port: UInt16 = 0) -> CInt? {
         precondition(address.hasPrefix("127."), "\(address) is not on this machine only")
-        let endpoint: HTTPEndpoint
-        do throws(HTTPEndpoint.Unusable) {
-            endpoint = try HTTPEndpoint.resolve(host: address, port: port)
-        } catch {
-            return nil
-        }
+        guard let host = NetworkAddress(numeric: address) else { return nil }
         let kind = Int32(SOCK_STREAM.rawValue) | Int32(SOCK_NONBLOCK.rawValue) | Int32(SOCK_CLOEXEC.rawValue)
         let descriptor = socket(AF_INET, kind, 0)
         guard descriptor >= 0 else { return nil }
         // Connections that have ended would otherwise keep a socket that has stopped listening from doing so again.
         var yes: CInt = 1
         unsafe setsockopt(descriptor, SOL_SOCKET, SO_REUSEADDR, &yes, socklen_t(MemoryLayout<CInt>.size))
-        guard unsafe endpoint.withAddress({ unsafe bind(descriptor, $0, $1) }) == 0 else {
+        guard unsafe host.withSocketAddress(port: port, { unsafe bind(descriptor, $0, $1) }) == 0 else {
             let problem = errno
             close(descriptor)
             errno = problem

@@ -1,4 +1,5 @@
 public import ArgumentParser
+import ExporterConfiguration
 import StatusDocuments
 
 /// `quorum-exporter members …`.
@@ -21,15 +22,14 @@ extension MembersCommand {
 
         @OptionGroup var options: NodeOptions
 
-        @Option(help: ArgumentHelp("Where a node's pages are, over plain HTTP; instead of its socket.", valueName: "url"))
-        var url: String?
+        @OptionGroup var web: WebOptions
 
         @OptionGroup var output: OutputOptions
 
         public init() {}
 
         public func run() throws {
-            let node = try url.map { try AskedNode.at(url: $0) } ?? options.node()
+            let node = try web.node() ?? options.node()
             let text = try ClusterText.asked(of: node)
             guard !text.status.members.isEmpty else {
                 throw CommandFailure(description: "\(node.name): \(text.status.node.member.printable) belongs to no cluster yet")
@@ -140,10 +140,8 @@ extension MembersCommand {
 }
 
 /// - Throws: `ValidationError` for what is not `host:port`.
-private func checkAddress(_ address: String) throws {
-    guard let place = PlainURL("http://" + address), place.path.isEmpty, address.contains(":"), !address.hasSuffix("/") else {
-        throw ValidationError("\"\(address)\" is not host:port")
-    }
+func checkAddress(_ address: String) throws {
+    if let problem = HostAndPort.problem(dialling: address) { throw ValidationError("\"\(address)\" is not host:port: it \(problem)") }
 }
 
 /// `quorum-exporter transfer-leadership`.

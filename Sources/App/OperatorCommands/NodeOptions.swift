@@ -65,18 +65,6 @@ struct AskedNode: Sendable {
     let path: String
     let isSocket: Bool
 
-    /// - Throws: `ValidationError` for what is no URL of a node.
-    static func at(url: String) throws -> AskedNode {
-        if url.lowercased().hasPrefix("https://") {
-            throw ValidationError("--url: this command speaks no TLS; on the node's own machine give --storage.path instead")
-        }
-        guard let place = PlainURL(url.contains("://") ? url : "http://" + url) else {
-            throw ValidationError("--url: \"\(url)\" is not http://host:port with an optional path")
-        }
-        return AskedNode(
-            name: url, endpoint: try HTTPEndpoint.resolve(host: place.host, port: place.port), path: place.path, isSocket: false)
-    }
-
     func request(_ path: String, method: String = "GET", body: [UInt8] = []) -> HTTPRequest {
         HTTPRequest(endpoint: endpoint, path: self.path + path, method: method, body: body)
     }

@@ -23,16 +23,16 @@ package enum PrivateFiles {
         for file in files where !replacing && FileManager.default.fileExists(atPath: file.path) {
             throw CommandFailure(description: "\(file.path) exists already; --force replaces it")
         }
-        for file in files { try write(file.text, to: file.path, mode: file.mode) }
+        for file in files { try write(Array(file.text.utf8), to: file.path, mode: file.mode) }
     }
 
-    private static func write(_ text: String, to path: String, mode: mode_t) throws(CommandFailure) {
+    static func write(_ bytes: [UInt8], to path: String, mode: mode_t) throws(CommandFailure) {
         let new = path + ".new"
         try makeFolder(of: path)
         _ = unsafe unlink(new)
         let descriptor = unsafe open(new, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode)
         guard descriptor >= 0 else { throw failure(new) }
-        let isWritten = SystemCalls.write(text, to: descriptor) && fsync(descriptor) == 0
+        let isWritten = SystemCalls.write(bytes, to: descriptor) && fsync(descriptor) == 0
         let problem = isWritten ? nil : failure(new)
         close(descriptor)
         if let problem {
@@ -44,6 +44,11 @@ package enum PrivateFiles {
             _ = unsafe unlink(new)
             throw problem
         }
+        // Makes the rename durable, where the directory may be read and its file system can do that.
+        let folder = unsafe open(path.lastIndex(of: "/").map { String(path[...$0]) } ?? ".", O_RDONLY | O_CLOEXEC)
+        guard folder >= 0 else { return }
+        defer { close(folder) }
+        guard fsync(folder) == 0 || errno == EINVAL else { throw failure(path) }
     }
 
     private static func makeFolder(of path: String) throws(CommandFailure) {

@@ -24,8 +24,9 @@ package enum SystemCalls {
 
     /// Writes all of a text.
     /// - Returns: false when the other side is gone or the descriptor takes no more.
-    package static func write(_ text: String, to descriptor: CInt) -> Bool {
-        let bytes = Array(text.utf8)
+    package static func write(_ text: String, to descriptor: CInt) -> Bool { write(Array(text.utf8), to: descriptor) }
+
+    static func write(_ bytes: [UInt8], to descriptor: CInt) -> Bool {
         var start = 0
         while start < bytes.count {
             let count = unsafe bytes.withUnsafeBytes { all in
@@ -60,13 +61,8 @@ package enum SystemCalls {
 
     /// Whether 127.0.0.1 has this port free.
     package static func isFree(_ port: UInt16) -> Bool {
-        let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue) | Int32(SOCK_CLOEXEC.rawValue), 0)
-        guard descriptor >= 0 else { return false }
-        defer { close(descriptor) }
-        // As servers do: what a closed connection left behind is no obstacle.
-        var yes: CInt = 1
-        unsafe setsockopt(descriptor, SOL_SOCKET, SO_REUSEADDR, &yes, socklen_t(MemoryLayout<CInt>.size))
-        let endpoint = HTTPEndpoint.loopback(port: port)
-        return unsafe endpoint.withAddress { unsafe bind(descriptor, $0, $1) } == 0
+        guard let descriptor = LoopbackSocket.bound(port: port) else { return false }
+        close(descriptor)
+        return true
     }
 }

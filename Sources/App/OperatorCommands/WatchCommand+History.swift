@@ -59,11 +59,10 @@ extension WatchCommand {
 /// The node that a command reads from, by its socket or its web port.
 struct DocumentSource: ParsableArguments {
     @OptionGroup var options: NodeOptions
-    @Option(help: ArgumentHelp("Where a node's pages are, over plain HTTP; instead of its socket.", valueName: "url"))
-    var url: String?
+    @OptionGroup var web: WebOptions
 
     func get<Document: Decodable>(_ type: Document.Type, _ path: String) throws -> Document {
-        let node = try url.map { try AskedNode.at(url: $0) } ?? options.node()
+        let node = try web.node() ?? options.node()
         return try Administration.document(type, HTTPFetch.all([node.request(path)], within: StatusCommand.budgetSeconds)[0], of: node)
     }
 }

@@ -85,9 +85,13 @@ extension WatchCommand {
             let request = node.request("/api/v1/targets?dry-run=true", method: "POST", body: body)
             let outcome = HTTPFetch.all([request], within: limit.timeout)[0]
             let changes = try Administration.document(TargetChangesDocument.self, outcome, of: node)
-            print(changes.words)
-            guard !isDryRun, changes.words != "changes nothing" else { return }
-            try Administration(node: node, seconds: limit.timeout).perform("POST", "/api/v1/targets", [], body: body)
+            guard !isDryRun else { return print(changes.words) }
+            let seemsActive = changes.words == "changes nothing"
+            if !seemsActive { print(changes.words) }
+            // This node's copy may be old, so only the leader can say that the list is active already.
+            let applied = HTTPFetch.all([node.request("/api/v1/targets", method: "POST", body: body)], within: limit.timeout)[0]
+            let line = try Administration.line(applied, of: node)
+            print(seemsActive && DocumentReader.document(OutcomeDocument.self, applied)?.index == nil ? changes.words : line)
         }
 
         /// Nil for a node that knows no modules, and would ignore them.

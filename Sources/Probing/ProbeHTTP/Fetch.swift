@@ -24,12 +24,7 @@ public func fetch(_ url: String, options: HTTPClientOptions, limit: Int, timeout
     guard client.hasValidProxies else { throw FetchError(description: "the proxy is no valid http, https or socks5 URL") }
     let probes = OneOffProbes()
     defer { probes.stop() }
-    let request = ProbeRequest(address: parsed.origin, timeout: timeout) { [client] run in
-        var request = HTTPRequest(parsed)
-        request.headers["Accept-Encoding"] = "gzip"
-        client.addHeaders(to: &request, userAgent: run.userAgent)
-        HTTPTransfer(request, client: client, run: run, handler: Download(limit: limit)).start()
-    }
+    let request = client.download(HTTPRequest(parsed), limit: limit, timeout: timeout)
     let result = await withTaskCancellationHandler {
         await probes.run(request)
     } onCancel: {
@@ -37,6 +32,18 @@ public func fetch(_ url: String, options: HTTPClientOptions, limit: Int, timeout
     }
     guard let response = result.metrics as? FetchedResponse else { throw FetchError(description: result.detail) }
     return response
+}
+
+extension HTTPClient {
+    /// A probe that sends the request once. The `metrics` of its result are a `FetchedResponse` if the response is complete.
+    public func download(_ request: HTTPRequest, limit: Int, timeout: Duration) -> ProbeRequest {
+        ProbeRequest(address: request.url.origin, timeout: timeout) { run in
+            var request = request
+            if socket == nil { request.headers["Accept-Encoding"] = "gzip" }
+            addHeaders(to: &request, userAgent: run.userAgent)
+            HTTPTransfer(request, client: self, run: run, handler: Download(limit: limit)).start()
+        }
+    }
 }
 
 /// The response leaves the loop in place of a probe's measurements.

@@ -1,6 +1,6 @@
 import NameResolution
 public import ProbeOptions
-import ProbeRuntime
+public import ProbeRuntime
 
 /// How servers are reached: addresses, proxies, TLS and the version of HTTP. Every request gets a new connection.
 public struct HTTPClient: Sendable {
@@ -13,6 +13,8 @@ public struct HTTPClient: Sendable {
     public var requiresHTTP2 = false
     /// Whether a reset ends a response as a close does.
     public var toleratesReset = false
+    /// Takes every request, in place of its host and of any proxy.
+    public var socket: UnixAddress?
     private let httpProxy: Proxy?
     private let httpsProxy: Proxy?
     private let exceptions: ProxyExceptions
@@ -39,7 +41,7 @@ public struct HTTPClient: Sendable {
         (httpProxy == nil) == (options.proxy.http == nil) && (httpsProxy == nil) == (options.proxy.https == nil)
     }
 
-    var looksUpFirstHost: Bool { !leavesLookupToProxy || options.proxy.http == nil && !options.proxy.isFromEnvironment }
+    var looksUpFirstHost: Bool { socket == nil && (!leavesLookupToProxy || options.proxy.http == nil && !options.proxy.isFromEnvironment) }
 
     /// Adds the configured headers. The request's own `Authorization` wins over its URL's, and that over the configured one.
     public func addHeaders(to request: inout HTTPRequest, userAgent: String) {
@@ -52,6 +54,7 @@ public struct HTTPClient: Sendable {
 
     /// Connects, and chooses the codec. A failure finishes the run.
     func open(_ destination: Destination, in run: ProbeRun, then opened: @escaping Opened) {
+        if let socket { return run.connect(to: socket) { negotiate(destination, on: $0, opened) } }
         let url = destination.request.url
         guard let proxy = proxy(for: destination) else {
             return connect(to: url.endpoint, port: url.port, known: destination.addresses, in: run) {

@@ -29,6 +29,15 @@ public struct HTTPClientOptions: Hashable, Sendable {
         enablesHTTP2 = try section.bool("enable_http2") ?? true
     }
 
+    /// Reads a file that has only these options. As in Prometheus, relative paths begin at the file's directory.
+    public init(file path: String) throws(OptionError) {
+        let directory = path.lastIndex(of: "/").map { String(path[..<$0]) }
+        let root = try OptionFile(path: path, directory: directory, environment: ProcessInfo.processInfo.environment).root()
+        try self.init(root)
+        try root.rejectUnknownKeys()
+        if let error = root.obstacle { throw error }
+    }
+
     private static func authorization(_ section: OptionSection) throws(OptionError) -> String? {
         let token = try section.credential("bearer_token")
         let given = ["basic_auth", "authorization", "oauth2"].filter(section.has) + (token == nil ? [] : ["bearer_token"])

@@ -121,7 +121,7 @@ import Testing
     private func send(_ request: String, to port: UInt16) throws -> CInt {
         let connection = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
         try #require(connection >= 0)
-        let endpoint = HTTPEndpoint.loopback(port: port)
+        let endpoint = Loopback(port: port)
         #expect(unsafe endpoint.withAddress { unsafe connect(connection, $0, $1) } == 0)
         #expect(SystemCalls.write(request, to: connection))
         return connection

@@ -32,7 +32,7 @@ import Testing
         let port = UInt16(settings.basePort + 21)
         let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
         defer { close(descriptor) }
-        let busy = HTTPEndpoint.loopback(port: port)
+        let busy = Loopback(port: port)
         #expect(unsafe busy.withAddress { unsafe bind(descriptor, $0, $1) } == 0)
         #expect(listen(descriptor, 1) == 0)
         #expect(throws: DemoError.portsBusy(["\(port) (cluster port of c)"], flags: ["--base-port"])) { try Demo.run(settings) }

@@ -11,7 +11,7 @@ import Testing
 @Suite struct DemoServersProcessTests {
     /// Whether a server listens. It accepts connections and says nothing.
     private static func listens(_ address: String, _ port: UInt16) throws -> Bool {
-        let request = HTTPRequest(endpoint: try HTTPEndpoint.resolve(host: address, port: port), path: "/")
+        let request = HTTPRequest(endpoint: HTTPEndpoint(origin: "http://\(address):\(port)"), path: "/")
         return HTTPFetch.all([request], within: 10) != [.failed("Connection refused")]
     }
 

@@ -150,7 +150,7 @@ import Testing
         #expect(notifications.received().isEmpty)
         let connection = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
         defer { close(connection) }
-        let endpoint = HTTPEndpoint.loopback(port: notifications.port)
+        let endpoint = Loopback(port: notifications.port)
         #expect(unsafe endpoint.withAddress { unsafe connect(connection, $0, $1) } == 0)
         #expect(SystemCalls.write("POST / HTTP/1.1\r\nContent-Length: \(message.utf8.count)\r\n\r\n\(message)", to: connection))
         #expect(notifications.received() == [["20 servers are down: rack r7", "r7-01, r7-02", "Down since noon"], ["2"]])

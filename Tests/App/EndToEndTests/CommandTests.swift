@@ -70,7 +70,7 @@ extension EndToEnd {
                     #expect(result.status == 2 && result.text.contains(mistake), "\(words): \(result.text)")
                 }
                 for (words, mistake) in [
-                    ("members list --url=https://a", "speaks no TLS"), ("members list --url=ftp://a", "is not http://host:port"),
+                    ("members list --http.config.file=x", "needs --url"), ("members list --url=ftp://a", "is not http://host:port"),
                     ("certificates issue a --client --address=b", "clients are not dialled"),
                     ("demo --duration=0", "--duration: 0 is not at least 1"),
                     ("demo --base-port=80", "--base-port: 80 is not from 1024 to"),

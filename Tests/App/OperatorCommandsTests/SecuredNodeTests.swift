@@ -4,17 +4,8 @@ import Testing
 
 @testable import OperatorCommands
 
-/// Commands that ask a web port with TLS or a password, which they do not speak.
+/// Commands that ask a web port with TLS or a password.
 @Suite struct SecuredNodeTests {
-    @Test(arguments: ["https://a.example:10310", "HTTPS://a.example"]) func `a URL with TLS is refused with the way out`(url: String) {
-        do {
-            _ = try AskedNode.at(url: url)
-            Issue.record("it was taken")
-        } catch {
-            #expect("\(error)".contains("--storage.path"), "\(error)")
-        }
-    }
-
     @Test(arguments: [400, 401]) func `a port that wants more says so`(status: Int) throws {
         let node = try AskedNode.at(url: "http://127.0.0.1:10310")
         let message = StatusUnavailable(node: node, outcome: .answered(status: status, body: [])).description

@@ -15,7 +15,7 @@ import Testing
         let port = LoopbackSocket.port(of: listener)
         let client = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
         defer { close(client) }
-        let endpoint = HTTPEndpoint.loopback(port: port)
+        let endpoint = Loopback(port: port)
         try #require(unsafe endpoint.withAddress { unsafe connect(client, $0, $1) } == 0)
         try #require(SystemCalls.waitForInput(listener, atMost: 10))
         close(accept(listener, nil, nil))
@@ -42,7 +42,7 @@ import Testing
         close(free)
         let server = try #require(LoopbackSocket.bound(to: "127.77.99.1", port: port))
         defer { close(server) }
-        let endpoint = try HTTPEndpoint.resolve(host: "127.77.99.1", port: port)
+        let endpoint = Loopback(host: "127.77.99.1", port: port)
         for _ in 0..<3 {
             try #require(listen(server, 4) == 0)
             let client = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)

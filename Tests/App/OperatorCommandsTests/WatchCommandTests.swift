@@ -199,8 +199,8 @@ import Testing
         #expect(text.list(TargetsDocument(total: 1, targets: [unjudged])).last == "web1    unknown  -      web1:80  -       rack=r1")
     }
 
-    @Test(arguments: [(2, [], ["?dry-run=true", ""]), (2, ["--dry-run"], ["?dry-run=true"]), (0, [], ["?dry-run=true"])])
-    func `a list is applied when it changes something and that is wanted`(added: Int, flags: [String], queries: [String]) throws {
+    @Test(arguments: [(2, [], ["?dry-run=true", ""]), (2, ["--dry-run"], ["?dry-run=true"]), (0, [], ["?dry-run=true", ""])])
+    func `a list goes to the leader unless it is a dry run`(added: Int, flags: [String], queries: [String]) throws {
         let scratch = try Scratch()
         try scratch.file("list.yml", "- targets: [db1:5432]\n  labels: {rack: r7}\n- targets: ['http://web1/x']\n")
         let list = try WatchCommand.read([scratch.path + "/list.yml"], allowsEmpty: false).list

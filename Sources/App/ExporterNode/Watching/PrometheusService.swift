@@ -107,14 +107,9 @@ extension NodeConfiguration.Prometheus {
         }
     }
 
-    /// Waits for the disk. As in Prometheus, relative paths begin at the file's directory.
+    /// Waits for the disk.
     func client() throws(OptionError) -> HTTPClientOptions {
         guard let clientFile else { return HTTPClientOptions() }
-        let directory = clientFile.lastIndex(of: "/").map { String(clientFile[..<$0]) }
-        let root = try OptionFile(path: clientFile, directory: directory, environment: ProcessInfo.processInfo.environment).root()
-        let client = try HTTPClientOptions(root)
-        try root.rejectUnknownKeys()
-        if let error = root.obstacle { throw error }
-        return client
+        return try HTTPClientOptions(file: clientFile)
     }
 }

@@ -20,7 +20,7 @@ final class Dialer {
     private let source: NetworkAddress?
     private let then: (ProbeConnection) -> Void
     private var attempts: [ProbeSocket] = []
-    private var failure: (error: SocketError, address: NetworkAddress)?
+    private var failure: (error: SocketError, address: NetworkAddress?)?
 
     static let headStart = 250 * MonotonicClock.millisecond
 
@@ -62,7 +62,7 @@ final class Dialer {
         connection.handle(events) { then(connection) }
     }
 
-    private func failed(_ error: SocketError, at address: NetworkAddress) {
+    private func failed(_ error: SocketError, at address: NetworkAddress?) {
         if case .prober = error { return run.fail(error, at: address) }
         let first = failure ?? (error, address)
         failure = first

@@ -55,7 +55,7 @@ extension ProbeRun {
     }
 
     private func apply(_ options: EchoOptions, to socket: ProbeSocket) throws(SocketError) {
-        let isIPv6 = socket.address.isIPv6
+        let isIPv6 = socket.address?.isIPv6 == true
         let level = isIPv6 ? IPPROTO_IPV6 : IPPROTO_IP
         socket.setOption(level, isIPv6 ? IPV6_RECVHOPLIMIT : IP_RECVTTL, to: 1)
         if let limit = options.hopLimit, !socket.setOption(level, isIPv6 ? IPV6_UNICAST_HOPS : IP_TTL, to: Int32(limit)) {

@@ -6,15 +6,16 @@ import ProbeLoops
 /// A non-blocking socket to one address, which closes when its run finishes.
 final class ProbeSocket {
     let run: ProbeRun
-    let address: NetworkAddress
+    /// Nil for a socket in the file system.
+    let address: NetworkAddress?
     /// -1 once it is closed.
     private(set) var descriptor: Int32
     var onEvents: ((IOLoop.Events) -> Void)?
     var beforeClose: (() -> Void)?
 
-    init(for run: ProbeRun, to address: NetworkAddress, type: __socket_type, protocol number: Int32 = 0) throws(SocketError) {
+    init(for run: ProbeRun, to address: NetworkAddress?, type: __socket_type, protocol number: Int32 = 0) throws(SocketError) {
         guard run.worker.environment.sockets.take() else { throw .prober(.overloaded) }
-        let descriptor = socket(address.family, Int32(type.rawValue | SOCK_NONBLOCK.rawValue | SOCK_CLOEXEC.rawValue), number)
+        let descriptor = socket(address?.family ?? AF_UNIX, Int32(type.rawValue | SOCK_NONBLOCK.rawValue | SOCK_CLOEXEC.rawValue), number)
         guard descriptor >= 0 else {
             let code = errno
             run.worker.environment.sockets.giveBack()
@@ -44,9 +45,14 @@ final class ProbeSocket {
 
     /// Begins to connect, and reports to `onEvents` from then on. Streams are edge-triggered.
     func connect(port: UInt16, source: NetworkAddress?, isStream: Bool) throws(SocketError) {
+        guard let address else { throw SocketError(EAFNOSUPPORT) }
         if let source { try bind(to: source, isStream: isStream) }
         let code = unsafe address.withSocketAddress(port: port) { unsafe Glibc.connect(descriptor, $0, $1) == 0 ? 0 : errno }
         guard code == 0 || code == EINPROGRESS else { throw SocketError(code, isIPv6: address.isIPv6) }
+        try watch(isStream: isStream)
+    }
+
+    func watch(isStream: Bool) throws(SocketError) {
         do throws(SystemError) {
             try run.loop.watch(descriptor, for: isStream ? [.read, .write, .hangUp] : .read, edgeTriggered: isStream) { [self] events in
                 let handler = onEvents
@@ -67,7 +73,7 @@ final class ProbeSocket {
     }
 
     private func bind(to source: NetworkAddress, isStream: Bool) throws(SocketError) {
-        guard source.isIPv6 == address.isIPv6 else {
+        guard source.isIPv6 == address?.isIPv6 else {
             throw .target(TargetProblem(.unreachable), "source_ip_address is of the other IP version")
         }
         // Otherwise each connection takes a port that no other destination can share.

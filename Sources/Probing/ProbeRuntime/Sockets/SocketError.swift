@@ -28,10 +28,10 @@ enum SocketError: Error, Equatable {
 }
 
 extension ProbeRun {
-    func fail(_ error: SocketError, at address: NetworkAddress) {
+    func fail(_ error: SocketError, at address: NetworkAddress?) {
         switch error {
         case .prober(let obstacle): giveUp(obstacle)
-        case .target(let problem, let reason): fail(problem, "\(address.description): \(reason)")
+        case .target(let problem, let reason): fail(problem, address.map { "\($0.description): \(reason)" } ?? reason)
         }
     }
 }

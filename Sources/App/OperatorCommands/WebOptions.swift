@@ -1,0 +1,57 @@
+import ArgumentParser
+import ProbeHTTP
+import ProbeOptions
+import ProbeRuntime
+
+/// How a command reads from a node's web port.
+struct WebOptions: ParsableArguments {
+    @Option(help: ArgumentHelp("A node's web port, as an http or https URL; instead of its socket.", valueName: "url"))
+    var url: String?
+
+    @Option(
+        name: .customLong("http.config.file"),
+        help: ArgumentHelp("The CA, password and client certificate for --url, in Prometheus's HTTP client format.", valueName: "file"),
+        completion: .file())
+    var clientFile: String?
+
+    func validate() throws {
+        if url == nil, clientFile != nil { throw ValidationError("--http.config.file needs --url") }
+    }
+
+    /// Nil without `--url`.
+    func node() throws -> AskedNode? {
+        do {
+            return try url.map { try AskedNode.at(url: $0, options: clientFile.map { try HTTPClientOptions(file: $0) }) }
+        } catch let error as OptionError {
+            throw ValidationError("\(error)")
+        }
+    }
+}
+
+extension AskedNode {
+    /// - Throws: `ValidationError` for what is no URL of a node.
+    static func at(url text: String, options: HTTPClientOptions? = nil) throws -> AskedNode {
+        let invalid = "--url: \"\(text)\" is not http://host:port or https://host:port with an optional path"
+        guard let url = HTTPURL(text), !text.contains(where: " ?#".contains), !url.host.contains(":") || text.contains("[") else {
+            throw ValidationError(invalid)
+        }
+        // Every user of the machine can read a command line.
+        guard url.credentials == nil else { throw ValidationError(invalid + ". A password belongs in --http.config.file") }
+        // `origin` lacks the zone of an IPv6 address.
+        let endpoint = HTTPEndpoint(origin: url.host.contains("%") ? "\(url.scheme)://[\(url.host)]:\(url.port)" : url.origin, options: options)
+        guard endpoint.client.hasValidProxies else {
+            throw ValidationError("--http.config.file: the proxy is no valid http, https or socks5 URL")
+        }
+        var path = url.requestTarget
+        while path.hasSuffix("/") { path.removeLast() }
+        return AskedNode(name: text, endpoint: endpoint, path: path, isSocket: false)
+    }
+
+    /// What a secured web port means by a status; nil for any other.
+    func explanation(ofStatus status: Int) -> String? {
+        guard !isSocket, status == 401 || status == 400 && endpoint.origin.hasPrefix("http:") else { return nil }
+        if status == 401, endpoint.client.options.authorization != nil { return "\(name): refuses the credentials of --http.config.file" }
+        let remedy = status == 400 ? "use https://" : "give basic_auth in --http.config.file"
+        return "\(name): wants TLS or a password; \(remedy), or on the node's own machine give --storage.path instead"
+    }
+}
