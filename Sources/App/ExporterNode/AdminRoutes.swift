@@ -1,3 +1,4 @@
+import ExporterConfiguration
 import Foundation
 import MetricsServer
 import NodeReplica
@@ -12,6 +13,7 @@ import WireFormat
 /// when nobody can decide, and nothing has changed; 504 when it is not known what came of it.
 struct AdminRoutes: Sendable {
     let driver: NodeDriver
+    var clusterName = ""
     /// Whether other nodes can connect to this one.
     var listensForMembers = true
     /// Whether certificates prove the names of all nodes. Then a node that joins gets its vote without an operator.
@@ -33,6 +35,7 @@ struct AdminRoutes: Sendable {
             Route(.post, "/api/v1/members/maintenance", handler: beginMaintenance),
             Route(.delete, "/api/v1/members/maintenance", handler: endMaintenance),
             Route(.post, "/api/v1/leadership", handler: transfer),
+            Route(.get, "/api/v1/backup", handler: backup),
         ] + targetRoutes
     }
 
@@ -84,6 +87,7 @@ struct AdminRoutes: Sendable {
                     409, "not_listening",
                     "this node does not listen for other members. Start it again with --cluster.listen-address, and try again"))
         }
+        if let problem = HostAndPort.problem(dialling: address) { return .failure(refusal(409, "no_such_node", "\(address) \(problem)")) }
         let members = driver.snapshot.status.membership?.members ?? []
         if let other = members.first(where: { $0.address == address && $0.id != old?.id }) {
             return .failure(refusal(409, "refused", "\(address) is where \(other.name) is dialled"))

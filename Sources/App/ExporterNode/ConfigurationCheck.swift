@@ -49,7 +49,8 @@ extension Exporter {
         try run(
             [{ store = try checkStore($0) }, { watched = try checkLists($0.watch.files, moduleFile: $0.moduleFile) }] + checksOfEachStart,
             configuration)
-        return start(configuration.cluster, store) + watched + configuration.warnings.map { "\nwarning: \($0)" }.joined()
+        let warnings = configuration.warnings + [configuration.web.certificateWarning].compactMap(\.self)
+        return start(configuration.cluster, store) + watched + warnings.map { "\nwarning: \($0)" }.joined()
     }
 
     private static func checkLists(_ files: [String], moduleFile: String?) throws(ConfigurationMistakes) -> String {

@@ -304,6 +304,7 @@ public enum Exporter {
         if isOpen, !configuration.web.listenAddresses.allSatisfy(\.isLoopback) {
             logger.info("the web port has no password: anyone who reaches it can read it. --web.config.file turns on TLS and passwords")
         }
+        if let warning = configuration.web.certificateWarning { logger.warning("\(warning)") }
         let web = try MetricsServer(
             listenAddresses: configuration.web.listenAddresses.map(\.description),
             routes: routes.routes + [reload.reloader.route(isAllowed: configuration.web.allowsReload)] + probe.map(\.route), limits: limits,
@@ -320,7 +321,8 @@ public enum Exporter {
             socketPath: configuration.adminSocketPath,
             routes: routes.routes
                 + AdminRoutes(
-                    driver: driver, listensForMembers: listensForMembers, provesNames: configuration.cluster.tls != nil,
+                    driver: driver, clusterName: configuration.cluster.name, listensForMembers: listensForMembers,
+                    provesNames: configuration.cluster.tls != nil,
                     hasModuleFile: configuration.moduleFile != nil, polledSources: configuration.prometheus.servers
                 ).routes
                 + [reload.reloader.route(isAllowed: true)], limits: AdminRoutes.limits, logger: logger,

@@ -47,7 +47,7 @@ public enum CommandRouting {
     private static let synonyms = [
         "rm": ["remove"], "del": ["remove"], "delete": ["remove"], "ls": ["list"], "get": ["list"], "start": ["serve", "on"],
         "run": ["serve"], "stop": ["off"], "enable": ["on"], "disable": ["off"], "new": ["issue"], "init": ["create-authority"],
-        "validate": ["check-config"], "version": ["--version"],
+        "validate": ["check-config"], "version": ["--version"], "restore": ["recover"], "snapshot": ["backup"],
     ]
 
     private static func meant(by word: String, among names: [String]) -> String? {

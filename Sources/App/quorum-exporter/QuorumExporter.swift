@@ -12,7 +12,7 @@ struct QuorumExporter: ParsableCommand {
         version: BuildInfo.version,
         subcommands: [
             Serve.self, DemoCommand.self, StatusCommand.self, MembersCommand.self, WatchCommand.self, MaintenanceCommand.self,
-            TransferLeadershipCommand.self, CertificatesCommand.self, CheckConfig.self, Probe.self, DemoNode.self,
-            DemoServersCommand.self,
+            TransferLeadershipCommand.self, BackupCommand.self, RecoverCommand.self, CertificatesCommand.self, CheckConfig.self,
+            Probe.self, DemoNode.self, DemoServersCommand.self,
         ])
 }

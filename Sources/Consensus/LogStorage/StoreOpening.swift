@@ -7,6 +7,7 @@ struct StoreOpening {
     let folder: any StoreFolder
     let cluster: String
     let member: String
+    var checksNames = true
 
     /// Makes a store under another name and gives it its own only when it is whole and durable: a store that is there is never half made.
     func create(incarnation: NodeID) throws(LogStorageError) {
@@ -14,6 +15,13 @@ struct StoreOpening {
         guard try !folder.exists(folder.journalFile) else {
             throw .damaged(file: folder.journalFile, reason: "a journal without its store")
         }
+        try prepare(incarnation: incarnation)
+        try folder.rename(folder.newStoreFile, to: folder.storeFile)
+        try folder.synchronize()
+    }
+
+    /// Makes a whole, durable store at `newStoreFile`.
+    func prepare(incarnation: NodeID, writes: [StorageWrite] = []) throws(LogStorageError) {
         try folder.checkWritable(folder.path)
         for file in [folder.newStoreFile, folder.newStoreFile + "-journal"] { try folder.remove(file) }
         // SQLite gives its journals the same permissions.
@@ -25,11 +33,10 @@ struct StoreOpening {
                 try db.execute(sql: "PRAGMA user_version = \(StateRow.currentFormat)")
                 for statement in StoreSchema.statements { try db.execute(sql: statement) }
                 try StoreRows.insertState(StateRow(clusterName: cluster, memberName: member, incarnation: incarnation), db)
+                if !writes.isEmpty { _ = try StoreTransaction(db: db, file: folder.newStoreFile).apply(writes) }
             }
             try queue.close()
         }
-        try folder.rename(folder.newStoreFile, to: folder.storeFile)
-        try folder.synchronize()
     }
 
     /// Checks all of an existing store, changing nothing but this: a transaction that a killed process left half done is rolled back.
@@ -93,10 +100,10 @@ struct StoreOpening {
 
     private func checkAll(_ db: Database) throws -> (row: StateRow, held: RecoveredState) {
         let state = try StoreRows.readState(db, version: try checkedFormat(db))
-        guard state.clusterName == cluster || state.isUnused else {
+        guard state.clusterName == cluster || state.isUnused || !checksNames else {
             throw LogStorageError.otherCluster(file: folder.storeFile, found: state.clusterName, expected: cluster)
         }
-        guard state.memberName == member || state.isUnused else {
+        guard state.memberName == member || state.isUnused || !checksNames else {
             throw LogStorageError.otherMember(file: folder.storeFile, found: state.memberName, expected: member)
         }
         var check = RowCheck(state)

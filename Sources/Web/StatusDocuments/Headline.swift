@@ -61,8 +61,8 @@ private struct Headline {
             return HeadlineDocument(
                 level: "critical",
                 title: "There is no leader: the disks of \(Words.list(emptied.map(\.member))) were emptied or replaced.",
-                detail: "Too few members still have the cluster's data. Put the old disks back. If they are gone, empty the storage path "
-                    + "of every member and start a new cluster: only the history is lost.",
+                detail: "Too few members still have the cluster's data. Put the old disks back. If they are gone, stop all nodes "
+                    + "and run 'quorum-exporter recover' on one that has the data.",
                 concerns: unreached, runbook: "QuorumNoLeader")
         }
         guard let advice else {

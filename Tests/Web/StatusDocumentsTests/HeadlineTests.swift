@@ -93,7 +93,7 @@ import Testing
         all.expect(
             "critical",
             "There is no leader: the disks of b and c were emptied or replaced. Too few members still have the cluster's data. Put the old "
-                + "disks back. If they are gone, empty the storage path of every member and start a new cluster: only the history is lost.")
+                + "disks back. If they are gone, stop all nodes and run 'quorum-exporter recover' on one that has the data.")
     }
 
     @Test func `the worst state makes the headline, and the worst members come first`() {

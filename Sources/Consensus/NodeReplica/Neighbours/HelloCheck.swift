@@ -47,7 +47,10 @@ struct HelloCheck {
                     + "the addresses in --cluster.initial-members and --cluster.join")
         }
         if let theirs = hello.clusterID, let ours = own.clusterID, theirs != ours {
-            return Refusal(cause: .clusterID, text: "cluster \"\(own.clusterName)\" with identity \(theirs), this one has \(ours)")
+            return Refusal(
+                cause: .clusterID,
+                text: "cluster \"\(own.clusterName)\" with identity \(theirs), this one has \(ours). One of them was recovered or "
+                    + "bootstrapped again. Stop the former members, and start them with --cluster.join and an empty --storage.path")
         }
         return nil
     }

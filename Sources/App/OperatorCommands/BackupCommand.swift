@@ -1,0 +1,45 @@
+public import ArgumentParser
+import ClusterRecovery
+import Glibc
+import StatusDocuments
+
+/// `quorum-exporter backup`.
+public struct BackupCommand: ParsableCommand {
+    public static let configuration = CommandConfiguration(
+        commandName: "backup", abstract: "Writes a consistent copy of the cluster's data, from a running node.",
+        discussion: "Run this on any node. 'quorum-exporter recover --from FILE' starts a cluster from the copy.")
+
+    @Argument(help: "The file to write. An earlier backup is replaced once the new one is complete.") var file: String
+    @OptionGroup var options: NodeOptions
+    @OptionGroup var limit: TimeLimit
+
+    public init() {}
+
+    public func run() throws {
+        guard mayReplace else { throw CommandFailure(description: "\(file) exists already, and is no backup") }
+        let node = try options.node()
+        var request = node.request("/api/v1/backup")
+        request.responseLimit = BackupFile.maximumBytes
+        let bytes = try Administration.body(HTTPFetch.all([request], within: limit.timeout)[0], of: node)
+        let state: SavedState
+        do {
+            state = try BackupFile.decode(bytes)
+        } catch {
+            throw CommandFailure(description: "\(node.name): the response \(error)")
+        }
+        try PrivateFiles.write(bytes, to: file, mode: 0o600)
+        print(TextColumns.lines(state.summary + [["written", "\(file), \(Words.number(bytes.count)) bytes"]]).joined(separator: "\n"))
+    }
+
+    /// The file is replaced by a rename, which must not hit a store, a link or a device.
+    private var mayReplace: Bool {
+        var found = stat()
+        guard unsafe lstat(file, &found) == 0 else { return true }
+        guard found.st_mode & S_IFMT == S_IFREG else { return false }
+        let descriptor = unsafe open(file, O_RDONLY | O_CLOEXEC)
+        guard descriptor >= 0 else { return false }
+        defer { close(descriptor) }
+        var head = [UInt8](repeating: 0, count: BackupFile.signature.utf8.count)
+        return unsafe read(descriptor, &head, head.count) == 0 || head.elementsEqual(BackupFile.signature.utf8)
+    }
+}

@@ -1,0 +1,106 @@
+public import ArgumentParser
+import ClusterHealth
+import ClusterRecovery
+import FoundationEssentials
+import Glibc
+import LogStorage
+import RaftCore
+import StatusDocuments
+
+/// `quorum-exporter recover`.
+public struct RecoverCommand: ParsableCommand {
+    public static let configuration = CommandConfiguration(
+        commandName: "recover", abstract: "Turns a stopped node, or a backup, into a cluster with one voter.",
+        discussion: """
+            Use it on one machine, and only when a majority of the voters is lost for good. Targets, maintenance, counters and history \
+            are kept. It shows the data and asks before it changes anything, and it keeps the old store.
+            """)
+
+    @Option(name: .customLong("storage.path"), help: ArgumentHelp("The stopped node's storage path.", valueName: "directory"))
+    var storagePath: String
+    @Option(name: .customLong("from"), help: ArgumentHelp("Takes the data from a backup instead of the store.", valueName: "file"))
+    var backup: String?
+    @Option(
+        name: .customLong("cluster.member"),
+        help: ArgumentHelp("The former member that this machine becomes. Default: the one that the data is from.", valueName: "name"))
+    var memberName: String?
+    @Option(
+        name: .customLong("cluster.advertise-address"),
+        help: ArgumentHelp("Where the others dial this machine. Default: the member's former address.", valueName: "host:port"))
+    var address: String?
+    @Flag(name: .customLong("yes"), help: "Does not ask.") var isConfirmed = false
+
+    public init() {}
+
+    public func validate() throws {
+        if storagePath.isEmpty { throw ValidationError("--storage.path is empty") }
+        if let address { try checkAddress(address) }
+    }
+
+    public func run() throws {
+        do {
+            try recover()
+        } catch LogStorageError.locked {
+            throw CommandFailure(description: "\(storagePath): in use by another process. Stop the node first")
+        } catch let error as RecoveryError {
+            throw CommandFailure(description: "\(backup ?? storagePath): \(error)")
+        }
+    }
+
+    private func recover() throws {
+        let restored = try backup.map { try BackupFile.decode(Self.read($0)) }
+        let noStore = CommandFailure(description: "\(storagePath): there is no store. --from FILE recovers from a backup")
+        guard unsafe restored != nil || access(storagePath, F_OK) == 0 || errno != ENOENT else { throw noStore }
+        let store = try StoppedStore(path: storagePath)
+        guard let state = try restored ?? Self.state(in: store) else { throw noStore }
+        let (name, members) = (memberName ?? state.memberName, state.view.membership?.members ?? [])
+        let others = Words.list(members.map(\.name).filter { $0 != name }.sorted()).printable
+        guard let member = members.first(where: { $0.name == name }) else {
+            throw CommandFailure(description: "\(name.printable) is not a member in this data. --cluster.member selects one of \(others)")
+        }
+        let address = address ?? member.address
+        try confirm(
+            TextColumns.lines(state.summary + (restored == nil ? [] : Self.replaced(in: store))) + [
+                "", "\(name) at \(address) becomes the only voter of a cluster with a new identity.".printable,
+                "The latest commits may be lost, if they are not in this copy.",
+                "Former members\(members.count > 1 ? " (\(others))" : "") must stay off until their storage paths are empty.",
+            ])
+        let clusterID = ClusterID(high: .random(in: 1 ... .max), low: .random(in: 1 ... .max))
+        let snapshot = state.snapshot(for: member, at: address, clusterID: clusterID)
+        let kept = try store.replace(with: snapshot, cluster: state.clusterName, member: member)
+        print("\nRecovered, with the identity \(clusterID)." + (kept.map { " The old store is in \($0)." } ?? ""))
+        print("Start \(name). Then start the others with an empty storage path and --cluster.join \(address)".printable)
+    }
+
+    private func confirm(_ lines: [String]) throws {
+        // Unbuffered, so that the question is visible behind a pipe too.
+        _ = SystemCalls.write(lines.joined(separator: "\n") + (isConfirmed ? "\n" : "\n\nRecover? [y/N] "), to: STDOUT_FILENO)
+        guard isConfirmed || ["y", "yes"].contains(readLine()?.lowercased()) else {
+            throw CommandFailure(description: "not confirmed, so nothing has changed. --yes recovers without asking")
+        }
+    }
+
+    private static func state(in store: StoppedStore) throws -> SavedState? {
+        try store.read().map { try SavedState(clusterName: $0.cluster, memberName: $0.member, stored: $0.state) }
+    }
+
+    /// The row about a store that a backup replaces, because the store may be newer.
+    private static func replaced(in store: StoppedStore) -> [[String]] {
+        do {
+            return try state(in: store).map { [["replaces", "the store of \($0.memberName) in \($0.clusterName): \($0.age)".printable]] } ?? []
+        } catch {
+            return [["replaces", "an unusable store (\(error))".printable]]
+        }
+    }
+
+    private static func read(_ path: String) throws -> [UInt8] {
+        var file = stat()
+        guard unsafe stat(path, &file) == 0, unsafe access(path, R_OK) == 0 else {
+            throw CommandFailure(description: "\(path): cannot be read: \(SystemCalls.reason())")
+        }
+        guard file.st_mode & S_IFMT == S_IFREG, file.st_size <= BackupFile.maximumBytes else {
+            throw CommandFailure(description: "\(path): is not a regular file, or too large for a backup")
+        }
+        return Array(try Data(contentsOf: URL(filePath: path)))
+    }
+}

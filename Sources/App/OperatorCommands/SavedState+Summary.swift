@@ -1,0 +1,21 @@
+import ClusterHealth
+import ClusterRecovery
+import RaftCore
+import StatusDocuments
+
+extension SavedState {
+    /// Rows for an operator who chooses between copies.
+    var summary: [[String]] {
+        let maintained = view.roster.maintained.count { $0.maintenance?.holds(at: view.clusterTime ?? ClusterTime(milliseconds: 0)) == true }
+        return [
+            ["cluster", clusterName.printable], ["copy of", memberName.printable], ["data", age], ["log index", "\(position.index)"],
+            ["targets", "\(Words.number(view.roster.targets.count)), \(Words.number(maintained)) in maintenance"],
+        ]
+    }
+
+    var age: String {
+        guard let time = view.wallTime?.milliseconds else { return "from before the first round" }
+        let seconds = (Double(SystemCalls.wallMilliseconds()) - Double(time)) / 1_000
+        return "\(Words.span(seconds: abs(seconds))) \(seconds > -1 ? "old" : "ahead of this clock"), from \(Timestamp(milliseconds: time))"
+    }
+}

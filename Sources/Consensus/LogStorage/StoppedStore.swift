@@ -1,0 +1,67 @@
+import Glibc
+public import RaftCore
+import WireFormat
+
+/// The storage path of a node that does not run. No node can start on it while this value lives.
+public struct StoppedStore {
+    private let folder: LockedFolder
+
+    private static let maximumKeptStores = 1_000
+
+    /// Creates the directory if it is missing.
+    ///
+    /// - Throws: `LogStorageError.locked` while a node runs there.
+    public init(path: String) throws(LogStorageError) { folder = try LockedFolder(path) }
+
+    /// Checks and reads the store, whichever member it belongs to. Nil when there is none.
+    public func read() throws(LogStorageError) -> (cluster: String, member: String, state: RecoveredState)? {
+        guard try folder.exists(folder.storeFile) else { return nil }
+        let (row, held) = try StoreOpening(folder: folder, cluster: "", member: "", checksNames: false).check()
+        return (row.clusterName, row.memberName, held)
+    }
+
+    /// Replaces the store by one that holds only a snapshot. One rename does it, so a kill leaves the old store or the new one.
+    ///
+    /// Call `read` first, because that rolls back an unfinished transaction.
+    ///
+    /// - Returns: the directory that keeps the old store; nil when there was none.
+    public func replace(with snapshot: Snapshot, cluster: String, member: Membership.Member) throws(LogStorageError) -> String? {
+        let write = StorageWrite(
+            number: WriteNumber(1), hardState: HardState(term: snapshot.position.term),
+            snapshot: SnapshotWrite(snapshot: snapshot, log: .replace))
+        try StoreOpening(folder: folder, cluster: cluster, member: member.name).prepare(incarnation: member.id, writes: [write])
+        try giveToOwner(folder.newStoreFile)
+        let kept = try keepOldStore()
+        // SQLite would play the old store's journal back into the new one.
+        try folder.remove(folder.journalFile)
+        try folder.synchronize()
+        try folder.rename(folder.newStoreFile, to: folder.storeFile)
+        try folder.synchronize()
+        return kept
+    }
+
+    /// Hard links need no space, and also keep a file that cannot be read.
+    private func keepOldStore() throws(LogStorageError) -> String? {
+        guard try folder.exists(folder.storeFile) else { return nil }
+        let prefix = folder.path + (folder.path.hasSuffix("/") ? "" : "/") + "before-recovery-"
+        guard let number = (1...Self.maximumKeptStores).first(where: { unsafe access(prefix + String($0), F_OK) != 0 }) else {
+            throw .cannotWrite(file: folder.path, reason: "it keeps \(Self.maximumKeptStores) old stores already")
+        }
+        let kept = try LockedFolder(prefix + String(number))
+        try giveToOwner(kept.path)
+        for (file, name) in [(folder.journalFile, kept.journalFile), (folder.storeFile, kept.storeFile)] {
+            guard unsafe link(file, name) == 0 || errno == ENOENT else { throw .cannotWrite(file: name, reason: systemReason()) }
+        }
+        try kept.synchronize()
+        return kept.path
+    }
+
+    /// Root recovers, but the node runs as the user who owns the old store, or else the directory.
+    private func giveToOwner(_ file: String) throws(LogStorageError) {
+        guard geteuid() == 0 else { return }
+        var owner = stat()
+        guard unsafe stat(folder.storeFile, &owner) == 0 || stat(folder.path, &owner) == 0,
+            unsafe owner.st_uid == 0 || lchown(file, owner.st_uid, owner.st_gid) == 0
+        else { throw .cannotWrite(file: file, reason: systemReason()) }
+    }
+}
