@@ -350,12 +350,13 @@ groups:
             {{ $missing := printf "job:quorum_voters:missing{cluster=%q,job=%q} or vector(0)" $labels.cluster $labels.job
               | query | first | value -}}
             {{ if le $missing 0.0 -}}
-            Enough nodes run for a majority, so they do not reach each other: check the network between them.
+            Enough nodes run for a majority, so they do not reach each other or have lost their data: see `quorum-exporter status`.
             {{- else -}}
             Start {{ if eq $gone 1.0 }}it{{ else if eq $missing $gone }}all of them{{ else if eq $gone 2.0 }}either of them
             {{- else }}any {{ $missing }} of them{{ end }}: the cluster then goes on by itself. Do not empty a storage path.
             A process that hangs needs `systemctl restart quorum-exporter`.
             {{- end }}
+            If most machines or their disks are lost for good, `quorum-exporter recover` restores the cluster from one survivor.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumnoleader{{ end }}'
 
       - alert: QuorumViewStale
@@ -480,6 +481,7 @@ groups:
           description: |-
             Other alerts about them may mislead. Do two clusters share a job? Then each needs its own label `cluster`.
             Or was a node started with an empty storage path? Then it bootstrapped a cluster of its own.
+            Or did former members return after `quorum-exporter recover`? Then stop them.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorummixedclusters{{ end }}'
 
       - alert: QuorumLeaderFlapping

@@ -50,4 +50,5 @@ tests:
                 Responding: a at a.example:10310.
                 Start either of them: the cluster then goes on by itself. Do not empty a storage path.
                 A process that hangs needs `systemctl restart quorum-exporter`.
+                If most machines or their disks are lost for good, `quorum-exporter recover` restores the cluster from one survivor.
               runbook_url: http://a.example:10310/runbooks#quorumnoleader

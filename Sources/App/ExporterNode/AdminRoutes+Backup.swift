@@ -9,7 +9,8 @@ extension AdminRoutes {
         let snapshot = driver.snapshot
         // After a start, the view lacks the log's entries until a leader says that they are committed.
         guard snapshot.caughtUp, let own = snapshot.status.membership?.member(snapshot.status.id) else {
-            let text = "this node has not caught up with a leader since its start. If the quorum is lost for good, stop it and use 'recover'"
+            let text =
+                "this node has not caught up with a leader since its start. If the quorum is lost for good, stop it and use 'recover'"
             return try refused(refusal(503, "no_round", text))
         }
         let position = LogPosition(index: snapshot.appliedIndex, term: snapshot.status.term)

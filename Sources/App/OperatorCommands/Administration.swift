@@ -53,7 +53,9 @@ struct Administration {
         case .answered(200, let body): return body
         case .answered(let status, let body):
             guard let error = decoded(ErrorDocument.self, body) else {
-                throw CommandFailure(description: node.explanation(ofStatus: status) ?? "\(node.name): responds with \(status); is it a node of this version?")
+                throw CommandFailure(
+                    description: node.explanation(ofStatus: status)
+                        ?? "\(node.name): responds with \(status); is it a node of this version?")
             }
             throw CommandFailure(description: error.message.printable)
         }

@@ -87,7 +87,8 @@ public struct RecoverCommand: ParsableCommand {
     /// The row about a store that a backup replaces, because the store may be newer.
     private static func replaced(in store: StoppedStore) -> [[String]] {
         do {
-            return try state(in: store).map { [["replaces", "the store of \($0.memberName) in \($0.clusterName): \($0.age)".printable]] } ?? []
+            return try state(in: store).map { [["replaces", "the store of \($0.memberName) in \($0.clusterName): \($0.age)".printable]] }
+                ?? []
         } catch {
             return [["replaces", "an unusable store (\(error))".printable]]
         }

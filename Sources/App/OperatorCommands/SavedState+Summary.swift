@@ -6,7 +6,9 @@ import StatusDocuments
 extension SavedState {
     /// Rows for an operator who chooses between copies.
     var summary: [[String]] {
-        let maintained = view.roster.maintained.count { $0.maintenance?.holds(at: view.clusterTime ?? ClusterTime(milliseconds: 0)) == true }
+        let maintained = view.roster.maintained.count {
+            $0.maintenance?.holds(at: view.clusterTime ?? ClusterTime(milliseconds: 0)) == true
+        }
         return [
             ["cluster", clusterName.printable], ["copy of", memberName.printable], ["data", age], ["log index", "\(position.index)"],
             ["targets", "\(Words.number(view.roster.targets.count)), \(Words.number(maintained)) in maintenance"],

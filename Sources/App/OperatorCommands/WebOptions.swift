@@ -38,7 +38,8 @@ extension AskedNode {
         // Every user of the machine can read a command line.
         guard url.credentials == nil else { throw ValidationError(invalid + ". A password belongs in --http.config.file") }
         // `origin` lacks the zone of an IPv6 address.
-        let endpoint = HTTPEndpoint(origin: url.host.contains("%") ? "\(url.scheme)://[\(url.host)]:\(url.port)" : url.origin, options: options)
+        let endpoint = HTTPEndpoint(
+            origin: url.host.contains("%") ? "\(url.scheme)://[\(url.host)]:\(url.port)" : url.origin, options: options)
         guard endpoint.client.hasValidProxies else {
             throw ValidationError("--http.config.file: the proxy is no valid http, https or socks5 URL")
         }

@@ -128,7 +128,8 @@ import Testing
             }
         }
         for address in ["n.example:65535", "10.0.0.1:1", "[::1]:1"] { #expect(problems(address) == []) }
-        for address in ["", "n", ":1", "n:", "n:0", "n:65536", "n:1/", "n:1/x", "http://n:1", "::1", "[::1]", "fd00::1:10311", "0.0.0.0:1"] {
+        for address in ["", "n", ":1", "n:", "n:0", "n:65536", "n:1/", "n:1/x", "http://n:1", "::1", "[::1]", "fd00::1:10311", "0.0.0.0:1"]
+        {
             #expect(problems(address).count { $0.hasPrefix("\"\(address)\" is not host:port: it ") } == 2)
         }
     }

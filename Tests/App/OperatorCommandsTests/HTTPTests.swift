@@ -57,7 +57,9 @@ import Testing
     @Test func `a cancelled fetch ends at once`() throws {
         let silent = try Listener()
         let began = SystemCalls.monotonicSeconds()
-        let outcomes = HTTPFetch.all([OperatorCommands.HTTPRequest(endpoint: .loopback(port: silent.port), path: "/")], within: 240) { true }
+        let outcomes = HTTPFetch.all([OperatorCommands.HTTPRequest(endpoint: .loopback(port: silent.port), path: "/")], within: 240) {
+            true
+        }
         #expect(outcomes == [.failed("no response")])
         #expect(SystemCalls.monotonicSeconds() - began < 240)
     }
@@ -71,7 +73,9 @@ import Testing
         #expect(node.endpoint.origin == origin && node.path == path)
     }
 
-    @Test(arguments: ["ftp://a", "::1", "http://", "http://:1", "http://a:0", "http://a:x", "http://a:70000", "http://u@a", "a/b c", "a/?b"])
+    @Test(arguments: [
+        "ftp://a", "::1", "http://", "http://:1", "http://a:0", "http://a:x", "http://a:70000", "http://u@a", "a/b c", "a/?b",
+    ])
     func `this is no URL to ask`(text: String) { #expect(throws: (any Error).self) { try AskedNode.at(url: text) } }
 }
 
@@ -87,7 +91,9 @@ final class Listener: Sendable {
         let descriptor = socket(place.client.socket == nil ? AF_INET : AF_UNIX, Int32(SOCK_STREAM.rawValue), 0)
         self.descriptor = descriptor
         let atPath = unsafe place.client.socket?.withSocketAddress { unsafe bind(descriptor, $0, $1) }
-        guard unsafe atPath ?? Loopback(port: 0).withAddress({ unsafe bind(descriptor, $0, $1) }) == 0, listen(descriptor, 8) == 0 else { throw Unusable() }
+        guard unsafe atPath ?? Loopback(port: 0).withAddress({ unsafe bind(descriptor, $0, $1) }) == 0, listen(descriptor, 8) == 0 else {
+            throw Unusable()
+        }
         var address = sockaddr_in()
         var size = socklen_t(MemoryLayout<sockaddr_in>.size)
         let named = unsafe withUnsafeMutablePointer(to: &address) { pointer in

@@ -72,7 +72,7 @@ import Testing
         #expect(await admission("alice:secret", security) == .denied)
         #expect(await admission("alice:other", security) == .granted)
 
-        // The way to a new password that locks nobody out, as docs/operating.md has it.
+        // The way to a new password that locks nobody out, as docs/security.md has it.
         try write("basic_auth_users:\n  alice: \(Self.users["bob"] ?? "")\n  next: \(Self.users["alice"] ?? "")")
         #expect(try security.reload())
         #expect(await admission("alice:other", security) == .granted)

@@ -89,7 +89,9 @@ struct NotificationTextTests {
         + "`systemctl restart quorum-exporter` starts it, also when it hangs. It catches up unless its disk was replaced."
     private static let goesOn =
         "the cluster then goes on by itself. Do not empty a storage path.\n"
-        + "A process that hangs needs `systemctl restart quorum-exporter`."
+        + "A process that hangs needs `systemctl restart quorum-exporter`." + recovers
+    private static let recovers =
+        "\nIf most machines or their disks are lost for good, `quorum-exporter recover` restores the cluster from one survivor."
 
     private static func targetDown(_ cluster: String, _ member: String, _ reason: String, _ why: String, _ advice: String) -> Notification {
         Notification(
@@ -128,7 +130,8 @@ struct NotificationTextTests {
         Notification(
             alert: "QuorumNoLeader", labels: "cluster: cut-off", summary: "Cluster cut-off has lost its quorum: 3 of 3 nodes respond",
             description: "No response: none.\nResponding: a at a:10310, b at b:10310, c at c:10310.\n"
-                + "Enough nodes run for a majority, so they do not reach each other: check the network between them."),
+                + "Enough nodes run for a majority, so they do not reach each other or have lost their data: see `quorum-exporter status`."
+                + recovers),
         Notification(
             alert: "QuorumNoLeader", labels: "cluster: lost-later",
             summary: "Cluster lost-later has lost its quorum: 1 of 3 nodes responds",
