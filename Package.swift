@@ -91,6 +91,9 @@ let coreTargets: [Target] = [
 let otherTargets: [Target] = [
     // Consensus
     .target(
+        name: "ClusterRecovery", dependencies: ["ClusterHealth", "RaftCore", "WireFormat"], path: "Sources/Consensus/ClusterRecovery",
+        swiftSettings: strict),
+    .target(
         name: "ClusterTransport",
         dependencies: ["Certificates", "NodeReplica", "RaftCore", "WireFormat", logging, nioConcurrencyHelpers, nioCore, nioPosix, nioSSL],
         path: "Sources/Consensus/ClusterTransport", swiftSettings: strict),
@@ -225,15 +228,17 @@ let otherTargets: [Target] = [
     .target(
         name: "ExporterNode",
         dependencies: [
-            "ClusterHealth", "ClusterTransport", "DocumentFiles", "ExporterConfiguration", "Exposition", "HealthProbes", "LogStorage",
-            "MetricCatalog", "MetricsServer", "NameResolution", "NodeReplica", "ProbeHTTP", "ProbeKinds", "ProbeOptions", "ProbeRuntime",
-            "PrometheusTargets", "RaftCore", "Redaction", "ScrapeRendering", "StatusDocuments", "StatusPage", "TargetProbes", "WatchList",
-            "WebSecurity", "WireFormat", logging, nioConcurrencyHelpers, nioCore, nioPosix, serviceLifecycle, unixSignals,
+            "Certificates", "ClusterHealth", "ClusterRecovery", "ClusterTransport", "DocumentFiles", "ExporterConfiguration", "Exposition",
+            "HealthProbes", "LogStorage", "MetricCatalog", "MetricsServer", "NameResolution", "NodeReplica", "ProbeHTTP", "ProbeKinds",
+            "ProbeOptions", "ProbeRuntime", "PrometheusTargets", "RaftCore", "Redaction", "ScrapeRendering", "StatusDocuments",
+            "StatusPage", "TargetProbes", "WatchList", "WebSecurity", "WireFormat", logging, nioConcurrencyHelpers, nioCore, nioPosix,
+            serviceLifecycle, unixSignals,
         ], path: "Sources/App/ExporterNode", resources: [.embedInCode("Resources/runbooks.md")], swiftSettings: strict),
     .target(
         name: "OperatorCommands",
         dependencies: [
-            "Certificates", "ClusterHealth", "DocumentFiles", "ExporterConfiguration", "StatusDocuments", "WatchList", argumentParser,
+            "Certificates", "ClusterHealth", "ClusterRecovery", "DocumentFiles", "ExporterConfiguration", "LogStorage", "NameResolution",
+            "ProbeHTTP", "ProbeOptions", "ProbeRuntime", "RaftCore", "StatusDocuments", "WatchList", argumentParser,
         ], path: "Sources/App/OperatorCommands", swiftSettings: strict),
     .executableTarget(
         name: "quorum-exporter",
@@ -265,8 +270,9 @@ let otherTargets: [Target] = [
         ], path: "Tests/App/ExporterNodeTests", swiftSettings: strict),
     .testTarget(
         name: "OperatorCommandsTests",
-        dependencies: ["Certificates", "CommandFixtures", "OperatorCommands", "StatusDocuments", argumentParser],
-        path: "Tests/App/OperatorCommandsTests", swiftSettings: strict),
+        dependencies: [
+            "Certificates", "CommandFixtures", "OperatorCommands", "ProbeHTTP", "ProbeRuntime", "StatusDocuments", argumentParser,
+        ], path: "Tests/App/OperatorCommandsTests", swiftSettings: strict),
 
     // Support
     // Signs with the BoringSSL inside NIOSSL. swift-certificates would bring a second one to build.
@@ -292,8 +298,8 @@ let otherTargets: [Target] = [
             "ClusterHealth", "HealthTwin", "NodeReplica", "ProbeScheduling", "RaftCore", "ScenarioFiles", "ScrapeHistory", "WireFormat",
         ], path: "Sources/Laboratory/ClusterSimulator", swiftSettings: strict),
     .target(
-        name: "CommandFixtures", dependencies: ["OperatorCommands", "StatusDocuments"], path: "Sources/Laboratory/CommandFixtures",
-        swiftSettings: strict),
+        name: "CommandFixtures", dependencies: ["NameResolution", "OperatorCommands", "StatusDocuments"],
+        path: "Sources/Laboratory/CommandFixtures", swiftSettings: strict),
     .target(
         name: "FaultyFileSystem", dependencies: ["CFaultyFileSystem", "LogStorage", "RaftCore"],
         path: "Sources/Laboratory/FaultyFileSystem", swiftSettings: strict),

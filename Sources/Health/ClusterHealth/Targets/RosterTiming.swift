@@ -27,8 +27,6 @@ public struct RosterTiming: Equatable, Sendable {
     public var ofPlainTarget: TargetTiming { TargetTiming(of: Target(name: "", address: ""), defaults: self) }
     /// How long a place waits for a connection or an echo.
     public var connectPatience: Duration { interval / 4 }
-    /// How long it waits for a whole answer.
-    public var answerPatience: Duration { interval / 2 }
     /// How old a report may be.
     public var reportFreshness: Duration { .seconds(3) }
     /// For how long too few places may be able to judge, before all states are unknown.
