@@ -198,13 +198,15 @@ container: $(if $(BINARY),,build)
 kubernetes:
 	packaging/kubernetes/monitoring/generate-rule rules/quorum.rules.yml >packaging/kubernetes/monitoring/prometheus-rule.yaml
 
-# The first run bootstraps Debian 12 and 13 in ROOTS, by default .build-roots.
+# The first run bootstraps Debian 12 and 13 in ROOTS, by default .build-roots. The long walkthrough mostly waits, so it runs beside the rest.
 test-package: package container .build-release/unicode.flags $(PYTHON_READY)
 	@$(call require,debootstrap buildah systemd-container iproute2 procps openssh-client python3,--no-install-recommends)
-	packaging/tests/compare-foundation $$(cat .build-release/unicode.flags)
-	$(CHECK_DEPLOYMENT) Tests/App/Deployment/check_packages.py
-	packaging/tests/walkthrough .build-package README.md
-	packaging/tests/walkthrough .build-package docs/three-machines.md
+	packaging/tests/base-system bookworm
+	packaging/tests/walkthrough .build-package docs/three-machines.md & \
+	packaging/tests/compare-foundation $$(cat .build-release/unicode.flags) && \
+	packaging/tests/walkthrough .build-package README.md && \
+	$(CHECK_DEPLOYMENT) Tests/App/Deployment/check_packages.py; \
+	status=$$?; wait $$! && exit $$status
 
 DEPLOY_TOOLS ?= .build-deploy
 
