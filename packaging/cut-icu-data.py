@@ -25,7 +25,7 @@ def is_needed(name):
     base, kind = name.rsplit("/", 1)[-1].rsplit(".", 1)
     if kind in ("cnv", "dict"):  # character encodings other than Unicode and Latin 1; dictionaries that split words of Asian languages
         return False
-    if re.search(r"/(translit/|brkitr/line|unames)", name):  # transliteration, line breaking and names of characters, all unused
+    if name.startswith(("translit/", "brkitr/line", "unames")):  # transliteration, line breaking and names of characters, all unused
         return False
     language = re.fullmatch(r"([a-z]{2,3})(_.*)?", base)  # tables without a language have longer names: root, pool, supplementalData
     return kind != "res" or language is None or language[1] == "en"
