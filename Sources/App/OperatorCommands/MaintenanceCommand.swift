@@ -97,9 +97,15 @@ extension MaintenanceCommand {
             guard let status = DocumentReader.document(StatusDocument.self, outcomes[0]) else {
                 throw StatusUnavailable(node: node, outcome: outcomes[0])
             }
-            let servers = DocumentReader.document(TargetsDocument.self, outcomes[1])
-            let targets = servers?.targets ?? []
-            try output.write(MaintenanceCommand.items(status, targets), or: MaintenanceCommand.lines(status, targets))
+            let found =
+                switch outcomes[1] {
+                // A version without targets.
+                case .answered(404, _): TargetsDocument(total: 0, targets: [])
+                case .answered, .failed: try Administration.document(TargetsDocument.self, outcomes[1], of: node)
+                }
+            let (targets, omitted) = (found.targets, found.total - found.targets.count)
+            let more = omitted > 0 ? ["and \(Words.number(omitted)) more; --json shows all"] : []
+            try output.write(MaintenanceCommand.items(status, targets), or: MaintenanceCommand.lines(status, targets) + more)
         }
     }
 

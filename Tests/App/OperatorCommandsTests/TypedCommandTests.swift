@@ -89,6 +89,16 @@ import Testing
         #expect(failure == ["\(scratch.path)/none: responds with 404", "ends with 1"])
     }
 
+    @Test func `a maintenance list does not omit targets silently`() async throws {
+        let part = TargetsDocument(total: 3, targets: [server("web1", "maintenance", maintenance: maintenance)])
+        _ = try AnsweringNode(at: socket, ["status": trio(), "targets?state=maintenance": part], requests: 2)
+        #expect(try await typed(["maintenance", "--admin.socket", socket]).last == "and 2 more; --json shows all")
+        let broken = scratch.path + "/broken"
+        _ = try AnsweringNode(at: broken, ["status": trio(), "targets?state=maintenance": trio()], requests: 2)
+        let failure = try await typed(["maintenance", "--admin.socket", broken])
+        #expect(failure == ["\(broken): something other than quorum-exporter responds there", "ends with 1"])
+    }
+
     @Test func `watched servers are listed`() async throws {
         let servers = TargetsDocument(total: 3, targets: [server("web1"), server("web2", "up")])
         let node = try AnsweringNode(at: socket, ["targets": servers], requests: 1)
