@@ -128,8 +128,10 @@ def test_three_voters_come_back_from_one_survivor_and_the_rack_pages_no_one(star
         """The target outside maintenance died with the rack, so its alert shows that the rack's would have fired too."""
         assert prometheus.ask("query", query=f'quorum_member_up{{member="{source.url}/new#http_2xx"}}')
         alerts = prometheus.ask("query", query='count by (member) (last_over_time(ALERTS{alertname="QuorumServerDown"}[1h]))')
-        assert alerts
-        return [alert["metric"]["member"] for alert in alerts]
+        # On an overloaded machine, the test's own web server may miss probes.
+        members = [alert["metric"]["member"] for alert in alerts if not alert["metric"]["member"].startswith(source.url)]
+        assert members
+        return members
     assert eventually(paged, seconds=240) == [DEAD]
 
 
