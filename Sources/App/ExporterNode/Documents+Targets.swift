@@ -38,17 +38,15 @@ extension Documents {
             return document
         }
         if question.isFolded {
-            var groups: [TargetGroup] = []
-            for (state, candidates) in [(TargetState.down, overview.explanation), (.maintenance, overview.putAside)] {
-                let found = overview.groups(candidates, with: state, at: positions)
-                positions = overview.positions(positions, without: state, of: found)
-                groups += found
-            }
-            document.groups = groups.prefix(question.limit).map { group in
+            let outages = foldOutages(&positions, overview).prefix(question.limit)
+            let maintained = overview.groups(overview.putAside, with: .maintenance, at: positions)
+            positions = overview.positions(positions, without: .maintenance, of: maintained)
+            let others = maintained.prefix(question.limit - outages.count).map { group in
                 var document = self.document(group, view.roster)
-                if document.isPutAside { document.maintenance = maintenance(of: group.label, view) }
+                document.maintenance = maintenance(of: group.label, view)
                 return document
             }
+            document.groups = Array(outages) + others
         }
         let resumedAt = view.targetsResumedAt
         document.targets = positions.prefix(question.limit).map { self.document(at: $0, overview, view, resumedAt) }
@@ -80,6 +78,27 @@ extension Documents {
             maintenance: maintenance.flatMap { document($0, view) })
         explainer?.explain(&item, target, id: row.id)
         return item
+    }
+
+    /// Takes the targets that went down together out of `positions`, and returns their groups.
+    private func foldOutages(_ positions: inout [Int], _ overview: RosterOverview) -> [TargetGroupDocument] {
+        let (roster, groups) = (overview.roster, overview.explanation)
+        guard let name = groups.first?.label.name else { return [] }
+        let down = Dictionary(grouping: overview.states.indices.filter { overview.states[$0] == .down }) { position in
+            roster.targets[position].labels.first { $0.name == name }?.value
+        }
+        var listed = Set(positions)
+        defer { positions = positions.filter(listed.contains) }
+        return groups.compactMap { group in
+            guard let outage = SharedOutage(among: down[group.label.value] ?? [], in: roster), !listed.isDisjoint(with: outage.positions)
+            else { return nil }
+            listed.subtract(outage.positions)
+            var item = document(group, roster)
+            (item.since, item.reason) = (timestamp(outage.since), outage.reasons.first)
+            if outage.positions.count < item.counts.down { item.together = outage.positions.count }
+            if outage.reasons.count > 1 { item.reasons = outage.reasons }
+            return item
+        }
     }
 
     /// The maintenance that all servers with a label have in common.

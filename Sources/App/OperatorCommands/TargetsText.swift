@@ -46,8 +46,8 @@ struct TargetsText {
             let note = group.maintenance.map { "Until \($0.until): \($0.reason)." } ?? ""
             return ("notice", ["\(group.label) \(group.value)", "maintenance of all \(Words.number(group.counts.total))", note])
         }
-        let state = "\(Words.number(group.counts.down)) of \(Words.number(group.counts.total)) down\(span(group.since))"
-        return ("critical", ["\(group.label) \(group.value)", state, group.reason ?? ""])
+        let state = "\(Words.number(group.folded)) of \(Words.number(group.counts.total)) down\(span(group.since))"
+        return ("critical", ["\(group.label) \(group.value)", state, group.reasons?.joined(separator: ", ") ?? group.reason ?? ""])
     }
 
     private func row(_ target: TargetDocument) -> (level: String, cells: [String]) {

@@ -119,6 +119,10 @@ public struct TargetGroupDocument: Codable, Equatable, Sendable {
     public var since: Timestamp?
     /// Why they are down, most of them.
     public var reason: String?
+    /// Only with `fold=true`, and when it stands for targets with several reasons. The most frequent is first.
+    public var reasons: [String]?
+    /// Only with `fold=true`, and when it stands for fewer than `counts.down`: for how many.
+    public var together: Int?
     /// Only with `fold=true`, and when all of them are in the same maintenance.
     public var maintenance: MaintenanceDocument?
 
@@ -126,10 +130,10 @@ public struct TargetGroupDocument: Codable, Equatable, Sendable {
     public var isPutAside: Bool { counts.down == 0 && counts.maintenance > 0 }
 
     /// For how many servers it stands in an answer with `fold=true`. The others are listed.
-    public var folded: Int { isPutAside ? counts.maintenance : counts.down }
+    public var folded: Int { isPutAside ? counts.maintenance : together ?? counts.down }
 
     /// The keys as written.
-    enum CodingKeys: String, CodingKey { case label, value, counts, since, reason, maintenance }
+    enum CodingKeys: String, CodingKey { case label, value, counts, since, reason, reasons, together, maintenance }
 
     public init(
         label: String, value: String, counts: TargetCountsDocument, since: Timestamp? = nil, reason: String? = nil,

@@ -17,19 +17,27 @@ import Testing
     ///   - maintained: the numbers of those in maintenance.
     ///   - hasOddOnes: whether the last but one is flapping, and the last not judged yet.
     ///   - others: those in another maintenance, with its end in cluster time and its reason.
+    ///   - problems: of the first ones in r1.
+    ///   - late: the one that went down 72 s after the others.
     private func view(
         isBlind: Bool = false, maintained: [UInt32] = [1], hasOddOnes: Bool = false,
-        others: (targets: ClosedRange<UInt32>, end: UInt64, reason: String)? = nil
+        others: (targets: ClosedRange<UInt32>, end: UInt64, reason: String)? = nil, problems: [TargetProblem] = [], late: Int? = nil,
+        interval: UInt32 = 0
     ) throws -> ClusterHealthView {
         let rows = (0..<40).map { number in
             let isUp = number / 10 != 1
+            let problem = problems.dropFirst(number % 10).first ?? .refused
+            let since = ClusterTime(milliseconds: number == late ? 73_000 : 1_000)
             return TargetRow(
-                id: TargetID(UInt32(number + 1)), isUp: hasOddOnes && number == 39 ? nil : isUp, problem: isUp ? nil : .refused,
-                since: ClusterTime(milliseconds: 1_000), sinceWall: WallTime(milliseconds: 0), timesUp: 1, timesDown: isUp ? 0 : 1,
+                id: TargetID(UInt32(number + 1)), isUp: hasOddOnes && number == 39 ? nil : isUp, problem: isUp ? nil : problem,
+                since: since, sinceWall: WallTime(milliseconds: 0), timesUp: 1, timesDown: isUp ? 0 : 1,
                 changeWeight: hasOddOnes && number == 38 ? 9_000 : 0, changedAt: ClusterTime(milliseconds: 0))
         }
         let targets = (0..<40).map { number in
-            Target(name: "t\(number)", address: "t\(number):80", labels: [Target.Label(name: "rack", value: "r\(number / 10)")])
+            var target = Target(
+                name: "t\(number)", address: "t\(number):80", labels: [Target.Label(name: "rack", value: "r\(number / 10)")])
+            target.intervalMilliseconds = interval
+            return target
         }
         let maintenance = Membership.Maintenance(endMilliseconds: 62_000, reason: "new disk")
         let event = RosterEvent(
@@ -136,6 +144,22 @@ import Testing
     @Test func aDeadRackIsFoldedIntoOneGroup() throws {
         let found = try answer("state=down,maintenance&fold=true")
         #expect(found.groups?.map(\.value) == ["r1"] && found.targets.map(\.name) == ["t0"] && found.total == 11)
+    }
+
+    @Test func aGroupStandsOnlyForTargetsWithItsCauseAndTime() throws {
+        let cases: [(view: ClusterHealthView, rows: [String])] = [
+            (try view(late: 12), ["9 refused", "t12"]),
+            (try view(late: 12, interval: 120_000), ["10 refused"]),
+            (try view(problems: [TargetProblem(status: 302)]), ["9 refused", "t10"]),
+            (try view(problems: [TargetProblem(.unreachable)]), ["10 refused unreachable"]),
+            (try view(problems: (500..<508).map { TargetProblem(status: $0) }), (10..<20).map { "t\($0)" }),
+        ]
+        for (view, expected) in cases {
+            let found = try documents.targets(view, question("state=down&fold=true"), age: .zero)
+            let groups = (found.groups ?? []).map { "\($0.folded) \($0.reasons?.joined(separator: " ") ?? $0.reason ?? "")" }
+            let rows = groups + found.targets.map(\.name)
+            #expect(rows == expected)
+        }
     }
 
     @Test func aRackInMaintenanceIsOneGroupToo() throws {

@@ -78,6 +78,13 @@ def test_problems_come_first_then_the_grid_then_one_row_of_nodes(browser, site, 
     browser.wait(f"(document.querySelector('.group details').open = true) && {each('.inner a')}.length", 10)
 
 
+def test_a_folded_row_has_the_count_and_reasons_of_the_targets_that_it_stands_for(browser, site):
+    part = {"together": 9, "reasons": ["one cause", "another"]}
+    site.changes["targets"] = lambda found: found | {"groups": [group | part for group in found.get("groups", [])]}
+    browser.open(site.url())
+    browser.wait(text("#targets"), re.compile(r"9 of 10 down.*One cause, another", re.S))
+
+
 def test_filters_are_in_the_url_and_back_undoes_them(browser, site):
     browser.open(site.url() + "?label=team:storage")
     browser.wait(TITLES, ["r3", "r4"])

@@ -81,7 +81,7 @@ function arrangeTargets() {
   say($("more-problems"), hiddenRows > 0 ? `Show ${hiddenRows} more` : "");
   $("targets").classList.toggle("old", Boolean(latest.isStale) || problemFeed.hasFailed);
   $("problems").hidden = items.length === 0;
-  say($("found"), foundText(total - groups.reduce((sum, group) => sum + group.counts[foldedState(group)], 0), targets.length));
+  say($("found"), foundText(total - groups.reduce((sum, group) => sum + foldedCount(group), 0), targets.length));
 }
 
 /** What the rows leave out. */
@@ -134,6 +134,7 @@ const sentence = phrase => `${phrase[0].toUpperCase()}${phrase.slice(1)}.`;
 
 /** The state of the servers for which a group stands. */
 const foldedState = ({ counts }) => counts.down === 0 && counts.maintenance > 0 ? "maintenance" : "down";
+const foldedCount = group => group.together ?? group.counts[foldedState(group)];
 
 function groupRow({ label, value }, state) {
   const row = { item: el("li", "target group"), box: el("details"), name: el("span", "name"), state: el("span", "state"),
@@ -148,12 +149,13 @@ function groupRow({ label, value }, state) {
 
 function showGroup(row, group, state, now) {
   const { total } = group.counts;
-  const count = group.counts[state];
+  const count = foldedCount(group);
+  const reasons = group.reasons ?? (group.reason ? [group.reason] : []);
   row.item.dataset.level = targetStates[state].level;
   say(row.name, `${group.label} ${group.value}`);
   say(row.state, `${count === total ? `all ${number(total)}` : `${number(count)} of ${number(total)}`} ${targetStates[state].word}`);
   say(row.since, group.since && state === "down" ? `for ${span(now - Date.parse(group.since))}` : "");
-  say(row.note, state === "maintenance" ? maintenance(group) : group.reason ? sentence(reasonText(group.reason)) : "");
+  say(row.note, state === "maintenance" ? maintenance(group) : reasons.length ? sentence(reasons.map(reasonText).join(", ")) : "");
   if (!row.box.open || !row.feed.response) return row.item;
   const items = row.feed.response.targets.map(target => {
     if (!row.rows.has(target.name)) row.rows.set(target.name, targetRow());

@@ -1,0 +1,40 @@
+import ClusterHealth
+
+/// The targets of a group that went down at about the same time for the same cause, so that one row can stand for them.
+struct SharedOutage {
+    /// In the target set.
+    let positions: [Int]
+    let since: WallTime
+    /// The most frequent first.
+    let reasons: [String]
+
+    private static let fewest = 3
+    /// A target with a longer interval may be that much later.
+    private static let spreadMilliseconds: UInt32 = 60_000
+    /// One cause, because the machines of a dead rack show a mix of these.
+    private static let noResponse: [TargetProblem.Kind] = [.silent, .unreachable, .refused, .closed]
+
+    /// The largest one among targets that are down; nil when too few have anything in common.
+    init?(among down: [Int], in roster: Roster) {
+        let byCause = Dictionary(grouping: down) { position in
+            roster.rows[position].problem.flatMap { Self.noResponse.contains($0.kind) ? nil : $0.label } ?? ""
+        }
+        let candidates = byCause.sorted { $0.key < $1.key }.map { Self.aroundMedian($0.value, roster) }
+        guard let largest = candidates.max(by: { $0.count < $1.count }), largest.count >= Self.fewest else { return nil }
+        positions = largest
+        since = roster.rows[largest[largest.count / 2]].sinceWall
+        let counts = Dictionary(largest.compactMap { roster.rows[$0].problem.map { ($0.label, 1) } }, uniquingKeysWith: +)
+        reasons = counts.sorted { ($1.value, $0.key) < ($0.value, $1.key) }.map(\.key)
+    }
+
+    private static func aroundMedian(_ positions: [Int], _ roster: Roster) -> [Int] {
+        let sorted = positions.sorted { roster.rows[$0].since < roster.rows[$1].since }
+        let middle = sorted[sorted.count / 2]
+        let (median, spread) = (roster.rows[middle].since.milliseconds, roster.targets[middle].intervalMilliseconds)
+        return sorted.filter { position in
+            let time = roster.rows[position].since.milliseconds
+            let allowed = max(spreadMilliseconds, spread, roster.targets[position].intervalMilliseconds)
+            return max(time, median) - min(time, median) <= UInt64(allowed)
+        }
+    }
+}
