@@ -86,7 +86,7 @@ extension AdminRoutes {
         let roster = driver.snapshot.view.roster
         guard !roster.targets.isEmpty else { return .failure(refusal) }
         if roster.targets.contains(where: { $0.name == name }) { return .success(.targets([name])) }
-        let message = refusal.document.message + "; no target has this name either"
+        let message = refusal.document.message + "; no target has this name either" + roster.suggestion(for: name)
         return .failure(self.refusal(refusal.status, refusal.document.error, message))
     }
 

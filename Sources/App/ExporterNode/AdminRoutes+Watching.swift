@@ -2,6 +2,7 @@ import ClusterHealth
 import Foundation
 import MetricsServer
 import NodeReplica
+import ProbeKinds
 import RaftCore
 import Redaction
 import StatusDocuments
@@ -20,7 +21,7 @@ extension AdminRoutes {
         [
             Route(.post, "/api/v1/targets", handler: watch),
             Route(.delete, "/api/v1/targets/sources", handler: dropSource),
-            Route(.get, "/api/v1/targets/settings") { _ in try json(ListSettingsDocument(hasModuleFile: hasModuleFile)) },
+            Route(.get, "/api/v1/targets/settings") { _ in try json(ListSettingsDocument(hasModuleFile: modules.current.digest != nil)) },
         ]
     }
 
@@ -69,7 +70,10 @@ extension AdminRoutes {
         } catch {
             return try answer(.refused(OperatorWords.reason(error)), done: "")
         }
-        return try json(TargetChangesDocument(change, of: view.roster))
+        var document = TargetChangesDocument(change, of: view.roster)
+        let warnings = modules.current.obstacles(for: list.targets)
+        if !warnings.isEmpty { document.warnings = warnings }
+        return try json(document)
     }
 
     /// Reads a `TargetListDocument`.

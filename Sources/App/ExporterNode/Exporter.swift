@@ -286,6 +286,7 @@ public enum Exporter {
         limits.requests = configuration.web.maximumRequests
         let probe =
             configuration.web.allowsProbe ? [ProbeRoute(driver: driver, documents: documents, watcher: watcher, modules: modules)] : []
+        let probeRoutes = probe.isEmpty && configuration.web.telemetryPath != "/probe" ? [ProbeRoute.disabled] : probe.map(\.route)
         if !probe.isEmpty { limits.slowRequests = ProbeRoute.maximumProbes }
         // The libraries' own lines tell the same as those below, or list all parts of the program.
         var quietLogger = logger
@@ -307,7 +308,7 @@ public enum Exporter {
         if let warning = configuration.web.certificateWarning { logger.warning("\(warning)") }
         let web = try MetricsServer(
             listenAddresses: configuration.web.listenAddresses.map(\.description),
-            routes: routes.routes + [reload.reloader.route(isAllowed: configuration.web.allowsReload)] + probe.map(\.route), limits: limits,
+            routes: routes.routes + [reload.reloader.route(isAllowed: configuration.web.allowsReload)] + probeRoutes, limits: limits,
             security: security, logger: logger,
             onListening: { addresses in
                 let url = configuration.web.externalURL(boundPort: addresses.first?.port ?? 0)
@@ -323,7 +324,7 @@ public enum Exporter {
                 + AdminRoutes(
                     driver: driver, clusterName: configuration.cluster.name, listensForMembers: listensForMembers,
                     provesNames: configuration.cluster.tls != nil,
-                    hasModuleFile: configuration.moduleFile != nil, polledSources: configuration.prometheus.servers
+                    modules: modules, polledSources: configuration.prometheus.servers
                 ).routes
                 + [reload.reloader.route(isAllowed: true)], limits: AdminRoutes.limits, logger: logger,
             onListening: {

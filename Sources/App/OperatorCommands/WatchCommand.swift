@@ -85,6 +85,7 @@ extension WatchCommand {
             let request = node.request("/api/v1/targets?dry-run=true", method: "POST", body: body)
             let outcome = HTTPFetch.all([request], within: limit.timeout)[0]
             let changes = try Administration.document(TargetChangesDocument.self, outcome, of: node)
+            for warning in changes.warnings ?? [] { WatchCommand.warn(warning) }
             guard !isDryRun else { return print(changes.words) }
             let seemsActive = changes.words == "changes nothing"
             if !seemsActive { print(changes.words) }

@@ -52,9 +52,11 @@ public struct TargetChangesDocument: Codable, Equatable, Sendable {
     public var removed: Int
     /// With the same name, and another address, probe or label.
     public var changed: Int
+    /// About targets that the node could not probe; absent when there are none.
+    public var warnings: [String]?
 
     /// The keys as written.
-    enum CodingKeys: String, CodingKey { case added, removed, changed }
+    enum CodingKeys: String, CodingKey { case added, removed, changed, warnings }
 
     public init(added: Int, removed: Int, changed: Int) {
         self.added = added

@@ -94,6 +94,7 @@ def probe(stack, tmp_path_factory, binary, server):
     ("plain", "reset", "failed (closed)"),
     ("plain", "endless", "failed (body too large)"),
     ("plain", "loop", "after 10 redirects"),
+    ("plain", "loop", "failed (too many redirects)"),
     ("plain", "nowhere", "failed (invalid redirect)"),
     ("checked", "page", "succeeded"),
     ("packed", "bomb", "failed (body too large)"),

@@ -116,6 +116,16 @@ def test_an_invalid_file_is_refused_at_the_start(run, tmp_path, command, text, p
     assert status == 2 and place in output and PASSWORD not in output, output
 
 
+def test_apply_warns_of_unusable_modules_and_the_headline_counts_them_all(start_cluster, tmp_path, site):
+    (tmp_path / "b.yml").write_text("modules: {socket: {prober: unix}}")
+    write_targets(tmp_path, {f"{site}/{module}": module for module in ["typo", "absent", "socket"]})
+    node = start_cluster("--probe.config-file=b.yml", names="a")
+    warning = 'warning: 1 target cannot be probed: module "typo"'
+    wait_for_text(warning, lambda: node.run("watch", "apply", "--timeout=60", "t.json").stderr)
+    for text in ["3 targets cannot be probed", '"typo"', '"absent"', "unix"]:
+        wait_for_text(text, lambda: json.loads(node.get("/api/v1/status"))["headline"].get("detail", ""))
+
+
 def test_a_node_explains_targets_reloads_and_shows_no_secret(run, start_cluster, tmp_path, site):
     cases = {
         f"{site}/": ("login", "up"), f"{site}/echo": ("login", "down"), f"{site}/redirect": ("login", "down"), site: ("talk", "down"),

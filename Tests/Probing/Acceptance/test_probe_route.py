@@ -53,6 +53,12 @@ def expect(cluster, target, *, success, from_verdict, code, **parameters):
 def test_the_route_is_off_by_default(start_cluster, server):
     node = start_cluster(names="a")
     assert eventually(lambda: ask(node, server.address), pause=0.1) == (404, {})
+    assert "--web.enable-probe" in request(f"http://{node.web['a']}/probe")[2]
+
+
+def test_the_path_is_free_for_metrics_while_the_route_is_off(start_cluster):
+    node = start_cluster("--web.telemetry-path=/probe", names="a")
+    assert "quorum_" in eventually(lambda: node.get("/probe"), pause=0.1)
 
 
 def test_every_node_serves_the_verdict_until_its_copy_is_stale(start_cluster, tmp_path, server):

@@ -85,6 +85,32 @@ def test_a_pair_is_joined_and_a_stale_server_keeps_its_targets_until_it_is_dropp
     assert second.url not in cluster.get("/metrics")
 
 
+def test_a_stale_server_shows_its_latest_error_and_logs_each_once(cleanup, start_cluster):
+    server = source(cleanup, [])
+    cluster = start_cluster(*FAST, "--watch.prometheus", server.url, names="a")
+    wait_for_source(cluster, server, "no targets")
+    for status in [502, 503, 502, 503, 504]:
+        server.status = status
+        wait_for_source(cluster, server, f"status {status}")
+
+    def is_logged_once():
+        assert [cluster.log().count(f"status {status}") for status in [502, 503, 504]] == [1, 1, 1]
+    eventually(is_logged_once)
+
+
+def test_commands_suggest_the_full_name_of_an_imported_target(cleanup, start_cluster):
+    site = source(cleanup, []).url
+    urls = [f"{site}/", f"{site}/bad"]
+    cluster = start_cluster(*FAST, "--watch.prometheus", source(cleanup, urls).url, names="a")
+    cluster.wait_for(up(*urls))
+    for command in [("watch", "show"), ("maintenance", "on", "--for=1h", "--reason=test")]:
+        for given, meant in [(urls[0], urls[0]), (site, urls[0]), (urls[1].removeprefix("http://"), urls[1]), (f"{site}/b", None)]:
+            def suggests(words=(*command, given), meant=meant):
+                error = cluster.run(*words).stderr
+                assert "no target" in error and (f'did you mean "{meant}#http_2xx"?' in error if meant else "did you mean" not in error)
+            eventually(suggests)
+
+
 def test_credentials_are_sent_over_tls_read_again_and_never_shown(cleanup, start_cluster, tmp_path):
     (etc := tmp_path / "etc").mkdir()
     subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", "/CN=test",

@@ -28,7 +28,8 @@ extension WebRoutes {
         } else if let (id, row) = view.rows.first(where: { $1.name == name }) {
             document = documents.detail(ofNode: id, row, view)
         } else {
-            return try json(ErrorDocument(error: "not_found", message: "no target or node is called \"\(name)\""), status: 404)
+            let message = "no target or node is called \"\(name)\"" + view.roster.suggestion(for: name)
+            return try json(ErrorDocument(error: "not_found", message: message), status: 404)
         }
         (document.ageSeconds, document.isStale, document.isBlind) = freshness
         return try json(document)

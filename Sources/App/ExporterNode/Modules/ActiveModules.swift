@@ -47,7 +47,7 @@ final class ActiveModules: Sendable {
         status.moduleFileErrors = errors.isEmpty ? nil : errors
         status.modulesDifferFrom = others.isEmpty ? nil : others
         guard let targets = status.targets, targets.counts.unknown > 0, targets.obstacle == nil else { return }
-        status.targets?.obstacle = current.obstacles(for: view.roster.targets).first
+        status.targets?.obstacle = current.obstacleSummary(for: view.roster.targets)
     }
 
     /// Reads the files now. Waits for the disk.
@@ -96,10 +96,27 @@ extension ModuleSet {
     }
 
     /// One line for each module that these targets need and this node cannot run.
-    func obstacles(for targets: [Target]) -> [String] {
-        Dictionary(grouping: targets.lazy.filter { !$0.module.isEmpty }, by: \.module).values.compactMap { targets in
+    func obstacles(for targets: [Target]) -> [String] { unavailable(for: targets).map { Self.line($0.count, $0.reason) } }
+
+    /// The same in one line, with the most frequent causes.
+    func obstacleSummary(for targets: [Target]) -> String? {
+        let all = unavailable(for: targets)
+        guard !all.isEmpty else { return nil }
+        let shown = all.prefix(3).map(\.reason)
+        let more = all.count > shown.count ? "; and \(all.count - shown.count) more" : ""
+        return Self.line(all.reduce(0) { $0 + $1.count }, shown.joined(separator: "; ") + more)
+    }
+
+    private func unavailable(for targets: [Target]) -> [(count: Int, reason: String)] {
+        let byModule = Dictionary(grouping: targets.lazy.filter { !$0.module.isEmpty }, by: \.module)
+        let found: [(count: Int, reason: String)] = byModule.values.compactMap { targets in
             guard let first = targets.first, case .failure(let reason) = module(for: first) else { return nil }
-            return "\(targets.count) target\(targets.count == 1 ? "" : "s") cannot be probed: \(reason)"
-        }.sorted()
+            return (targets.count, "\(reason)")
+        }
+        return found.sorted { ($1.count, $0.reason) < ($0.count, $1.reason) }
+    }
+
+    private static func line(_ count: Int, _ cause: String) -> String {
+        "\(count) target\(count == 1 ? "" : "s") cannot be probed: \(cause)"
     }
 }

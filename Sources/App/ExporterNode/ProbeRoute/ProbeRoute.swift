@@ -20,6 +20,13 @@ struct ProbeRoute: Service {
     private let index = VerdictIndex()
     private let probes = OneOffProbes(ProbeSettings(userAgent: "quorum-exporter/\(BuildInfo.version)"), maximumInFlight: maximumProbes)
 
+    /// Without `--web.enable-probe`. Its requests are counted as those of any path without a route.
+    static var disabled: Route {
+        Route(.get, "/probe", label: "unknown", admission: .uncounted) { _ in
+            .text("not found: start the node with --web.enable-probe to serve /probe", status: 404)
+        }
+    }
+
     var route: Route {
         Route(.get, "/probe", admission: .uncounted) { request in
             do throws(ProbeQuery.Refusal) {

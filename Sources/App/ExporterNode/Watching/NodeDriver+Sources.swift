@@ -11,7 +11,8 @@ extension NodeDriver {
     func sources(polled: [String]) -> [TargetSourceDocument] {
         let roster = snapshot.view.roster
         let known = roster.sources.map { source in
-            var document = TargetSourceDocument(name: source.name, error: source.failure)
+            let error = source.failure.map { node.latestFailure(ofSource: source.name) ?? $0 }
+            var document = TargetSourceDocument(name: source.name, error: error)
             (document.listed, document.missing) = roster.count(of: source)
             (document.skipped, document.since) = (Int(source.skipped), Timestamp(milliseconds: source.since.milliseconds))
             return document

@@ -23,6 +23,7 @@ struct PrometheusService: Service {
     private let lane = BlockingLane(name: "prometheus", timeout: .seconds(60))
 
     private static let requestTimeout = Duration.seconds(30)
+    private static let maximumRemembered = 256
 
     init(server: String, options: NodeConfiguration.Prometheus, driver: NodeDriver, modules: ActiveModules, logger: Logger) throws {
         (self.server, self.options, self.driver, self.modules, self.logger) = (server, options, driver, modules, logger)
@@ -84,7 +85,7 @@ struct PrometheusService: Service {
 
     /// Logs only what differs from the poll before.
     ///
-    /// - Returns: the warnings of this poll.
+    /// - Returns: the warnings of this poll. Without a list, also the former ones, so that errors that alternate are logged once.
     private func log(_ found: TargetImport, after former: [String]?) -> [String] {
         var warnings = found.warnings
         switch found.result {
@@ -93,7 +94,8 @@ struct PrometheusService: Service {
         case .listed(let list): if warnings != former { logger.info("\(server): lists \(list.countsByModule)") }
         }
         for line in warnings where former?.contains(line) != true { logger.warning("\(server): \(line)") }
-        return warnings
+        if case .listed(let list) = found.result, !list.targets.isEmpty { return warnings }
+        return Array((warnings + (former ?? []).filter { !warnings.contains($0) }).prefix(Self.maximumRemembered))
     }
 }
 

@@ -10,6 +10,8 @@ struct OwnSource: Equatable, Sendable {
     var inFlight: SourcePoll?
     /// Why the cluster refused the last one.
     var refusal: String?
+    /// Why the last one that was sent has failed.
+    var failure: String?
 
     /// Before a poll is sent again that no leader could take.
     static let retryPause = Duration.seconds(1)
@@ -18,6 +20,9 @@ struct OwnSource: Equatable, Sendable {
 extension Node {
     /// Why the cluster refuses this node's polls; nil when it does not.
     public var sourceRefusal: String? { ownSources.compactMap(\.refusal).first }
+
+    /// Why this node's latest poll of a source has failed. The log has only the error that made the source stale.
+    public func latestFailure(ofSource name: String) -> String? { ownSources.first { $0.name == name }?.failure }
 
     mutating func polled(_ poll: SourcePoll) {
         if let position = ownSources.firstIndex(where: { $0.name == poll.source }) {
@@ -39,6 +44,7 @@ extension Node {
             ownSources[position].waiting = nil
             ownSources[position].inFlight = poll
             let report = SourceReport(poll, by: own.id, roster: published.view.roster, members: published.view.membership)
+            ownSources[position].failure = report.failure
             if let flaw = report.flaw {
                 pollAnswered(position, .refused(OperatorWords.reason(.unreadable(flaw))))
             } else {

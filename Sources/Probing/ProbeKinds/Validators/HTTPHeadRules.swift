@@ -24,7 +24,10 @@ struct HTTPHeadRules: Sendable {
         let expected = statuses.isEmpty ? "2xx" : statuses.map(String.init).joined(separator: ", ")
         let followed = transfer.redirects - (transfer.endsInRedirect ? 1 : 0)
         let path = followed == 0 ? "" : " from \(transfer.url.origin) after \(followed) redirect\(followed == 1 ? "" : "s")"
-        return HTTPFailure(TargetProblem(status: UInt16(head.status)), "status \(head.status)\(path); expected: \(expected)")
+        // A client that follows redirects stops at one only at its limit.
+        let isAtLimit = followed > 0 && transfer.endsInRedirect
+        let problem = isAtLimit ? TargetProblem(reason: "too many redirects") : TargetProblem(status: UInt16(head.status))
+        return HTTPFailure(problem, "status \(head.status)\(path); expected: \(expected)")
     }
 
     func transportFailure(_ head: ResponseHead, isSecure: Bool) -> HTTPFailure? {
