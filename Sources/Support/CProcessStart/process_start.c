@@ -2,6 +2,8 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <malloc.h>
+#include <stdlib.h>
 #include <unistd.h>
 
 static int argument_count;
@@ -17,9 +19,19 @@ static void hold_standard_descriptors(void) {
     }
 }
 
+/// By default glibc keeps the freed buffers of snapshots, lists and scrapes, in up to eight arenas per CPU. That doubles the resident
+/// memory of a node with thousands of targets.
+static void return_large_buffers(void) {
+    mallopt(M_MMAP_THRESHOLD, 256 * 1024);
+    mallopt(M_TRIM_THRESHOLD, 1024 * 1024);
+    long cpus = sysconf(_SC_NPROCESSORS_ONLN);
+    if (getenv("MALLOC_ARENA_MAX") == NULL) mallopt(M_ARENA_MAX, cpus < 2 ? 2 : cpus > 8 ? 8 : (int)cpus);
+}
+
 /// Runs before main, and before any library of this program opens a file. The C library hands over the arguments.
 __attribute__((constructor(101))) static void process_started(int count, char **values) {
     hold_standard_descriptors();
+    return_large_buffers();
     argument_count = count;
     arguments = values;
 }
