@@ -15,6 +15,10 @@ public struct BackupCommand: ParsableCommand {
 
     public init() {}
 
+    public func validate() throws {
+        if file == "-" { throw ValidationError("a backup cannot go to standard output. Name a file") }
+    }
+
     public func run() throws {
         guard mayReplace else { throw CommandFailure(description: "\(file) exists already, and is no backup") }
         let node = try options.node()

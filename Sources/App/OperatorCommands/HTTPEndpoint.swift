@@ -22,6 +22,11 @@ package struct HTTPEndpoint: Sendable {
         client.leavesLookupToProxy = true
     }
 
+    /// Asks the system for the host's addresses. If it has none, the client's own lookup reports why.
+    mutating func lookUp(_ host: String) {
+        if client.looksUpFirstHost { client.knownAddresses = SystemLookup.addresses(of: host) }
+    }
+
     /// A port of 127.0.0.1.
     package static func loopback(port: UInt16) -> HTTPEndpoint { HTTPEndpoint(origin: "http://127.0.0.1:\(port)") }
 

@@ -22,7 +22,7 @@ public struct RecoverCommand: ParsableCommand {
     var backup: String?
     @Option(
         name: .customLong("cluster.member"),
-        help: ArgumentHelp("The former member that this machine becomes. Default: the one that the data is from.", valueName: "name"))
+        help: ArgumentHelp("The former member that this machine becomes. Default: the store's, or else the backup's.", valueName: "name"))
     var memberName: String?
     @Option(
         name: .customLong("cluster.advertise-address"),
@@ -53,14 +53,15 @@ public struct RecoverCommand: ParsableCommand {
         guard unsafe restored != nil || access(storagePath, F_OK) == 0 || errno != ENOENT else { throw noStore }
         let store = try StoppedStore(path: storagePath)
         guard let state = try restored ?? Self.state(in: store) else { throw noStore }
-        let (name, members) = (memberName ?? state.memberName, state.view.membership?.members ?? [])
+        let old = restored == nil ? nil : Self.replaced(in: store)
+        let (name, members) = (memberName ?? old?.member ?? state.memberName, state.view.membership?.members ?? [])
         let others = Words.list(members.map(\.name).filter { $0 != name }.sorted()).printable
         guard let member = members.first(where: { $0.name == name }) else {
             throw CommandFailure(description: "\(name.printable) is not a member in this data. --cluster.member selects one of \(others)")
         }
         let address = address ?? member.address
         try confirm(
-            TextColumns.lines(state.summary + (restored == nil ? [] : Self.replaced(in: store))) + [
+            TextColumns.lines(state.summary + (old.map { [["replaces", $0.text.printable]] } ?? [])) + [
                 "", "\(name) at \(address) becomes the only voter of a cluster with a new identity.".printable,
                 "The latest commits may be lost, if they are not in this copy.",
                 "Former members\(members.count > 1 ? " (\(others))" : "") must stay off until their storage paths are empty.",
@@ -84,13 +85,17 @@ public struct RecoverCommand: ParsableCommand {
         try store.read().map { try SavedState(clusterName: $0.cluster, memberName: $0.member, stored: $0.state) }
     }
 
-    /// The row about a store that a backup replaces, because the store may be newer.
-    private static func replaced(in store: StoppedStore) -> [[String]] {
+    /// Describes the store that a backup replaces, because the store may be newer. Nil when there is none.
+    private static func replaced(in store: StoppedStore) -> (member: String?, text: String)? {
+        // A store without data still names its member.
+        var member: String?
         do {
-            return try state(in: store).map { [["replaces", "the store of \($0.memberName) in \($0.clusterName): \($0.age)".printable]] }
-                ?? []
+            guard let old = try store.read() else { return nil }
+            member = old.member
+            let state = try SavedState(clusterName: old.cluster, memberName: old.member, stored: old.state)
+            return (member, "the store of \(old.member) in \(old.cluster): \(state.age)")
         } catch {
-            return [["replaces", "an unusable store (\(error))".printable]]
+            return (member, "an unusable store (\(error))")
         }
     }
 

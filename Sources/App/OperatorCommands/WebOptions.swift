@@ -21,7 +21,7 @@ struct WebOptions: ParsableArguments {
     /// Nil without `--url`.
     func node() throws -> AskedNode? {
         do {
-            return try url.map { try AskedNode.at(url: $0, options: clientFile.map { try HTTPClientOptions(file: $0) }) }
+            return try url.map { try AskedNode.at(url: $0, options: clientFile.map { try HTTPClientOptions(file: $0) }, looksUp: true) }
         } catch let error as OptionError {
             throw ValidationError("\(error)")
         }
@@ -30,7 +30,7 @@ struct WebOptions: ParsableArguments {
 
 extension AskedNode {
     /// - Throws: `ValidationError` for what is no URL of a node.
-    static func at(url text: String, options: HTTPClientOptions? = nil) throws -> AskedNode {
+    static func at(url text: String, options: HTTPClientOptions? = nil, looksUp: Bool = false) throws -> AskedNode {
         let invalid = "--url: \"\(text)\" is not http://host:port or https://host:port with an optional path"
         guard let url = HTTPURL(text), !text.contains(where: " ?#".contains), !url.host.contains(":") || text.contains("[") else {
             throw ValidationError(invalid)
@@ -38,11 +38,12 @@ extension AskedNode {
         // Every user of the machine can read a command line.
         guard url.credentials == nil else { throw ValidationError(invalid + ". A password belongs in --http.config.file") }
         // `origin` lacks the zone of an IPv6 address.
-        let endpoint = HTTPEndpoint(
+        var endpoint = HTTPEndpoint(
             origin: url.host.contains("%") ? "\(url.scheme)://[\(url.host)]:\(url.port)" : url.origin, options: options)
         guard endpoint.client.hasValidProxies else {
             throw ValidationError("--http.config.file: the proxy is no valid http, https or socks5 URL")
         }
+        if looksUp { endpoint.lookUp(url.host) }
         var path = url.requestTarget
         while path.hasSuffix("/") { path.removeLast() }
         return AskedNode(name: text, endpoint: endpoint, path: path, isSocket: false)
@@ -52,7 +53,7 @@ extension AskedNode {
     func explanation(ofStatus status: Int) -> String? {
         guard !isSocket, status == 401 || status == 400 && endpoint.origin.hasPrefix("http:") else { return nil }
         if status == 401, endpoint.client.options.authorization != nil { return "\(name): refuses the credentials of --http.config.file" }
-        let remedy = status == 400 ? "use https://" : "give basic_auth in --http.config.file"
-        return "\(name): wants TLS or a password; \(remedy), or on the node's own machine give --storage.path instead"
+        let need = status == 400 ? "TLS; use https://" : "a password; give basic_auth in --http.config.file"
+        return "\(name): wants \(need), or on the node's own machine give --storage.path instead"
     }
 }

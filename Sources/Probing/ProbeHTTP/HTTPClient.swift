@@ -1,4 +1,4 @@
-import NameResolution
+public import NameResolution
 public import ProbeOptions
 public import ProbeRuntime
 
@@ -15,6 +15,8 @@ public struct HTTPClient: Sendable {
     public var toleratesReset = false
     /// Takes every request, in place of its host and of any proxy.
     public var socket: UnixAddress?
+    /// Of the first host. Unless empty, they replace its lookup.
+    public var knownAddresses: [NetworkAddress] = []
     private let httpProxy: Proxy?
     private let httpsProxy: Proxy?
     private let exceptions: ProxyExceptions
@@ -41,7 +43,9 @@ public struct HTTPClient: Sendable {
         (httpProxy == nil) == (options.proxy.http == nil) && (httpsProxy == nil) == (options.proxy.https == nil)
     }
 
-    var looksUpFirstHost: Bool { socket == nil && (!leavesLookupToProxy || options.proxy.http == nil && !options.proxy.isFromEnvironment) }
+    public var looksUpFirstHost: Bool {
+        socket == nil && (!leavesLookupToProxy || options.proxy.http == nil && !options.proxy.isFromEnvironment)
+    }
 
     /// Adds the configured headers. The request's own `Authorization` wins over its URL's, and that over the configured one.
     public func addHeaders(to request: inout HTTPRequest, userAgent: String) {

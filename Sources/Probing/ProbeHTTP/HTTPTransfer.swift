@@ -50,7 +50,8 @@ public final class HTTPTransfer {
     public func start() {
         guard chain.request.authority.utf8.allSatisfy({ $0 > 32 && $0 != 127 }) else { return run.giveUp("the hostname is not valid") }
         run.reportsLookup = client.looksUpFirstHost
-        guard client.looksUpFirstHost else { return send() }
+        firstAddresses = client.knownAddresses
+        guard client.looksUpFirstHost, firstAddresses.isEmpty else { return send() }
         run.resolve(url.endpoint, client.preference.map { .preferred($0) } ?? .any) { [self] addresses in
             firstAddresses = addresses
             send()

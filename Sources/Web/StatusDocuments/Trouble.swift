@@ -84,7 +84,7 @@ enum Trouble: Int, CaseIterable {
         case "refused": "Its machine responds, the process does not."
         case "closed": "Its connections closed, and it has not come back."
         case "stopped": "It was stopped on purpose."
-        default: "It does not respond: its machine is off or cut off, or its process hangs."
+        default: "It does not respond: its machine is off or cut off, its process hangs, or the log shows a refusal."
         }
     }
 

@@ -148,6 +148,8 @@ def test_former_members_are_refused_and_their_quorum_raises_an_alert(start_clust
 
     def is_refused():
         assert "was recovered or bootstrapped again. Stop the former members" in cluster.log("b")
+        identity = json.loads(cluster.get("/api/v1/status", "b"))["cluster"]["id"]
+        assert f'{identity} on "b"' in cluster.log("b").replace("\\", "")
         assert "has not caught up" in cluster.run("backup", "partial", name="b").stderr
     eventually(is_refused)
     cluster.start("c")
@@ -184,6 +186,17 @@ def test_a_backup_replaces_a_damaged_store_of_another_member(saved, binary, tmp_
     eventually(cluster.leader)
     cluster.wait_for(dict.fromkeys(RACK, "maintenance"), "b")
     assert "127.0.26.10:9" in cluster.get("/api/v1/status", "b")
+
+
+def test_a_backup_of_another_member_keeps_the_member_of_the_store(saved, binary, tmp_path, start_cluster):
+    path = shutil.copytree(saved / "b", tmp_path / "b", ignore=shutil.ignore_patterns("*.sock"))
+    assert "Start b." in recover(binary, path, "--from", saved / "backup", "--yes").stdout
+    start_cluster(names="b").wait_for(dict.fromkeys(RACK, "maintenance"), "b")
+
+
+def test_a_dash_is_no_backup_file(binary, tmp_path):
+    result = subprocess.run([binary, "backup", "-", "--storage.path=a"], cwd=tmp_path, capture_output=True, text=True, timeout=150)
+    assert result.returncode == 2 and "standard output" in result.stderr
 
 
 def test_a_damaged_backup_is_refused(saved, binary, tmp_path):

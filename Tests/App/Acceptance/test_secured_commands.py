@@ -1,6 +1,7 @@
 """Commands against a web port with TLS, a password and client certificates, and behind a proxy."""
 
 import http.server
+import ipaddress
 import json
 import re
 import subprocess
@@ -45,11 +46,11 @@ def test_the_documented_client_file_opens_the_port(secured, binary, command, tex
 
 
 @pytest.mark.parametrize(("prefix", "client", "status", "text"), [
-    ("http://", {}, 1, "use https://"),
+    ("http://", {}, 1, "wants TLS; use https://"),
     ("https://", {}, 1, "see tls_config"),
     ("https://", {"tls_config": TLS | {"server_name": "b.example"}}, 1, "b.example"),
     ("https://", {"tls_config": {"ca_file": "authority.pem"}}, 1, "certificate"),
-    ("https://", {"tls_config": TLS}, 1, "give basic_auth"),
+    ("https://", {"tls_config": TLS}, 1, "wants a password; give basic_auth"),
     ("https://", {"tls_config": TLS, "basic_auth": {"username": "alice", "password": "hunter"}}, 1, "refuses the credentials"),
     ("https://", {"tls_config": {"ca_file": "missing.pem"}}, 2, "ca_file"),
     ("https://", {"password": "hunter"}, 2, "wrong.yml:1"),
@@ -86,3 +87,23 @@ def test_status_works_behind_a_proxy_that_chunks(start_cluster, cleanup, binary)
     eventually(cluster.leader)
     proxy = serve(cleanup, http.server.ThreadingHTTPServer(("127.0.0.1", 0), Proxy))
     expect(0, "leader", binary, "status", "--json", "--url", f"localhost:{proxy.server_port}/quorum/")
+
+
+NSS_MODULE = """
+#include <netdb.h>
+#include <nss.h>
+int _nss_test_gethostbyname4_r(char *name, struct gaih_addrtuple **found, char *buffer, size_t size, int *error, int *h_error, int *ttl) {
+    *found = (struct gaih_addrtuple *)buffer;
+    **found = (struct gaih_addrtuple){.name = name, .family = AF_INET, .addr = {htonl(ADDRESS)}};
+    return NSS_STATUS_SUCCESS;
+}
+"""
+
+
+def test_status_finds_a_name_that_only_nss_knows(network, start_cluster, tmp_path, binary):
+    host, port = start_cluster(names="a").web["a"].split(":")
+    build = ["clang", "-shared", "-fPIC", f"-DADDRESS={int(ipaddress.ip_address(host))}", "-o", tmp_path / "libnss_test.so.2", "-xc", "-"]
+    subprocess.run(build, input=NSS_MODULE, text=True, check=True)
+    (tmp_path / "nsswitch.conf").write_text("hosts: test\n")
+    script = 'mount --bind "$0/nsswitch.conf" /etc/nsswitch.conf && LD_LIBRARY_PATH="$0" exec "$@"'
+    expect(0, "leader", *network.launcher, "sh", "-c", script, tmp_path, binary, "status", "--json", "--url", f"http://nss.test:{port}")

@@ -90,8 +90,9 @@ extension EndToEnd {
                     (greeting("x", cluster: "y"), "cluster_name", .otherCluster, #"member of cluster "y", this is "test""#),
                     (
                         greeting("x") { $0.clusterID = ClusterID(high: 7, low: 7) }, "cluster_id", .otherCluster,
-                        "cluster \"test\" with identity \(ClusterID(high: 7, low: 7)), this one has \(own). One of them was recovered or "
-                            + "bootstrapped again. Stop the former members, and start them with --cluster.join and an empty --storage.path"
+                        "cluster \"test\" has the identity \(ClusterID(high: 7, low: 7)) on \"x\", and \(own) on \"\(leader.name)\". "
+                            + "One of them was recovered or bootstrapped again. "
+                            + "Stop the former members, and start them with --cluster.join and an empty --storage.path"
                     ),
                     (greeting("x") { $0.kind = .agent }, "member_name", .unknownMember, #""x" is an agent, and only nodes may connect"#),
                     (

@@ -9,7 +9,7 @@ import Testing
     @Test(arguments: [400, 401]) func `a port that wants more says so`(status: Int) throws {
         let node = try AskedNode.at(url: "http://127.0.0.1:10310")
         let message = StatusUnavailable(node: node, outcome: .answered(status: status, body: [])).description
-        #expect(message.hasPrefix("http://127.0.0.1:10310: wants TLS or a password"))
+        #expect(message.hasPrefix("http://127.0.0.1:10310: wants " + (status == 400 ? "TLS;" : "a password;")))
         #expect(message.contains("--storage.path"))
     }
 

@@ -35,7 +35,7 @@ import Testing
             let names = page.matches(of: /class="name"[^>]*><a[^>]*>(\w)<\/a>/).map { String($0.output.1) }
             #expect(names == ["f", "a", "b", "c", "d", "e", "g"])
             #expect(page.contains("down for 1 min in the last hour"))
-            #expect(page.contains("It does not respond: its machine is off or cut off, or its process hangs. Address: f.example:10311"))
+            #expect(page.contains("its machine is off or cut off, its process hangs, or the log shows a refusal. Address: f.example:10311"))
             #expect(page.contains("c went down: connection refused"))
             #expect(page.contains("Leader: <a href=\"http://g.example:10310/\""))
         }

@@ -49,7 +49,8 @@ struct HelloCheck {
         if let theirs = hello.clusterID, let ours = own.clusterID, theirs != ours {
             return Refusal(
                 cause: .clusterID,
-                text: "cluster \"\(own.clusterName)\" with identity \(theirs), this one has \(ours). One of them was recovered or "
+                text: "cluster \"\(own.clusterName)\" has the identity \(theirs) on \"\(hello.memberName)\", and \(ours) on "
+                    + "\"\(own.memberName)\". One of them was recovered or "
                     + "bootstrapped again. Stop the former members, and start them with --cluster.join and an empty --storage.path")
         }
         return nil
