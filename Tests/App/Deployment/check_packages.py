@@ -120,6 +120,7 @@ def test_the_service_runs_under_systemd(roots, settings, cleanup, tmp_path, rele
     machine = Machine(cleanup, tmp_path, roots[release])
     machine.sh(INSTALL[kind])
     check_notices(machine.sh("cat /usr/share/doc/quorum-exporter/THIRD-PARTY-NOTICES"))
+    machine.sh("cd /usr/share/quorum-exporter && ls rules/quorum.rules.yml grafana/*.json ../doc/quorum-exporter/docs/operating.md")
     assert machine.sh("systemd-analyze verify --man=no quorum-exporter.service 2>&1") == ""
     machine.expect("systemd-analyze security quorum-exporter", r"exposure level for quorum-exporter.service: [01]\.")
     machine.expect("quorum-exporter check-config --config.file /etc/quorum-exporter/config.yml", "^ok: member machine-a of default")
