@@ -13,8 +13,10 @@ extension EndToEnd {
                 let away = victim.storagePath + ".away"
                 try FileManager.default.moveItem(atPath: victim.storagePath, toPath: away)
                 try await awaitState("degraded", of: victim, in: cluster)
-                let page = try await victim.request("/api/v1/view?proven=false").text
-                #expect(page.contains("\"degraded_reasons\":[\"storage\"]"), "\(page)")
+                // A follower applies the round after the leader.
+                _ = try await eventually("the reason in the node's own copy", within: .hangLimit) {
+                    try await victim.request("/api/v1/view?proven=false").text.contains(#""degraded_reasons":["storage"]"#) ? true : nil
+                }
                 await pause(for: .seconds(3))
                 let errors = victim.log.split(separator: "\n").filter { $0.contains("level=error") }
                 #expect(errors.count == 1 && errors[0].contains(victim.storagePath + "/quorum.sqlite was deleted"), "\(errors)")
