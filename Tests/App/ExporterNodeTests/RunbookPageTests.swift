@@ -43,8 +43,8 @@ struct RunbookPageTests {
     @Test func eachStepOfARunbookHasTheNumberThatItHasInTheDocument() {
         let page = RunbookPage.html
         let section = page.components(separatedBy: "<h2 id=\"quorumnoleader\">").last?.components(separatedBy: "<h2 ").first ?? ""
-        #expect(section.components(separatedBy: "<ol>").count == 2, "one list")
-        #expect(section.components(separatedBy: "<li>").count == 4, "with three steps")
+        let steps = section.components(separatedBy: "<ol>").dropFirst().map { $0.components(separatedBy: "<li>").count - 1 }
+        #expect(steps == [3, 3], "one list to restart the nodes, and one to recover")
         for tag in ["p", "ol", "ul", "li", "pre", "code", "strong", "h2", "a"] {
             let (begun, ended) = (page.components(separatedBy: "<\(tag)").count, page.components(separatedBy: "</\(tag)>").count)
             #expect(begun >= ended && ended > 1, "\(tag)")

@@ -16,14 +16,19 @@ import Testing
         ("raft.election-timeout", "1s300ms", { $0.raft.electionTimeout }),
         ("health.interval", "900ms", { $0.rounds.interval }), ("health.down-after", "7s", { $0.observer.downAfter }),
         ("health.up-after", "5s", { .milliseconds(Int64($0.verdict.upAfterMilliseconds)) }),
-        ("watch.interval", "11s", { $0.roster.interval }),
+        ("watch.interval", "11s", { $0.roster.interval }), ("watch.timeout", "13s", { $0.roster.timeout ?? .zero }),
     ]
 
     @Test func everyTimeArrivesWhereItBelongs() throws {
         let options = TimingOptionTests.options
-        #expect(options.map(\.name) == OptionTable.all.filter { $0.placeholder == "DURATION" }.map(\.key), "say where the new one belongs")
+        let poll = "watch.prometheus-interval"
+        #expect(
+            options.map(\.name) + [poll] == OptionTable.all.filter { $0.placeholder == "DURATION" }.map(\.key),
+            "say where the new one belongs")
         let configuration = try NodeConfiguration.load(
-            arguments: options.map { "--\($0.name)=\($0.value)" }, environment: [:], hostName: "box")
+            arguments: options.map { "--\($0.name)=\($0.value)" } + ["--watch.prometheus=http://127.0.0.1:9090", "--\(poll)=17s"],
+            environment: [:], hostName: "box")
+        #expect(configuration.prometheus.interval == .seconds(17))
         let replica = try Exporter.replicaConfiguration(configuration)
         for (name, value, place) in options { #expect(place(replica) == DurationText.parse(value), "\(name)") }
     }
