@@ -45,7 +45,15 @@ final class WatchingCluster {
     }
 
     /// The node that serves the view. A busy machine may have none for some seconds.
-    func leader() async throws -> HarnessNode { try await cluster.leader(within: .seconds(60)) }
+    func leader() async throws -> HarnessNode {
+        // The harness's own search pictures every target, which takes quadratic time.
+        try await eventually("a leader", within: .seconds(60), every: .milliseconds(100)) {
+            for node in cluster.nodes where node.isRunning {
+                if let picture = try? await scrape(node), picture.hasView { return node }
+            }
+            return nil
+        }
+    }
 
     /// One scrape of one node.
     func scrape(_ node: HarnessNode, for wanted: Set<String> = TargetPicture.states) async throws -> TargetPicture {
