@@ -11,7 +11,7 @@ final class KeptConnection {
     /// An answer.
     struct Answer: Sendable {
         let status: Int
-        /// As sent, that is compressed where that was asked for, and with the sizes of any chunks.
+        /// As sent, that is compressed where that was asked for.
         let body: [UInt8]
     }
 
@@ -74,7 +74,7 @@ final class KeptConnection {
             if let head, let end = head.length.map({ head.end + $0 }) ?? endOfChunks, buffer.count >= end {
                 let body = Array(buffer[head.end..<end])
                 buffer.removeFirst(end)
-                return Answer(status: head.status, body: body)
+                return Answer(status: head.status, body: head.length == nil ? Self.joinChunks(body) : body)
             }
             try receive(on: open, by: deadline)
         }
@@ -82,6 +82,11 @@ final class KeptConnection {
 
     /// Right only for a body without carriage returns, such as blackbox_exporter's text.
     private var endOfChunks: Int? { buffer.suffix(7).elementsEqual("\r\n0\r\n\r\n".utf8) ? buffer.count : nil }
+
+    /// Sizes and chunks alternate, each followed by CRLF. The same limit holds as for `endOfChunks`.
+    private static func joinChunks(_ body: [UInt8]) -> [UInt8] {
+        body.split(separator: 13).enumerated().filter { $0.offset % 2 == 1 }.flatMap { $0.element.dropFirst() }
+    }
 
     private func receive(on open: CInt, by deadline: ContinuousClock.Instant) throws {
         let left = ContinuousClock.now.duration(to: deadline) / .milliseconds(1)
