@@ -23,9 +23,12 @@ final class ProbeScheduler {
     private var lastReport: Int64 = 0
     private var reportedRevision: UInt64?
     private var notices = NoticeFilter()
-
     /// Probes that are due within this time start together, so that the threads sleep in between.
-    private static let startSpacing = 10 * MonotonicClock.millisecond
+    private var startSpacing = ProbeScheduler.shortSpacing
+
+    private static let shortSpacing = 10 * MonotonicClock.millisecond
+    /// Fewer wake-ups save CPU, and the delay does not matter from the default interval on.
+    private static let longSpacing = 25 * MonotonicClock.millisecond
     private static let reportSpacing = 100 * MonotonicClock.millisecond
     private static let reportInterval = MonotonicClock.second
 
@@ -41,7 +44,7 @@ final class ProbeScheduler {
 
     private var now: MonotonicInstant { MonotonicInstant(nanoseconds: loop.now) }
     private var wall: WallTime { WallTime(milliseconds: MonotonicClock.wallMilliseconds) }
-    private var nextStart: Int64 { max(prober.nextDue.nanoseconds, lastStart + Self.startSpacing) }
+    private var nextStart: Int64 { max(prober.nextDue.nanoseconds, lastStart + startSpacing) }
     private var nextReport: Int64 { lastReport + (prober.revision == reportedRevision ? Self.reportInterval : Self.reportSpacing) }
 
     /// Takes another list or other modules. Probes in flight end as they began.
@@ -54,6 +57,7 @@ final class ProbeScheduler {
         }
         (order, ids) = (new, new.targets.map { $0.0 })
         let timings = plans.map { $0.timing }
+        startSpacing = timings.contains { $0.interval < RosterTiming.standard.interval } ? Self.shortSpacing : Self.longSpacing
         // Outside the lock, for which the node's event loop may wait.
         var measurements = owner.measurements
         measurements.keep(ids, timings: timings)
@@ -82,7 +86,7 @@ final class ProbeScheduler {
             owner.report(prober.report(observer: owner.settings.observer, at: now))
         }
         loop.cancel(timer)
-        timer = loop.schedule(at: threads.sleep(until: min(nextStart, nextReport), soon: loop.now + Self.startSpacing), tick)
+        timer = loop.schedule(at: threads.sleep(until: min(nextStart, nextReport), soon: loop.now + startSpacing), tick)
     }
 
     private func judge(_ result: ProbeResult, of target: TargetID) {
