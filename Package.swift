@@ -139,7 +139,7 @@ let otherTargets: [Target] = [
     .target(
         name: "ProbeHTTP",
         dependencies: [
-            "ClusterHealth", "NameResolution", "ProbeOptions", "ProbeRuntime", "Zlib", nioCore, nioEmbedded, nioHTTP1, nioHTTP2,
+            "ClusterHealth", "NameResolution", "ProbeOptions", "ProbeRuntime", "Zlib", nioCore, nioEmbedded, nioHTTP1, nioHTTP2, nioPosix,
         ], path: "Sources/Probing/ProbeHTTP", swiftSettings: strict),
     .target(
         name: "ProbeKinds",

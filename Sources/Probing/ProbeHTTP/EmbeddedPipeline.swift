@@ -30,6 +30,11 @@ final class EmbeddedPipeline<Message> {
         } else {
             close()
         }
+        return takeDecoded()
+    }
+
+    /// What the handler has passed on since the last call.
+    func takeDecoded() -> [Result<Message, any Error>] {
         defer { collector.results = [] }
         return collector.results
     }

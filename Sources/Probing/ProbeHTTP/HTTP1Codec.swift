@@ -7,7 +7,7 @@ final class HTTP1Codec: HTTPCodec {
     private var output: [UInt8]
     private var repair = LineRepair()
     /// Created with the first byte of the response, so that a hanging probe holds little.
-    private lazy var pipeline = makePipeline()
+    private lazy var decoder = makeDecoder()
 
     /// - Parameter target: the second word of the request line.
     init(_ request: HTTPRequest, target: String) {
@@ -25,18 +25,18 @@ final class HTTP1Codec: HTTPCodec {
         return output
     }
 
-    func receive(_ bytes: ArraySlice<UInt8>) -> [ResponsePart] { pipeline.decode(repair.repair(bytes)).map(part) }
+    func receive(_ bytes: ArraySlice<UInt8>) -> [ResponsePart] { decoder.decode(repair.repair(bytes)).map(part) }
 
-    func receiveEnd() -> [ResponsePart] { pipeline.decode(nil).map(part) }
+    func receiveEnd() -> [ResponsePart] { decoder.decode(nil).map(part) }
 
-    private func makePipeline() -> EmbeddedPipeline<HTTPClientResponsePart> {
+    private func makeDecoder() -> ResponseDecoder {
         var limits = NIOHTTPDecoderLimitConfiguration()
         limits.maxHeaderFieldSize = ResponseHead.maximumBytes
         limits.maxHeaderFieldCount = ResponseHead.maximumFields
         let decoder = HTTPResponseDecoder(limitConfiguration: limits)
         // The method decides whether the response has a body.
         decoder.write(data: .head(HTTPRequestHead(version: .http1_1, method: method, uri: "/")))
-        return EmbeddedPipeline(ByteToMessageHandler(decoder))
+        return ResponseDecoder(decoder)
     }
 
     private func part(_ decoded: Result<HTTPClientResponsePart, any Error>) -> ResponsePart {
