@@ -8,6 +8,7 @@ SHELL := /bin/bash
 
 # What the build needs, and what the tests need beside it: Debian's packages.
 BUILD_PACKAGES := zlib1g-dev libcrypt-dev libsqlite3-dev libc-ares-dev libre2-dev
+LICENSE_PACKAGES := libyaml-0-2 libicu-dev libuuid1
 TEST_PACKAGES  := $(BUILD_PACKAGES) prometheus prometheus-alertmanager curl openssl iproute2 nftables python3 e2fsprogs mount chromium
 TEST_PACKAGES  += prometheus-blackbox-exporter nginx dnsmasq-base tinyproxy-bin microsocks strace util-linux ca-certificates
 
@@ -186,12 +187,12 @@ PROGRAM = $(or $(BINARY),.build-release/release/quorum-exporter)
 CHECK_DEPLOYMENT = $(PYTHON) -B -m pytest -q --exitfirst --tb=short --binary=$(PROGRAM)
 
 package: $(if $(BINARY),,build)
-	@$(call require,dpkg-dev xz-utils)
+	@$(call require,dpkg-dev xz-utils $(LICENSE_PACKAGES))
 	packaging/build $(PROGRAM) .build-package
 
 # The files of a container image.
 container: $(if $(BINARY),,build)
-	@$(call require,ca-certificates)
+	@$(call require,ca-certificates $(LICENSE_PACKAGES))
 	packaging/container $(PROGRAM) .build-package/container
 	@echo "Now: docker build --tag quorum-exporter --file .build-package/container/Containerfile .build-package/container"
 

@@ -18,7 +18,8 @@ enum Architecture {
         "ArgumentParser": ["OperatorCommands", "DemoCluster", "quorum-exporter"],
         "NIOSSL": ["ClusterTransport", "WebSecurity", "ExporterNode"],
         "NIOCore": ["ProbeRuntime", "ProbeHTTP", "ProbeKinds", "ClusterTransport", "MetricsServer", "WebSecurity", "ExporterNode"],
-        "NIOPosix": ["ProbeHTTP", "ClusterTransport", "MetricsServer", "WebSecurity", "ExporterNode"], "NIOHTTP1": ["MetricsServer", "ProbeHTTP"],
+        "NIOPosix": ["ProbeHTTP", "ClusterTransport", "MetricsServer", "WebSecurity", "ExporterNode"],
+        "NIOHTTP1": ["MetricsServer", "ProbeHTTP"],
         "Logging": logging,
     ]
 
