@@ -148,7 +148,7 @@ public enum Exporter {
             rounds: try RoundPlanner.Configuration(
                 interval: health.interval, reportFreshness: max(.milliseconds(500), min(raft.electionTimeout * 3 / 2, health.downAfter))),
             verdict: VerdictSettings(upAfterMilliseconds: UInt32(clamping: health.upAfter.wholeNanoseconds / 1_000_000)),
-            roster: try RosterTiming(interval: configuration.watch.interval))
+            roster: try RosterTiming(interval: configuration.watch.interval, timeout: configuration.watch.timeout))
     }
 
     static func transportConfiguration(_ configuration: NodeConfiguration, own: Membership.Member) throws -> TransportConfiguration {
