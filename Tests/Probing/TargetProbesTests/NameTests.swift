@@ -82,7 +82,7 @@ import Testing
     }
 
     @Test func aNameIsLookedUpOnceForAllItsTargets() async throws {
-        let names = try TestNameServer(["one.example": ["127.0.0.1"]])
+        let names = try TestNameServer(["one.example": ["127.0.0.1"]], answersHoldSeconds: 250)
         let server = try TestServer(.accepts)
         let place = try TestPlace(interval: .seconds(20), nameServer: names.address)
         place.watch((0..<200).map { _ in (.tcp, "one.example:\(server.port)") })
