@@ -154,17 +154,17 @@ import Testing
 
     @Test func `a client that reads slowly but steadily gets everything`() async throws {
         var limits = WebLimits()
-        limits.writeStallTimeout = .seconds(3)
+        limits.writeStallTimeout = .seconds(8)
         try await withServer([Self.largeRoute], limits: limits) { server async throws in
             var client = try await server.connect(readsItself: false)
             try await client.send("GET /large HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n")
             // 64 KiB a read at most, so that there are some hundred of them.
-            let stopReading = client.line.readSteadily(everyMilliseconds: 20)
+            let stopReading = client.line.readSteadily(everyMilliseconds: 25)
             let began = ContinuousClock.now
             let response = try await client.response()
             stopReading()
             #expect(response.body.count == Self.large.count)
-            #expect(began.duration(to: .now) > .seconds(3), "slower than one stall")
+            #expect(began.duration(to: .now) > .seconds(8), "slower than one stall")
         }
     }
 
