@@ -4,10 +4,10 @@ SHELL := /bin/bash
 .DELETE_ON_ERROR:
 .PHONY: demo test test-bundle test-core scenarios simulate mutants bench bench-watch soak lab build package container test-package lint
 .PHONY: test-tools docs test-notifications test-upgrade screenshots protobuf dashboard bench-dashboard bench-page test-outage test-prometheus3
-.PHONY: kubernetes test-deploy test-c-ares
+.PHONY: kubernetes test-deploy test-c-ares check-release
 
 # What the build needs, and what the tests need beside it: Debian's packages.
-BUILD_PACKAGES := zlib1g-dev libcrypt-dev libsqlite3-dev libc-ares-dev libre2-dev
+BUILD_PACKAGES := git zlib1g-dev libcrypt-dev libsqlite3-dev libc-ares-dev libre2-dev
 LICENSE_PACKAGES := libyaml-0-2 libicu-dev libuuid1
 TEST_PACKAGES  := $(BUILD_PACKAGES) prometheus prometheus-alertmanager curl openssl iproute2 nftables python3 e2fsprogs mount chromium
 TEST_PACKAGES  += prometheus-blackbox-exporter nginx dnsmasq-base tinyproxy-bin microsocks strace util-linux ca-certificates
@@ -20,6 +20,10 @@ QUICK_SWIFTC := -use-ld=lld -whole-module-optimization -num-threads 2 -disable-b
 DEBUG := .build-quick/debug
 BUNDLE := $(DEBUG)/quorum-exporterPackageTests.xctest
 RUN_TESTS := $(BUNDLE) --testing-library swift-testing --filter
+
+# Package.swift reads these two. The commit is empty outside a checkout of this project.
+export QUORUM_OPTIMISE := 1
+export QUORUM_COMMIT ?= $(shell [ -e .git ] && git describe --always --abbrev=7 --exclude='*' --dirty=.dirty 2>/dev/null)
 
 # Only in CI, because a later compiler may warn of new things, and the program must still build.
 WARNINGS := $(if $(CI),-warnings-as-errors)
@@ -35,7 +39,7 @@ PYTHON := .build-python/bin/python
 PYTHON_READY := .build-python/requirements.txt
 export PYTHONPATH := $(abspath Tests/Support/Python)
 
-DEMO_OPTIONS ?=
+DEMO_OPTIONS ?= --watch
 BENCH_OPTIONS ?=
 BENCH_WATCH_OPTIONS ?=
 SOAK_MINUTES ?= 10
@@ -44,18 +48,22 @@ SOAK_OPTIONS ?=
 
 demo:
 	@$(call require,$(BUILD_PACKAGES))
-	swift build --product quorum-exporter $(QUICK)
-	$(DEBUG)/quorum-exporter demo $(DEMO_OPTIONS)
+	@$(call build,--product quorum-exporter $(QUICK))
+	@$(DEBUG)/quorum-exporter demo $(DEMO_OPTIONS)
 
 test: test-tools lint test-bundle
-	@Tests/run $(BUNDLE) $(DEBUG)/quorum-simulator 2e5 $(PYTHON)
+	@Tests/run $(BUNDLE) $(DEBUG)/quorum-simulator 5e5 $(PYTHON)
+
+# Each runs even if an earlier one has failed.
+check-release:
+	$(MAKE) --keep-going simulate test-upgrade test-package test-deploy
 
 test-tools:
 	@$(call require,$(TEST_PACKAGES))
 
 test-bundle:
 	@$(call require,$(BUILD_PACKAGES))
-	swift build --build-tests $(QUICK) --explicit-target-dependency-import-check error
+	@$(call build,--build-tests $(QUICK) --explicit-target-dependency-import-check error)
 
 test-core:
 	@$(call require,zlib1g-dev prometheus)
@@ -107,7 +115,7 @@ test-notifications: test-bundle
 	QUORUM_MEASURE_NOTIFICATIONS=1 $(RUN_TESTS) aNotificationArrivesWithin90Seconds
 
 # The last commit that users may run. Before you change a format, name the commit before your change.
-FORMER ?= 5d63a4d
+FORMER ?= ace37b2
 FORMER_FOLDER = .build-former/$(or $(shell git rev-parse --verify --quiet $(FORMER)^0),$(error FORMER=$(FORMER) is no commit))
 
 # Two minutes once both programs are built. The former one is kept for the next time.
@@ -115,9 +123,9 @@ test-upgrade:
 	@$(call require,$(BUILD_PACKAGES))
 	[ -d $(FORMER_FOLDER) ] || { rm -rf .build-former/new && mkdir -p .build-former/new && \
 		git archive $(FORMER) | tar -x -C .build-former/new && mv .build-former/new $(FORMER_FOLDER); }
-	cd $(FORMER_FOLDER) && swift build --product quorum-exporter $(QUICK)
-	swift build --product quorum-exporter $(QUICK)
-	swift build --product quorum-lab $(QUICK)
+	@cd $(FORMER_FOLDER) && export QUORUM_COMMIT=$(shell git rev-parse --short=7 $(FORMER)) && $(call build,--product quorum-exporter $(QUICK))
+	@$(call build,--product quorum-exporter $(QUICK))
+	@$(call build,--product quorum-lab $(QUICK))
 	$(DEBUG)/quorum-lab upgrade $(FORMER_FOLDER)/$(DEBUG)/quorum-exporter $(DEBUG)/quorum-exporter
 
 BINARY ?=
@@ -125,7 +133,7 @@ BINARY ?=
 # A quarter of an hour, because the rules and the routes keep their real times.
 test-outage:
 	@$(call require,$(TEST_PACKAGES))
-	$(if $(BINARY),,swift build --product quorum-exporter $(QUICK))
+	@$(if $(BINARY),,$(call build,--product quorum-exporter $(QUICK)))
 	python3 -B Tests/Metrics/DashboardTests/outage.py $(or $(BINARY),$(DEBUG)/quorum-exporter)
 
 dashboard: $(PYTHON_READY)
@@ -167,7 +175,7 @@ screenshots: test-bundle $(PYTHON_READY)
 	@ls $(SCREENSHOTS)
 
 lint: $(PYTHON_READY)
-	@$(call require,$(BUILD_PACKAGES) git shellcheck eslint,--no-install-recommends)
+	@$(call require,$(BUILD_PACKAGES) shellcheck eslint,--no-install-recommends)
 	.ci/lint $(PYTHON)
 	swift format lint --strict --recursive --parallel Package.swift Sources Tests
 
@@ -237,17 +245,21 @@ soak: lab
 	@$(call require,iproute2 nftables)
 	$(LAB) soak .build-release/release/quorum-exporter --minutes $(SOAK_MINUTES) --seed $(SOAK_SEED) $(SOAK_OPTIONS)
 
-# Installs those of the packages that are missing; a plain user is told which. Without dpkg, the step that needs one reports it.
+# Runs `swift build` with these arguments. It prints warnings and errors, and on a terminal one line of progress.
+define build
+{ echo "Building. The first build takes several minutes."; set -o pipefail; \
+swift build $(1) 2>&1 | awk -v terminal="$$([ -t 2 ] && echo 1)" ' \
+	/^\[[0-9]+\/[0-9]+\]/ { if (terminal) { printf "%s\r", $$1; fflush() } next } \
+	!/^(remark: |Fetch|Comput|Creating working|Working copy|Building for|Planning build|Updat|$$)/'; }
+endef
+
+# Installs those of the packages that are missing, through sudo unless we are root. Without dpkg, the step that needs one reports it.
 define require
 command -v dpkg-query >/dev/null || exit 0; \
 missing=$$(for package in $(1); do dpkg-query -W -f='$${Status}\n' $$package 2>/dev/null | grep -q 'ok installed' || echo $$package; done); \
-if [ -n "$$missing" ]; then \
-	if [ "$$(id -u)" = 0 ]; then \
-		apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq $(2) $$missing >/dev/null; \
-	else \
-		echo "missing packages:" $$missing >&2; \
-		echo "install them first: sudo apt-get install" $$missing >&2; \
-		exit 1; \
-	fi; \
-fi
+[ -n "$$missing" ] || exit 0; \
+echo "Installing" $$missing; \
+sudo=$$([ "$$(id -u)" = 0 ] || echo sudo); \
+$$sudo apt-get update -qq && $$sudo env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq $(2) $$missing >/dev/null || \
+	{ echo "Install them as root, then try again: apt-get install" $$missing >&2; exit 1; }
 endef

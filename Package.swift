@@ -8,6 +8,12 @@ let strict: [SwiftSetting] = [
     .enableUpcomingFeature("MemberImportVisibility"),
 ]
 
+/// For the modules in which tests spend most of their CPU time. `make` optimises them, and plain `swift build` keeps them debuggable.
+let hot = strict + (Context.environment["QUORUM_OPTIMISE"] == "1" ? [.unsafeFlags(["-O"])] : [])
+
+/// `make` sets it. `Context.gitInformation` would go stale, because SwiftPM caches this manifest across commits.
+let commit = Context.environment["QUORUM_COMMIT"] ?? ""
+
 let nioCore: Target.Dependency = .product(name: "NIOCore", package: "swift-nio")
 let nioPosix: Target.Dependency = .product(name: "NIOPosix", package: "swift-nio")
 let nioConcurrencyHelpers: Target.Dependency = .product(name: "NIOConcurrencyHelpers", package: "swift-nio")
@@ -32,30 +38,30 @@ let pinned: [Target.Dependency] = [
 /// These need no other package.
 let coreTargets: [Target] = [
     // Consensus
-    .target(name: "RaftCore", path: "Sources/Consensus/RaftCore", swiftSettings: strict),
+    .target(name: "RaftCore", path: "Sources/Consensus/RaftCore", swiftSettings: hot),
     .testTarget(
         name: "RaftCoreTests", dependencies: ["RaftCore", "ScenarioFiles"], path: "Tests/Consensus/RaftCoreTests", exclude: ["Scenarios"],
         swiftSettings: strict),
 
     // Health
-    .target(name: "ClusterHealth", dependencies: ["RaftCore"], path: "Sources/Health/ClusterHealth", swiftSettings: strict),
+    .target(name: "ClusterHealth", dependencies: ["RaftCore"], path: "Sources/Health/ClusterHealth", swiftSettings: hot),
     .testTarget(
         name: "ClusterHealthTests", dependencies: ["ClusterHealth", "HealthTwin", "ProbeScheduling", "RaftCore"],
         path: "Tests/Health/ClusterHealthTests", swiftSettings: strict),
 
     // Probing
     .target(
-        name: "ProbeScheduling", dependencies: ["ClusterHealth", "RaftCore"], path: "Sources/Probing/ProbeScheduling", swiftSettings: strict
+        name: "ProbeScheduling", dependencies: ["ClusterHealth", "RaftCore"], path: "Sources/Probing/ProbeScheduling", swiftSettings: hot
     ),
 
     // Metrics
-    .target(name: "Exposition", path: "Sources/Metrics/Exposition", swiftSettings: strict),
+    .target(name: "Exposition", path: "Sources/Metrics/Exposition", swiftSettings: hot),
     .target(
         name: "MetricCatalog", dependencies: ["ClusterHealth", "Exposition", "RaftCore", "Redaction"],
-        path: "Sources/Metrics/MetricCatalog", swiftSettings: strict),
+        path: "Sources/Metrics/MetricCatalog", swiftSettings: hot),
     .target(
         name: "ScrapeRendering", dependencies: ["ClusterHealth", "Exposition", "MetricCatalog", "RaftCore", "Zlib"],
-        path: "Sources/Metrics/ScrapeRendering", swiftSettings: strict),
+        path: "Sources/Metrics/ScrapeRendering", swiftSettings: hot),
     .testTarget(
         name: "AlertRuleTests", dependencies: ["Exposition", "MetricCatalog", "TestSupport"], path: "Tests/Metrics/AlertRuleTests",
         swiftSettings: strict),
@@ -83,7 +89,7 @@ let coreTargets: [Target] = [
     .testTarget(name: "ZlibTests", dependencies: ["TestSupport", "Zlib"], path: "Tests/Support/ZlibTests", swiftSettings: strict),
 
     // Laboratory
-    .target(name: "HealthTwin", dependencies: ["ClusterHealth", "RaftCore"], path: "Sources/Laboratory/HealthTwin", swiftSettings: strict),
+    .target(name: "HealthTwin", dependencies: ["ClusterHealth", "RaftCore"], path: "Sources/Laboratory/HealthTwin", swiftSettings: hot),
     .target(name: "ScenarioFiles", path: "Sources/Laboratory/ScenarioFiles", swiftSettings: strict),
     .target(name: "TestSupport", path: "Sources/Laboratory/TestSupport", swiftSettings: strict),
 ]
@@ -101,10 +107,13 @@ let otherTargets: [Target] = [
         name: "LogStorage", dependencies: ["RaftCore", "WireFormat", grdb], path: "Sources/Consensus/LogStorage", swiftSettings: strict),
     .target(
         name: "NodeReplica", dependencies: ["ClusterHealth", "RaftCore", "WireFormat"], path: "Sources/Consensus/NodeReplica",
-        swiftSettings: strict),
+        swiftSettings: hot),
     .target(
         name: "WireFormat", dependencies: ["ClusterHealth", "RaftCore", swiftProtobuf], path: "Sources/Consensus/WireFormat",
-        exclude: ["Protocol"], swiftSettings: strict),
+        exclude: ["Protocol"], swiftSettings: hot),
+    .testTarget(
+        name: "ClusterRecoveryTests", dependencies: ["ClusterHealth", "ClusterRecovery", "RaftCore", "TestSupport", "WireFormat"],
+        path: "Tests/Consensus/ClusterRecoveryTests", swiftSettings: strict),
     .testTarget(
         name: "ClusterTransportTests",
         dependencies: [
@@ -183,7 +192,7 @@ let otherTargets: [Target] = [
         name: "TargetProbesTests",
         dependencies: [
             "Certificates", "ClusterHealth", "NameResolution", "ProbeKinds", "ProbeLoops", "ProbeOptions", "ProbeRuntime", "RaftCore",
-            "TargetProbes", "TestSupport", nioCore,
+            "TargetProbes", "TestSupport", nioCore, nioHTTP1, nioHTTP2, nioPosix,
         ], path: "Tests/Probing/TargetProbesTests", swiftSettings: strict),
     .testTarget(
         name: "WatchListTests", dependencies: ["ClusterHealth", "DocumentFiles", "WatchList"], path: "Tests/Probing/WatchListTests",
@@ -228,7 +237,8 @@ let otherTargets: [Target] = [
     .target(
         name: "ExporterNode",
         dependencies: [
-            "Certificates", "ClusterHealth", "ClusterRecovery", "ClusterTransport", "DocumentFiles", "ExporterConfiguration", "Exposition",
+            "CCommit", "Certificates", "ClusterHealth", "ClusterRecovery", "ClusterTransport", "DocumentFiles", "ExporterConfiguration",
+            "Exposition",
             "HealthProbes", "LogStorage", "MetricCatalog", "MetricsServer", "NameResolution", "NodeReplica", "ProbeHTTP", "ProbeKinds",
             "ProbeOptions", "ProbeRuntime", "PrometheusTargets", "RaftCore", "Redaction", "ScrapeRendering", "StatusDocuments",
             "StatusPage", "TargetProbes", "WatchList", "WebSecurity", "WireFormat", logging, nioConcurrencyHelpers, nioCore, nioPosix,
@@ -277,6 +287,7 @@ let otherTargets: [Target] = [
     // Support
     // Signs with the BoringSSL inside NIOSSL. swift-certificates would bring a second one to build.
     .target(name: "CCertificates", dependencies: [nioSSL], path: "Sources/Support/CCertificates"),
+    .target(name: "CCommit", path: "Sources/Support/CCommit", cSettings: [.define("QUORUM_COMMIT", to: "\"\(commit)\"")]),
     .systemLibrary(name: "CCrypt", path: "Sources/Support/CCrypt", pkgConfig: "libcrypt", providers: [.apt(["libcrypt-dev"])]),
     .target(name: "CProcessStart", path: "Sources/Support/CProcessStart"),
     .target(name: "CRE2", path: "Sources/Support/CRE2", linkerSettings: [.linkedLibrary("re2")]),
@@ -291,18 +302,18 @@ let otherTargets: [Target] = [
     // Laboratory
     .target(name: "CFaultyFileSystem", path: "Sources/Laboratory/CFaultyFileSystem", linkerSettings: [.linkedLibrary("sqlite3")]),
     .target(
-        name: "ClusterHarness", dependencies: ["CSpawn", "ScrapeHistory"], path: "Sources/Laboratory/ClusterHarness", swiftSettings: strict),
+        name: "ClusterHarness", dependencies: ["CSpawn", "ScrapeHistory"], path: "Sources/Laboratory/ClusterHarness", swiftSettings: hot),
     .target(
         name: "ClusterSimulator",
         dependencies: [
             "ClusterHealth", "HealthTwin", "NodeReplica", "ProbeScheduling", "RaftCore", "ScenarioFiles", "ScrapeHistory", "WireFormat",
-        ], path: "Sources/Laboratory/ClusterSimulator", swiftSettings: strict),
+        ], path: "Sources/Laboratory/ClusterSimulator", swiftSettings: hot),
     .target(
         name: "CommandFixtures", dependencies: ["NameResolution", "OperatorCommands", "StatusDocuments"],
         path: "Sources/Laboratory/CommandFixtures", swiftSettings: strict),
     .target(
         name: "FaultyFileSystem", dependencies: ["CFaultyFileSystem", "LogStorage", "RaftCore"],
-        path: "Sources/Laboratory/FaultyFileSystem", swiftSettings: strict),
+        path: "Sources/Laboratory/FaultyFileSystem", swiftSettings: hot),
     .target(
         name: "FlippedStores", dependencies: ["ClusterHarness", "ScrapeHistory", grdb], path: "Sources/Laboratory/FlippedStores",
         swiftSettings: strict),
@@ -310,7 +321,7 @@ let otherTargets: [Target] = [
     .target(
         name: "RealStoreSimulation", dependencies: ["ClusterSimulator", "FaultyFileSystem", "LogStorage", "NodeReplica", "RaftCore"],
         path: "Sources/Laboratory/RealStoreSimulation", swiftSettings: strict),
-    .target(name: "ScrapeHistory", path: "Sources/Laboratory/ScrapeHistory", swiftSettings: strict),
+    .target(name: "ScrapeHistory", path: "Sources/Laboratory/ScrapeHistory", swiftSettings: hot),
     // Apart from the harness, so that programs need no testing library.
     .target(name: "TestTraits", dependencies: ["ClusterHarness"], path: "Sources/Laboratory/TestTraits", swiftSettings: strict),
     .executableTarget(

@@ -1304,7 +1304,7 @@ groups:
         annotations:
           summary: The certificate of {{ $labels.member }} expires in {{ humanizeDuration $value }}
           description: |-
-            After that, the target is down. Renew the certificate.
+            After that, clients that verify it refuse the target. Renew the certificate.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumservercertificateends{{ end }}'
           page_url: >-
             {{ with printf "job:quorum_page:info{cluster=%q,job=%q}" $labels.cluster $labels.job | query -}}

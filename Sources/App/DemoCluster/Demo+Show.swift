@@ -24,7 +24,10 @@ extension Demo {
     private var elapsed: Double { SystemCalls.monotonicSeconds() - began }
 
     private var isOver: Bool {
-        StopSignals.count > 0 || isOutputGone || settings.durationSeconds.map { elapsed >= Double($0) } ?? false
+        // The last victim of chaos has time to exit, so that the story is complete.
+        let isExiting = table.processes.contains { if case .stopping = $0.state { true } else { false } }
+        let grace = isExiting ? settings.stopSeconds : 0
+        return StopSignals.count > 0 || isOutputGone || settings.durationSeconds.map { elapsed >= Double($0) + grace } ?? false
     }
 
     func timed(_ line: String) -> String {
@@ -56,7 +59,7 @@ extension Demo {
     }
 
     private mutating func strike(_ next: DemoPicture) throws(DemoError) {
-        guard settings.isChaotic else { return }
+        guard settings.isChaotic, settings.durationSeconds.map({ elapsed < Double($0) }) ?? true else { return }
         let leader = plan.members.firstIndex { $0.name == next.leader }
         let act = chaos.next(
             at: SystemCalls.monotonicSeconds(), isWell: next.isWell, leader: leader, count: plan.members.count, using: &random)

@@ -69,7 +69,11 @@ struct ProcessTable {
     func order(_ line: String, to name: String) { orders[name]?.write(line + "\n") }
 
     /// SIGKILL.
-    mutating func kill(_ name: String) { send(SIGKILL, to: name) }
+    mutating func kill(_ name: String) {
+        guard let index = index(of: name), let pid = processes[index].pid else { return }
+        send(SIGKILL, to: name)
+        processes[index].state = .stopping(pid)
+    }
 
     /// SIGSTOP; only of a running process.
     mutating func freeze(_ name: String) {
@@ -94,12 +98,12 @@ struct ProcessTable {
     }
 
     /// Takes note of the processes that have ended since.
-    /// - Returns: their names and how each was and ended.
-    mutating func reap() -> [(name: String, before: State, end: ProcessEnd)] {
-        var ended: [(name: String, before: State, end: ProcessEnd)] = []
+    /// - Returns: their names and how each ended.
+    mutating func reap() -> [(name: String, end: ProcessEnd)] {
+        var ended: [(name: String, end: ProcessEnd)] = []
         for index in processes.indices {
             guard let pid = processes[index].pid, let end = waited(pid) else { continue }
-            ended.append((processes[index].name, processes[index].state, end))
+            ended.append((processes[index].name, end))
             processes[index].state = .ended(end)
         }
         return ended

@@ -109,7 +109,7 @@ public enum Exporter {
         let watcher = TargetWatcher(
             ProbeLoop.Settings(
                 observer: own.id, timing: try RosterTiming(interval: configuration.watch.interval, timeout: configuration.watch.timeout),
-                userAgent: "quorum-exporter/\(BuildInfo.version)"),
+                userAgent: "quorum-exporter/\(BuildInfo.release)"),
             logger: logger
         ) { report in eventLoop.execute { driver.received(report) } }
         let modules = ActiveModules(path: configuration.moduleFile, logger: logger) { watcher.use($0) }

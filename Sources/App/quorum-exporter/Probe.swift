@@ -53,7 +53,7 @@ struct Probe: AsyncParsableCommand {
     func run() async throws {
         let modules = try readModules()
         let target = try makeTarget(hasModuleFile: modules.digest != nil)
-        let probes = OneOffProbes(ProbeSettings(userAgent: "quorum-exporter/\(BuildInfo.version)"))
+        let probes = OneOffProbes(ProbeSettings(userAgent: "quorum-exporter/\(BuildInfo.release)"))
         let result = await probes.run(target, modules: modules)
         probes.stop()
         try output.write(Self.document(result, of: target), or: Self.lines(result, of: target))

@@ -9,6 +9,9 @@ public struct OwnThreadsTrait: TestTrait, SuiteTrait, TestScoping {
 
     public func provideScope(for test: Test, testCase: Test.Case?, performing function: @Sendable () async throws -> Void) async throws {
         await places?.enter()
+        // Swift Testing's own figure includes the wait for a place. `Tests/run` collects these lines.
+        let began = ContinuousClock.now
+        defer { if places != nil { print("⏱ \(began.duration(to: .now).components.seconds) s \(test.name)") } }
         do {
             try await withTaskExecutorPreference(OwnThreads.shared) { try await function() }
         } catch {

@@ -4,7 +4,7 @@ public import RaftCore
 
 /// What a node knows of itself, as the metrics that every node exports need it. What is nil or empty is left out of the scrape.
 public struct NodeFacts: Sendable {
-    /// The program's version and the compiler's.
+    /// The program's version, with its commit after a `+` if that is known, and the compiler's.
     public var version: String
     public var swiftVersion: String
     public var process: ProcessFacts

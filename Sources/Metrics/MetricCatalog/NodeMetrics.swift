@@ -101,8 +101,11 @@ extension Catalog {
     /// The program itself: its build, its process, its web side and its configuration.
     static let program: [Metric<NodeFacts>] = [
         .info(
-            "quorum_build_info", help: "A constant 1 labelled by this program's version and the compiler's",
-            .constant("version", "swift_version") { [$0.version, $0.swiftVersion] }),
+            "quorum_build_info", help: "A constant 1 labelled by this program's version, its commit if known, and the compiler's version",
+            .constant("version", "revision", "swift_version") { facts in
+                let parts = facts.version.split(separator: "+", maxSplits: 1).map(String.init)
+                return [parts.first ?? "", parts.dropFirst().joined(), facts.swiftVersion]
+            }),
         .info(
             "quorum_web_info", help: "A constant 1 labelled by the external URL of this node's web pages",
             .constant("url") { $0.webURL.map { [$0] } }),

@@ -13,7 +13,8 @@ extension Catalog {
             .value { MetricValue.seconds(milliseconds: Int64(clamping: $0.facts.view.unwatchedMilliseconds)) }),
         .gauge(
             "quorum_cluster_link_up",
-            help: "Whether the observer `from` reached the member `to`; absent without data and in large clusters",
+            help:
+                "Whether the observer `from` reached the member `to`, or 0 for a target that it has lost; absent without data and in large clusters",
             Series(labels: ["from", "to"]) { $0.linkSamples + LostTargets($0.facts.targetReports, $0.members, $0.targets).samples }),
     ]
 }

@@ -128,8 +128,7 @@ def test_three_voters_come_back_from_one_survivor_and_the_rack_pages_no_one(star
         """The target outside maintenance died with the rack, so its alert shows that the rack's would have fired too."""
         assert prometheus.ask("query", query=f'quorum_member_up{{member="{source.url}/new#http_2xx"}}')
         alerts = prometheus.ask("query", query='count by (member) (last_over_time(ALERTS{alertname="QuorumServerDown"}[1h]))')
-        # On an overloaded machine, the test's own web server may miss probes.
-        members = [alert["metric"]["member"] for alert in alerts if not alert["metric"]["member"].startswith(source.url)]
+        members = [alert["metric"]["member"] for alert in alerts]
         assert members
         return members
     assert eventually(paged, seconds=240) == [DEAD]
@@ -243,7 +242,7 @@ def test_a_kill_at_any_change_of_a_file_leaves_the_old_store_or_the_new_one(save
     assert outcomes == {True, False}
 
 
-@pytest.mark.parametrize("fixture", ["store-format-2.gz.txt", "store-format-3.gz.txt"])
+@pytest.mark.parametrize("fixture", ["store-format-2.gz.txt", "store-format-3.gz.txt", "store-ace37b2.gz.txt"])
 def test_a_released_store_recovers(fixture, binary, tmp_path):
     content = base64.b64decode((ROOT / "Tests/Consensus/LogStorageTests/Fixtures" / fixture).read_text())
     (tmp_path / "old").mkdir()

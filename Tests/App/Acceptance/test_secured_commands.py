@@ -8,7 +8,7 @@ import subprocess
 import textwrap
 
 import pytest
-from programs import ROOT, Cluster, eventually, request, serve
+from programs import HOST, ROOT, Cluster, eventually, request, serve
 
 SECRET_HASH = "$2y$04$abcdefghijklmnopqrstuu2r9OfJnfCsdneAXAGHnS4UpFFP8WIrW"
 TLS = {"ca_file": "authority.pem", "cert_file": "alice.pem", "key_file": "alice.key"}
@@ -19,21 +19,27 @@ def run(binary, *words, cwd=None):
 
 
 def expect(status, text, binary, *words):
+    result = run(binary, *words)
+    assert result.returncode == status and text in result.stdout + result.stderr, result
+    assert "hunter" not in result.stdout + result.stderr
+
+
+def wait_until_up(cluster):
     def check():
-        result = run(binary, *words)
-        assert result.returncode == status and text in result.stdout + result.stderr, result
-        assert "hunter" not in result.stdout + result.stderr
-    eventually(check, seconds=60)
+        assert cluster.run("status").returncode == 0
+    eventually(check, pause=0.1)
 
 
 @pytest.fixture(scope="module")
 def secured(stack, tmp_path_factory, binary):
     directory = tmp_path_factory.mktemp("secured")
-    for words in ["create-authority --cluster.name=test", "issue a --address=a.example --address=127.0.3.1", "issue alice --client"]:
+    for words in ["create-authority --cluster.name=test", f"issue a --address=a.example --address={HOST}", "issue alice --client"]:
         run(binary, "certificates", *words.split(), cwd=directory).check_returncode()
     tls = {"cert_file": "a.pem", "key_file": "a.key", "client_auth_type": "RequireAndVerifyClientCert", "client_ca_file": "authority.pem"}
     (directory / "web.yml").write_text(json.dumps({"tls_server_config": tls, "basic_auth_users": {"alice": SECRET_HASH}}))
-    return Cluster(stack, directory, binary, "--web.config.file=web.yml", names="a")
+    cluster = Cluster(stack, directory, binary, "--web.config.file=web.yml", names="a")
+    wait_until_up(cluster)
+    return cluster
 
 
 @pytest.mark.parametrize(("command", "text"), [("status", "leader"), ("members list", "voter"), ("watch list", "targets")])
@@ -63,9 +69,10 @@ def test_a_failure_names_its_cause(secured, binary, prefix, client, status, text
 
 
 @pytest.mark.parametrize(("flags", "warns"), [
-    ("127.0.3.2:1", True), ("127.0.3.1:1", False), ("127.0.3.2:1 --web.external-url=https://proxy.example", False)])
+    ("127.0.3.2:1", True), ("HOST:1", False), ("127.0.3.2:1 --web.external-url=https://proxy.example", False)])
 def test_a_link_that_the_certificate_does_not_cover_gets_a_hint(secured, binary, flags, warns):
-    result = run(binary, "check-config", "--web.config.file=web.yml", "--web.listen-address", *flags.split(), cwd=secured.directory)
+    words = flags.replace("HOST", HOST).split()
+    result = run(binary, "check-config", "--web.config.file=web.yml", "--web.listen-address", *words, cwd=secured.directory)
     assert result.returncode == 0
     assert ("Set --web.external-url, such as https://a.example:1" in result.stdout + result.stderr) == warns
 
@@ -84,7 +91,7 @@ def test_status_works_behind_a_proxy_that_chunks(start_cluster, cleanup, binary)
             for chunk in [text.encode()[:9], text.encode()[9:], b""]:
                 self.wfile.write(b"%x\r\n%s\r\n" % (len(chunk), chunk))
 
-    eventually(cluster.leader)
+    wait_until_up(cluster)
     proxy = serve(cleanup, http.server.ThreadingHTTPServer(("127.0.0.1", 0), Proxy))
     expect(0, "leader", binary, "status", "--json", "--url", f"localhost:{proxy.server_port}/quorum/")
 
@@ -101,7 +108,9 @@ int _nss_test_gethostbyname4_r(char *name, struct gaih_addrtuple **found, char *
 
 
 def test_status_finds_a_name_that_only_nss_knows(network, start_cluster, tmp_path, binary):
-    host, port = start_cluster(names="a").web["a"].split(":")
+    cluster = start_cluster(names="a")
+    wait_until_up(cluster)
+    host, port = cluster.web["a"].split(":")
     build = ["clang", "-shared", "-fPIC", f"-DADDRESS={int(ipaddress.ip_address(host))}", "-o", tmp_path / "libnss_test.so.2", "-xc", "-"]
     subprocess.run(build, input=NSS_MODULE, text=True, check=True)
     (tmp_path / "nsswitch.conf").write_text("hosts: test\n")

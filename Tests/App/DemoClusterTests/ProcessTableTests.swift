@@ -55,12 +55,11 @@ import Testing
         try table.restart("node")
         #expect(table["node"]?.pid == first, "one that runs is not started twice")
         table.kill("node")
-        var ended: [(name: String, before: ProcessTable.State, end: ProcessEnd)] = []
+        var ended: [(name: String, end: ProcessEnd)] = []
         #expect(
             eventually {
                 ended += table.reap(); return !ended.isEmpty
             })
-        #expect(ended.first?.before == .running(first))
         #expect(ended.first?.end == .signalled(SIGKILL))
         try table.restart("node")
         let second = try #require(table["node"]?.pid)
@@ -145,12 +144,12 @@ import Testing
         try table.restart("node")
         #expect(table["node"]?.state == .frozen(pid), "it has not ended")
         table.kill("node")
-        var ended: [(name: String, before: ProcessTable.State, end: ProcessEnd)] = []
+        var ended: [(name: String, end: ProcessEnd)] = []
         #expect(
             eventually {
                 ended += table.reap(); return !ended.isEmpty
             })
-        #expect(ended.first?.name == "node" && ended.first?.before == .frozen(pid) && ended.first?.end == .signalled(SIGKILL))
+        #expect(ended.first?.name == "node" && ended.first?.end == .signalled(SIGKILL))
         table.freeze("node")
         table.resume("node")
         table.stop("node")
@@ -170,7 +169,7 @@ import Testing
         try table.restart("node")
         #expect(table["node"]?.state == .stopping(pid))
         table.kill("node")
-        #expect(eventually { table.reap().first?.before == .stopping(pid) })
+        #expect(eventually { table.reap().first?.end == .signalled(SIGKILL) })
     }
 
     @Test func `the last lines of a log are shown, cut to a length one can read`() throws {

@@ -72,10 +72,10 @@ extension EndToEnd {
         for line in ["all three agree; the leader's page is http://127.0.0.1:", "s: chaos: ", "http://127.0.0.1:\(port)/alerts"] {
             #expect(demo.log.contains(line), "\(demo.log)")
         }
-        for (act, end) in [(/(\d+)\.\d s: chaos: stops (\w) in/, "stopped"), (/(\d+)\.\d s: chaos: kills (\w)/, "killed")] {
-            // The demo may be over before a late victim has exited.
-            for match in demo.log.matches(of: act) where Int(match.output.1) ?? 0 < 18 {
-                #expect(demo.log.contains("s: \(match.output.2) \(end)"), "\(demo.log)")
+        let story = demo.log
+        for (act, end) in [(/s: chaos: stops (\w) in/, "stopped"), (/s: chaos: kills (\w)/, "killed")] {
+            for match in story.matches(of: act) {
+                #expect(story[match.range.upperBound...].contains("s: \(match.output.1) \(end)"), "\(story)")
             }
         }
         #expect(try FileManager.default.contentsOfDirectory(atPath: folder) == ["log"])

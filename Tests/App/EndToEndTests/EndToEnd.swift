@@ -4,8 +4,8 @@ import ScrapeHistory
 import TestTraits
 import Testing
 
-/// Real processes, judged by what scrapes of all of them say. They mostly wait, so that two tests share a machine of two processors.
-@Suite(.ownThreads(atOnce: max(1, min(4, ProcessInfo.processInfo.activeProcessorCount)))) struct EndToEnd {}
+/// Real processes, judged by what scrapes of all of them say. They mostly wait, so that three tests share a machine of two processors.
+@Suite(.ownThreads(atOnce: min(5, 1 + ProcessInfo.processInfo.activeProcessorCount))) struct EndToEnd {}
 
 /// Runs a body with a cluster that is not started yet, and ends all of it afterwards.
 func withCluster(

@@ -52,6 +52,7 @@ extension EndToEnd {
                 let killed = Date()
                 try await Task.sleep(for: .seconds(6))
                 for node in cluster.nodes { try node.start() }
+                try await cluster.settled()
                 let gap = try await eventually("the gap", within: .hangLimit) {
                     guard let serving = try await cluster.serving() else { return nil as Double? }
                     let samples = try Samples(parsing: try await cluster.node(serving.node).request("/metrics").body)

@@ -143,8 +143,18 @@ import WireFormat
 
     @Test func aStopWithoutALeaderTakesItsTimeAndNoLonger() async throws {
         try await withLonePages(others: [AbsentVoter.member], once: 503) { pages in
+            // Both timers are on one event loop, so the shorter stop ends first, however busy the machine is.
+            let longer = Task { await pages.driver.stop(within: .seconds(600)) }
+            let ended = Mutex(false)
+            async let waiting: Void = {
+                await longer.value
+                ended.withLock { $0 = true }
+            }()
             let waited = await ContinuousClock().measure { await pages.driver.stop(within: .milliseconds(20)) }
             #expect(waited >= .milliseconds(19), "\(waited)")
+            #expect(!ended.withLock { $0 }, "it has waited as long as a stop with ten minutes")
+            await pages.driver.shutDown()
+            await waiting
         }
     }
 

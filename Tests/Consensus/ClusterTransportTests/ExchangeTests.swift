@@ -170,7 +170,7 @@ import WireFormat
 
     private static let hasIPv6 = (try? System.enumerateDevices().contains { $0.address?.ipAddress == "::1" }) == true
 
-    @Test(.enabled(if: hasIPv6)) func `an IPv6 address is told in brackets, and its host without them`() async throws {
+    @Test(.enabled(if: hasIPv6, "needs IPv6")) func `an IPv6 address is told in brackets, and its host without them`() async throws {
         let nodes = try [1, 2].map { try TestNode(hello: TestNode.hello("n\($0)", incarnation: $0), listen: "[::1]:0") }
         let address = "[::1]:\(try await nodes[0].transport.start().port ?? 0)"
         _ = try await nodes[1].transport.start()
@@ -186,7 +186,7 @@ import WireFormat
         await TestNode.shutdown(nodes)
     }
 
-    @Test(.enabled(if: hasIPv6)) func `a name may lead to an IPv6 address as well`() async throws {
+    @Test(.enabled(if: hasIPv6, "needs IPv6")) func `a name may lead to an IPv6 address as well`() async throws {
         let names = TestNames()
         let a = try TestNode(hello: TestNode.hello("a", incarnation: 1), lookUp: names.addresses)
         let b = try TestNode(hello: TestNode.hello("b", incarnation: 2), listen: "[::1]:0")

@@ -61,7 +61,7 @@ import WireFormat
         _ = try await a.start()
         var b = try TestNode(hello: TestNode.hello("b", incarnation: 2))
         let endpoint = try await b.start()
-        await b.transport.shutdown()
+        try await b.vanish()
         a.transport.setPeers([endpoint])
         var position = 0
         func awaitRefusals() async throws {
@@ -81,7 +81,7 @@ import WireFormat
         for round in 1...2 {
             b = try await TestNode.restarted(TestNode.hello("b", incarnation: 2), at: endpoint.address)
             position = try await a.awaitOpen(.outbound, to: b, from: position)
-            await b.transport.shutdown()
+            try await b.vanish()
             try await awaitRefusals()
             #expect(counts() == [1, round, round])
         }

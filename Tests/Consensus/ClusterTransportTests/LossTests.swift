@@ -70,7 +70,7 @@ import WireFormat
         let a = try TestNode(hello: TestNode.hello("a", incarnation: 1), timing: timing)
         let gone = try TestNode(hello: TestNode.hello("b", incarnation: 2))
         let endpoint = try await gone.start()
-        await gone.transport.shutdown()
+        try await gone.vanish()
         _ = try await a.start()
         a.transport.setPeers([endpoint])
         var position = 0

@@ -24,6 +24,19 @@ struct NameBookTests {
         }.get()
     }
 
+    /// As `find`, but nil when a timer of the same event loop comes first. Timers keep their order, however busy the machine is.
+    private func find(_ host: String, within patience: TimeAmount = .seconds(120), before limit: TimeAmount) async throws
+        -> NameBook.Answer?
+    {
+        let (loop, book) = (loop, book)
+        return try await loop.flatSubmit {
+            let promise = loop.makePromise(of: NameBook.Answer?.self)
+            book.value.find(host, within: patience) { promise.succeed($0) }
+            loop.scheduleTask(in: limit) { promise.succeed(nil) }
+            return promise.futureResult
+        }.get()
+    }
+
     /// As `find`, once the lookup has ended. A dial does not wait for that where addresses are known.
     private func findPatiently(_ host: String) async throws -> NameBook.Answer {
         let began = ContinuousClock.now
@@ -70,10 +83,8 @@ struct NameBookTests {
         _ = try await find("b.test")
         names.set("c.test", ["127.0.0.3"])
         for name in ["b.test", "c.test"] { names.hang(name) }
-        let began = ContinuousClock.now
-        #expect(try await find("b.test") == answer(["127.0.0.2"], .noAnswer))
-        #expect(ContinuousClock.now - began < .seconds(120))
-        #expect(try await find("c.test", within: .milliseconds(20)) == answer([], .noAnswer))
+        #expect(try await find("b.test", before: .milliseconds(100)) == answer(["127.0.0.2"], .noAnswer))
+        #expect(try await find("c.test", within: .milliseconds(20), before: .milliseconds(30)) == answer([], .noAnswer))
         names.release()
         #expect(try await find("c.test") == answer(["127.0.0.3"]))
     }
@@ -100,20 +111,15 @@ struct NameBookTests {
     /// The connection to a member breaks while the name servers are silent. It must be dialled again before the member counts as down.
     @Test func `a name with known addresses has a short time for new ones, and a name without has all the time of a dial`() async throws {
         defer { names.release() }
-        var waits: [Duration] = []
-        for name in (1...5).map({ "b\($0).test" }) {
-            names.set(name, ["127.0.0.2"])
-            _ = try await findPatiently(name)
-            names.hang(name)
-            let began = ContinuousClock.now
-            #expect(try await find(name) == answer(["127.0.0.2"], .noAnswer))
-            waits.append(began.duration(to: .now))
-        }
-        #expect(NameBook.patienceWithKnownNames < .milliseconds(500))
-        #expect(waits.allSatisfy { $0 >= .milliseconds(40) && $0 < .seconds(120) }, "\(waits)")
+        names.set("b.test", ["127.0.0.2"])
+        _ = try await findPatiently("b.test")
+        names.hang("b.test")
+        let asked = ContinuousClock.now
+        #expect(try await find("b.test", before: .milliseconds(100)) == answer(["127.0.0.2"], .noAnswer))
+        #expect(asked.duration(to: .now) >= .milliseconds(40))
         names.hang("c.test")
         let began = ContinuousClock.now
-        #expect(try await find("c.test", within: .milliseconds(400)) == answer([], .noAnswer))
+        #expect(try await find("c.test", within: .milliseconds(400), before: .milliseconds(410)) == answer([], .noAnswer))
         #expect(began.duration(to: .now) >= .milliseconds(390))
     }
 

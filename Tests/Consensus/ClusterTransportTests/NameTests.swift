@@ -60,7 +60,7 @@ struct NameTests {
         a.transport.setPeers([try names.name("b.test", for: endpoint)])
         _ = try await a.awaitOpen(.outbound, to: b)
         names.hang("b.test")
-        await b.transport.shutdown()
+        try await b.vanish()
         let again = try await TestNode.restarted(TestNode.hello("b", incarnation: 2), at: endpoint.address)
         // Without the last address, a dial would wait for longer than the test.
         try await a.events.await("another boot") {
@@ -115,7 +115,7 @@ struct NameTests {
         b.transport.setPeers([one])
         _ = try await a.awaitOpen(.outbound, to: b)
         // It is found there again, although it dials nobody now.
-        await b.transport.shutdown()
+        try await b.vanish()
         let again = try await TestNode.restarted(TestNode.hello("b", incarnation: 2), at: other.address)
         _ = try await a.awaitOpen(.outbound, to: again)
         await TestNode.shutdown([a, again])

@@ -31,7 +31,7 @@ import WireFormat
         for _ in 0..<3 {
             _ = try await RawPeer.dial(address, saying: RawPeer.framed(.hello(TestNode.hello("b", incarnation: 2)))).framesUntilClosed()
         }
-        await a.transport.shutdown()
+        try await a.vanish()
         let again = try await TestNode.restarted(TestNode.hello("a", incarnation: 1), at: address)
         #expect(again.address == address)
         await TestNode.shutdown([again])

@@ -89,20 +89,30 @@ final class TestNode: Sendable {
         return endpoint
     }
 
-    /// A node that listens where another one did, once the system has freed the port: a process that another test starts has copies of all
-    /// sockets for a moment. Without the option to take it at once, a port would be taken for a minute.
-    static func restarted(_ hello: Hello, at address: String) async throws -> TestNode {
-        for _ in 0..<50 {
-            let node = try TestNode(hello: hello, listen: address)
+    /// Shuts down, and waits until the port refuses. A process that another test starts has copies of all sockets for a moment, and until
+    /// then the port still accepts connections and cannot be bound.
+    func vanish() async throws {
+        await transport.shutdown()
+        let (host, port) = (address.prefix { $0 != ":" }, Int(address.drop { $0 != ":" }.dropFirst()) ?? 0)
+        let place = try SocketAddress(ipAddress: String(host), port: port)
+        for _ in 0..<9_000 {
             do {
-                _ = try await node.start()
-                return node
-            } catch TransportConfigurationError.cannotListen {
-                await node.transport.shutdown()
-                try await Task.sleep(for: .milliseconds(100))
+                try await ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton).connect(to: place).get().close()
+            } catch let error as IOError where error.errnoCode == ECONNREFUSED {
+                return
+            } catch {
+                // The copy was closed meanwhile, which resets the connection.
             }
+            try await Task.sleep(for: .milliseconds(10))
         }
-        throw TransportConfigurationError.cannotListen(address: address, problem: "in use for five seconds")
+        throw TransportConfigurationError.cannotListen(address: address, problem: "it still accepts connections")
+    }
+
+    /// A node that listens where another one did, after that one's `vanish`.
+    static func restarted(_ hello: Hello, at address: String) async throws -> TestNode {
+        let node = try TestNode(hello: hello, listen: address)
+        _ = try await node.start()
+        return node
     }
 
     /// Where it is dialled, once started.

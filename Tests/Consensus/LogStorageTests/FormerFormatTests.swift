@@ -107,7 +107,26 @@ import Zlib
         try store.close()
     }
 
-    @Test(.enabled(if: ProcessInfo.processInfo.environment["QUORUM_WRITE_FIXTURES"] != nil))
+    /// The store of one of three nodes. `ClusterRecoveryTests` has its backup, made just before it stopped.
+    @Test func aStoreWithHistoryOpensWithItsOutages() throws {
+        let path = temporary.folder("a")
+        let packed = try FormerFormatTests.fixture("store-ace37b2.gz.txt")
+        try write([storeName: Data(try gunzip([UInt8](packed), maximumCount: 1 << 20))], to: path)
+        let (store, recovered) = try openStore(path, cluster: "default", member: "a")
+        let snapshot = try #require(recovered.state.snapshot)
+        var view = try SnapshotCoding.decode(snapshot.bytes)
+        for entry in recovered.entries where entry.index > snapshot.position.index {
+            guard case .command(let bytes) = entry.content else { continue }
+            #expect(view.apply(try HealthRoundCoding.decode(bytes)).divergence == nil)
+        }
+        let history = try #require(view.uptime)
+        let outages = view.roster.rows.map { history.targets.outages(of: UInt64($0.id.rawValue)) }
+        #expect(view.roster.targets.map(\.name) == ["dead", "returned", "serviced", "steady", "127.0.29.4:9000#port"])
+        #expect(outages.map(\.count) == [1, 1, 0, 0, 0] && outages[1].first?.downMilliseconds == 7_005)
+        try store.close()
+    }
+
+    @Test(.enabled(if: ProcessInfo.processInfo.environment["QUORUM_WRITE_FIXTURES"] != nil, "only with QUORUM_WRITE_FIXTURES=version"))
     func thePresentBuildsStoreIsWrittenDown() async throws {
         let version = try #require(ProcessInfo.processInfo.environment["QUORUM_WRITE_FIXTURES"])
         let path = temporary.folder("a")

@@ -51,7 +51,7 @@ import WireFormat
         }
     }
 
-    @Test(.enabled(if: ProcessInfo.processInfo.environment["QUORUM_WRITE_FIXTURES"] != nil))
+    @Test(.enabled(if: ProcessInfo.processInfo.environment["QUORUM_WRITE_FIXTURES"] != nil, "only with QUORUM_WRITE_FIXTURES=version"))
     func `The present build's bytes are written down`() throws {
         let version = try #require(ProcessInfo.processInfo.environment["QUORUM_WRITE_FIXTURES"])
         try write(FixtureExamples.frames(version).map(FrameCoding.encode), "frames-\(version).txt")

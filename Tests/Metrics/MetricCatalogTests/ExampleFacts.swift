@@ -26,7 +26,7 @@ enum ExampleFacts {
     /// The leader, with every fact there is.
     static func leader() -> NodeFacts {
         var facts = NodeFacts(
-            version: "0.1.0", swiftVersion: "6.3", member: "alpha", isReady: true, clusterName: "default", status: status(),
+            version: "0.2.0+ace37b2", swiftVersion: "6.3", member: "alpha", isReady: true, clusterName: "default", status: status(),
             appliedIndex: LogIndex(1_041), membership: membership, roundTime: noon, servesView: true)
         facts.webURL = "http://alpha.example:10310"
         facts.process.cpuTime = .milliseconds(12_340)

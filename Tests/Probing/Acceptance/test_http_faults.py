@@ -13,7 +13,7 @@ from itertools import chain, repeat
 from urllib.parse import urlencode
 
 import pytest
-from programs import Cluster, eventually, request, samples, serve
+from programs import Cluster, eventually, free_addresses, request, samples, serve, start
 
 OK = b"HTTP/1.1 200 OK\r\n"
 BLOCK = b"x" * 65536
@@ -132,10 +132,16 @@ def test_a_stream_that_has_stalled_is_down(probe):
     eventually(check)
 
 
-def test_many_scheduled_targets_each_get_their_own_verdict(start_cluster, tmp_path, server):
-    """Above 100 probes a second, they run on several threads."""
-    kinds = {"loop": "up", "error": "down"}
-    states = {f"{server.url}{path}/{n}": state for path, state in kinds.items() for n in range(260)}
+def test_many_scheduled_targets_each_get_their_own_verdict(start_cluster, cleanup, tmp_path):
+    """Above 100 probes a second, they run on several threads. Python's own server cannot keep up with that on a busy machine."""
+    [address] = free_addresses(1)
+    paths = " ".join(f"{kind}_temp_path .;" for kind in ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"])
+    (tmp_path / "nginx.conf").write_text(f"""daemon off; master_process off; pid nginx.pid; events {{}}
+        http {{ access_log off; {paths} server {{ listen {address}; location /up {{ return 302 /; }} location /down {{ return 500; }} }} }}
+    """)
+    start(cleanup, tmp_path, "nginx", "/usr/sbin/nginx", "-p", ".", "-c", "nginx.conf", "-e", "stderr")
+    eventually(lambda: request(f"http://{address}/down"), pause=0.05)
+    states = {f"http://{address}/{state}/{n}": state for state in ["up", "down"] for n in range(260)}
     (tmp_path / "targets.yml").write_text(f"- targets: {list(states)}")
     start_cluster("--watch.file=targets.yml", names="a").wait_for(states)
 

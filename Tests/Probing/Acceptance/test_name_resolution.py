@@ -5,6 +5,7 @@ import os
 import shlex
 import socket
 import time
+from collections import Counter
 
 import pytest
 from programs import eventually
@@ -12,6 +13,7 @@ from scripted_dns import CNAME, NXDOMAIN, SERVFAIL, A, record, start_name_server
 
 LIVE, DEAD, UNROUTABLE = "127.0.0.2", "127.0.0.9", "2001:db8::1"
 LOADER = shlex.split(os.environ.get("QUORUM_LOADER", ""))
+ASKED = Counter()
 
 
 def address(text, ttl=3600, delay=0.0):
@@ -35,6 +37,10 @@ def silence(query):
     return []
 
 
+def only_over_tcp(respond):
+    return lambda query: respond(query) if query.over_tcp else [query.response(truncated=True)]
+
+
 def by_family(v4, v6):
     return lambda query: (v4 if query.kind == A else v6)(query)
 
@@ -42,7 +48,11 @@ def by_family(v4, v6):
 @pytest.fixture(scope="module")
 def zone(stack, network):
     names = {}
-    start_name_server(stack, lambda query: names.get(query.name, error(NXDOMAIN))(query))
+
+    def respond(query):
+        ASKED[query.name] += query.kind == A
+        return names.get(query.name, error(NXDOMAIN))(query)
+    start_name_server(stack, respond)
     return names
 
 
@@ -58,16 +68,23 @@ def listen(cleanup, host):
     return cleanup.enter_context(socket.create_server((host, 80), backlog=4096))
 
 
+def ever_down(node):
+    """The targets that have been down at any time."""
+    counted = {series: value for series, value in node.metrics().items() if series.startswith("quorum_member_transitions_total{")}
+    assert counted
+    return {name for name in node.targets() for series, value in counted.items() if value and f'"{name}"' in series and '"down"' in series}
+
+
 def test_verdicts_follow_the_host_and_not_the_name_server(network, zone, watch, cleanup):
     # By name: its response and state at first, then later.
     cases = {
         "quiet.test": (silence, "unknown", silence, "unknown"),
         "missing.test": (error(NXDOMAIN), "down", error(NXDOMAIN), "down"),
-        "no-aaaa.test": (by_family(address(LIVE), silence), "up", silence, "up"),
+        "no-aaaa.test": (by_family(address(LIVE, 1), silence), "up", silence, "up"),
         "no-route.test": (by_family(address(LIVE, 1), address(UNROUTABLE)), "up", by_family(error(SERVFAIL), address(UNROUTABLE)), "up"),
         "alias.test": (alias(LIVE), "up", alias(DEAD), "down"),
         "moved.test": (address(DEAD), "down", address(LIVE, delay=2.5), "up"),
-        "large.test": (lambda query: address(LIVE)(query) if query.over_tcp else [query.response(truncated=True)], "up", silence, "up"),
+        "large.test": (only_over_tcp(address(LIVE, 1)), "up", silence, "up"),
     }
     steady = {"searched": "up", "live": "up", "dead": "down"}
     (network.directory / "resolv.conf").write_text("nameserver ::1\nnameserver 127.0.0.1\nsearch a.test b.test\n")
@@ -77,8 +94,16 @@ def test_verdicts_follow_the_host_and_not_the_name_server(network, zone, watch, 
     node = watch([*cases, *steady], "--watch.interval=1s")
     for step in (0, 2):
         zone.update({name: case[step] for name, case in cases.items()})
+        before = ASKED.copy()
         states = steady | {name: case[step + 1] for name, case in cases.items()}
         node.wait_for({f"{name}:80": state for name, state in states.items()})
+
+    def have_failed():
+        """A lookup asks at most three times, so a fourth question shows that one has failed."""
+        assert all(ASKED[name] > before[name] + 3 for name in ["no-aaaa.test", "no-route.test", "large.test"]), ASKED - before
+    eventually(have_failed)
+    assert {name: target["state"] for name, target in node.targets().items()} == {f"{name}:80": state for name, state in states.items()}
+    assert ever_down(node) == {f"{name}:80" for name in ["missing.test", "alias.test", "moved.test", "dead"]}
 
 
 def test_an_unreachable_resolver_shows_in_a_metric_until_it_is_replaced(network, zone, watch):
@@ -94,7 +119,6 @@ def test_an_unreachable_resolver_shows_in_a_metric_until_it_is_replaced(network,
     eventually(lambda: failing_is(0))
 
 
-@pytest.mark.skipif(not LOADER, reason="needs a name server that is never starved of CPU, so only `make test-c-ares` runs it")
 def test_names_that_move_without_a_gap_are_never_down(zone, watch, cleanup):
     names = [f"host{index}.test" for index in range(120)]
     zone.update(dict.fromkeys(names, address("127.0.0.3", ttl=5)))
@@ -106,4 +130,5 @@ def test_names_that_move_without_a_gap_are_never_down(zone, watch, cleanup):
     new.settimeout(60)
     for _ in range(3 * len(names)):
         new.accept()[0].close()
-        assert {target["state"] for target in eventually(node.targets).values()} == {"up"}
+    assert {target["state"] for target in node.targets().values()} == {"up"}
+    assert ever_down(node) == set()

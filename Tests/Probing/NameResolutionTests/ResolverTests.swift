@@ -9,10 +9,11 @@ import Testing
 
     @Test func aSilentResolverIsUnhealthyAndAMissingNameIsNot() async throws {
         let test = try Fixture(["*": .silence])
-        try await test.expect("db.test", .unavailable("the DNS resolver does not respond"))
+        let silent = Resolution.unavailable("the DNS resolver does not respond")
+        try await test.expect("db.test", silent)
         #expect(test.resolver.health.isFailing)
         test.server.serve([:])
-        try await test.expect("db.test", .notFound)
+        try await test.expect("db.test", from: silent, to: .notFound)
         #expect(!test.resolver.health.isFailing)
     }
 
@@ -39,7 +40,7 @@ import Testing
             ("both.test", found("127.0.0.4", unroutable)),
         ]
         for (host, expected) in cases { try await test.expect(host, expected) }
-        try await test.until { await test.resolve("db", .only(.v6)) == .notFound }
+        #expect(await test.resolve("db", .only(.v6)) == .notFound)
     }
 
     @Test func aFailingDomainDoesNotLeadToANamesakeInTheNext() async throws {
@@ -47,7 +48,10 @@ import Testing
         try await test.expect("db", found("127.0.0.2"))
         let before = test.resolver.health.lookups
         test.server.serve(["db.a.test": .serverFailure, "*": .records(["127.0.0.9"])])
-        try await test.until { await test.resolve("db") != .notFound && test.resolver.health.lookups > before + 1 }
+        try await test.until {
+            #expect(await test.resolve("db") == found("127.0.0.2"))
+            return test.resolver.health.lookups > before + 1
+        }
         try await test.expect("db", found("127.0.0.2"))
     }
 
@@ -55,9 +59,9 @@ import Testing
         let test = try Fixture(["alias.test": .records(["127.0.0.2"], cnameTTL: 1), "*": .records(["127.0.0.2"])])
         for host in ["alias.test", "db.test"] { try await test.expect(host, found("127.0.0.2")) }
         test.server.serve(["*": .records(["127.0.0.3"])])
-        try await test.expect("alias.test", found("127.0.0.3"))
+        try await test.expect("alias.test", from: found("127.0.0.2"), to: found("127.0.0.3"))
         test.resolver.doubt("db.test")
-        try await test.expect("db.test", found("127.0.0.3"))
+        try await test.expect("db.test", from: found("127.0.0.2"), to: found("127.0.0.3"))
     }
 
     @Test func aSlowResponseCountsAfterManyFastOnes() async throws {
@@ -72,7 +76,8 @@ import Testing
         let test = try Fixture(["quiet.test": .silence, "broken.test": .serverFailure], options: "nameserver \(second.address)")
         for host in ["quiet.test", "broken.test"] { try await test.expect(host, found("127.0.0.2")) }
         try test.write("resolv.conf", "nameserver nonsense\nnameserver \(second.address)")
-        try await test.expect("other.test", found("127.0.0.2"))
+        // The first server knows no such name.
+        try await test.expect("other.test", from: .notFound, to: found("127.0.0.2"))
     }
 
     @Test func aLargeHostsFileKeepsItsLinesApartAndIsFollowed() async throws {
@@ -83,9 +88,9 @@ import Testing
         for line in lines.reversed() { try await test.expect(line.name, found(line.address)) }
         #expect(test.server.count("host0 A") == 0)
         try test.write("hosts", "127.0.0.2 host0 host1")
-        try await test.expect("host0", found("127.0.0.2"))
+        try await test.expect("host0", from: found("127.1.0.0"), to: found("127.0.0.2"))
         try test.write("nsswitch.conf", "hosts: dns files")
-        try await test.expect("host0", found("127.0.0.3"))
+        try await test.expect("host0", from: found("127.0.0.2"), to: found("127.0.0.3"))
         try await test.expect("host1", found("127.0.0.2"))
     }
 
@@ -94,7 +99,8 @@ import Testing
         await withDiscardingTaskGroup { group in
             for _ in 0..<200 { group.addTask { _ = await test.resolve("db.test") } }
         }
-        #expect((1..<50).contains(test.server.count("db.test A")))
+        try await test.until { test.resolver.health.lookups > 0 }
+        #expect(test.resolver.health.lookups == 1)
         async let waiting = test.resolve("quiet.test")
         try await test.until { test.server.count("quiet.test A") > 0 }
         test.resolver.stop()
@@ -135,11 +141,20 @@ private final class Fixture: Sendable {
     }
 
     func expect(_ host: String, _ expected: Resolution, at location: SourceLocation = #_sourceLocation) async throws {
-        var last: Resolution?
-        try await until("\(host): \(String(describing: last))", at: location) {
+        let resolution = await resolve(host)
+        try #require(resolution == expected, "\(host)", sourceLocation: location)
+    }
+
+    /// For a change of the zone or the files, which takes effect later. Until then, only the former result is right.
+    func expect(_ host: String, from former: Resolution, to expected: Resolution, at location: SourceLocation = #_sourceLocation)
+        async throws
+    {
+        var last = former
+        try await until("\(host) does not change", at: location) {
             last = await resolve(host)
-            return last == expected
+            return last != former
         }
+        try #require(last == expected, "\(host)", sourceLocation: location)
     }
 
     func until(_ comment: @autoclosure () -> Comment? = nil, at location: SourceLocation = #_sourceLocation, _ holds: () async -> Bool)

@@ -72,13 +72,15 @@ import Testing
 
     @Test func aDeadAddressIsNotTriedAgainWhenTheNameServerRotatesItsAnswers() async throws {
         let names = try TestNameServer(["one.example": ["127.0.0.9", "127.0.0.1"]], rotates: true)
-        let server = try TestServer(.accepts)
+        let server = try TestServer(.says(ProbeLoopTests.page))
+        // It accepts, so that it can count its probes.
+        let dead = try TestServer(.hangsUp, address: "127.0.0.9", port: server.port)
         let place = try TestPlace(interval: .seconds(1), nameServer: names.address)
-        place.watch([(.tcp, "one.example:\(server.port)")])
-        _ = try await place.report { _ in place.loop.statistics.answered >= 1 }
-        let failures = place.loop.statistics.failed(.refused)
-        _ = try await place.report { _ in place.loop.statistics.answered >= 8 }
-        #expect(place.loop.statistics.failed(.refused) == failures)
+        place.watch([(.http, "http://one.example:\(server.port)")])
+        _ = try await place.report { _ in place.loop.statistics.answered >= 13 }
+        #expect(names.questions >= 4, "the order has changed")
+        // The first probe may try it, and so may one that a busy machine delays. Without a memory, half of them would.
+        #expect(dead.connections <= 2)
     }
 
     @Test func aNameIsLookedUpOnceForAllItsTargets() async throws {

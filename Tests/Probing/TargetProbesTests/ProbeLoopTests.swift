@@ -74,16 +74,24 @@ import Testing
         #expect(place.loop.measurements.result(of: TargetID(1))?.detail == "127.0.0.1: connection refused")
     }
 
-    @Test func echoesAreAnsweredWhereTheKernelPermitsThem() async throws {
+    private static let mayPing = [SOCK_DGRAM, SOCK_RAW].contains { type in
+        let descriptor = socket(AF_INET, Int32(type.rawValue | SOCK_CLOEXEC.rawValue), Int32(IPPROTO_ICMP))
+        return descriptor >= 0 && close(descriptor) == 0
+    }
+
+    @Test(.enabled(if: mayPing, "the kernel does not permit this user to ping")) func anEchoIsAnswered() async throws {
         let place = try TestPlace()
-        place.watch([(.icmp, "127.0.0.1"), (.icmp, "[::1]")])
+        place.watch([(.icmp, "127.0.0.1")])
+        #expect(try await place.verdict() == nil)
+        #expect(place.loop.measurements.result(of: TargetID(1))?.phases.last?.name == "rtt")
+    }
+
+    @Test(.disabled(if: mayPing, "the kernel permits this user to ping")) func echoesThatAreNotPermittedHaveNoResult() async throws {
+        let place = try TestPlace()
+        place.watch([(.icmp, "127.0.0.1"), (.icmp, "127.0.0.2")])
         let report = try await place.report { $0.isFit }
-        if place.notices.contains(.echoesNotPermitted) {
-            #expect(report.exceptions.map(\.stage) == [.unprobed, .unprobed])
-            #expect(place.notices == [.echoesNotPermitted], "said once")
-        } else {
-            #expect(!report.exceptions.contains { $0.target == TargetID(1) })
-        }
+        #expect(report.exceptions.map(\.stage) == [.unprobed, .unprobed])
+        #expect(place.notices == [.echoesNotPermitted], "said once")
     }
 
     @Test func aTargetFollowsItsModuleAndHasNoResultWithoutIt() async throws {

@@ -1,11 +1,19 @@
 import Dispatch
 import Glibc
+import Synchronization
 
 /// A server on loopback that behaves in one way with every connection.
 final class TestServer: Sendable {
     let port: UInt16
     private let socket: Int32
     private let held: [Int32]
+    private let accepted = Count()
+
+    private final class Count: Sendable {
+        let value = Atomic(0)
+    }
+
+    var connections: Int { accepted.value.load(ordering: .relaxed) }
 
     enum Behaviour: Sendable {
         case accepts
@@ -24,9 +32,9 @@ final class TestServer: Sendable {
         case floods(String)
     }
 
-    init(_ behaviour: Behaviour, address: String = "127.0.0.1") throws {
+    init(_ behaviour: Behaviour, address: String = "127.0.0.1", port wanted: UInt16 = 0) throws {
         socket = Glibc.socket(AF_INET, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
-        port = try TestServer.bind(socket, to: address)
+        port = try TestServer.bind(socket, to: address, port: wanted)
         var held: [Int32] = []
         switch behaviour {
         case .refuses: break
@@ -36,8 +44,8 @@ final class TestServer: Sendable {
             for _ in 0..<4 { held.append(TestServer.connection(to: address, port)) }
         default:
             listen(socket, 64)
-            let socket = socket
-            DispatchQueue(label: "test server").async { TestServer.serve(socket, behaviour) }
+            let (socket, accepted) = (socket, accepted)
+            DispatchQueue(label: "test server").async { TestServer.serve(socket, behaviour, accepted) }
         }
         self.held = held
     }
@@ -48,8 +56,9 @@ final class TestServer: Sendable {
         if shutdown(socket, Int32(SHUT_RDWR)) != 0 { close(socket) }
     }
 
-    static func bind(_ socket: Int32, to address: String) throws -> UInt16 {
+    static func bind(_ socket: Int32, to address: String, port: UInt16 = 0) throws -> UInt16 {
         var place = sockaddr_in()
+        place.sin_port = port.bigEndian
         place.sin_family = sa_family_t(AF_INET)
         place.sin_addr.s_addr = unsafe inet_addr(address)
         var size = socklen_t(MemoryLayout<sockaddr_in>.size)
@@ -76,10 +85,11 @@ final class TestServer: Sendable {
         return socket
     }
 
-    private static func serve(_ socket: Int32, _ behaviour: Behaviour) {
+    private static func serve(_ socket: Int32, _ behaviour: Behaviour, _ accepted: Count) {
         while true {
             let connection = Glibc.accept(socket, nil, nil)
             guard connection >= 0 else { break }
+            accepted.value.add(1, ordering: .relaxed)
             DispatchQueue(label: "test connection").async {
                 answer(connection, behaviour)
                 close(connection)

@@ -1,6 +1,7 @@
 """Real nodes and a real Prometheus, each stopped when its `ExitStack` closes."""
 
 import json
+import os
 import re
 import shutil
 import socket
@@ -14,6 +15,8 @@ from contextlib import ExitStack
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[3]
+# Each pytest process has a loopback address of its own, so that no other test takes a port that it has found free.
+HOST = f"127.3.{os.getpid() // 250 % 250}.{os.getpid() % 250 + 1}"
 WITHOUT_PROXY = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
 
@@ -58,9 +61,8 @@ def eventually(check, seconds=120, pause=0.5):
 
 
 def free_addresses(count):
-    """On a loopback address of their own, so that the connections of other tests do not take the ports."""
     with ExitStack() as stack:
-        sockets = [stack.enter_context(socket.create_server(("127.0.3.1", 0))) for _ in range(count)]
+        sockets = [stack.enter_context(socket.create_server((HOST, 0))) for _ in range(count)]
         return ["{}:{}".format(*one.getsockname()) for one in sockets]
 
 
@@ -74,6 +76,9 @@ def start(stack, directory, name, *command):
 def serve(stack, server):
     """Runs a `socketserver` on a thread."""
     server.daemon_threads = True
+    if server.socket_type == socket.SOCK_STREAM:
+        # The default backlog of 5 drops connections of probers that come together.
+        server.socket.listen(1024)
     stack.enter_context(server)
     threading.Thread(target=server.serve_forever, args=[0.05], daemon=True).start()
     stack.callback(server.shutdown)

@@ -18,7 +18,7 @@ struct ProbeRoute: Service {
     let watcher: TargetWatcher
     let modules: ActiveModules
     private let index = VerdictIndex()
-    private let probes = OneOffProbes(ProbeSettings(userAgent: "quorum-exporter/\(BuildInfo.version)"), maximumInFlight: maximumProbes)
+    private let probes = OneOffProbes(ProbeSettings(userAgent: "quorum-exporter/\(BuildInfo.release)"), maximumInFlight: maximumProbes)
 
     /// Without `--web.enable-probe`. Its requests are counted as those of any path without a route.
     static var disabled: Route {

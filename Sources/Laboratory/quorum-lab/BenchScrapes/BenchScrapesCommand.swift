@@ -14,6 +14,7 @@ struct BenchScrapesCommand: AsyncParsableCommand {
         print(
             """
             Medians of \(Self.runs) scrapes in ms, in brackets the CPU time. They are compressed, except in the last column.
+            Each has a new latency for every target.
 
             | targets | series | plain bytes | gzip bytes | all changed | 40 changed | one changed | none changed | the same, plain |
             | --- | --- | --- | --- | --- | --- | --- | --- | --- |
@@ -21,8 +22,8 @@ struct BenchScrapesCommand: AsyncParsableCommand {
         for count in [0, 1_000, 10_000, 20_000] {
             var watching = Watching(count)
             let renderer = ScrapeRenderer()
-            let plain = try await renderer.body(node: nil, view: watching.view, format: .text, coding: .identity)
-            let small = try await renderer.body(node: nil, view: watching.view, format: .text, coding: .gzip)
+            let plain = try await renderer.body(node: watching.node, view: watching.view, format: .text, coding: .identity)
+            let small = try await renderer.body(node: watching.node, view: watching.view, format: .text, coding: .gzip)
             var cells = ["\(count)", "\(Self.series(in: plain))", "\(plain.count)", "\(small.count)"]
             for changed in [count, 40, 1, 0] {
                 cells.append(try await Self.median(renderer, &watching, changed: min(changed, count), .gzip))
@@ -40,8 +41,9 @@ struct BenchScrapesCommand: AsyncParsableCommand {
         var processorTimes: [Int] = []
         for _ in 0..<runs {
             watching.advance(changing: changed)
+            let node = watching.node
             let (began, beganMicroseconds) = (ContinuousClock.now, clock())
-            _ = try await renderer.body(node: nil, view: watching.view, format: .openMetrics, coding: coding)
+            _ = try await renderer.body(node: node, view: watching.view, format: .openMetrics, coding: coding)
             processorTimes.append(clock() - beganMicroseconds)
             times.append(began.duration(to: .now))
         }

@@ -25,6 +25,19 @@ struct Watching {
         advance(changing: 0)
     }
 
+    /// The leader's own metrics, with a latency between 0.2 and 20 ms for each target.
+    var node: NodeFacts {
+        let status = RaftStatus(
+            id: NodeID(1), term: Term(1), role: .leader, leader: NodeID(1), commitIndex: view.index, lastLogIndex: view.index,
+            firstLogIndex: LogIndex(1), snapshotIndex: .zero, membership: view.view.membership, failureTolerance: 1,
+            counters: RaftStatus.Counters(), proposalsPending: 0, progress: NodeMap())
+        var facts = NodeFacts(
+            version: "1", swiftVersion: "6", member: "a", isReady: true, clusterName: "default", status: status, appliedIndex: view.index,
+            membership: view.view.membership, roundTime: view.view.wallTime, servesView: true)
+        facts.targetLatencies = targets.map { TargetLatency(target: $0.name, duration: .microseconds(Int.random(in: 200...20_000))) }
+        return facts
+    }
+
     /// A round later, in which the first targets went up or down.
     mutating func advance(changing changed: Int) {
         round += 1

@@ -17,8 +17,7 @@ enum TargetScrapes {
         var measurements: [Comparison] = []
         var growth = [try await stage.withCluster(watching: 0) { await logGrowth(of: $0) }]
         for servers in [1_000, 10_000] {
-            // Latencies change with every probe. `LongHistory` measures the scrape with them.
-            let flags = [try stage.listFlag(servers: servers), "--no-watch.latency-metrics"]
+            let flags = [try stage.listFlag(servers: servers)]
             let (gzip, plain) = try await stage.withCluster(.init(up: servers, flags: flags)) { watching in
                 if servers == 10_000 { growth.append(await logGrowth(of: watching)) }
                 var dead: Set<String> = []

@@ -10,12 +10,15 @@ from collections.abc import Callable
 
 import responses
 from program import HANG_SECONDS, Program
+from source import Source
 
 # An address of its own keeps these ports free of other tests, also while a node is down.
 HOST = f"127.84.{os.getpid() // 250 % 250}.{os.getpid() % 250 + 1}"
 PAGES = [
     "/metrics", "/cluster/metrics", "/http_sd", "/api/v1/status", "/api/v1/view", "/api/v1/view?proven=false", "/api/v1/events",
-    "/api/v1/targets", "/api/v1/targets?fold=true", "/api/v1/targets?limit=x",
+    "/api/v1/targets", "/api/v1/targets?fold=true", "/api/v1/targets?limit=x", "/api/v1/grid?group=rack", "/api/v1/uptime",
+    "/api/v1/uptime?group=rack", "/api/v1/target?name=c", "/api/v1/target?name=closed", "/api/v1/target?name=secure",
+    "/api/v1/target?name=nobody", "/probe",
 ]
 
 
@@ -32,6 +35,7 @@ class Cluster:
         self.web = {name: f"{HOST}:{ports.pop()}" for name in "abcd"}
         self.peer = {name: f"{HOST}:{ports.pop()}" for name in "abcd"}
         self.closed = f"{HOST}:{ports.pop()}"
+        self.source = Source(HOST, self.closed)
 
     def exercise(self, released: set[str]) -> set[str]:
         self.write_files()
@@ -43,6 +47,7 @@ class Cluster:
             self.start(name)
         self.observe("label quorum_target_list_info by=file", "json /api/v1/status .targets.groups[].reason string")
         self.administer()
+        self.probe()
         self.lose_quorum()
         self.observe("json /api/v1/view .members[].reason string", "json /api/v1/view .links[].reason string")
         shutil.rmtree(self.program.directory / "c")
@@ -66,7 +71,11 @@ class Cluster:
             {"targets": [f"https://{self.web['d']}/-/healthy?{n}" for n in range(4)], "labels": {"rack": "up"}},
             {"targets": [f"http://{self.web['a']}/-/healthy?{n}" for n in range(4)], "labels": {"rack": "serviced"}},
             {"targets": [f"http://{self.closed}/{n}" for n in range(4)], "labels": {"rack": "down"}},
+            {"targets": [self.closed], "labels": {"member": "closed", "rack": "down"}},
+            {"targets": [f"https://{self.web['d']}/-/healthy"], "labels": {"member": "secure", "rack": "up"}},
         ]
+        for name in "abc":
+            (directory / f"{name}.yml").write_text(f"modules: {{port: {{prober: tcp, timeout: {2 if name == 'c' else 1}s}}}}")
         (directory / "targets.json").write_text(json.dumps(groups))
         (directory / "https.json").write_text(json.dumps(groups[:1]))
         (directory / "web.yml").write_text("tls_server_config: {cert_file: d.pem, key_file: d.key}")
@@ -85,7 +94,8 @@ class Cluster:
             self.program.start(name, *flags, SSL_CERT_FILE="absent.pem", SSL_CERT_DIR="absent")
         else:
             members = ",".join(f"{one}={self.peer[one]}" for one in "abc")
-            flags += [f"--cluster.initial-members={members}", "--watch.file=targets.json"]
+            flags += [f"--cluster.initial-members={members}", "--watch.file=targets.json", f"--probe.config-file={name}.yml"]
+            flags += ["--web.enable-probe", f"--watch.prometheus={self.source.url}", "--watch.prometheus-interval=1s"]
             self.program.start(name, *flags, SSL_CERT_FILE="authority.pem")
 
     def administer(self) -> None:
@@ -107,6 +117,25 @@ class Cluster:
                 self.seen.add(f"parameter /api/v1/targets {query.partition('=')[0]}")
         self.command("members remove nobody", "that is refused")
         self.until(lambda: self.command("status", "with targets down") == 0, lambda: "status exits with 0")
+
+    def probe(self) -> None:
+        self.observe("metric quorum_target_source_targets gauge", "json /api/v1/target .history.outages[].start string")
+        self.succeed("GET", f"/probe?module=port&target={self.web['a']}", admin=False)
+        for path in ["/api/v1/backup", "/api/v1/targets/settings"]:
+            self.succeed("GET", path)
+        self.source.is_failing = True
+        self.observe("json /api/v1/status .target_sources[].error string")
+        # The node still polls it, so a refusal shows that the route knows its parameter.
+        self.succeed("DELETE", f"/api/v1/targets/sources?source={self.source.url}", status=409)
+        for address, situation in [(self.closed, "down"), (self.web["a"], "up")]:
+            result = self.program.run("probe", address, "--json")
+            self.seen.add(f"exit {result.returncode} probe, of a target that is {situation}")
+            self.seen.update(responses.json_keys(json.loads(result.stdout), "probe "))
+        for file in ["a.yml", "targets.json"]:
+            content = (self.program.directory / file).read_text()
+            (self.program.directory / file).write_text("[")
+            self.observe(f"json /api/v1/status .{'module_file' if file == 'a.yml' else 'target_list'}_errors array")
+            (self.program.directory / file).write_text(content)
 
     def lose_quorum(self) -> None:
         for name in "bc":
@@ -158,7 +187,7 @@ class Cluster:
                 connection.sock.connect(str(self.program.directory / name / "admin.sock"))
             connection.request(method, path, body or None)
             response = connection.getresponse()
-            text = response.read().decode()
+            text = response.read().decode(errors="replace")
         except OSError as error:
             return 0, str(error)
         finally:
@@ -168,6 +197,6 @@ class Cluster:
             self.seen.add(f"{'admin-route' if admin else 'route'} {method} {route} {response.status}")
         if "json" in response.getheader("Content-Type", ""):
             self.seen.update(responses.json_keys(json.loads(text), f"{route if response.status == 200 else 'error'} "))
-        elif route == "/metrics":
+        elif route in ("/metrics", "/probe"):
             self.seen.update(responses.metrics(text))
         return response.status, text

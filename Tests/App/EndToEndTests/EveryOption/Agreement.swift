@@ -75,7 +75,8 @@ struct Agreement {
         expect("quorum_raft_leader_info", ["member": status.leader?.member ?? "nobody"], 1)
         expect("quorum_node_ready", status.isReady ? 1 : 0)
         expect("quorum_view_serving", status.isServing ? 1 : 0)
-        expect("quorum_build_info", ["version": status.version], 1)
+        let build = status.version.split(separator: "+").map(String.init)
+        expect("quorum_build_info", ["version": build[0], "revision": build.dropFirst().joined()], 1)
         expect("quorum_web_info", ["url": status.node.webURL], 1)
         expect("quorum_cluster_info", ["name": status.cluster.name, "id": status.cluster.id ?? "none"], 1)
         for member in status.members {

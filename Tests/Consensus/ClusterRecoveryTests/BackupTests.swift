@@ -1,0 +1,61 @@
+import ClusterHealth
+import ClusterRecovery
+import Foundation
+import RaftCore
+import TestSupport
+import Testing
+import WireFormat
+
+/// A backup that commit ace37b2 made of three nodes with a module, a source, a maintenance and two outages.
+@Suite struct BackupTests {
+    private let bytes: [UInt8]
+
+    init() throws {
+        let text = try Repository.text("Tests/Consensus/LogStorageTests/Fixtures/backup-ace37b2.txt")
+        bytes = Array(try #require(Data(base64Encoded: text, options: .ignoreUnknownCharacters)))
+    }
+
+    private func expectWhole(_ view: ClusterHealthView) throws {
+        let (roster, now, history) = (view.roster, try #require(view.clusterTime), try #require(view.uptime))
+        let targets = zip(roster.targets, roster.rows).map { target, row in
+            let outages = history.targets.outages(of: UInt64(row.id.rawValue)).map { "\($0.reason) \($0.downMilliseconds / 1_000) s" }
+            return [target.name, target.module, row.problem?.label ?? "up", roster.maintenance(of: row.id, at: now)?.reason ?? ""] + outages
+        }
+        #expect(
+            targets == [
+                ["dead", "", "refused", "", "refused 25 s"], ["returned", "", "up", "", "refused 7 s"], ["serviced", "", "up", "new disk"],
+                ["steady", "port", "up", ""], ["127.0.29.4:9000#port", "port", "up", ""],
+            ])
+        #expect(roster.sources.map(\.name) == ["http://127.0.29.9:44787"])
+        let totals = history.targets.totals(of: UInt64(roster.rows[1].id.rawValue), last: UptimeWindow.day.milliseconds)
+        #expect(totals.down == 7_005 && totals.outages == 1 && totals.ratio.map { Int($0 * 100) } == 72)
+    }
+
+    @Test func aReleasedBackupOpensWithItsHistory() throws {
+        let state = try BackupFile.decode(bytes)
+        #expect(state.clusterName == "default" && state.memberName == "a" && state.position.index == LogIndex(140))
+        try expectWhole(state.view)
+        #expect(try BackupFile.decode(BackupFile.encode(state)) == state)
+    }
+
+    @Test func aRecoveredClusterHasOneVoterANewIdentityAndAllData() throws {
+        let state = try BackupFile.decode(bytes)
+        let former = try #require(state.view.membership)
+        let (survivor, identity) = (try #require(former.members.first { $0.name == "b" }), ClusterID(high: 1, low: 2))
+        let snapshot = state.snapshot(for: survivor, at: "new.example:1", clusterID: identity)
+        let view = try SnapshotCoding.decode(snapshot.bytes)
+        #expect(view.membership == snapshot.membership && snapshot.membership.clusterID == identity)
+        #expect(snapshot.membership.voters == [survivor.id] && snapshot.membership.members.map(\.address) == ["new.example:1"])
+        #expect(snapshot.position.index > state.position.index && snapshot.position.term > state.position.term)
+        try expectWhole(view)
+    }
+
+    @Test func anyChangedByteOrMissingEndIsRefused() {
+        for position in bytes.indices {
+            var changed = bytes
+            changed[position] ^= 1 << UInt8(position % 8)
+            #expect(throws: RecoveryError.self) { try BackupFile.decode(changed) }
+            #expect(throws: RecoveryError.self) { try BackupFile.decode(Array(bytes[..<position])) }
+        }
+    }
+}
