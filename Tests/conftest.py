@@ -7,6 +7,8 @@ from pathlib import Path
 import pytest
 
 pytest.register_assert_rewrite("programs")
+# With this variable, pytest makes a full diff for each failed attempt of `eventually`, which takes minutes for a long list.
+os.environ.pop("CI", None)
 
 from network import Network  # noqa: E402
 from programs import ROOT, Cluster  # noqa: E402

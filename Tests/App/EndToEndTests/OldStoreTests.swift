@@ -16,8 +16,8 @@ extension EndToEnd {
                 for file in try FileManager.default.contentsOfDirectory(atPath: victim.storagePath) where file.hasPrefix("quorum.sqlite") {
                     try FileManager.default.copyItem(atPath: "\(victim.storagePath)/\(file)", toPath: "\(backup)/\(file)")
                 }
-                let returned = ContinuousClock.now
                 try victim.start()
+                let returned = try await cluster.settled()
                 let first = try await watch.first("it is up again", askedAfter: returned, within: .hangLimit) {
                     $0.showsUp(["a", "b", "c"])
                 }
