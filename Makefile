@@ -4,7 +4,7 @@ SHELL := /bin/bash
 .DELETE_ON_ERROR:
 .PHONY: demo test test-bundle test-core scenarios simulate mutants bench bench-watch soak lab build package container test-package lint
 .PHONY: test-tools docs test-notifications test-upgrade screenshots protobuf dashboard bench-dashboard bench-page test-outage test-prometheus3
-.PHONY: kubernetes test-deploy test-c-ares check-release
+.PHONY: kubernetes test-deploy test-c-ares check-release bench-slow-disks
 
 # What the build needs, and what the tests need beside it: Debian's packages.
 BUILD_PACKAGES := git zlib1g-dev libcrypt-dev libsqlite3-dev libc-ares-dev libre2-dev
@@ -116,11 +116,12 @@ test-notifications: test-bundle
 
 # The last commit that users may run. Before you change a format, name the commit before your change.
 FORMER ?= ace37b2
-FORMER_FOLDER = .build-former/$(or $(shell git rev-parse --verify --quiet $(FORMER)^0),$(error FORMER=$(FORMER) is no commit))
+FORMER_FOLDER = .build-former/$(shell git rev-parse --verify --quiet $(FORMER)^0)
 
 # Two minutes once both programs are built. The former one is kept for the next time.
 test-upgrade:
-	@$(call require,$(BUILD_PACKAGES))
+	@$(call require,$(BUILD_PACKAGES) nginx)
+	@git rev-parse --verify --quiet $(FORMER)^0 >/dev/null || { echo "FORMER=$(FORMER) is no commit of this clone" >&2; exit 1; }
 	[ -d $(FORMER_FOLDER) ] || { rm -rf .build-former/new && mkdir -p .build-former/new && \
 		git archive $(FORMER) | tar -x -C .build-former/new && mv .build-former/new $(FORMER_FOLDER); }
 	@cd $(FORMER_FOLDER) && export QUORUM_COMMIT=$(shell git rev-parse --short=7 $(FORMER)) && $(call build,--product quorum-exporter $(QUICK))
@@ -237,6 +238,10 @@ bench: lab
 	$(LAB) bench-commits
 	$(LAB) bench-scrapes
 
+bench-slow-disks: $(if $(BINARY),,build)
+	@$(call require,python3 strace etcd-server)
+	python3 -B Tests/Consensus/Acceptance/bench_slow_disks.py $(PROGRAM)
+
 bench-watch: lab
 	@$(call require,iproute2 nftables util-linux prometheus-blackbox-exporter nginx openssl ca-certificates chromium)
 	$(LAB) bench-watch .build-release/release/quorum-exporter $(BENCH_WATCH_OPTIONS)
@@ -248,9 +253,11 @@ soak: lab
 # Runs `swift build` with these arguments. It prints warnings and errors, and on a terminal one line of progress.
 define build
 { echo "Building. The first build takes several minutes."; set -o pipefail; \
-swift build $(1) 2>&1 | awk -v terminal="$$([ -t 2 ] && echo 1)" ' \
-	/^\[[0-9]+\/[0-9]+\]/ { if (terminal) { printf "%s\r", $$1; fflush() } next } \
-	!/^(remark: |Fetch|Comput|Creating working|Working copy|Building for|Planning build|Updat|$$)/'; }
+swift build $(1) 2>&1 | while IFS= read -r line; do case $$line in \
+	\[[0-9]*/[0-9]*\]*) [ ! -t 1 ] || printf '%s\r' "$${line%% *}" ;; \
+	'' | remark:* | Fetch* | Comput* | 'Creating working'* | 'Working copy'* | 'Building for'* | 'Planning build' | Updat*) ;; \
+	*) echo "$$line" ;; \
+esac; done; }
 endef
 
 # Installs those of the packages that are missing, through sudo unless we are root. Without dpkg, the step that needs one reports it.

@@ -579,9 +579,9 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Member {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} reports trouble with itself
+          summary: Member {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} has trouble with its disk
           description: |-
-            It is up, but its disk does not finish writing, or its data was deleted while it runs. Its log says which.
+            It is up, but the disk of its storage path is slow or hangs, or its data was deleted while it runs. Its log says which.
             Do not restart it before you have read that.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorummemberdegraded{{ end }}'
 

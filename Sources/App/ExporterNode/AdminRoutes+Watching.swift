@@ -121,8 +121,9 @@ extension TargetChangesDocument {
         let added = change?.added ?? []
         // A server with another address or probe is removed and added.
         let replaced = added.count { removed.position(of: $0.name) != nil }
+        let renamed = change.map(roster.renames(in:)) ?? 0
         self.init(
-            added: added.count - replaced, removed: removed.count - replaced,
-            changed: replaced + (change.map { $0.relabelled.count + $0.updated.count } ?? 0))
+            added: added.count - replaced - renamed, removed: removed.count - replaced - renamed,
+            changed: replaced + (change.map { $0.relabelled.count + $0.updated.count } ?? 0), renamed: renamed)
     }
 }

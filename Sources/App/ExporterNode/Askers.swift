@@ -7,6 +7,8 @@ struct Askers {
     /// Set once the node has ended. It answers no one any more.
     private(set) var isClosed = false
 
+    var isEmpty: Bool { waiting.isEmpty }
+
     enum Asker {
         case proof(CheckedContinuation<ProofOutcome, Never>)
         case command(CheckedContinuation<OperatorOutcome, Never>)

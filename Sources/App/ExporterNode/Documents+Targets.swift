@@ -25,9 +25,9 @@ extension Documents {
     /// The answer to a question about watched servers. Only those that are shown become documents.
     ///
     /// - Parameter age: of the view; nil before the first round.
-    func targets(_ view: ClusterHealthView, _ question: TargetsQuestion, age: Duration?) -> TargetsDocument {
+    func targets(_ view: ClusterHealthView, _ question: TargetsQuestion, age: Duration?, serveLimit: Duration? = nil) -> TargetsDocument {
         var document = TargetsDocument(
-            ageSeconds: age.map { $0 / .seconds(1) }, isStale: age.map { $0 > staleAfter } ?? true, isBlind: view.roster.isBlind, total: 0,
+            ageSeconds: age.map { $0 / .seconds(1) }, isStale: isStale(age, serveLimit: serveLimit), isBlind: view.roster.isBlind, total: 0,
             targets: [])
         guard let time = view.clusterTime else { return document }
         let overview = RosterOverview(view.roster, at: time)

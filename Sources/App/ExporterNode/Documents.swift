@@ -36,7 +36,7 @@ struct Documents: Sendable {
         document.leader = leader(snapshot.status)
         document.isProven = false
         document.ageSeconds = age.map { $0 / .seconds(1) }
-        document.isStale = age.map { $0 > staleAfter } ?? true
+        document.isStale = isStale(age, serveLimit: snapshot.serveLimit)
         return document
     }
 
@@ -51,6 +51,11 @@ struct Documents: Sendable {
         guard let proposedAt = snapshot.view.wallTime else { return nil }
         if snapshot.caughtUp, let arrivedAt = snapshot.lastRoundAt { return max(.zero, moment.monotonic - arrivedAt) }
         return .milliseconds(max(0, moment.wall.milliseconds &- proposedAt.milliseconds))
+    }
+
+    /// A leader's copy is current for as long as it serves it on `/metrics`.
+    func isStale(_ age: Duration?, serveLimit: Duration?) -> Bool {
+        age.map { $0 > max(staleAfter, serveLimit ?? .zero) } ?? true
     }
 
     func view(_ snapshot: ReplicaSnapshot) -> ViewDocument {

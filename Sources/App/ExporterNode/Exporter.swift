@@ -8,6 +8,7 @@ import MetricsServer
 import NIOCore
 import NIOPosix
 import NodeReplica
+import ProbeRuntime
 import RaftCore
 import ScrapeRendering
 import ServiceLifecycle
@@ -125,7 +126,7 @@ public enum Exporter {
         } catch {
             // What has begun ends before the loop it runs on does.
             await driver.shutDown()
-            watcher.stop()
+            await onOwnThread(watcher.stop)
             recorder?.finish()
             await transport.shutdown()
             try store.close()

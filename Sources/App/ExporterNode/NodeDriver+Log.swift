@@ -1,4 +1,5 @@
 import ClusterHealth
+import LogStorage
 import Logging
 import MetricCatalog
 import NodeReplica
@@ -40,7 +41,8 @@ extension NodeDriver {
         case .departed(let peer): logger.debug("\(words(peer)) knows that it was removed")
         case .removed: logger.debug("learned that it was removed")
         case .storageStalled(true):
-            logger.error("the disk is too slow: one write has taken longer than an election timeout")
+            logger.error(
+                "the disk is too slow: one write has taken longer than an election timeout", metadata: ["storage": "\(store.file)"])
         case .storageStalled(false): logger.info("the disk keeps up again")
         case .malformedMessage(let peer, let reason): logger.warning("ignores a message from \(words(peer)): \(reason)")
         }

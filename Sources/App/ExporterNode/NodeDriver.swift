@@ -21,7 +21,7 @@ actor NodeDriver {
     }
 
     private(set) var node: Node
-    private let store: LogStore
+    let store: LogStore
     private let recorder: FlightRecorder?
     let logger: Logger
     private(set) var transport: ClusterTransport?
@@ -30,7 +30,7 @@ actor NodeDriver {
     var polls: [UInt64: MeasurementPoll] = [:]
     private var timer: Scheduled<Void>?
     private let snapshotQueue = DispatchQueue(label: "snapshot")
-    private var askers = Askers()
+    private(set) var askers = Askers()
     private let published: NIOLockedValueBox<ReplicaSnapshot>
     private let ended: EventLoopPromise<Void>
 

@@ -7,6 +7,7 @@ import Logging
 import NIOCore
 import NodeReplica
 import ProbeKinds
+import ProbeRuntime
 import ServiceLifecycle
 import Synchronization
 
@@ -48,10 +49,10 @@ struct WatcherService: Service {
     var interval: Duration = .seconds(10)
 
     func run() async throws {
-        defer { watcher.stop() }
         await cancelWhenGracefulShutdown {
             while (try? await Task.sleep(for: interval)) != nil { watcher.tryAgain() }
         }
+        await onOwnThread(watcher.stop)
     }
 }
 

@@ -196,7 +196,8 @@ struct WebRoutes: Sendable {
             return try json(ErrorDocument(error: "bad_request", message: error.text), status: 400)
         }
         let snapshot = driver.snapshot
-        return try json(documents.targets(snapshot.view, question, age: documents.age(of: snapshot, at: SystemClock.moment())))
+        let age = documents.age(of: snapshot, at: SystemClock.moment())
+        return try json(documents.targets(snapshot.view, question, age: age, serveLimit: snapshot.serveLimit))
     }
 
     private func page(_ request: WebRequest) -> WebResponse {

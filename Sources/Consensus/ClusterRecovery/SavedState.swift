@@ -30,11 +30,7 @@ public struct SavedState: Equatable, Sendable {
         do throws(WireFormatError) {
             if let snapshot = stored.snapshot { view = try SnapshotCoding.decode(snapshot.bytes) }
             for entry in stored.entries where entry.index > index {
-                switch entry.content {
-                case .noop: break
-                case .membership(let membership): view.apply(membership)
-                case .command(let bytes): _ = view.apply(try HealthRoundCoding.decode(bytes))
-                }
+                try view.apply(entry)
                 index = entry.index
             }
         } catch {

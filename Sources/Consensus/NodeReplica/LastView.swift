@@ -14,16 +14,16 @@ struct LastView: Equatable, Sendable {
     private static let driftDivisor: Int64 = 16
 
     /// - Parameter previous: nil when `arrival` is exact, or no earlier round is known.
-    init(_ round: HealthRound, arrival: MonotonicInstant, after previous: LastView?) {
-        clusterTime = round.clusterTime
-        wallTime = round.wallTime
-        at = previous?.date(round, arrival: arrival) ?? arrival
+    init(_ clusterTime: ClusterTime, _ wallTime: WallTime, arrival: MonotonicInstant, after previous: LastView?) {
+        self.clusterTime = clusterTime
+        self.wallTime = wallTime
+        at = previous?.date(clusterTime, wallTime, arrival: arrival) ?? arrival
     }
 
-    private func date(_ round: HealthRound, arrival: MonotonicInstant) -> MonotonicInstant {
+    private func date(_ time: ClusterTime, _ wall: WallTime, arrival: MonotonicInstant) -> MonotonicInstant {
         // Cluster time stands still through a restart, and a wall clock may be set back. So the longer distance counts.
         let distance = max(
-            Int64(clamping: round.clusterTime.millisecondsSince(clusterTime)), round.wallTime.milliseconds &- wallTime.milliseconds)
+            Int64(clamping: time.millisecondsSince(clusterTime)), wall.milliseconds &- wallTime.milliseconds)
         guard distance < (arrival - at).wholeNanoseconds / 1_000_000 else { return arrival }
         // Both clocks are rounded down to a millisecond.
         return min(arrival, at + .milliseconds(distance + distance / LastView.driftDivisor + 1))

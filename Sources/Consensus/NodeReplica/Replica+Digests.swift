@@ -7,6 +7,7 @@ extension Replica {
     mutating func digestView(at index: LogIndex) {
         guard index.rawValue.isMultiple(of: DigestTable.interval), raft.hasCaughtUp(appliedThrough: index) else { return }
         digests.applied(SnapshotCoding.digest(of: view, at: index))
+        history.mark(view, at: index)
     }
 
     /// Compares the digest that a message carried.

@@ -34,11 +34,11 @@ extension Replica {
         case .heartbeat(let heartbeat):
             heartbeats.sent(
                 round: heartbeat.round, to: outbound.to, at: now, interval: configuration.raft.heartbeatInterval, counters: &counters)
-            let agreed = digests.agreed.map { HealthAttachment(digest: $0) }
-            effects.append(.send(outbound.message, health: agreed, to: outbound.to))
+            let health = HealthAttachment(digest: digests.agreed, history: history.message(for: outbound.to, at: now))
+            effects.append(.send(outbound.message, health: health == HealthAttachment() ? nil : health, to: outbound.to))
         case .heartbeatReply:
             var health = attachment(for: outbound)
-            health.withoutUptimeAt = withoutUptimeAt
+            health.history = history.message(for: outbound.to, at: now)
             effects.append(.send(outbound.message, health: health, to: outbound.to))
         case .preVoteRequest, .preVoteReply, .voteRequest, .voteReply, .append, .appendReply, .timeoutNow, .snapshotChunk, .snapshotReply:
             effects.append(.send(outbound.message, health: nil, to: outbound.to))

@@ -10,11 +10,13 @@ extension Replica {
         }
         raft.receive(message, from: sender, now: now)
         if let digest = health?.digest { take(digest, of: message, from: sender) }
+        if let news = health?.history, message.term == raft.currentTerm, raft.isLeader ? isMember(sender) : raft.currentLeader == sender {
+            history.received(news, from: sender, view, at: appliedIndex, now: now)
+        }
     }
 
     private mutating func note(_ health: HealthAttachment?, of member: NodeID) {
         if let sample = health?.sample { planner?.note(sample, of: member) }
-        if let time = health?.withoutUptimeAt { noteFollower(withoutUptimeAt: time) }
         // Nobody speaks for another observer.
         let instant = now
         if let report = health?.report, report.observer == member { planner?.note(report, at: instant) }
@@ -71,7 +73,7 @@ extension Replica {
         measuredSample = newSample
         var stamped = newSample
         stamped.stopping = isStopping
-        if raft.isDiskStalled { stamped.degradedReasons.append(Replica.stalledStorage) }
+        if raft.hasSlowDisk { stamped.degradedReasons.append(Replica.stalledStorage) }
         stamped.raft = HealthSample.RaftCounters(
             term: raft.currentTerm.rawValue, electionsStarted: raft.electionCounts.started, electionsWon: raft.electionCounts.won,
             appliedIndex: appliedIndex.rawValue)

@@ -103,7 +103,7 @@ extension Replica {
         for (ticket, term) in proofs.takeProven(appliedThrough: appliedIndex) {
             if term != raft.currentTerm {
                 effects.append(.answerProof(ticket: ticket, .failed(.leadershipLost)))
-            } else if now - lastRound.at > configuration.serveLimit {
+            } else if now - lastRound.at > pace.serveLimit(usual: configuration.serveLimit) {
                 effects.append(.answerProof(ticket: ticket, .failed(.stale)))
             } else {
                 let current = picture ?? snapshot()
@@ -119,6 +119,7 @@ extension Replica {
             peers: links.peerLinks, caughtUp: raft.hasCaughtUp(appliedThrough: appliedIndex),
             patienceThousandths: observer.patienceThousandths, counters: counters, snapshotTakenAt: snapshotTakenAt,
             lastRoundAt: lastRound?.at)
+        if raft.isLeader { snapshot.serveLimit = pace.serveLimit(usual: configuration.serveLimit) }
         if let rosterPlanner, !view.roster.rows.isEmpty { snapshot.targetReports = rosterPlanner.reports(at: now) }
         return snapshot
     }

@@ -96,7 +96,11 @@ extension Replica {
         if let refusal = view.levelRefusal(of: command) { return .failure(refusal) }
         if case .poll(let report) = command, sourcePlanner?.admits(report, view: view, at: instant) != true { return .success(nil) }
         return Result { () throws(RosterRefusal) in
-            try view.roster.change(for: command, members: raft.membership, at: time, wallTime: moment.wall)
+            guard var change = try view.roster.change(for: command, members: raft.membership, at: time, wallTime: moment.wall) else {
+                return nil
+            }
+            view.handOnMaintenance(in: &change, at: time)
+            return change
         }
     }
 

@@ -25,7 +25,7 @@ extension Replica {
         planner = RoundPlanner(configuration: configuration.rounds, settings: configuration.verdict, leadingSince: now)
         rosterPlanner = RosterPlanner(timing: configuration.roster, leadingSince: now, lastView: lastView?.at)
         sourcePlanner = SourcePlanner(leadingSince: now)
-        roundInFlight = nil
+        (roundInFlight, pace) = (nil, CommitPace())
         digests.forgetOthers()
         if let sample { planner?.note(sample, of: id) }
         if let targetReport { observed(targetReport) }
@@ -92,13 +92,13 @@ extension Replica {
         round.unwatched = timeWithoutView()
         round.floors = view.floors
         for (voter, floor) in raft.floors { round.floors[voter] = floor.raised(by: round.floors[voter]) }
-        round.uptime = uptime(for: round)
+        if view.uptime == nil, view.clusterTime == nil { round.uptime = UptimeHistory() }
         let command = HealthRoundCoding.encode(round)
         if let wish = roster?.wish, let flaw = flaw(in: command) { return refuse(wish, .unreadable(flaw)) }
         do {
             let index = try raft.propose(command, now: instant)
             clock.proposed(round.clusterTime, at: instant)
-            roundInFlight = (index, instant)
+            (roundInFlight, ownRound) = ((index, instant), LogPosition(index: index, term: raft.currentTerm))
             if let wish = roster?.wish {
                 wishes.removeFirst()
                 requests.proposed(wish.ticket, at: LogPosition(index: index, term: raft.currentTerm))
@@ -116,7 +116,8 @@ extension Replica {
     private func timeWithoutView() -> Unwatched? {
         guard let lastRound = view.wallTime else { return nil }
         let age = lastView.map { (now - $0.at).wholeNanoseconds / 1_000_000 } ?? moment.wall.milliseconds &- lastRound.milliseconds
-        guard age > configuration.unwatchedAfter.wholeNanoseconds / 1_000_000 else { return nil }
+        let usual = max(configuration.unwatchedAfter, pace.formerServeLimit(usual: configuration.serveLimit))
+        guard age > usual.wholeNanoseconds / 1_000_000 else { return nil }
         // A leader that died right after its first round may have told of a part already. Its clock may have been ahead.
         let began = max(moment.wall.milliseconds &- age, view.unwatched.last.map { min($0.to, lastRound).milliseconds } ?? .min)
         guard began < moment.wall.milliseconds else { return nil }
@@ -136,6 +137,7 @@ extension Replica {
         appliedIndex = entry.index
         appliedTerm = entry.term
         isStale = true
+        if let fetched = history.applied(entry, at: now), view.offer(fetched) { wantsSnapshot = true }
         digestView(at: entry.index)
         for (ticket, outcome) in requests.takeDecided(by: LogPosition(index: entry.index, term: entry.term)) {
             effects.append(.answerRequest(ticket: ticket, outcome))
@@ -158,17 +160,20 @@ extension Replica {
         if isNews { effects += outcome.transitions.map { .transition($0) } + outcome.events.map { .rosterEvent($0) } }
         let instant = now
         if round.roster != nil { rosterPlanner?.rosterChanged(at: instant) }
-        clock.applied(view.clusterTime ?? round.clusterTime, at: now)
+        // Another's round may have the same cluster time as this node's last one.
+        if ownRound != LogPosition(index: entry.index, term: entry.term) { clock.applied(view.clusterTime ?? round.clusterTime, at: now) }
         let isOwn = roundInFlight?.index == entry.index && entry.term == raft.currentTerm && raft.isLeader
         if let inFlight = roundInFlight, isOwn {
             counters.commitDuration.record(now - inFlight.at)
+            pace.committed(after: now - inFlight.at)
             lastRound = (entry.term, inFlight.at)
             roundInFlight = nil
         } else {
             lastRound = (entry.term, now)
         }
-        if isNews, entry.term == raft.currentTerm {
-            lastView = LastView(round, arrival: lastRound?.at ?? now, after: isOwn ? nil : lastView)
+        // A round of an earlier term may be of any age, so only its distance from a known one dates it.
+        if isNews, entry.term == raft.currentTerm || lastView != nil {
+            lastView = LastView(round.clusterTime, round.wallTime, arrival: lastRound?.at ?? now, after: isOwn ? nil : lastView)
         }
     }
 }

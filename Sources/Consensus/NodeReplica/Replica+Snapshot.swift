@@ -5,8 +5,8 @@ import WireFormat
 extension Replica {
     /// Asks for a snapshot to be encoded when one is due; never for two at once.
     mutating func requestSnapshotIfDue() {
-        guard !isEncodingSnapshot, raft.isSnapshotDue, let mark = raft.snapshotMark(at: appliedIndex) else { return }
-        isEncodingSnapshot = true
+        guard !isEncodingSnapshot, wantsSnapshot || raft.isSnapshotDue, let mark = raft.snapshotMark(at: appliedIndex) else { return }
+        (isEncodingSnapshot, wantsSnapshot) = (true, false)
         effects.append(
             .encodeSnapshot(
                 SnapshotRequest(position: mark.position, membership: mark.membership, membershipIndex: mark.membershipIndex, view: view)))
@@ -20,18 +20,24 @@ extension Replica {
     /// Puts a leader's snapshot in the place of the view.
     mutating func restore(_ snapshot: Snapshot) {
         invariant(snapshot.position.index > appliedIndex, "snapshot \(snapshot.position) restored over \(appliedIndex)")
+        let former = view
         do {
             view = try SnapshotCoding.decode(snapshot.bytes)
         } catch {
             effects.append(.diverged("snapshot \(snapshot.position) holds a state this version cannot read: \(error)"))
             return
         }
+        view.keepOlderHistory(of: former)
+        history.restored()
         if let membership = view.membership { removed.applied(membership) }
         appliedIndex = snapshot.position.index
         appliedTerm = snapshot.position.term
         snapshotTakenAt = moment.wall
         roundInFlight = nil
         if let time = view.clusterTime { clock.applied(time, at: now) }
+        if let time = view.clusterTime, let wall = view.wallTime, lastView != nil {
+            lastView = LastView(time, wall, arrival: now, after: lastView)
+        }
         isStale = true
     }
 }

@@ -27,6 +27,9 @@ public struct Replica: Sendable {
     var wishes = RosterWishes()
     /// The round proposed here and not yet applied, with when it was proposed. At most one: each is derived from the view before it.
     var roundInFlight: (index: LogIndex, at: MonotonicInstant)?
+    /// The last round proposed here.
+    var ownRound: LogPosition?
+    var pace = CommitPace()
     /// The last round applied: its term, and when it was proposed here or applied here.
     var lastRound: (term: Term, at: MonotonicInstant)?
     /// When a view last existed as far as this process knows: a round was applied while its own leader led.
@@ -34,8 +37,9 @@ public struct Replica: Sendable {
     var proofs = ProofTable()
     var requests = RequestTable()
     var digests = DigestTable()
-    /// The latest time at which a follower's view had no uptime history.
-    var followerWithoutUptimeAt: ClusterTime?
+    var history: HistoryExchange
+    /// The view has a history that the log does not give, so it must be stored.
+    var wantsSnapshot = false
     /// A snapshot is being encoded.
     var isEncodingSnapshot = false
     /// When the newest snapshot was taken or received here, or found at the start.
@@ -81,6 +85,7 @@ public struct Replica: Sendable {
         raft = RaftNode(
             id: id, configuration: configuration.raft, recovered: recovered, seed: seed, now: moment.monotonic)
         observer = Observer(configuration: configuration.observer, startedAt: moment.monotonic)
+        history = HistoryExchange(heartbeatInterval: configuration.raft.heartbeatInterval)
         guard let snapshot = recovered.snapshot else { return }
         view = try SnapshotCoding.decode(snapshot.bytes)
         appliedIndex = snapshot.position.index

@@ -21,7 +21,7 @@ public struct ReplicaConfiguration: Equatable, Sendable {
         self.roster = roster
     }
 
-    /// How old the last applied round may be on a leader that still serves the view.
+    /// How old the last applied round may be on a leader that still serves the view, while commits are quick.
     public var serveLimit: Duration { observer.downAfter }
 
     /// From how long without a round on nobody was watching: longer than a member may be silent, and than an ordinary change of leader.

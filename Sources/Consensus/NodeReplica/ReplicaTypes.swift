@@ -151,6 +151,8 @@ public struct ReplicaSnapshot: Equatable, Sendable {
     public var snapshotTakenAt: WallTime?
     /// When the last round was applied here, or proposed here by the leader; nil before the first since the process started.
     public var lastRoundAt: MonotonicInstant?
+    /// On a leader, how old the last round may be for its view to be served. It is longer while commits are slow.
+    public var serveLimit: Duration?
     /// On the leader: what each place says of the watched servers.
     public var targetReports: [TargetReport] = []
 

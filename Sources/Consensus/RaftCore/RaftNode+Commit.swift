@@ -4,6 +4,7 @@ extension RaftNode {
     /// As leader, commits what a majority of the voters holds durably, if it is of this term. Its own log counts as far as it is durable.
     mutating func commitIfPossible() {
         guard let state = role.leading else { return }
+        defer { noteWhetherOutrun() }
         let matches = voters.map { $0 == id ? durableIndex : state.progress[$0]?.trustedMatch ?? .zero }
         guard let reached = Quorum.reached(matches), reached > commitIndex, log.term(at: reached) == term else { return }
         let committed = log.slice(from: commitIndex.next, through: reached).reduce(0) { $0 + $1.size }

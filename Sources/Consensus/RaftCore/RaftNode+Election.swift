@@ -14,12 +14,12 @@ extension RaftNode {
             return
         }
         follow(leader: nil)
-        guard !isStorageStalled, !isHeldBack else {
-            // It could not make its own vote durable, or does not know whether it has voted already. Ask again later.
+        guard !isStorageStalled, voteWrite == nil, !isHeldBack else {
+            // It could not make its own vote durable, its last one has not left, or it does not know whether it has voted. Ask again later.
             electionDeadline = now + randomTimeout()
             return
         }
-        role = .preCandidate(CandidateState(votes: ownVote()))
+        role = .preCandidate(CandidateState(votes: ownVote(), earlierVotes: role.votesInTerm))
         output.facts.append(.startedPreVote(term: term.next, leaderCrashed: leaderCrashed))
         electionDeadline = now + (quickRetry() ?? randomTimeout())
         for peer in voters where peer != id { requestPreVote(from: peer) }
@@ -46,7 +46,7 @@ extension RaftNode {
         setTerm(term.next, votedFor: id)
         counters.electionsStarted += 1
         output.facts.append(.startedElection(term: term))
-        role = .candidate(CandidateState(transfer: transfer, voteWrite: nextWriteNumber))
+        role = .candidate(CandidateState(transfer: transfer))
         electionDeadline = now + randomTimeout()
         for peer in voters where peer != id { sendAfterWrite(.voteRequest(voteRequest(transfer: transfer)), to: peer) }
     }
@@ -58,9 +58,8 @@ extension RaftNode {
     }
 
     /// Counts this node's own vote once it is durable.
-    mutating func countOwnVote(through number: WriteNumber) {
-        guard case .candidate(var state) = role, let write = state.voteWrite, write <= number else { return }
-        state.voteWrite = nil
+    mutating func countOwnVote() {
+        guard case .candidate(var state) = role else { return }
         state.votes[id] = true
         role = .candidate(state)
         // Only now have the requests left: a quick retry counted from before would give up the votes on their way on a slow disk.
@@ -82,6 +81,9 @@ extension RaftNode {
             refusal = .logBehind
         } else if isStorageStalled {
             refusal = .storageStalled
+        } else if voteWrite != nil {
+            // The election that this vote is for may still succeed. On slow disks, each new one would undo the one before.
+            refusal = .alreadyVoted
         } else {
             refusal = nil
             yieldTurn()
@@ -114,7 +116,8 @@ extension RaftNode {
         guard log.isNoNewerThan(lastIndex: request.lastLogIndex, lastTerm: request.lastLogTerm) else {
             return send(.voteReply(VoteReply(refusal: .logBehind)), to: sender)
         }
-        if isStorageStalled { return send(.voteReply(VoteReply(refusal: .storageStalled)), to: sender) }
+        // A late write is no reason to refuse: it may be that of this very term, and the reply waits for the disk anyway.
+        if isStorageFull { return send(.voteReply(VoteReply(refusal: .storageStalled)), to: sender) }
         if hardState.votedFor == nil { setTerm(term, votedFor: sender) }
         role = .follower
         electionDeadline = deadlineForSilence()
@@ -164,10 +167,19 @@ extension RaftNode {
 
     mutating func takeVote(_ reply: VoteReply, term replyTerm: Term, from sender: NodeID) {
         if replyTerm > term { return becomeFollower(term: replyTerm, leader: nil, reason: .higherTerm) }
-        guard replyTerm == term, case .candidate(var state) = role, voters.contains(sender) else { return }
-        state.votes[sender] = reply.granted
-        role = .candidate(state)
-        decideElection()
+        guard replyTerm == term, voters.contains(sender), var votes = role.votesInTerm else { return }
+        votes[sender] = reply.granted
+        switch role {
+        case .candidate(var state):
+            state.votes = votes
+            role = .candidate(state)
+            decideElection()
+        case .preCandidate(var state):
+            state.earlierVotes = votes
+            role = .preCandidate(state)
+            if Quorum.outcome(voters: voters, votes: votes) == .won { becomeLeader() }
+        case .follower, .leader: break
+        }
     }
 
     private mutating func decideElection() {

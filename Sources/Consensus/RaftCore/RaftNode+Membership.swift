@@ -10,7 +10,7 @@ extension RaftNode {
         guard state.transfer == nil else { throw .transferring }
         guard (memberships.currentIndex ?? .zero) <= commitIndex else { throw .changePending }
         guard commitIndex >= state.firstIndex else { throw .noOwnTermCommit }
-        guard !isStorageStalled, state.uncommittedBytes < configuration.limits.uncommittedBytes else { throw .overloaded }
+        guard !isStorageFull, state.uncommittedBytes < configuration.limits.uncommittedBytes else { throw .overloaded }
         let changed = try apply(change, to: membership, state)
         guard changed.members.count <= Membership.maximumMembers else { throw .tooManyMembers }
         guard !changed.voters.isEmpty else { throw .lastVoter }

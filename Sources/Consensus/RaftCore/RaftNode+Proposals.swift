@@ -22,7 +22,7 @@ extension RaftNode {
         guard let state = role.leading else { return .notLeader }
         if state.transfer != nil { return .transferring }
         if command.count > configuration.limits.entryBytes { return .tooLarge }
-        if isStorageStalled || state.uncommittedBytes + command.count > configuration.limits.uncommittedBytes { return .tooManyUncommitted }
+        if isStorageFull || state.uncommittedBytes + command.count > configuration.limits.uncommittedBytes { return .tooManyUncommitted }
         return nil
     }
 }

@@ -16,8 +16,11 @@ extension RaftNode {
         return memberships.governing(at: newest.previous)?.membership.voters.contains(id) ?? false
     }
 
-    /// So many writes wait for the disk, or one for so long, that this node takes on nothing that would need another one.
-    var isStorageStalled: Bool { isStorageSlow || writesInFlight.count >= RaftNode.maximumWritesInFlight }
+    /// So many writes wait for the disk, or one for so long, that this node promises others nothing that would need another one.
+    var isStorageStalled: Bool { isWriteLate || isStorageFull }
+
+    /// A leader still proposes while a write is late, because only so it learns whether the others are faster.
+    var isStorageFull: Bool { writesInFlight.count >= RaftNode.maximumWritesInFlight }
 
     /// How many writes may wait for the disk before appends are left unanswered, votes withheld and proposals refused.
     public static let maximumWritesInFlight = 4_096
@@ -41,6 +44,7 @@ extension RaftNode {
         invariant(term >= hardState.term, "term falls from \(hardState.term) to \(term)")
         hardState = HardState(term: term, votedFor: votedFor)
         pendingWrite.hardState = true
+        voteWrite = votedFor == nil ? nil : nextWriteNumber
     }
 
     /// Appends entries and takes note of what they change: configuration, and what must be written.

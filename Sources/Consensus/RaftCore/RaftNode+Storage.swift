@@ -1,27 +1,55 @@
 // A disk that does not keep up. A sick disk is not a sick machine: heartbeats are answered as before, but nothing is promised that would
-// need a write, and a leader hands over.
+// need a write. A leader gives way only to a majority that is clearly faster, because an election on slow disks helps nobody.
 
 extension RaftNode {
+    /// The others may take this many election timeouts less than the leader, if they are slow too.
+    private static let longestLead = 4
+
+    /// Whether a write has taken an election timeout, and none has taken less than half of one since.
+    public var hasSlowDisk: Bool { isDiskSlow }
+
     /// Takes note of whether the oldest write under way is late.
     mutating func noteStorageDelay() {
-        let isSlow = writesInFlight.first.map { now >= $0.since + configuration.electionTimeout } ?? false
-        guard isSlow != isStorageSlow else { return }
-        isStorageSlow = isSlow
+        isWriteLate = writesInFlight.first.map { now >= $0.since + configuration.electionTimeout } ?? false
+        if isWriteLate { noteDisk(isSlow: true) }
+    }
+
+    /// The oldest writes, through this one, are durable.
+    mutating func noteSpeed(through number: WriteNumber) {
+        guard let first = writesInFlight.first, writesInFlight.contains(where: { $0.number <= number && $0.hasData }) else { return }
+        if now < first.since + configuration.electionTimeout / 2 { noteDisk(isSlow: false) }
+    }
+
+    private mutating func noteDisk(isSlow: Bool) {
+        guard isSlow != isDiskSlow else { return }
+        isDiskSlow = isSlow
         output.facts.append(.storageStalled(isSlow))
     }
 
-    /// When something is due because of a late write: at one election timeout it counts as stalled, at two a leader stands down.
-    var storageDeadline: MonotonicInstant {
-        guard let oldest = writesInFlight.first else { return .never }
-        if !isStorageSlow { return oldest.since + configuration.electionTimeout }
-        return role.isLeader && voters.count > 1 ? handoverDeadline(of: oldest) : .never
+    /// As leader: notes whether the others commit without this node, which shows that they are better off.
+    mutating func noteWhetherOutrun() {
+        guard let state = role.leading else { return }
+        guard commitIndex > durableIndex, commitIndex >= state.firstIndex else {
+            role.leading?.outrunAt = .never
+            return
+        }
+        guard state.outrunAt == .never else { return }
+        // On shared storage all are slow, and any of them may finish last.
+        let theirs = now - (state.appendTimes.last { $0.index <= commitIndex }?.at ?? state.since)
+        role.leading?.outrunAt = now + min(theirs * 2, configuration.electionTimeout * RaftNode.longestLead)
     }
 
-    /// A leader whose disk stalls hands over; when nobody takes over within an election timeout, it stands down. The only voter has nobody
-    /// to hand over to.
+    /// When something is due because of a late write.
+    var storageDeadline: MonotonicInstant {
+        guard let oldest = writesInFlight.first else { return .never }
+        guard isWriteLate else { return oldest.since + configuration.electionTimeout }
+        return now < handoverTime ? handoverTime : handoverTime + configuration.electionTimeout
+    }
+
+    /// An outrun leader whose write is late hands over. When nobody takes over within an election timeout, it stands down.
     mutating func giveWayForStalledStorage() {
-        guard isStorageSlow, let oldest = writesInFlight.first, let state = role.leading, voters.count > 1 else { return }
-        if now >= handoverDeadline(of: oldest) { return becomeFollower(term: term, leader: nil, reason: .storageStalled) }
+        guard let state = role.leading, now >= handoverTime else { return }
+        if now >= handoverTime + configuration.electionTimeout { return becomeFollower(term: term, leader: nil, reason: .storageStalled) }
         guard state.transfer == nil else { return }
         do {
             try beginTransfer(to: nil)
@@ -30,8 +58,8 @@ extension RaftNode {
         }
     }
 
-    private func handoverDeadline(of write: WriteInFlight) -> MonotonicInstant { write.since + configuration.electionTimeout * 2 }
-
-    /// Whether a write has been under way for longer than an election timeout.
-    public var isDiskStalled: Bool { isStorageSlow }
+    private var handoverTime: MonotonicInstant {
+        guard let oldest = writesInFlight.first, let state = role.leading else { return .never }
+        return max(oldest.since + configuration.electionTimeout, state.outrunAt)
+    }
 }

@@ -38,7 +38,10 @@ public struct RaftNode: Sendable {
     /// Writes handed out and not yet confirmed, ascending.
     var writesInFlight: [WriteInFlight] = []
     /// The oldest of them has been under way for longer than an election timeout.
-    var isStorageSlow = false
+    var isWriteLate = false
+    var isDiskSlow = false
+    /// The write with this node's vote in the current term, until it is durable.
+    var voteWrite: WriteNumber?
     var lastWriteNumber = WriteNumber(0)
 
     /// It does not know yet whether its store is complete, so it neither votes nor campaigns.
@@ -80,6 +83,8 @@ public struct RaftNode: Sendable {
         var through: LogIndex
         /// The snapshot in it.
         var snapshot: StoredSnapshot?
+        /// Without data it only keeps messages behind earlier writes.
+        var hasData: Bool
         /// When it was handed out or, when others were before it, the last of them was confirmed: it was not begun earlier.
         var since: MonotonicInstant
     }
@@ -272,6 +277,7 @@ public struct RaftNode: Sendable {
     public mutating func written(_ number: WriteNumber, now: MonotonicInstant) {
         advance(to: now)
         invariant(number <= lastWriteNumber, "write \(number) was never handed out")
+        noteSpeed(through: number)
         while let first = writesInFlight.first, first.number <= number {
             durableIndex = max(durableIndex, first.through)
             if let snapshot = first.snapshot { noteStored(snapshot) }
@@ -279,7 +285,10 @@ public struct RaftNode: Sendable {
         }
         if !writesInFlight.isEmpty { writesInFlight[0].since = now }
         noteStorageDelay()
-        countOwnVote(through: number)
+        if let write = voteWrite, write <= number {
+            voteWrite = nil
+            countOwnVote()
+        }
         commitIfPossible()
         checkInvariants()
     }
@@ -320,7 +329,8 @@ public struct RaftNode: Sendable {
         let stored = pendingWrite.snapshot.map {
             StoredSnapshot(index: $0.snapshot.position.index, bytes: $0.snapshot.bytes.count, isReceived: $0.log == .replace)
         }
-        writesInFlight.append(WriteInFlight(number: lastWriteNumber, through: log.lastIndex, snapshot: stored, since: now))
+        writesInFlight.append(
+            WriteInFlight(number: lastWriteNumber, through: log.lastIndex, snapshot: stored, hasData: hasData, since: now))
         pendingWrite = PendingWrite()
     }
 

@@ -1,7 +1,7 @@
 /// What a node is at the moment, with what only that role needs.
 ///
 /// Legal transitions (Raft, extended version, figure 4; thesis §9.6): follower → pre-candidate → candidate → leader;
-/// follower → candidate when leadership is handed to it; any → follower.
+/// follower → candidate when leadership is handed to it; pre-candidate → leader by late votes of its last campaign; any → follower.
 enum Role: Equatable, Sendable {
     case follower
     case preCandidate(CandidateState)
@@ -21,6 +21,15 @@ enum Role: Equatable, Sendable {
         }
     }
 
+    /// The votes of this node's campaign in the current term; nil when it has none, or has given it up for another node.
+    var votesInTerm: NodeMap<Bool>? {
+        switch self {
+        case .candidate(let state): return state.votes
+        case .preCandidate(let state): return state.earlierVotes
+        case .follower, .leader: return nil
+        }
+    }
+
     var isLeader: Bool {
         switch self {
         case .leader: return true
@@ -37,8 +46,8 @@ struct CandidateState: Equatable, Sendable {
     var refusedForLiveLeader = false
     /// The campaign was ordered by the leader.
     var transfer = false
-    /// Our own vote counts once this write is durable; nil when it does.
-    var voteWrite: WriteNumber?
+    /// Of a pre-candidate that has campaigned in the current term: the votes of that campaign. A slow disk makes votes late.
+    var earlierVotes: NodeMap<Bool>?
 }
 
 /// A leadership.
@@ -61,6 +70,8 @@ struct LeaderState: Equatable, Sendable {
     /// Something was proposed that has not been sent yet.
     var replicationWanted = false
     var transfer: Transfer?
+    /// From then on the others count as clearly faster. Set while they have committed what this node has not stored.
+    var outrunAt = MonotonicInstant.never
     /// Bytes of entries not yet committed.
     var uncommittedBytes = 0
     /// When entries were appended, ascending, at a resolution of a heartbeat interval, for the lag in time.

@@ -25,7 +25,7 @@ func wireAttachment(_ attachment: HealthAttachment) -> WireHealthAttachment {
         wire.digest.value = digest.value
     }
     if let targets = attachment.targets { wire.targets = wireTargetReport(targets) }
-    if let time = attachment.withoutUptimeAt { wire.withoutUptimeMilliseconds = time.milliseconds }
+    if let history = attachment.history { wire.history = wireHistoryMessage(history) }
     return wire
 }
 
@@ -35,7 +35,7 @@ func readAttachment(_ wire: WireHealthAttachment, _ field: String) throws(WireFo
         report: wire.hasReport ? try readReport(wire.report, field + ".report") : nil,
         digest: wire.hasDigest ? try readDigest(wire.digest, field + ".digest") : nil,
         targets: wire.hasTargets ? try readTargetReport(wire.targets, field + ".targets") : nil,
-        withoutUptimeAt: wire.hasWithoutUptimeMilliseconds ? ClusterTime(milliseconds: wire.withoutUptimeMilliseconds) : nil)
+        history: wire.hasHistory ? try readHistoryMessage(wire.history, field + ".history") : nil)
 }
 
 /// A sample that a member sends of itself. What a later version says beside may be dropped, as by versions that know nothing of it.

@@ -105,12 +105,6 @@ private func readRound(_ wire: WireHealthRound) throws(WireFormatError) -> Healt
     return round
 }
 
-func readUptime(_ bytes: Data, _ field: String) throws(WireFormatError) -> UptimeHistory? {
-    guard !bytes.isEmpty else { return nil }
-    guard let history = UptimeHistory(encoded: [UInt8](bytes)) else { throw .malformed(what: field) }
-    return history
-}
-
 private func wireSettings(_ settings: VerdictSettings) -> WireVerdictSettings {
     var wire = WireVerdictSettings()
     wire.upAfterMilliseconds = settings.upAfterMilliseconds

@@ -37,7 +37,7 @@ public enum SnapshotCoding {
 private func wireView(_ view: ClusterHealthView) -> WireViewSnapshot {
     var wire = wireMembers(view)
     if !view.roster.isUnused { wire.roster = wireRoster(view.roster) }
-    if let uptime = view.uptime { wire.uptime = Data(uptime.encoded) }
+    if let uptime = view.uptime { (wire.uptime, wire.departedUptime) = (Data(uptime.encoded), Data(uptime.encodedDeparted)) }
     return wire
 }
 
@@ -84,7 +84,7 @@ private func readView(_ wire: WireViewSnapshot) throws(WireFormatError) -> Clust
         transitions: transitions, links: links.map, unwatched: unwatched, unwatchedMilliseconds: wire.unwatchedMilliseconds,
         floors: try readFloors(wire.floors, "view_snapshot.floors"),
         roster: wire.hasRoster ? try readRoster(wire.roster, "view_snapshot.roster") : Roster(),
-        uptime: try readUptime(wire.uptime, "view_snapshot.uptime"))
+        uptime: try readUptime(wire.uptime, departed: wire.departedUptime, "view_snapshot.uptime"))
     // Of members about other members only: a view holds no others.
     guard view.links == links.map else { throw .unpaired(field: "view_snapshot.links", count: links.map.count, expected: view.links.count) }
     return view

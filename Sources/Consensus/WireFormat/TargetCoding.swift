@@ -72,7 +72,23 @@ func wireTargetReport(_ report: TargetReport) -> WireTargetReport {
     if let reasons = wireReasons(report.exceptions.lazy.map { Optional($0.problem) }) { wire.reasons = reasons }
     wire.slow = report.exceptions.filter(\.isSlow).map(\.target.rawValue)
     wire.silenceTenths = report.exceptions.map(\.silenceTenths)
+    if let timing = report.timing {
+        func milliseconds(_ duration: Duration) -> UInt32 { UInt32(clamping: duration.wholeNanoseconds / 1_000_000) }
+        wire.timing.intervalMilliseconds = milliseconds(timing.interval)
+        wire.timing.timeoutMilliseconds = milliseconds(timing.timeout ?? .zero)
+        wire.timing.modules = timing.modules.map(\.name)
+        wire.timing.moduleTimeoutMilliseconds = timing.modules.map { milliseconds($0.timeout) }
+    }
     return wire
+}
+
+private func readTiming(_ wire: WireTargetReport.Timing, _ field: String) throws(WireFormatError) -> ProberTiming {
+    try checkedCount(wire.modules.count, field + ".modules", limit: TargetList.maximumTargets)
+    try checkPaired([wire.moduleTimeoutMilliseconds.count], with: wire.modules.count, field + ".modules")
+    let modules = zip(wire.modules, wire.moduleTimeoutMilliseconds).map { ProberTiming.Module(name: $0, timeout: .milliseconds($1)) }
+    return ProberTiming(
+        interval: .milliseconds(wire.intervalMilliseconds),
+        timeout: wire.timeoutMilliseconds == 0 ? nil : .milliseconds(wire.timeoutMilliseconds), modules: modules)
 }
 
 func readTargetReport(_ wire: WireTargetReport, _ field: String) throws(WireFormatError) -> TargetReport {
@@ -89,9 +105,11 @@ func readTargetReport(_ wire: WireTargetReport, _ field: String) throws(WireForm
                 target: TargetID(wire.targets[position]), stage: stage, problem: problem, silenceTenths: wire.silenceTenths[position]))
         exceptions[position].isSlow = wire.slow.position(of: wire.targets[position]) != nil
     }
-    return TargetReport(
+    var report = TargetReport(
         observer: NodeID(wire.observer), isFit: wire.fit, knownThrough: TargetID(wire.knownThrough), exceptions: exceptions,
         isProvisional: wire.provisional)
+    report.timing = wire.hasTiming ? try readTiming(wire.timing, field + ".timing") : nil
+    return report
 }
 
 // MARK: Commands

@@ -10,7 +10,6 @@ public struct ClusterClock: Equatable, Sendable {
     private struct Anchor: Equatable, Sendable {
         var time: ClusterTime
         var instant: MonotonicInstant
-        var isProposal: Bool
     }
 
     public init() {}
@@ -26,12 +25,9 @@ public struct ClusterClock: Equatable, Sendable {
     /// This node has proposed a round of that time.
     public mutating func proposed(_ time: ClusterTime, at now: MonotonicInstant) {
         guard time >= anchor?.time ?? time else { return }
-        anchor = Anchor(time: time, instant: now, isProposal: true)
+        anchor = Anchor(time: time, instant: now)
     }
 
-    /// This node has applied a round, after which the view's cluster time is that. Its own proposal counts from when it was proposed.
-    public mutating func applied(_ time: ClusterTime, at now: MonotonicInstant) {
-        if let anchor, anchor.isProposal, anchor.time == time { return }
-        anchor = Anchor(time: time, instant: now, isProposal: false)
-    }
+    /// This node has applied another's round, after which the view's cluster time is that. Its own counts from when it was proposed.
+    public mutating func applied(_ time: ClusterTime, at now: MonotonicInstant) { anchor = Anchor(time: time, instant: now) }
 }

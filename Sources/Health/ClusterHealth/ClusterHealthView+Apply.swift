@@ -45,7 +45,8 @@ extension ClusterHealthView {
         let conclusive = Evidence.isConclusive(round.reports, voters: voters)
         var changes: [Transition] = []
         let previous = clusterTime
-        advanceUptime(to: round)
+        let hasNewHistory = advanceUptime(to: round)
+        let succession = round.roster?.change.map { Succession(roster, $0, at: time) } ?? Succession()
         rows.updateEach { member, row in
             if previous == nil { row.enter(at: time, wallTime: round.wallTime) }
             if let sample = round.samples[member] { row.sample = sample }
@@ -75,7 +76,7 @@ extension ClusterHealthView {
             outcome.events = news.events
             outcome.divergence = outcome.divergence ?? news.divergence
         }
-        recordUptime(after: round, previous: previous)
+        recordUptime(after: round, succession, isNew: hasNewHistory, previous: previous)
         return outcome
     }
 

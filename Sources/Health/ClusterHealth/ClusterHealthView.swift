@@ -22,7 +22,7 @@ public struct ClusterHealthView: Equatable, Sendable {
     public internal(set) var floors: NodeMap<StoreFloor> = NodeMap()
     /// The servers that the members watch.
     public internal(set) var roster = Roster()
-    /// Nil until a round has installed it.
+    /// Nil before the first round.
     public internal(set) var uptime: UptimeHistory?
 
     /// How many transitions are kept.

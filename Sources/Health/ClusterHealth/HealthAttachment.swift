@@ -10,18 +10,17 @@ public struct HealthAttachment: Equatable, Sendable {
     public var digest: ViewDigest?
     /// In a reply: the sender's report about watched servers, when it is newer than the one last attached.
     public var targets: TargetReport?
-    /// In a reply: the time of the sender's view, when that has no uptime history.
-    public var withoutUptimeAt: ClusterTime?
+    public var history: HistoryMessage?
 
     public init(
         sample: HealthSample? = nil, report: ObserverReport? = nil, digest: ViewDigest? = nil, targets: TargetReport? = nil,
-        withoutUptimeAt: ClusterTime? = nil
+        history: HistoryMessage? = nil
     ) {
         self.sample = sample
         self.report = report
         self.digest = digest
         self.targets = targets
-        self.withoutUptimeAt = withoutUptimeAt
+        self.history = history
     }
 }
 

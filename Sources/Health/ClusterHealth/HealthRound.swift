@@ -25,7 +25,7 @@ public struct HealthRound: Equatable, Sendable {
     public var floors: NodeMap<StoreFloor> = NodeMap()
     /// The part about watched servers; nil while nothing about them changes.
     public var roster: RosterRound?
-    /// Replaces every replica's history, as of the round before this one. Nil in almost all rounds.
+    /// A history as of the round before this one. Version 0.1.0 keeps none without it, so a cluster's first round has an empty one.
     public var uptime: UptimeHistory?
 
     /// The replicated outcome for one member, as it is to stand after the round.

@@ -24,7 +24,9 @@ public enum FaultKind: Int, CaseIterable, Sendable {
     case deadForGood, frozenForGood, fullForGood, stalledForGood, framesLostForGood, leaderHitForGood
     // Watched servers: of the servers, the ways to them and the lists; and how often a death was measured, alone or in a settled cluster.
     case serverDead, rackDead, halfDeafPlace, answersLost, answersLate, listChanged, listApplied, oldList, listInPartition
-    case serversDie, rackDiesAlone, deafPlace, serversAside, sourcePolled
+    case serversDie, rackDiesAlone, deafPlace, serversAside, sourcePolled, noResults
+    // In a settled cluster: a prober has lost its uplink together with most others; any number of disks are slow.
+    case uplinkLost, slowDisks
 
     /// Drawn for a run, and then coming and going.
     static let passing: [FaultKind] = allCases.filter { $0.rawValue < laterVersion.rawValue }
@@ -71,11 +73,11 @@ public enum FaultKind: Int, CaseIterable, Sendable {
         case .deadForGood, .frozenForGood, .fullForGood, .stalledForGood, .framesLostForGood: return 3
         case .leaderHitForGood: return 5
         case .serverDead, .rackDead, .halfDeafPlace, .answersLost, .answersLate, .listChanged, .listApplied, .oldList, .deafPlace,
-            .serversAside, .sourcePolled:
+            .serversAside, .sourcePolled, .noResults:
             return 10
         case .listInPartition, .serversDie: return 3
         // Only in calm, where all clocks and places are right.
-        case .rackDiesAlone: return 1
+        case .rackDiesAlone, .uplinkLost, .slowDisks: return 1
         }
     }
 }

@@ -55,8 +55,8 @@ struct Machine {
     var effectsUntilCrash: Int?
     /// Writes begun do not finish before; writes fail while the disk is full; the next write fails.
     var diskStalledUntil: Int64 = 0
-    /// A write takes more than half an election timeout.
-    var diskIsSlow = false
+    /// About how long each write takes, in nanoseconds; 0 for a healthy disk.
+    var diskSlowness: Int64 = 0
     var diskIsFull = false
     var nextSyncFails = false
     /// Its process stays away, or frozen, until every fault is healed.

@@ -12,6 +12,17 @@ struct TargetPlan: Sendable {
     let hasFiles: Bool
     let timing: RosterTiming
     let faults: [RunPlan.FaultPlan]
+    /// How each server is probed; empty when all are plain TCP targets.
+    private(set) var kinds: [Kind] = []
+    /// The timeout of the module `slow`, which is twice as long in the module file of one machine.
+    private var slowTimeout = Duration.zero
+    private var oddMachine = -1
+
+    struct Kind: Sendable {
+        var module = ""
+        var intervalMilliseconds: UInt32 = 0
+        var timeoutMilliseconds: UInt32 = 0
+    }
 
     var isOn: Bool { count > 0 }
     /// Between two probes of a server from one place, in nanoseconds.
@@ -20,7 +31,7 @@ struct TargetPlan: Sendable {
     /// The kinds that come and go.
     private static let passing: [FaultKind] = [
         .serverDead, .rackDead, .halfDeafPlace, .answersLost, .answersLate, .listChanged, .listApplied, .oldList, .deafPlace, .serversAside,
-        .sourcePolled,
+        .sourcePolled, .noResults,
     ]
 
     init(_ plan: RunPlan) throws {
@@ -32,12 +43,31 @@ struct TargetPlan: Sendable {
         hasFiles = random.number(below: 3) > 0
         // As much faster than in production as the heartbeats, as far as that is allowed.
         let interval = max(RosterTiming.range.lowerBound.wholeNanoseconds, plan.timing.heartbeat * 25)
-        timing = try RosterTiming(interval: .nanoseconds(interval))
+        timing = try RosterTiming(interval: .nanoseconds(interval), second: .nanoseconds(plan.timing.heartbeat * 10))
         faults = TargetPlan.passing.compactMap { kind in
             guard random.number(below: 2) == 0, isOn else { return nil }
             return RunPlan.FaultPlan(
                 kind: kind, meanInterval: random.logarithmic(from: interval / 2, to: interval * 8),
                 meanDuration: random.logarithmic(from: interval / 4, to: interval * 8))
         }
+        guard random.number(below: 2) == 0 else { return }
+        let milliseconds = UInt32(interval / RunPlan.millisecond)
+        let choice = [
+            Kind(), Kind(module: "slow"), Kind(module: "slow"), Kind(module: "default"), Kind(timeoutMilliseconds: milliseconds / 2),
+            Kind(module: "slow", timeoutMilliseconds: milliseconds), Kind(intervalMilliseconds: milliseconds * 2),
+            Kind(intervalMilliseconds: milliseconds * 4),
+        ]
+        // Most real lists have one common kind and a few others.
+        let (common, other) = (random.element(of: choice), random.element(of: choice))
+        kinds = (0..<count).map { _ in random.element(of: [common, common, common, common, common, common, other, Kind()]) }
+        slowTimeout = timing.interval * random.element(of: [1, 3, 8, 8])
+        oddMachine = Int(random.number(below: 16))
+    }
+
+    /// What a machine's module file says; nil for a module without a timeout.
+    func timeout(of module: String, on slot: Int) -> Duration? { module == "slow" ? slowTimeout * (slot == oddMachine ? 2 : 1) : nil }
+
+    func timing(of target: Target, on slot: Int) -> TargetTiming {
+        TargetTiming(of: target, moduleTimeout: timeout(of: target.module, on: slot), defaults: timing)
     }
 }

@@ -13,9 +13,13 @@ struct TargetWorld {
     var places: [Place?]
     /// How many faults cut the way from a place to a server, by place × servers + server.
     var cuts: [Int]
+    /// How many faults leave such probes without a result, in the same order.
+    var obstacles: [Int]
     /// Faults that lose or delay answers to all places.
     var losing = 0
     var delaying = 0
+    /// Without routers that say so, a lost way shows only by timeouts.
+    var hasRouters = true
     var activeFaults: [Int: ActiveTargetFault] = [:]
     var lastFault = 0
 
@@ -30,6 +34,8 @@ struct TargetWorld {
     /// The roster at the newest index that any node has applied.
     var shown = Roster()
     var trial: TargetTrial?
+    /// Set while probers lose their uplinks and all servers work: until when that is watched.
+    var uplinkTrialEnds: Int64?
     /// How far the trials of the present phase have come.
     var stage: (phase: Int, next: Int) = (0, 0)
     /// Until when the cluster must have heard of all files, in a phase of calm.
@@ -52,6 +58,7 @@ struct TargetWorld {
         servers = (0..<plan.count).map { Server(rack: $0 * plan.racks / max(1, plan.count)) }
         places = Array(repeating: nil, count: machines)
         cuts = Array(repeating: 0, count: machines * plan.count)
+        obstacles = cuts
         files = Array(repeating: nil, count: machines)
         guard plan.isOn else { return }
         lists = [TargetList(servers.indices.map { target($0, port: 80, isRelabelled: false) })]
@@ -64,7 +71,11 @@ struct TargetWorld {
         let name = TargetWorld.name(of: server)
         let rack = Target.Label(name: "rack", value: "r\(servers[server].rack)")
         let label = isRelabelled ? [Target.Label(name: "job", value: "web"), rack] : [rack]
-        return Target(name: name, address: "\(name):\(port)", labels: label)
+        var target = Target(name: name, address: "\(name):\(port)", labels: label)
+        let kind = plan.kinds.isEmpty ? TargetPlan.Kind() : plan.kinds[server]
+        (target.module, target.intervalMilliseconds) = (kind.module, kind.intervalMilliseconds)
+        target.timeoutMilliseconds = kind.timeoutMilliseconds
+        return target
     }
 
     /// In the order of the servers.
@@ -109,12 +120,16 @@ struct TargetWorld {
         return [.refused, .closed, .status, .certificate, .malformed].contains(problem.kind)
     }
 
+    /// Whether a probe that begins now has no result.
+    func isObstructed(_ server: Int, from slot: Int) -> Bool { obstacles[slot * servers.count + server] > 0 }
+
     /// How a probe that begins now will end, and after how many nanoseconds.
-    mutating func outcome(of server: Int, from slot: Int, latency: Int64) -> (problem: TargetProblem?, after: Int64) {
-        let patience = plan.timing.connectPatience.wholeNanoseconds
+    mutating func outcome(of server: Int, _ timing: TargetTiming, from slot: Int, latency: Int64) -> (problem: TargetProblem?, after: Int64)
+    {
+        let patience = timing.connectTimeout.wholeNanoseconds
         guard cuts[slot * servers.count + server] == 0 else {
             // Some machines learn from a router that there is no way.
-            return slot.isMultiple(of: 2) ? (TargetProblem(.unreachable), latency) : (.silent, patience)
+            return hasRouters && slot.isMultiple(of: 2) ? (TargetProblem(.unreachable), latency) : (.silent, patience)
         }
         if losing > 0, random.number(below: 3) == 0 { return (.silent, patience) }
         let wait = latency + (delaying > 0 ? random.logarithmic(from: patience / 50, to: patience * 2) : 0)
@@ -129,9 +144,9 @@ struct Place {
     let boot: UInt32
     var prober: Prober
     /// The servers behind the targets, ascending by target.
-    var servers: [(target: TargetID, server: Int)] = []
+    var servers: [(target: TargetID, server: Int, timing: TargetTiming)] = []
     /// In the order in which they end, by true time.
-    var underWay: [(ends: Int64, target: TargetID, problem: TargetProblem?)] = []
+    var underWay: [(ends: Int64, target: TargetID, problem: TargetProblem?, hasResult: Bool)] = []
     /// The earliest event that is on its way.
     var armedAt: Int64?
     var reportedAt: Int64
@@ -139,11 +154,9 @@ struct Place {
     /// When its turn last changed. It takes some probes until it has reached its slots.
     var turnedAt: Int64?
 
-    func server(of target: TargetID) -> Int? { servers.first { $0.target == target }?.server }
-
-    mutating func begin(_ target: TargetID, ends: Int64, _ problem: TargetProblem?) {
+    mutating func begin(_ target: TargetID, ends: Int64, _ problem: TargetProblem?, hasResult: Bool) {
         let position = underWay.lastIndex { $0.ends <= ends }.map { $0 + 1 } ?? 0
-        underWay.insert((ends, target, problem), at: position)
+        underWay.insert((ends, target, problem, hasResult), at: position)
     }
 }
 
@@ -163,6 +176,7 @@ struct TargetTrial {
     var isExact: Bool
     /// Of the view in which they were up.
     var clusterTime: ClusterTime
-    /// The list in force then.
-    var list: UInt64
+    /// The targets then. A late poll or command may change them, and ends the trial.
+    var targets: [Target]
+    var ids: [TargetID]
 }

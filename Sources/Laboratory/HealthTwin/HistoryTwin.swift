@@ -12,11 +12,19 @@ public struct HistoryTwin {
     /// Whether the failure that began the last row of failures was a surprise.
     private var wasSurprise = true
 
+    /// An early probe has failed since the lost server began to answer.
+    private var isLimited = false
+
     public init() {}
 
     private func row(of outcome: Bool) -> Int { outcomes.prefix { $0 == outcome }.count }
 
     public mutating func ended(isAnswered: Bool) {
+        if !isAnswered, isLost, outcomes.first == true, !isLimited {
+            outcomes.insert(contentsOf: [true, false], at: 0)
+            return isLimited = true
+        }
+        defer { isLimited = isLimited && isLost && isAnswered }
         // One that has never failed counts as steady.
         if !isAnswered, outcomes.first != false { wasSurprise = (row(of: true) >= 16 || !outcomes.contains(false)) && returns < 2 }
         outcomes.insert(isAnswered, at: 0)

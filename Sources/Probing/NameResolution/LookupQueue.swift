@@ -1,3 +1,4 @@
+import Dispatch
 import ProbeLoops
 import Synchronization
 
@@ -6,6 +7,7 @@ final class LookupQueue {
     private let resolver: Resolver
     private let loop: IOLoop
     private var files: ResolverFiles
+    private let reader = DispatchQueue(label: "resolver files")
     private var servers: NameServers
     /// A queue as two stacks. The cache's size bounds it.
     private var incoming: [(host: String, askedAt: Int64)] = []
@@ -29,6 +31,7 @@ final class LookupQueue {
     init(_ resolver: Resolver, on loop: IOLoop) {
         self.resolver = resolver
         self.loop = loop
+        // No lookup can begin without them, so this read holds up nothing.
         files = ResolverFiles(resolver.settings)
         servers = NameServers(files.configuration, on: loop)
         followFiles()
@@ -59,14 +62,25 @@ final class LookupQueue {
         }
     }
 
+    /// Looks at the files once a second, on another thread, because a hung disk must not stop lookups.
     private func followFiles() {
-        let former = files.configuration
-        if files.reload() { resolver.cache.withLock { $0.expireAll() } }
-        if files.configuration != former {
-            servers.close()
-            servers = NameServers(files.configuration, on: loop)
+        loop.schedule(at: loop.now + MonotonicClock.second) { [resolver, files, reader] in
+            reader.async {
+                var files = files
+                let hasChanged = files.reload()
+                resolver.runningThread()?.execute { [files] in $0.take(files, hasChanged: hasChanged) }
+            }
         }
-        loop.schedule(at: loop.now + MonotonicClock.second) { [self] in followFiles() }
+    }
+
+    private func take(_ read: ResolverFiles, hasChanged: Bool) {
+        if hasChanged { resolver.cache.withLock { $0.expireAll() } }
+        if read.configuration != files.configuration {
+            servers.close()
+            servers = NameServers(read.configuration, on: loop)
+        }
+        files = read
+        followFiles()
     }
 
     private func useHostsFile(for host: String, askedAt: Int64) -> Bool {

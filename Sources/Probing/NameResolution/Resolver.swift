@@ -55,7 +55,7 @@ public final class Resolver: Sendable {
         if case .running(let thread) = thread.withLock({ exchange(&$0, with: .stopped) }) { thread.stop() }
     }
 
-    private func runningThread() -> LoopThread<LookupQueue>? {
+    func runningThread() -> LoopThread<LookupQueue>? {
         thread.withLock { state in
             switch state {
             case .running(let thread): return thread

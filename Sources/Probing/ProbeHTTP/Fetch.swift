@@ -6,12 +6,16 @@ import Zlib
 public struct FetchedResponse: Sendable {
     public let status: Int
     /// Decompressed.
-    public let body: [UInt8]
+    public var body: [UInt8] { content.bytes }
+    /// It counts against the budget while the caller reads it.
+    fileprivate let content: ResponseBody.Content
 }
 
 /// Why there is no complete response. The text has no secrets.
 public struct FetchError: Error, CustomStringConvertible {
     public let description: String
+    /// Other downloads had the memory that this one needed. One of them goes on, so a later attempt may succeed.
+    public var isShortOfMemory = false
 }
 
 /// Gets a URL on a thread of its own, with gzip if the server has it.
@@ -23,14 +27,11 @@ public func fetch(_ url: String, options: HTTPClientOptions, limit: Int, timeout
     client.leavesLookupToProxy = true
     guard client.hasValidProxies else { throw FetchError(description: "the proxy is no valid http, https or socks5 URL") }
     let probes = OneOffProbes()
-    defer { probes.stop() }
-    let request = client.download(HTTPRequest(parsed), limit: limit, timeout: timeout)
-    let result = await withTaskCancellationHandler {
-        await probes.run(request)
-    } onCancel: {
-        probes.stop()
+    let result = await probes.run(client.download(HTTPRequest(parsed), limit: limit, timeout: timeout))
+    await onOwnThread(probes.stop)
+    guard let response = result.metrics as? FetchedResponse else {
+        throw FetchError(description: result.detail, isShortOfMemory: result.obstacle == Download.shortage)
     }
-    guard let response = result.metrics as? FetchedResponse else { throw FetchError(description: result.detail) }
     return response
 }
 
@@ -54,15 +55,18 @@ extension FetchedResponse: ProbeMetrics {
 private struct Download: ResponseHandler {
     let limit: Int
 
+    static let shortage = ProbeObstacle.shortage("other large responses use this node's memory for downloads")
+
     func body(for head: ResponseHead, of transfer: HTTPTransfer) -> ResponseBody? {
         let isCompressed = head.headers["Content-Encoding"]?.lowercased() == "gzip"
-        return ResponseBody(limit: limit, compression: isCompressed ? .gzip : nil, keptIn: MemoryBudget(bytes: .max))
+        return ResponseBody(limit: limit, compression: isCompressed ? .gzip : nil, keptIn: .downloads)
     }
 
     func finish(_ transfer: HTTPTransfer, head: ResponseHead, failure: HTTPFailure?) {
         if let failure { return transfer.run.fail(failure) }
-        guard let content = transfer.body.content else { return transfer.run.fail(.bodyTooLarge(limit: limit)) }
-        transfer.run.metrics = FetchedResponse(status: head.status, body: content.bytes)
+        guard !transfer.body.exceedsLimit else { return transfer.run.fail(.bodyTooLarge(limit: limit)) }
+        guard let content = transfer.body.content else { return transfer.run.giveUp(Download.shortage) }
+        transfer.run.metrics = FetchedResponse(status: head.status, content: content)
         transfer.run.succeed()
     }
 }

@@ -60,7 +60,9 @@ public struct HTTPClient: Sendable {
     func open(_ destination: Destination, in run: ProbeRun, then opened: @escaping Opened) {
         if let socket { return run.connect(to: socket) { negotiate(destination, on: $0, opened) } }
         let url = destination.request.url
-        guard let proxy = proxy(for: destination) else {
+        let proxy = proxy(for: destination)
+        run.speaksToProxy = proxy != nil
+        guard let proxy else {
             return connect(to: url.endpoint, port: url.port, known: destination.addresses, in: run) {
                 negotiate(destination, on: $0, opened)
             }
@@ -100,7 +102,10 @@ public struct HTTPClient: Sendable {
         let tunnel = ProxyTunnel(
             proxy: proxy, host: destination.addresses.first?.description ?? request.url.host, port: request.url.port,
             headers: options.proxy.connectHeaders)
-        tunnel.open(on: connection, in: run) { negotiate(destination, on: connection, opened) }
+        tunnel.open(on: connection, in: run) {
+            run.speaksToProxy = false
+            negotiate(destination, on: connection, opened)
+        }
     }
 
     private func negotiate(_ destination: Destination, on connection: ProbeConnection, _ opened: @escaping Opened) {

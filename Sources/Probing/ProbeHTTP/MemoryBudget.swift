@@ -6,6 +6,8 @@ import Synchronization
 public final class MemoryBudget: Sendable {
     /// The budget of all probes in this process.
     public static let shared = MemoryBudget(bytes: 64 << 20)
+    /// The budget of all downloads. Those above 16 MiB have 256 MiB together.
+    static let downloads = MemoryBudget(bytes: 512 << 20)
     /// A reservation up to this size always succeeds.
     static let freeBytes = 16 << 10
 

@@ -45,7 +45,7 @@ public final class DNSProbe: ProbeKind {
         run.metrics = Metrics()
         guard let query else { return run.giveUp("query_name is not a domain name") }
         guard let server = run.prepared({ HostPort(run.address) }) else {
-            return run.fail(TargetProblem(reason: "invalid address"), "a dns target is host or host:port")
+            return run.fail(.invalidAddress, "a dns target is host or host:port")
         }
         let port = server.port ?? (tls == nil ? 53 : 853)
         let message = query.message(id: .random(in: .min ... .max))

@@ -37,7 +37,7 @@ public struct GRPCProbe: ProbeKind {
         let call = Call()
         run.onFinish = { run.metrics = call.metrics }
         guard let request = run.prepared({ request(for: run) }) else {
-            return run.fail(HTTPFailure(reason: "invalid address", "the address is not host:port"))
+            return run.fail(HTTPFailure(.invalidAddress, "the address is not host:port"))
         }
         // As in blackbox_exporter, the name must have an address that the preference allows.
         run.resolve(request.url.endpoint, .preferred(preference)) { _ in

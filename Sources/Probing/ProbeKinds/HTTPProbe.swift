@@ -1,3 +1,4 @@
+import ClusterHealth
 import Foundation
 import ProbeHTTP
 public import ProbeOptions
@@ -46,7 +47,7 @@ public final class HTTPProbe: ProbeKind {
     public func start(_ run: ProbeRun) {
         if let conflict = conflict(withHostname: run.hostname) { return run.giveUp(conflict) }
         guard let request = run.prepared({ request(for: run) }) else {
-            return run.fail(HTTPFailure(reason: "invalid address", "the address is no valid http or https URL"))
+            return run.fail(HTTPFailure(.invalidAddress, "the address is no valid http or https URL"))
         }
         let check = Check(probe: self)
         let transfer = HTTPTransfer(request, client: client, run: run, handler: check)

@@ -31,8 +31,22 @@ public final class OneOffProbes: Sendable {
         self.maximumInFlight = maximumInFlight
     }
 
+    /// When the task is cancelled, the probe ends as `ProbeObstacle.stopped`.
     public func run(_ request: ProbeRequest) async -> ProbeResult {
-        await withCheckedContinuation { continuation in run(request) { continuation.resume(returning: $0) } }
+        await withTaskCancellationHandler {
+            await withCheckedContinuation { continuation in
+                run(request) { continuation.resume(returning: $0) }
+                if Task.isCancelled { cancel(request) }
+            }
+        } onCancel: {
+            cancel(request)
+        }
+    }
+
+    private func cancel(_ request: ProbeRequest) {
+        for thread in state.withLock({ $0.threads }) {
+            thread.execute { worker in for run in worker.runs.values where run.request === request { run.giveUp(.stopped) } }
+        }
     }
 
     /// - Parameter completion: runs exactly once, on any thread. It must not block.
@@ -60,7 +74,8 @@ public final class OneOffProbes: Sendable {
         if let obstacle { completion(ProbeResult(obstacle)) }
     }
 
-    /// Ends the probes in flight without a result, and waits for the threads. Do not call it from a completion.
+    /// Ends the probes in flight without a result, and waits for the threads. Do not call it from a completion, and from a
+    /// task only through `onOwnThread`.
     public func stop() {
         let threads = state.withLock { state in
             state.isStopped = true

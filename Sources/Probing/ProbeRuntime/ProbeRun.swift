@@ -14,6 +14,8 @@ public final class ProbeRun {
     public var tls: TLSFacts?
     /// False when the first lookup is that of a proxy, which says nothing about the target.
     public var reportsLookup = true
+    /// Set while a response may be a proxy's own. It says nothing about the way to the target then.
+    public var speaksToProxy = false
     /// Runs once however the run ends, before the result is made.
     public var onFinish: (() -> Void)?
     /// Runs at the timeout, and may finish the run in its own way.
@@ -138,7 +140,7 @@ public final class ProbeRun {
             for socket in sockets { socket.close() }
             if retry(problem) { return }
         }
-        finish(.failure(problem), detail)
+        finish(.failure(speaksToProxy ? problem.withoutResponse : problem), detail)
     }
 
     /// Finishes without a result, because of trouble at the prober.

@@ -45,6 +45,9 @@ struct ProbeRhythm: Sendable {
     /// Whether more than one confirmation fits between two regular probes.
     var isLong: Bool { interval / 2 > confirmation }
 
+    /// With a margin, because the target may see the first of two probes late.
+    func wholeInterval(after instant: MonotonicInstant) -> MonotonicInstant { instant.moved(byNanoseconds: interval + confirmation / 8) }
+
     /// When to probe a target that has no result.
     ///
     /// - Parameter wallOffset: the wall clock minus the monotonic one.

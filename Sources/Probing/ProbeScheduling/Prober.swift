@@ -35,6 +35,7 @@ public struct Prober: Sendable {
     /// Those that are not being probed right now.
     private var queue = DueQueue()
     private var knownThrough = TargetID(0)
+    private var settings: ProberTiming?
     private var underWay = 0
     /// The wall clock minus the monotonic one, in nanoseconds.
     private var wallOffset: Int64 = 0
@@ -72,7 +73,11 @@ public struct Prober: Sendable {
         var silentSince: MonotonicInstant
         /// The disturbance after which `history` begins; nil while the target is owed a probe since the start.
         var disturbance: UInt32?
+        /// When the last probe that succeeded began.
+        var succeeded: MonotonicInstant?
         var isUnderWay = false
+        /// The next probe, or the one under way, was put off to a whole interval after that one.
+        var isPutOff = false
         /// The next probe, or the one under way, only confirms the one before it.
         var confirms = false
         var hasResult = false
@@ -102,16 +107,18 @@ public struct Prober: Sendable {
     /// - Parameters:
     ///   - wanted: ascending.
     ///   - timings: at the same positions; nil when all targets are plain ones.
+    ///   - settings: what the timings follow from, for the leader.
     ///   - knownThrough: the greatest number of a target that this list takes into account.
     ///   - turn: the position of this place among the `places` that probe, from 0.
     /// - Complexity: O(n log n)
     public mutating func watch(
-        _ wanted: [TargetID], timings: [TargetTiming]? = nil, knownThrough: TargetID, turn: Int, of places: Int, at now: MonotonicInstant,
-        wall: WallTime
+        _ wanted: [TargetID], timings: [TargetTiming]? = nil, settings: ProberTiming? = nil, knownThrough: TargetID, turn: Int,
+        of places: Int,
+        at now: MonotonicInstant, wall: WallTime
     ) {
         setWall(wall, at: now)
         let rhythms = ProbeRhythm.spread(timings ?? Array(repeating: timing.ofPlainTarget, count: wanted.count), turn: turn, of: places)
-        self.knownThrough = knownThrough
+        (self.knownThrough, self.settings) = (knownThrough, settings)
         let isFirst = ids.isEmpty
         if isFirst { readyBy = now + warmUp }
         var kept: [Probed] = []
@@ -227,7 +234,7 @@ public struct Prober: Sendable {
             targets[position].failedSlowly = now.nanoseconds - targets[position].began.nanoseconds > targets[position].rhythm.confirmation
         } else {
             targets[position].history.answered()
-            targets[position].silentSince = now
+            (targets[position].silentSince, targets[position].succeeded) = (now, targets[position].began)
         }
         let isSeen = problem?.isAnswer ?? true
         if !targets[position].hasResult { withResult += 1 }
@@ -246,6 +253,9 @@ public struct Prober: Sendable {
     }
 
     // MARK: Fitness
+
+    /// Whether almost no target has responded to its last probe, so that this machine's network may be the cause.
+    public var isIsolated: Bool { ProberReach.isIsolated(reached: seen, missed: withResult - seen) }
 
     /// Whether the place can judge, as long as it meets its deadlines.
     private var isFit: Bool { isWarm && !isBlind }
@@ -290,13 +300,20 @@ public struct Prober: Sendable {
         let lacksResult = target.noResultSince != nil || target.disturbance != disturbances
         targets[position].confirms = target.history.isUndecided && (target.rhythm.isLong ? !lacksResult : !target.confirms)
         let confirmation = max(now, target.began.moved(byNanoseconds: target.rhythm.confirmation))
+        let due: MonotonicInstant
         if targets[position].confirms {
-            queue.add(position, at: confirmation)
+            due = confirmation
         } else if lacksResult, target.rhythm.isLong {
-            queue.add(position, at: target.rhythm.soon(after: confirmation, wallOffset: wallOffset))
+            due = target.rhythm.soon(after: confirmation, wallOffset: wallOffset)
         } else {
-            queue.add(position, at: target.rhythm.next(after: target.regular, now: now, wallOffset: wallOffset))
+            // A target that refused an early probe and took a later one skips a slot. Otherwise each probe in its slot would be early.
+            let skips = target.isPutOff && target.succeeded == target.began
+            due = target.rhythm.next(
+                after: target.regular.moved(byNanoseconds: skips ? target.rhythm.interval : 0), now: now, wallOffset: wallOffset)
         }
+        let earliest = target.history.needsWholeInterval ? target.succeeded.map(target.rhythm.wholeInterval(after:)) ?? due : due
+        targets[position].isPutOff = earliest > due
+        queue.add(position, at: max(due, earliest, confirmation))
     }
 
     /// After the process stood still, everything is due at once. Each target then waits for its slot.
@@ -331,6 +348,7 @@ public struct Prober: Sendable {
             exception.isSlow = stage != .unprobed && targets[position].failedSlowly
             report.exceptions.append(exception)
         }
+        if !report.exceptions.isEmpty { report.timing = settings }
         return report
     }
 

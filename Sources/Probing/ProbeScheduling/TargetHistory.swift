@@ -7,6 +7,8 @@ import ClusterHealth
 ///   in a row. So a target that loses packets ends in one state: in which one depends on how many it loses.
 /// - Two refused connections in a row always lose it, because packet loss refuses nothing.
 /// - After 64 answers in a row, that is forgotten.
+/// - The probe after a lost target's answer comes early, and a rate limit may refuse it. So its failure only ends the early probes, and
+///   leaves one answer standing. Status 429 and a refused connection are no packet loss, so after these each answer counts as 8.
 struct TargetHistory: Equatable, Sendable {
     private(set) var stage = Stage.unprobed
     /// Of the last probe that failed.
@@ -16,6 +18,8 @@ struct TargetHistory: Equatable, Sendable {
     private var run: UInt8 = 0
     /// How often the target came back and was not steady afterwards.
     private var returns: UInt8 = 0
+    /// Set from the failure of an early probe until the target is back or fails again: what each answer counts meanwhile.
+    private var limitedWeight: UInt8?
 
     enum Stage: UInt8, Sendable {
         case unprobed, reached, failing, wavering, lost
@@ -36,12 +40,21 @@ struct TargetHistory: Equatable, Sendable {
         switch stage {
         case .unprobed, .reached: false
         case .failing, .wavering: true
-        case .lost: !hasFailedLast
+        case .lost: !hasFailedLast && limitedWeight == nil
         }
     }
 
+    /// Whether the next probe must come a whole interval after the last answer, so that no rate limit can be the cause of its failure.
+    ///
+    /// A first failure without a response, or with a refused connection, is confirmed at once. That is how servers die, and firewalls
+    /// that answer so let a few probes through.
+    var needsWholeInterval: Bool {
+        let isRejected = (problem.isAnswer && problem != .refused) || !problem.reason.isEmpty
+        return limitedWeight != nil || (isRejected && (stage == .failing || stage == .wavering))
+    }
+
     mutating func answered() {
-        run = hasFailedLast ? 1 : min(run, .max - 1) + 1
+        run = hasFailedLast ? 1 : UInt8(clamping: Int(run) + Int(limitedWeight ?? 1))
         hasFailedLast = false
         switch stage {
         case .unprobed:
@@ -52,12 +65,18 @@ struct TargetHistory: Equatable, Sendable {
         case .lost:
             guard run >= answersNeeded else { return }
             returns = min(returns, .max - 1) + 1
-            stage = .reached
+            (stage, limitedWeight) = (.reached, nil)
         }
         if run >= TargetHistory.forgetfulRun { returns = 0 }
     }
 
     mutating func failed(_ problem: TargetProblem) {
+        guard stage != .lost || hasFailedLast || limitedWeight != nil else {
+            let isLimit = problem == .refused || problem.label == TargetProblem(status: 429).label
+            (run, limitedWeight) = isLimit ? (run, 8) : (1, 1)
+            return
+        }
+        limitedWeight = nil
         let isRefusedAgain = hasFailedLast && self.problem == .refused && problem == .refused
         self.problem = problem
         let wasSteady = stage == .unprobed || (!hasFailedLast && run >= TargetHistory.steadyRun)

@@ -10,8 +10,8 @@ public struct ImportSettings: Sendable {
     public var modules: Set<String>?
     /// The cluster address and the web URL of each node.
     public var nodes: [(address: String, webURL: String)] = []
-    /// The names of the targets that are imported already.
-    public var knownNames: Set<String> = []
+    /// The targets that are imported already, by their names.
+    public var knownAddresses: [String: String] = [:]
     /// Their jobs.
     public var knownJobs: Set<String> = []
     /// Their modules. A built-in probe never stands in for one of these, because it could be weaker.

@@ -8,13 +8,24 @@ import WatchList
 struct TargetCollector {
     private let settings: ImportSettings
     private let sharesLoopback: Bool
-    private var targets: [String: Target] = [:]
+    private var targets: [Key: Target] = [:]
     private let ownEndpoints: Set<Endpoint>
     private var exporters: Set<Endpoint> = []
     /// Whether an exporter other than these nodes has a target that is not imported yet, and whether its job is not either.
     private var othersHaveNew = (target: false, job: false)
     /// The number of targets, by the words about them.
     private var omissions: [String: Int] = [:]
+
+    /// Addresses that differ only in a secret may have the same name at first.
+    private struct Key: Hashable {
+        let name: String
+        let secretAddress: String?
+
+        init(_ target: Target) {
+            name = target.name
+            secretAddress = target.name.hasPrefix(target.address) || Redaction.text(target.address) == target.address ? nil : target.address
+        }
+    }
 
     private struct Omission: Error { let cause: String }
 
@@ -38,7 +49,7 @@ struct TargetCollector {
             return .failed("its jobs use \(all.count) exporters, such as \(all[0]) and \(all[1]); \(Self.advice)")
         }
         if targets.isEmpty, let first = warnings.first { return .failed("it lists no targets to import: \(first)") }
-        return .listed(TargetList(Array(targets.values)))
+        return .listed(TargetList(namedTargets))
     }
 
     /// - Throws: when there are too many.
@@ -51,7 +62,7 @@ struct TargetCollector {
                 throw Omission(cause: "a loopback address would be another machine for the nodes")
             }
             (target.source, target.labels) = (active.pool, try Self.labels(of: active))
-            if !settings.knownNames.contains(target.name), !ownEndpoints.contains(active.endpoint.canonical) {
+            if settings.knownAddresses[target.name] == nil, !ownEndpoints.contains(active.endpoint.canonical) {
                 othersHaveNew = (true, othersHaveNew.job || !settings.knownJobs.contains(active.pool))
             }
             keep(target)
@@ -76,7 +87,7 @@ struct TargetCollector {
         let allowsBuiltIn = settings.modules == nil && hostname.isEmpty && !settings.knownModules.contains(module)
         if allowsBuiltIn, let builtIn = BuiltInModule(named: module), builtIn.isExact {
             target = try Self.checked { () throws(AddressError) in try builtIn.target(address) }
-        } else if settings.modules?.contains(module) == true || settings.knownNames.contains(name) {
+        } else if settings.modules?.contains(module) == true || settings.knownAddresses[name] != nil {
             // One node's outdated module file must not remove targets and resolve their alerts.
             target = try Self.checked { () throws(AddressError) in try Target(address: address, module: module, hostname: hostname) }
         } else {
@@ -92,12 +103,31 @@ struct TargetCollector {
     }
 
     /// 16 bits tell addresses apart that differ only in a secret, and are too few to find the secret.
-    private static func masked(_ address: String) -> String {
+    private static func masked(_ address: String, bits: UInt64 = 16) -> String {
         let masked = Redaction.text(address)
         guard masked != address else { return address }
         var checksum = WordChecksum(purpose: 0x6d61_736b)
         checksum.add(Array(address.utf8))
-        return masked + "#" + String(checksum.value >> 48, radix: 16)
+        return masked + "#" + String(checksum.value >> (64 - bits), radix: 16)
+    }
+
+    /// Where two addresses share those 16 bits, one gets a name with more. Each keeps the name that it has.
+    private var namedTargets: [Target] {
+        var named = targets.filter { $0.key.secretAddress == nil }.map(\.value)
+        let masked = targets.filter { $0.key.secretAddress != nil }.map { _, target in
+            let rest = target.name.dropFirst(Self.masked(target.address).count)
+            return (target: target, names: stride(from: 16, through: 64, by: 4).lazy.map { Self.masked(target.address, bits: $0) + rest })
+        }
+        let known = Set(settings.knownAddresses.values)
+        var taken: Set<String> = []
+        func rank(_ one: Target) -> (Int, String) { (known.contains(one.address) ? 0 : 1, one.address) }
+        for (var target, names) in masked.sorted(by: { rank($0.target) < rank($1.target) }) {
+            let own = known.contains(target.address) ? names.first { settings.knownAddresses[$0] == target.address } : nil
+            target.name = own ?? names.first { !taken.contains($0) } ?? target.name
+            taken.insert(target.name)
+            named.append(target)
+        }
+        return named
     }
 
     private static func labels(of active: ActiveTarget) throws(Omission) -> [Target.Label] {
@@ -115,13 +145,13 @@ struct TargetCollector {
 
     /// One probe is one target, however many jobs ask for it. The shortest interval wins, and then the first job by name.
     private mutating func keep(_ target: Target) {
-        guard let other = targets.updateValue(target, forKey: target.name) else { return }
+        guard let other = targets.updateValue(target, forKey: Key(target)) else { return }
         func rank(_ one: Target) -> (UInt32, String, String, UInt32, String) {
             let labels = one.labels.map { "\($0.name)=\($0.value)" }.joined(separator: "\n")
             return (one.intervalMilliseconds, one.source, labels, one.timeoutMilliseconds, one.address)
         }
         let (first, second) = rank(other) < rank(target) ? (other, target) : (target, other)
-        targets[target.name] = first
+        targets[Key(target)] = first
         omit(second.source, "the same probe is imported already")
     }
 

@@ -56,6 +56,7 @@ public final class ProbeLoop: Sendable {
     struct Results {
         var statistics = ProbeStatistics()
         var measurements = ProbeMeasurements()
+        var isIsolated = false
     }
 
     /// - Parameters:
@@ -120,6 +121,9 @@ public final class ProbeLoop: Sendable {
 
     /// The latest probe of each target. Cheap to take, whatever the number of targets.
     public var measurements: ProbeMeasurements { results.withLock { $0.measurements } }
+
+    /// Whether almost no target responds to this machine.
+    public var isIsolated: Bool { results.withLock { $0.isIsolated } }
 
     public var resolverHealth: ResolverHealth { environment.resolver.health }
 

@@ -63,7 +63,11 @@ final class ProbeScheduler {
         measurements.keep(ids, timings: timings)
         owner.results.withLock { swap(&$0.measurements, &measurements) }
         threads.size(for: plans)
-        prober.watch(ids, timings: timings, knownThrough: new.knownThrough, turn: new.turn, of: new.places, at: now, wall: wall)
+        let settings = ProberTiming(owner.settings.timing, for: new.targets.map { $0.1 }) { target in
+            if case .success(let module) = modules.module(for: target) { module.timeout } else { nil }
+        }
+        prober.watch(
+            ids, timings: timings, settings: settings, knownThrough: new.knownThrough, turn: new.turn, of: new.places, at: now, wall: wall)
         tick()
     }
 
@@ -74,6 +78,7 @@ final class ProbeScheduler {
         let started = loop.now >= nextStart ? startDue() : 0
         owner.results.withLock { results in
             results.statistics.begun += UInt64(started)
+            results.isIsolated = prober.isIsolated
             results.statistics.late = prober.lateProbes
             results.statistics.overloaded += prober.overruns - formerOverruns
             for (target, latest) in ended {

@@ -18,8 +18,7 @@ public struct ProbeStatistics: Equatable, Sendable {
     public internal(set) var late: UInt64 = 0
     /// Probes that ended with an answer or a problem, by their duration: as many buckets as `durationBounds`, and one for longer ones.
     public private(set) var durations = [UInt64](repeating: 0, count: ProbeStatistics.durationBounds.count + 1)
-    private var sumNanoseconds: Int64 = 0
-    public var durationSum: Duration { .nanoseconds(sumNanoseconds) }
+    public private(set) var durationSum = Duration.zero
 
     public static let durationBounds: [Duration] = [
         .milliseconds(1), .milliseconds(5), .milliseconds(25), .milliseconds(100), .milliseconds(500), .milliseconds(2_500),
@@ -41,6 +40,6 @@ public struct ProbeStatistics: Equatable, Sendable {
         }
         let duration = result.duration.wholeNanoseconds
         durations[ProbeStatistics.boundNanoseconds.firstIndex { duration <= $0 } ?? ProbeStatistics.boundNanoseconds.count] += 1
-        sumNanoseconds &+= duration
+        durationSum += result.duration
     }
 }

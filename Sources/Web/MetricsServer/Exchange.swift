@@ -9,6 +9,8 @@ struct Exchange: Sendable {
     let remote: String
     /// The client's host; empty on a socket in the file system.
     let host: String
+    /// Ends when the client has closed the connection, or its side of it.
+    let presence: AsyncStream<Never>
     private let connection: NIOLoopBound<WebConnection>
 
     /// - Parameter connection: where the answer goes; this must run on its event loop.
@@ -17,6 +19,7 @@ struct Exchange: Sendable {
         self.body = body
         self.remote = remote
         host = connection.host
+        presence = connection.watchPresence()
         self.connection = NIOLoopBound(connection, eventLoop: eventLoop)
     }
 

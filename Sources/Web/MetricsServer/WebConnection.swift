@@ -22,6 +22,7 @@ final class WebConnection: ChannelInboundHandler {
     private var closes = false
     private var inputEnded = false
     private var partSinceRead = false
+    private var presence: AsyncStream<Never>.Continuation?
 
     /// How much of an answer is handed over at once, so that the system's buffer and this are all that a slow reader takes beside it.
     private static let pieceBytes = 262_144
@@ -46,6 +47,7 @@ final class WebConnection: ChannelInboundHandler {
 
     func channelInactive(context: ChannelHandlerContext) {
         self.context = nil
+        presence?.finish()
         unsent = ByteBuffer()
         table.remove(self)
         context.fireChannelInactive()
@@ -112,6 +114,9 @@ final class WebConnection: ChannelInboundHandler {
         }
     }
 
+    /// For the request under way.
+    func watchPresence() -> AsyncStream<Never> { AsyncStream { presence = $0 } }
+
     /// Comes after each read of the socket. Without a part since the last one, the bytes are the beginning of a request.
     func channelReadComplete(context: ChannelHandlerContext) {
         if !partSinceRead { state.bytesArrived(now: ConnectionTable.now) }
@@ -122,6 +127,7 @@ final class WebConnection: ChannelInboundHandler {
     func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
         if let event = event as? ChannelEvent, event == .inputClosed {
             inputEnded = true
+            presence?.finish()
             switch state.phase {
             case .idle, .receiving, .closing: context.close(promise: nil)
             case .answering, .sending: closes = true  // A client that has closed its side still gets its answer.

@@ -24,14 +24,35 @@ public struct WebRequest: Sendable {
     /// The client's address, for logs.
     public let remote: String
     private let fields: HTTPHeaders
+    private let presence: AsyncStream<Never>
 
-    init(method: WebMethod, target: RequestTarget, fields: HTTPHeaders, body: [UInt8], remote: String) {
+    init(
+        method: WebMethod, target: RequestTarget, fields: HTTPHeaders, body: [UInt8], remote: String,
+        presence: AsyncStream<Never> = AsyncStream { _ in }
+    ) {
         self.method = method
         path = target.path
         query = target.query
         self.fields = fields
         self.body = body
         self.remote = remote
+        self.presence = presence
+    }
+
+    /// Runs work that is cancelled when the client hangs up. Once for a request.
+    public func cancellingOnHangUp<Value: Sendable>(_ work: @escaping @Sendable () async -> Value) async -> Value {
+        await withTaskGroup(of: Value?.self) { group in
+            group.addTask(operation: work)
+            group.addTask {
+                for await _ in presence {}
+                return nil
+            }
+            for await ended in group {
+                group.cancelAll()
+                if let ended { return ended }
+            }
+            preconditionFailure("the work has ended without a value")
+        }
     }
 
     /// The value of a header, several joined by commas; `nil` when there is none.

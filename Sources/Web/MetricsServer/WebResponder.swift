@@ -41,7 +41,8 @@ struct WebResponder: Sendable {
         case .found(let route):
             label = route.label
             let request = WebRequest(
-                method: route.method, target: target, fields: head.headers, body: exchange.body, remote: exchange.remote)
+                method: route.method, target: target, fields: head.headers, body: exchange.body, remote: exchange.remote,
+                presence: exchange.presence)
             answer = await admit(request, to: route)
         }
         report(label, answer, since: began)

@@ -52,21 +52,24 @@ public struct TargetChangesDocument: Codable, Equatable, Sendable {
     public var removed: Int
     /// With the same name, and another address, probe or label.
     public var changed: Int
+    /// With another name, and the same probe. They keep their history and maintenance. Absent when there are none.
+    public var renamed: Int?
     /// About targets that the node could not probe; absent when there are none.
     public var warnings: [String]?
 
     /// The keys as written.
-    enum CodingKeys: String, CodingKey { case added, removed, changed, warnings }
+    enum CodingKeys: String, CodingKey { case added, removed, changed, renamed, warnings }
 
-    public init(added: Int, removed: Int, changed: Int) {
+    public init(added: Int, removed: Int, changed: Int, renamed: Int = 0) {
         self.added = added
         self.removed = removed
         self.changed = changed
+        self.renamed = renamed > 0 ? renamed : nil
     }
 
     /// Such as `adds 12, removes 3, changes 1`.
     public var words: String {
-        let parts = [("adds", added), ("removes", removed), ("changes", changed)].filter { $0.1 > 0 }
+        let parts = [("adds", added), ("removes", removed), ("changes", changed), ("renames", renamed ?? 0)].filter { $0.1 > 0 }
         return parts.isEmpty ? "changes nothing" : parts.map { "\($0) \(Words.number($1))" }.joined(separator: ", ")
     }
 }

@@ -38,7 +38,7 @@ extension EndToEnd {
                     """
                 let version = try node.startByShell(script, ["--version"])
                 #expect(try await version.waitForEnd(within: .hangLimit) == .exited(0))
-                #expect(version.log.split(separator: ".").count == 3, "\(version.log)")
+                #expect(version.log.starts(with: /\d+\.\d+\.\d+/), "\(version.log)")
                 for arguments in [["serve"] + node.arguments, []] {
                     let process = try node.startByShell(script, arguments)
                     #expect(try await process.waitForEnd(within: .hangLimit) == .exited(2))

@@ -143,18 +143,8 @@ import WireFormat
 
     @Test func aStopWithoutALeaderTakesItsTimeAndNoLonger() async throws {
         try await withLonePages(others: [AbsentVoter.member], once: 503) { pages in
-            // Both timers are on one event loop, so the shorter stop ends first, however busy the machine is.
-            let longer = Task { await pages.driver.stop(within: .seconds(600)) }
-            let ended = Mutex(false)
-            async let waiting: Void = {
-                await longer.value
-                ended.withLock { $0 = true }
-            }()
-            let waited = await ContinuousClock().measure { await pages.driver.stop(within: .milliseconds(20)) }
-            #expect(waited >= .milliseconds(19), "\(waited)")
-            #expect(!ended.withLock { $0 }, "it has waited as long as a stop with ten minutes")
-            await pages.driver.shutDown()
-            await waiting
+            let (waited, isLate) = await pages.driver.raceStop(within: .milliseconds(20), against: .seconds(1))
+            #expect(waited >= .milliseconds(19) && !isLate, "\(waited)")
         }
     }
 
@@ -188,5 +178,17 @@ import WireFormat
             }
         }
         watcher.stop()
+    }
+}
+
+extension NodeDriver {
+    /// Whether a stop still waits when a later timer of the same event loop is due. Timers keep their order, however busy the machine is.
+    fileprivate func raceStop(within budget: Duration, against limit: TimeAmount) async -> (waited: Duration, isLate: Bool) {
+        let began = ContinuousClock.now
+        let isWaiting = eventLoop.flatSubmit {
+            self.eventLoop.scheduleTask(in: limit) { self.assumeIsolated { !$0.askers.isEmpty } }.futureResult
+        }
+        await stop(within: budget)
+        return (began.duration(to: .now), (try? await isWaiting.get()) ?? true)
     }
 }

@@ -27,7 +27,7 @@ import Testing
         (#"{"name":"s1","address":"a:1","probe":"tcp","labels":{}}"#, .init(added: 0, removed: 0, changed: 1)),
         (#"{"name":"s1","address":"a:2","probe":"tcp","labels":{"rack":"r1"}}"#, .init(added: 0, removed: 0, changed: 1)),
         (#"{"name":"s1","address":"a:1","probe":"icmp","labels":{"rack":"r1"}}"#, .init(added: 0, removed: 0, changed: 1)),
-        (#"{"name":"s2","address":"a:1","probe":"tcp","labels":{"rack":"r1"}}"#, .init(added: 1, removed: 1, changed: 0)),
+        (#"{"name":"s2","address":"a:1","probe":"tcp","labels":{"rack":"r1"}}"#, .init(added: 0, removed: 0, changed: 0, renamed: 1)),
         ("", .init(added: 0, removed: 1, changed: 0)),
     ]
 

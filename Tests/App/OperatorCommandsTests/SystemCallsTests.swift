@@ -10,7 +10,11 @@ import Testing
     /// A port of which the system still remembers a connection: its server closed it first, and has ended since.
     private func usedPort() throws -> UInt16 {
         let listener = try #require(LoopbackSocket.bound())
-        defer { close(listener) }
+        // A process that another test starts has a copy of the socket for a moment. Only `shutdown` ends the listening of all copies.
+        defer {
+            shutdown(listener, Int32(SHUT_RDWR))
+            close(listener)
+        }
         try #require(listen(listener, 1) == 0)
         let port = LoopbackSocket.port(of: listener)
         let client = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)

@@ -9,10 +9,9 @@ import Testing
     private func date(_ rounds: [(cluster: UInt64, wall: Int64, arrival: Int64)]) -> Int64 {
         var last: LastView?
         for times in rounds {
-            let round = HealthRound(
-                clusterTime: ClusterTime(milliseconds: times.cluster), wallTime: WallTime(milliseconds: times.wall), ruleVersion: 1,
-                settings: VerdictSettings())
-            last = LastView(round, arrival: MonotonicInstant(nanoseconds: times.arrival * 1_000_000), after: last)
+            last = LastView(
+                ClusterTime(milliseconds: times.cluster), WallTime(milliseconds: times.wall),
+                arrival: MonotonicInstant(nanoseconds: times.arrival * 1_000_000), after: last)
         }
         return (last?.at.nanoseconds ?? -1) / 1_000_000
     }

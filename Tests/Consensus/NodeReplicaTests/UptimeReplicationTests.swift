@@ -6,40 +6,37 @@ import WireFormat
 @testable import NodeReplica
 
 @Suite struct UptimeReplicationTests {
-    /// A snapshot of an earlier version has the view without its history.
-    @Test(arguments: [false, true]) func nodesAgreeAgainAfterOneHasLostTheHistory(isLeader: Bool) throws {
-        var cluster = try VirtualCluster(count: 3)
-        _ = cluster.run(for: .seconds(30))
-        let victim = try #require(cluster.nodes.nodes.first { ($0 == cluster.leader) == isLeader })
-        let digest = cluster.nodes[victim].map { SnapshotCoding.digest(of: $0.replica.view, at: .zero) }
-        cluster.damageView(of: victim) { $0.uptime = nil }
-        #expect(cluster.nodes[victim].map { SnapshotCoding.digest(of: $0.replica.view, at: .zero) } == digest)
-        _ = cluster.run(for: .seconds(3))
-        let repaired = try #require(cluster.nodes[victim]?.replica.view.uptime)
-        let isKept = repaired.nodes.totals(of: victim.rawValue, last: .max).up > 20_000
-        #expect(isKept != isLeader)
-        _ = cluster.run(for: .seconds(5))
-        let agree = cluster.run(for: .seconds(2)) { all in
-            all.nodes.values.allSatisfy { $0.replica.view == all.nodes[victim]?.replica.view }
-        }
-        #expect(agree && cluster.nodes[victim]?.replica.view.uptime?.installedAt == repaired.installedAt)
+    private func agree(_ cluster: inout VirtualCluster, within limit: Duration) -> Bool {
+        cluster.run(for: limit) { all in all.nodes.values.allSatisfy { $0.replica.view == all.nodes.values[0].replica.view } }
     }
 
-    @Test func aLongHistoryIsInstalledInAnEntryThatEarlierVersionsRead() throws {
-        var cluster = try VirtualCluster(count: 1)
+    /// A snapshot of an earlier version has the view without its history.
+    @Test(arguments: [[true], [false], [true, false]]) func nodesThatHaveLostTheHistoryGetItBack(areLeaders: [Bool]) throws {
+        var cluster = try VirtualCluster(count: 3)
+        _ = cluster.run(for: .seconds(30))
+        let victims = try areLeaders.map { isLeader in try #require(cluster.nodes.nodes.first { ($0 == cluster.leader) == isLeader }) }
+        for victim in victims { cluster.damageView(of: victim) { $0.uptime = nil } }
+        _ = cluster.run(for: .seconds(3))
+        #expect(agree(&cluster, within: .seconds(40)) && cluster.divergences.isEmpty)
+        // The log does not give it, so the node must have stored it.
+        _ = cluster.run(for: .seconds(1))
+        cluster.kill(victims[0])
+        try cluster.restart(victims[0], number: 9)
+        for node in cluster.nodes.values {
+            #expect(node.replica.view.uptime?.nodes.totals(of: victims[0].rawValue, last: .max).up ?? 0 > 30_000)
+        }
+    }
+
+    @Test func aHistoryThatExceedsAnEntryOfEarlierVersionsArrivesWhole() throws {
+        var cluster = try VirtualCluster(count: 3)
         _ = cluster.run(for: .seconds(5))
-        var replica = try #require(cluster.nodes.values.first?.replica)
         let history = try #require(longHistory(targets: 1_600))
-        replica.view.uptime = history
-        replica.followerWithoutUptimeAt = ClusterTime(milliseconds: 1)
-        var round = HealthRound(
-            clusterTime: ClusterTime(milliseconds: 2), wallTime: WallTime(milliseconds: 2), ruleVersion: 0, settings: VerdictSettings())
-        round.uptime = replica.uptime(for: round)
-        let (whole, sent, limit) = (history.encoded.count, HealthRoundCoding.encode(round).count, 4 << 20)
-        let outages = round.uptime?.targets.totals(of: 1_600, last: .max).outages
-        #expect((limit..<replica.configuration.raft.limits.entryBytes).contains(whole))
-        #expect(sent <= limit)
-        #expect(outages == 10)
+        let donor = try #require(cluster.nodes.nodes.first { $0 != cluster.leader })
+        #expect(history.archive.count > 4 << 20)
+        cluster.damageView(of: donor) { $0.uptime = history }
+        let term = cluster.nodes[donor]?.snapshot.status.term
+        #expect(agree(&cluster, within: .seconds(60)) && cluster.nodes[donor]?.snapshot.status.term == term)
+        #expect(cluster.nodes.values.allSatisfy { $0.replica.view.uptime?.targets.outages(of: 1_600).count == 10 })
     }
 
     /// Each target has had ten outages with the longest reason.
@@ -49,9 +46,9 @@ import WireFormat
             track.enter(.down, isUp: false, reason: String(repeating: "\u{10000}", count: 64), at: 0, wall: 1 << 40)
             track.enter(.up, isUp: true, reason: "", at: 0, wall: 1 << 40)
         }
-        // An empty history ends with its number of targets.
-        var bytes = Array(UptimeHistory().encoded.dropLast())
-        bytes.pack(Int64(targets))
+        // An empty history ends with its targets' clock, their gaps and their number.
+        var bytes = Array(UptimeHistory().encoded.dropLast(3))
+        for number in [1_000_000, 0, Int64(targets)] { bytes.pack(number) }
         for id in 1...targets {
             track.id = id
             track.pack(into: &bytes)

@@ -186,8 +186,8 @@ import Testing
         bench.pass(electionTimeout / 2)
         bench.confirm(1)
         bench.pass(electionTimeout * 3 / 5)
-        #expect(!bench.node.isDiskStalled)
+        #expect(!bench.node.hasSlowDisk)
         bench.pass(electionTimeout * 2 / 5)
-        #expect(bench.node.isDiskStalled, "it has now been under way for a whole election timeout")
+        #expect(bench.node.hasSlowDisk, "it has now been under way for a whole election timeout")
     }
 }

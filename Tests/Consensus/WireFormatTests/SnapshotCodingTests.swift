@@ -76,7 +76,8 @@ import WireFormat
         for bit in 0..<(SnapshotCoding.encode(view).count * 8) where random.number(below: 4) == 0 {
             var bytes = SnapshotCoding.encode(view)
             bytes[bit / 8] ^= 1 << UInt8(bit % 8)
-            guard let other = decoded(bytes), other != view else { continue }
+            // Replicas may differ in their histories.
+            guard let other = decoded(bytes), other != view, other.uptime == view.uptime else { continue }
             #expect(SnapshotCoding.digest(of: other, at: LogIndex(4)).value != digest.value)
             others += 1
         }

@@ -6,7 +6,7 @@ import signal
 import socketserver
 import subprocess
 
-from programs import ROOT, eventually, free_addresses, request, serve
+from programs import ROOT, eventually, request, serve
 
 
 def test_the_documented_query_is_right_across_leaders(tmp_path):
@@ -31,7 +31,7 @@ def test_the_documented_query_is_right_across_leaders(tmp_path):
 def start(start_cluster, cleanup, tmp_path, *flags, **options):
     """A cluster with a live target, whose server is returned too, and a dead one."""
     server = serve(cleanup, socketserver.ThreadingTCPServer(("127.0.3.2", 0), socketserver.BaseRequestHandler))
-    live, dead = "{}:{}".format(*server.server_address), free_addresses(1)[0].replace("127.0.3.1", "127.0.3.3")
+    live, dead = "{}:{}".format(*server.server_address), "127.0.3.3:9"
     (tmp_path / "targets.json").write_text(json.dumps([{"targets": [live], "labels": {"team": "shop"}}, {"targets": [dead]}]))
     cluster = start_cluster("--watch.file=targets.json", "--watch.interval=1s", *flags, **options)
     cluster.wait_for({live: "up", dead: "down"})

@@ -18,10 +18,10 @@ import Testing
     @Test func `an own round counts from its proposal, another's from when it was applied`() {
         var clock = ClusterClock()
         clock.proposed(ClusterTime(milliseconds: 1_000), at: at(100))
-        clock.applied(ClusterTime(milliseconds: 1_000), at: at(180))
         #expect(clock.time(at: at(200), wall: wall) == ClusterTime(milliseconds: 1_100))
-        clock.applied(ClusterTime(milliseconds: 1_050), at: at(200))
-        #expect(clock.time(at: at(200), wall: wall) == ClusterTime(milliseconds: 1_050))
+        // A leader that has just started has the same time, because its clock stood still.
+        clock.applied(ClusterTime(milliseconds: 1_000), at: at(200))
+        #expect(clock.time(at: at(250), wall: wall) == ClusterTime(milliseconds: 1_050))
     }
 
     @Test func `it saturates rather than trap on a time from a broken store`() {

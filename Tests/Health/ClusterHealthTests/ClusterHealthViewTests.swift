@@ -117,7 +117,7 @@ import Testing
         view.step(at: 2_000, Fixture.everyone([a, b], in: view, says: .reaching))
         let back = ClusterHealthView(
             membership: view.membership, rows: view.rows, clusterTime: view.clusterTime, wallTime: view.wallTime,
-            transitions: view.transitions, links: view.links)
+            transitions: view.transitions, links: view.links, uptime: view.uptime)
         #expect(back == view)
         let fewer = ClusterHealthView(
             membership: Fixture.membership(voters: 2), rows: view.rows, clusterTime: view.clusterTime, wallTime: view.wallTime,

@@ -22,11 +22,11 @@ import Testing
 
     @Test(arguments: [200, 300, 500, 640, 800, 920] as [UInt64])
     func aLossyTargetSettles(thousandths: UInt64) {
-        let runs = (1...10).map { changes(thousandths: thousandths, seed: $0, hours: 5) }
+        let runs = (1...100).map { changes(thousandths: thousandths, seed: $0, hours: 5) }
         let counts = runs.map(\.count).sorted()
         let late = runs.count { $0.contains { $0 > 4 } }
-        #expect(counts[5] <= 6 && counts[9] <= 8)
-        #expect(late <= 1, "of 10 places, so that two of three hardly ever change together")
+        #expect(counts[50] <= 6 && counts[90] <= 8)
+        #expect(late <= 10, "of 100 places, so that two of three hardly ever change together")
     }
 
     @Test func aHealthyTargetThatFailsOneOfThousandProbesIsNeverLost() {

@@ -19,18 +19,20 @@ struct ProbingCluster {
     private(set) var wasBlind = false
     private(set) var probers: [ProbedWorld]
     private let failure: TargetProblem
+    private let settings: ProberTiming
 
     /// - Parameters:
     ///   - phase: seconds into the probing interval at which the test begins.
     ///   - adjust: changes the target with a number.
     init(
-        voters: Int = 3, targets: Int, failure: TargetProblem = .silent, phase: Double = 0,
+        voters: Int = 3, targets: Int, failure: TargetProblem = .silent, phase: Double = 0, moduleTimeout: Duration? = nil,
         adjust: (Int, inout Target) -> Void = { _, _ in }
     ) {
         var list = RosterFixture.list(targets).targets
         for position in list.indices { adjust(position + 1, &list[position]) }
         leader = RosterFixture(voters: voters, list: TargetList(list))
-        let timings = list.map { TargetTiming(of: $0, defaults: .standard) }
+        let timings = list.map { TargetTiming(of: $0, moduleTimeout: moduleTimeout, defaults: .standard) }
+        settings = ProberTiming(.standard, for: list) { _ in moduleTimeout }
         probers = (0..<voters).map { ProbedWorld(count: UInt32(targets), turn: $0, of: voters, timings: timings) }
         self.failure = failure
         run(seconds: 10 + phase)
@@ -69,7 +71,7 @@ struct ProbingCluster {
         probers[number].isPermitted = { [withoutResult] target, _ in !withoutResult.contains(Int(target.rawValue)) }
         probers[number].run(seconds: 0.25)
         var report = probers[number].report
-        report.observer = leader.voters[number]
+        (report.observer, report.timing) = (leader.voters[number], settings)
         if ignoresProvisional { report.isProvisional = false }
         if !stopped.contains(number) { leader.planner.received(report, at: leader.now) }
     }

@@ -28,7 +28,7 @@ struct RosterFixture {
     }
 
     static let owner = Target.Label(name: "owner", value: "shop")
-    static let longestSilenceTenths = TimingClasses.Limits(RosterTiming.standard.ofPlainTarget).together
+    static let longestSilenceTenths = TimingClasses.Limits(RosterTiming.standard.ofPlainTarget, second: .seconds(1)).together
 
     /// An operator puts a list in force.
     mutating func put(_ list: TargetList, from node: String) {

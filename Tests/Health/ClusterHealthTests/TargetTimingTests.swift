@@ -58,6 +58,15 @@ import Testing
         #expect(beside.events == [1, 10])
     }
 
+    @Test(arguments: [20, 45, 100]) func `lost uplinks take no target down while long timeouts hide them`(seconds: Double) {
+        var cluster = ProbingCluster(targets: 23, moduleTimeout: .seconds(30)) { if $0 > 3 { $1.module = "web" } }
+        cluster.cutOff = [0, 1]
+        cluster.run(seconds: seconds)
+        cluster.cutOff = []
+        cluster.run(seconds: 60)
+        #expect(cluster.everDown == [] && cluster.targets(.up).count == 23)
+    }
+
     @Test func `a restarted prober does not wait for a hanging target`() {
         var cluster = ProbingCluster(targets: 5) { if $0 == 5 { $1.timeoutMilliseconds = 60_000 } }
         cluster.dead = [5]

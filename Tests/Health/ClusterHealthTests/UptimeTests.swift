@@ -5,54 +5,9 @@ import Testing
 
 private let (minute, hour, day): (Int64, Int64, Int64) = (60_000, 3_600_000, 86_400_000)
 
-/// One target that is up at a UTC midnight.
-private struct World {
-    var view = RosterFixture(targets: 1).view
-    var time: Int64 = 1_000
-    var wall: Int64 = 20_000 * day
-
-    init() {
-        pass(0) { $0.uptime = UptimeHistory() }
-        decide(isUp: true, after: 0)
-    }
-
-    var id: UInt64 { UInt64(view.roster.lastID.rawValue) }
-    var ledger: UptimeLedger { view.uptime?.targets ?? UptimeLedger() }
-
-    func totals(_ window: UptimeWindow = .quarter) -> UptimeTotals { ledger.totals(of: id, last: window.milliseconds) }
-
-    mutating func pass(_ milliseconds: Int64, _ fill: (inout HealthRound) -> Void = { _ in }) {
-        time += milliseconds
-        wall += milliseconds
-        var round = HealthRound(
-            clusterTime: ClusterTime(milliseconds: UInt64(time)), wallTime: WallTime(milliseconds: wall), ruleVersion: 0,
-            settings: VerdictSettings())
-        fill(&round)
-        _ = view.apply(round)
-    }
-
-    mutating func decide(isUp: Bool, after milliseconds: Int64) {
-        let verdict = TargetVerdict(target: view.roster.lastID, problem: isUp ? nil : .refused, places: 7)
-        pass(milliseconds) { $0.roster = RosterRound(fit: 7, verdicts: [verdict]) }
-    }
-
-    mutating func change(after milliseconds: Int64, _ fill: (inout RosterChange, TargetID) -> Void) {
-        var change = RosterChange()
-        fill(&change, view.roster.lastID)
-        pass(milliseconds) { $0.roster = RosterRound(change: change) }
-    }
-
-    /// All nodes were down, so cluster time stood still.
-    mutating func restart(after milliseconds: Int64) {
-        let gap = Unwatched(from: WallTime(milliseconds: wall), to: WallTime(milliseconds: wall + milliseconds))
-        wall += milliseconds
-        pass(0) { $0.unwatched = gap }
-    }
-}
-
 @Suite struct UptimeTests {
     @Test func maintenanceAndMissingDataInterruptAnOutageWithoutEndingIt() {
-        var world = World()
+        var world = UptimeWorld()
         world.decide(isUp: false, after: day)
         let maintenance = Membership.Maintenance(endMilliseconds: UInt64(world.time + minute + hour), reason: "move")
         world.change(after: minute) { $0.maintained = [RosterChange.Maintained(target: $1, maintenance: maintenance)] }
@@ -74,7 +29,7 @@ private struct World {
     }
 
     @Test func theHistoryBelongsToTheName() {
-        var world = World()
+        var world = UptimeWorld()
         let quiet = world.ledger.tracks
         world.change(after: day) { $0.relabelled = [RosterChange.Relabelled(target: $1, labels: [])] }
         #expect(world.ledger.tracks == quiet)
@@ -85,7 +40,7 @@ private struct World {
     }
 
     @Test func wrongClocksLoseNothing() {
-        var world = World()
+        var world = UptimeWorld()
         for jump in [3_650 * day, -30_000 * day, 26_350 * day] {
             world.wall += jump
             world.pass(hour)
@@ -99,7 +54,7 @@ private struct World {
     }
 
     @Test(arguments: [60, 4_000] as [UInt64]) func monthsOfChangesStayBoundedAndAddUp(longestMinutes: UInt64) throws {
-        var (world, random) = (World(), RandomSource(seed: longestMinutes))
+        var (world, random) = (UptimeWorld(), RandomSource(seed: longestMinutes))
         var minutes: [UptimeTotals] = []
         var isUp = true
         while minutes.count < 120 * 1_440 {
@@ -129,12 +84,10 @@ private struct World {
         let history = try #require(world.view.uptime)
         #expect(history.encoded.count < 6_000 && UptimeHistory(encoded: history.encoded) == history)
         #expect(world.ledger.outages(of: world.id).count == Outage.maximumListed)
-        #expect(history.fitting(history.encoded.count - 1).targets.totals(of: world.id, last: day) == world.totals(.day))
-        #expect(history.fitting(100) == UptimeHistory())
     }
 
     @Test func manyGapsKeepTheirSum() {
-        var world = World()
+        var world = UptimeWorld()
         for _ in 0..<600 {
             world.pass(hour)
             world.restart(after: minute)
@@ -144,7 +97,7 @@ private struct World {
     }
 
     @Test func damagedBytesAreRefusedOrHarmless() throws {
-        var (world, random) = (World(), RandomSource(seed: 1))
+        var (world, random) = (UptimeWorld(), RandomSource(seed: 1))
         for step in 0..<9 { world.decide(isUp: step % 2 == 1, after: hour) }
         world.restart(after: hour)
         let bytes = try #require(world.view.uptime?.encoded)
@@ -153,18 +106,10 @@ private struct World {
             var (damaged, later) = (bytes, world)
             for _ in 0..<2 { damaged[Int(random.number(below: UInt64(bytes.count)))] = UInt8(truncatingIfNeeded: random.next()) }
             guard let history = UptimeHistory(encoded: damaged) else { continue }
-            later.pass(hour) { $0.uptime = history }
+            later.view.uptime = history
+            later.pass(hour)
             later.decide(isUp: true, after: hour)
             #expect(later.totals(.day).length <= day && later.ledger.outages(of: later.id).count <= Outage.maximumListed)
         }
-    }
-
-    @Test func itWaitsForEveryMember() {
-        var world = World()
-        let supported = [(1, 2), (2, 2), (3, 1), (3, 2)].map { (node: UInt64, level: UInt32) in
-            world.pass(1) { $0.samples[NodeID(node)] = HealthSample(measuredAt: $0.wallTime, version: "", featureLevel: level) }
-            return world.view.supportsUptime
-        }
-        #expect(supported == [false, false, false, true] && world.view.roster.requiredLevel == FeatureLevel.watchedServers)
     }
 }

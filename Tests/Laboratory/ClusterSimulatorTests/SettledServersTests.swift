@@ -67,10 +67,11 @@ import Testing
     @Test func aStateThatChangesWithoutACauseIsFound() throws {
         var simulator = try settled()
         simulator.phase = .calm(isSettled: true)
-        let server = TargetWorld.server(named: simulator.targets.shown.targets[0].name)
-        #expect(try objection { try simulator.checkUndisturbed(server, wasKnown: true, isUp: true) } == nil)
-        #expect(try objection { try simulator.checkUndisturbed(server, wasKnown: true, isUp: false) } == "undisturbed-server")
+        let (row, name) = (simulator.targets.shown.rows[0], simulator.targets.shown.targets[0].name)
+        let server = TargetWorld.server(named: name)
+        #expect(try objection { try simulator.checkUndisturbed(row, named: name, wasKnown: true, isUp: true) } == nil)
+        #expect(try objection { try simulator.checkUndisturbed(row, named: name, wasKnown: true, isUp: false) } == "undisturbed-server")
         simulator.targets.servers[server].faults = 1
-        #expect(try objection { try simulator.checkUndisturbed(server, wasKnown: true, isUp: true) } == "undisturbed-server")
+        #expect(try objection { try simulator.checkUndisturbed(row, named: name, wasKnown: true, isUp: true) } == "undisturbed-server")
     }
 }

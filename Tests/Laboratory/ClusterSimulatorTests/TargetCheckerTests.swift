@@ -10,6 +10,7 @@ import WireFormat
 @Suite struct TargetCheckerTests {
     private let one = TargetID(1)
     private let two = TargetID(2)
+    private let plain = RosterTiming.standard.ofPlainTarget
     private func second(_ count: Int64) -> MonotonicInstant { MonotonicInstant(nanoseconds: count * RunPlan.second) }
 
     private func report(
@@ -24,7 +25,7 @@ import WireFormat
     private func place(failures: Int64) -> TargetHonesty {
         var checker = TargetHonesty()
         checker.started(0)
-        checker.watches([one, two], from: 0)
+        checker.watches([one, two], timings: [plain, plain], from: 0, at: second(0))
         for (target, isAnswered) in [(one, true), (two, true)] {
             checker.began(target, from: 0, at: second(1))
             checker.ended(target, isAnswered: isAnswered, from: 0, at: second(1))
@@ -33,8 +34,9 @@ import WireFormat
         return checker
     }
 
-    private func placeObjection(of checker: TargetHonesty, to report: TargetReport) throws -> String? {
-        try objection { try checker.said(report, from: 0, Forged.a, at: second(10)) }
+    private func placeObjection(of checker: TargetHonesty, to report: TargetReport, at time: Int64 = 10) throws -> String? {
+        var checker = checker
+        return try objection { try checker.said(report, from: 0, Forged.a, at: second(time)) }
     }
 
     @Test func aPlaceThatSaysOtherThanItsProbesIsFound() throws {
@@ -53,11 +55,20 @@ import WireFormat
 
     @Test func aPlaceThatJudgesTooEarlyIsFound() throws {
         var checker = place(failures: 0)
-        checker.stoodStill(0)
+        _ = checker.stoodStill(0, from: second(1), to: second(9))
         #expect(try placeObjection(of: checker, to: report(Forged.a, isFit: false)) == nil)
         #expect(try placeObjection(of: checker, to: report(Forged.a)) == "target-honesty")
         let unprobed = TargetException(target: one, stage: .unprobed)
         #expect(try placeObjection(of: checker, to: report(Forged.a, [unprobed], isFit: false)) == "target-honesty")
+    }
+
+    @Test func aPlaceThatLeavesATargetUnprobedIsFound() throws {
+        var checker = place(failures: 0)
+        let unprobed = report(Forged.a, [TargetException(target: one, stage: .unprobed)])
+        #expect(try placeObjection(of: checker, to: unprobed, at: 20) == "target-honesty")
+        checker.endedWithoutResult(one, from: 0)
+        #expect(try placeObjection(of: checker, to: unprobed, at: 20) == nil)
+        #expect(try placeObjection(of: checker, to: report(Forged.a), at: 20) == "target-honesty")
     }
 
     @Test func aPlaceThatWasDeafAndGoesOnIsFound() throws {
@@ -65,7 +76,7 @@ import WireFormat
         func report(afterSight failures: Int) throws -> String? {
             var checker = TargetHonesty()
             checker.started(0)
-            checker.watches(ids, from: 0)
+            checker.watches(ids, timings: ids.map { _ in plain }, from: 0, at: second(0))
             for id in ids {
                 checker.began(id, from: 0, at: second(1))
                 for time in Int64(1)...2 { checker.ended(id, isAnswered: false, from: 0, at: second(time)) }

@@ -20,9 +20,13 @@ import Testing
     @Test func oneBrokenZoneIsNotABrokenResolver() async throws {
         let test = try Fixture(["db.test": .records(["127.0.0.2"]), "*": .serverFailure])
         try await test.expect("db.test", found("127.0.0.2"))
-        try await test.until { await test.resolve("broken.test") == serverFailure && !test.resolver.health.isFailing }
+        try await test.expect("broken.test", serverFailure)
+        try await test.until { !test.resolver.health.isFailing }
         test.server.serve(["*": .serverFailure])
-        try await test.until { await test.resolve("broken.test") == serverFailure && test.resolver.health.isFailing }
+        try await test.until {
+            #expect(await test.resolve("broken.test") == serverFailure)
+            return test.resolver.health.isFailing
+        }
         try await test.expect("db.test", found("127.0.0.2"))
     }
 

@@ -23,6 +23,17 @@ import Testing
         return TargetImport(response: response(entries), settings: settings)
     }
 
+    @Test func addressesThatDifferOnlyInATokenAllGetANameAndKeepIt() {
+        let entries = (0..<2_000).map { entry("box/probe?target=https://a/%3Ftoken%3D\($0)") }
+        let first = read(Array(entries[1_000...])).targets
+        let known = Dictionary(uniqueKeysWithValues: first.map { ($0.name, $0.address) })
+        let all = read(entries) { $0.knownAddresses = known }.targets
+        #expect(first.count == 1_000 && all.count == 2_000)
+        #expect(all.count { known[$0.name] == $0.address } == 1_000)
+        let longer = all.count { $0.name.split(separator: "#")[1].count > 4 }
+        #expect((1..<100).contains(longer), "only names that collide get more of the checksum")
+    }
+
     @Test func aProbeKeepsItsModuleHostnameTimingAndLabels() {
         let labels = [Target.Label(name: "exported_role", value: "db"), Target.Label(name: "job", value: "web")]
         var expected = Target(name: "https://a/?q=b c#http_2xx#h", address: "https://a/?q=b c", labels: labels)
@@ -50,7 +61,8 @@ import Testing
         #expect(isImported ? read(entries).targets.count == exporters.count : read(entries).failure.contains("--watch.prometheus-job"))
         let chosen = read(entries, jobs: try JobPattern("web")).targets
         #expect(chosen.count == exporters.count)
-        #expect(read(entries) { $0.knownNames = Set(chosen.map(\.name)) }.targets == chosen)
+        #expect(
+            read(entries) { $0.knownAddresses = Dictionary(uniqueKeysWithValues: chosen.map { ($0.name, $0.address) }) }.targets == chosen)
     }
 
     @Test func importedJobsGainTargetsWhileTheyMoveToTheNodes() {
@@ -63,7 +75,7 @@ import Testing
     @Test(arguments: [nil, ["other"]] as [Set<String>?])
     func aNodeThatLacksAModuleNeitherDropsNorWeakensItsTargets(modules: Set<String>?) {
         let entries = [entry("box/probe?target=a")]
-        let found = read(entries) { ($0.modules, $0.knownNames, $0.knownModules) = (modules, ["a#http_2xx"], ["http_2xx"]) }
+        let found = read(entries) { ($0.modules, $0.knownAddresses, $0.knownModules) = (modules, ["a#http_2xx": "a"], ["http_2xx"]) }
         #expect(found.result == read(entries).result)
     }
 

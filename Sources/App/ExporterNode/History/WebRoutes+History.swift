@@ -70,7 +70,7 @@ extension WebRoutes {
 
     private func freshness(of snapshot: ReplicaSnapshot) -> (ageSeconds: Double?, isStale: Bool, isBlind: Bool) {
         let age = documents.age(of: snapshot, at: SystemClock.moment())
-        return (age.map { $0 / .seconds(1) }, age.map { $0 > documents.staleAfter } ?? true, snapshot.view.roster.isBlind)
+        return (age.map { $0 / .seconds(1) }, documents.isStale(age, serveLimit: snapshot.serveLimit), snapshot.view.roster.isBlind)
     }
 
     private func badRequest(_ message: String) throws -> WebResponse {

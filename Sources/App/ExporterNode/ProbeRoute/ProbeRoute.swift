@@ -30,7 +30,7 @@ struct ProbeRoute: Service {
     var route: Route {
         Route(.get, "/probe", admission: .uncounted) { request in
             do throws(ProbeQuery.Refusal) {
-                return try await response(to: ProbeQuery(request)).rendered(for: request)
+                return try await response(to: ProbeQuery(request), of: request).rendered(for: request)
             } catch {
                 return .text(error.text, status: error.status)
             }
@@ -39,11 +39,13 @@ struct ProbeRoute: Service {
 
     /// Must stop before the web server, which waits for the requests in flight.
     func run() async throws {
-        defer { probes.stop() }
-        try await gracefulShutdown()
+        do { try await gracefulShutdown() } catch {
+            // Cancelled, because another service has failed.
+        }
+        await onOwnThread(probes.stop)
     }
 
-    private func response(to query: ProbeQuery) async throws(ProbeQuery.Refusal) -> ProbeResponse {
+    private func response(to query: ProbeQuery, of request: WebRequest) async throws(ProbeQuery.Refusal) -> ProbeResponse {
         if let verdict = verdict(on: query.fileTarget) { return verdict }
         let modules = modules.current
         var target: Target
@@ -51,7 +53,7 @@ struct ProbeRoute: Service {
             target = try query.target(among: modules)
         } catch {
             let result = ProbeResult(
-                outcome: .failure(TargetProblem(reason: "invalid address")), detail: "the module cannot use the address")
+                outcome: .failure(.invalidAddress), detail: "the module cannot use the address")
             return ProbeResponse(isUp: false, isVerdict: false, result: result)
         }
         if target.builtInModule != nil, let verdict = verdict(on: target) { return verdict }
@@ -63,14 +65,17 @@ struct ProbeRoute: Service {
             }
         }
         target.timeoutMilliseconds = query.timeoutMilliseconds
-        let result = await probes.run(target, modules: modules)
+        let result = await request.cancellingOnHangUp { [target] in await probes.run(target, modules: modules) }
         guard result.obstacle == nil else { throw .init(status: 503, text: "This node cannot probe: \(result.detail)") }
+        if let problem = result.problem, !problem.isAnswer, problem != .invalidAddress, watcher.isIsolated {
+            throw .init(status: 503, text: "This node cannot probe: it reaches almost none of its targets. This probe: \(result.detail)")
+        }
         return ProbeResponse(isUp: result.isSuccess, isVerdict: false, result: result)
     }
 
     private func verdict(on target: Target) -> ProbeResponse? {
         let snapshot = driver.snapshot
-        guard let age = documents.age(of: snapshot, at: SystemClock.moment()), age <= documents.staleAfter,
+        guard !documents.isStale(documents.age(of: snapshot, at: SystemClock.moment()), serveLimit: snapshot.serveLimit),
             let (id, isUp) = index.verdict(on: target, in: snapshot.view.roster)
         else { return nil }
         return ProbeResponse(isUp: isUp, isVerdict: true, result: watcher.measurements?.result(of: id))

@@ -54,8 +54,7 @@ struct PrometheusService: Service {
             return TargetImport(failure: "this node is too slow to read --watch.prometheus-config-file or the last response")
         }
         do {
-            let response = try await fetch(
-                server + TargetImport.path, options: client.get(), limit: TargetImport.maximumResponseBytes, timeout: Self.requestTimeout)
+            let response = try await download(TargetImport.path, client.get())
             guard response.status == 200 else {
                 let hint = [401, 403].contains(response.status) ? "; check --watch.prometheus-config-file" : ""
                 return TargetImport(failure: "it responds with status \(response.status)" + hint)
@@ -69,6 +68,21 @@ struct PrometheusService: Service {
         }
     }
 
+    /// Each time that downloads are short of memory, one of them goes on. So there are as many attempts as there may be sources.
+    private func download(_ path: String, _ client: HTTPClientOptions) async throws -> FetchedResponse {
+        var attempts = TargetSource.maximumCount
+        while true {
+            attempts -= 1
+            do throws(FetchError) {
+                return try await fetch(
+                    server + path, options: client, limit: TargetImport.maximumResponseBytes, timeout: Self.requestTimeout)
+            } catch {
+                guard error.isShortOfMemory, attempts > 0 else { throw error }
+            }
+            try await Task.sleep(for: .seconds(TargetSource.maximumCount - attempts))
+        }
+    }
+
     private func settings() -> ImportSettings {
         let (view, defined) = (driver.snapshot.view, modules.current)
         var settings = ImportSettings(server: server)
@@ -76,7 +90,7 @@ struct PrometheusService: Service {
         settings.modules = defined.digest == nil ? nil : Set(defined.probers.keys)
         settings.nodes = view.membership?.members.map { ($0.address, $0.webURL) } ?? []
         for target in view.roster.targets where !target.source.isEmpty {
-            settings.knownNames.insert(target.name)
+            settings.knownAddresses[target.name] = target.address
             settings.knownJobs.insert(target.source)
             settings.knownModules.insert(target.module)
         }

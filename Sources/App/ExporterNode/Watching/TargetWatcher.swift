@@ -84,6 +84,9 @@ final class TargetWatcher: Sendable {
     var statistics: ProbeStatistics? { state.withLock { $0.loop }?.statistics }
     var resolverHealth: ResolverHealth? { state.withLock { $0.loop }?.resolverHealth }
 
+    /// Whether almost no target responds to this node.
+    var isIsolated: Bool { state.withLock { $0.loop }?.isIsolated ?? false }
+
     /// For the metrics; nil while nothing is probed.
     var facts: NodeFacts.TargetProbeFacts? {
         let (loop, fitness, isWaiting) = state.withLock { ($0.loop, $0.fitness, $0.waiting != nil) }

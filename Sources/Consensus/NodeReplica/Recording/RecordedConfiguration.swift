@@ -11,9 +11,9 @@ extension ReplicaConfiguration {
         for number in [verdict.upAfterMilliseconds, verdict.flapLimit, verdict.flapWindowMilliseconds] { bytes.add(UInt64(number)) }
     }
 
-    func with(probeTimeout: Duration) throws(RecordingProblem) -> ReplicaConfiguration {
+    func with(probeTimeout: Duration?, second: Duration = .seconds(1)) throws(RecordingProblem) -> ReplicaConfiguration {
         do {
-            let timing = try RosterTiming(interval: roster.interval, timeout: probeTimeout)
+            let timing = try RosterTiming(interval: roster.interval, timeout: probeTimeout, second: second)
             return ReplicaConfiguration(raft: raft, observer: observer, rounds: rounds, verdict: verdict, roster: timing)
         } catch {
             throw .malformed("configuration: \(error)")

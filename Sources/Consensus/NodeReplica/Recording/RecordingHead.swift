@@ -41,8 +41,9 @@ public struct RecordingHead: Equatable, Sendable {
         bytes.add(signed: moment.wall.milliseconds)
         configuration.write(to: &bytes)
         recovered.write(to: &bytes)
-        // It comes last, so that recordings without it stay readable.
-        if let timeout = configuration.roster.timeout { bytes.add(timeout) }
+        // They come last, so that recordings without them stay readable.
+        bytes.add(configuration.roster.timeout ?? .zero)
+        bytes.add(configuration.roster.second)
     }
 
     init(from cursor: inout RecordingCursor) throws(RecordingProblem) {
@@ -54,7 +55,9 @@ public struct RecordingHead: Equatable, Sendable {
         )
         configuration = try ReplicaConfiguration(from: &cursor)
         recovered = try RecoveredState(from: &cursor)
-        if cursor.remaining > 0 { configuration = try configuration.with(probeTimeout: try cursor.duration("probe timeout")) }
+        let timeout = cursor.remaining > 0 ? try cursor.duration("probe timeout") : .zero
+        let second = cursor.remaining > 0 ? try cursor.duration("second") : .seconds(1)
+        configuration = try configuration.with(probeTimeout: timeout > .zero ? timeout : nil, second: second)
     }
 }
 

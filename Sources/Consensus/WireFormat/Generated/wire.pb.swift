@@ -2053,7 +2053,7 @@ nonisolated struct WireHealthRound: @unchecked Sendable {
   /// Clears the value of `roster`. Subsequent reads from it will return its default value.
   mutating func clearRoster() {_uniqueStorage()._roster = nil}
 
-  /// An encoded UptimeHistory that replaces every replica's. Empty in almost all rounds.
+  /// An encoded UptimeHistory, for replicas that have less. Empty in almost all rounds.
   var uptime: Data {
     get {_storage._uptime}
     set {_uniqueStorage()._uptime = newValue}
@@ -2618,11 +2618,42 @@ nonisolated struct WireTargetReport: Sendable {
   /// The targets whose exception is marked as slow, ascending.
   var slow: [UInt32] = []
 
+  /// The prober's default interval and timeout, and the timeouts of the modules in use. Absent without exceptions.
+  var timing: WireTargetReport.Timing {
+    get {_timing ?? WireTargetReport.Timing()}
+    set {_timing = newValue}
+  }
+  /// Returns true if `timing` has been explicitly set.
+  var hasTiming: Bool {self._timing != nil}
+  /// Clears the value of `timing`. Subsequent reads from it will return its default value.
+  mutating func clearTiming() {self._timing = nil}
+
   var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  nonisolated struct Timing: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    var intervalMilliseconds: UInt32 = 0
+
+    /// 0: none.
+    var timeoutMilliseconds: UInt32 = 0
+
+    /// Ascending. The next list has one item for each.
+    var modules: [String] = []
+
+    var moduleTimeoutMilliseconds: [UInt32] = []
+
+    var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    init() {}
+  }
 
   init() {}
 
   fileprivate var _reasons: WireReasons? = nil
+  fileprivate var _timing: WireTargetReport.Timing? = nil
 }
 
 /// Time during which no view existed, by the clocks of the leaders before and after it.
@@ -2697,21 +2728,88 @@ nonisolated struct WireHealthAttachment: @unchecked Sendable {
   /// Clears the value of `targets`. Subsequent reads from it will return its default value.
   mutating func clearTargets() {_uniqueStorage()._targets = nil}
 
-  /// The cluster time of the sender's view, when that has no uptime history.
-  var withoutUptimeMilliseconds: UInt64 {
-    get {_storage._withoutUptimeMilliseconds ?? 0}
-    set {_uniqueStorage()._withoutUptimeMilliseconds = newValue}
+  var history: WireHistoryMessage {
+    get {_storage._history ?? WireHistoryMessage()}
+    set {_uniqueStorage()._history = newValue}
   }
-  /// Returns true if `withoutUptimeMilliseconds` has been explicitly set.
-  var hasWithoutUptimeMilliseconds: Bool {_storage._withoutUptimeMilliseconds != nil}
-  /// Clears the value of `withoutUptimeMilliseconds`. Subsequent reads from it will return its default value.
-  mutating func clearWithoutUptimeMilliseconds() {_uniqueStorage()._withoutUptimeMilliseconds = nil}
+  /// Returns true if `history` has been explicitly set.
+  var hasHistory: Bool {_storage._history != nil}
+  /// Clears the value of `history`. Subsequent reads from it will return its default value.
+  mutating func clearHistory() {_uniqueStorage()._history = nil}
 
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
   init() {}
 
   fileprivate var _storage = unsafe _StorageClass.defaultInstance
+}
+
+/// How much uptime history the sender had at an index, and a request for a part of the receiver's, or such a part.
+nonisolated struct WireHistoryMessage: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  var index: UInt64 = 0
+
+  var coverage: UInt64 = 0
+
+  var request: WireHistoryMessage.Request {
+    get {_request ?? WireHistoryMessage.Request()}
+    set {_request = newValue}
+  }
+  /// Returns true if `request` has been explicitly set.
+  var hasRequest: Bool {self._request != nil}
+  /// Clears the value of `request`. Subsequent reads from it will return its default value.
+  mutating func clearRequest() {self._request = nil}
+
+  var part: WireHistoryMessage.Part {
+    get {_part ?? WireHistoryMessage.Part()}
+    set {_part = newValue}
+  }
+  /// Returns true if `part` has been explicitly set.
+  var hasPart: Bool {self._part != nil}
+  /// Clears the value of `part`. Subsequent reads from it will return its default value.
+  mutating func clearPart() {self._part = nil}
+
+  var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  nonisolated struct Request: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    var earliestIndex: UInt64 = 0
+
+    var offset: UInt32 = 0
+
+    var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    init() {}
+  }
+
+  nonisolated struct Part: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    var index: UInt64 = 0
+
+    var offset: UInt32 = 0
+
+    var last: Bool = false
+
+    var content: Data = Data()
+
+    var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    init() {}
+  }
+
+  init() {}
+
+  fileprivate var _request: WireHistoryMessage.Request? = nil
+  fileprivate var _part: WireHistoryMessage.Part? = nil
 }
 
 /// A checksum of the view as of an applied index, by an encoding of this number.
@@ -2794,6 +2892,9 @@ nonisolated struct WireViewSnapshot: Sendable {
 
   /// An encoded UptimeHistory. No digest includes it, because earlier versions drop it.
   var uptime: Data = Data()
+
+  /// The rest of that history, of removed targets and nodes. Apart, because version 0.1.0 refuses a history with more in it.
+  var departedUptime: Data = Data()
 
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -7122,7 +7223,7 @@ nonisolated extension WireRoster.Event: SwiftProtobuf.Message, SwiftProtobuf._Me
 
 nonisolated extension WireTargetReport: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".TargetReport"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}observer\0\u{1}fit\0\u{3}known_through\0\u{1}targets\0\u{1}stages\0\u{1}problems\0\u{3}silence_tenths\0\u{1}provisional\0\u{1}reasons\0\u{1}slow\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}observer\0\u{1}fit\0\u{3}known_through\0\u{1}targets\0\u{1}stages\0\u{1}problems\0\u{3}silence_tenths\0\u{1}provisional\0\u{1}reasons\0\u{1}slow\0\u{1}timing\0")
 
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -7140,6 +7241,7 @@ nonisolated extension WireTargetReport: SwiftProtobuf.Message, SwiftProtobuf._Me
       case 8: try { try decoder.decodeSingularBoolField(value: &self.provisional) }()
       case 9: try { try decoder.decodeSingularMessageField(value: &self._reasons) }()
       case 10: try { try decoder.decodeRepeatedUInt32Field(value: &self.slow) }()
+      case 11: try { try decoder.decodeSingularMessageField(value: &self._timing) }()
       default: break
       }
     }
@@ -7180,6 +7282,9 @@ nonisolated extension WireTargetReport: SwiftProtobuf.Message, SwiftProtobuf._Me
     if !self.slow.isEmpty {
       try visitor.visitPackedUInt32Field(value: self.slow, fieldNumber: 10)
     }
+    try { if let v = self._timing {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 11)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -7194,6 +7299,52 @@ nonisolated extension WireTargetReport: SwiftProtobuf.Message, SwiftProtobuf._Me
     if lhs.provisional != rhs.provisional {return false}
     if lhs._reasons != rhs._reasons {return false}
     if lhs.slow != rhs.slow {return false}
+    if lhs._timing != rhs._timing {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension WireTargetReport.Timing: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  static let protoMessageName: String = WireTargetReport.protoMessageName + ".Timing"
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}interval_milliseconds\0\u{3}timeout_milliseconds\0\u{1}modules\0\u{3}module_timeout_milliseconds\0")
+
+  mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt32Field(value: &self.intervalMilliseconds) }()
+      case 2: try { try decoder.decodeSingularUInt32Field(value: &self.timeoutMilliseconds) }()
+      case 3: try { try decoder.decodeRepeatedStringField(value: &self.modules) }()
+      case 4: try { try decoder.decodeRepeatedUInt32Field(value: &self.moduleTimeoutMilliseconds) }()
+      default: break
+      }
+    }
+  }
+
+  func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.intervalMilliseconds != 0 {
+      try visitor.visitSingularUInt32Field(value: self.intervalMilliseconds, fieldNumber: 1)
+    }
+    if self.timeoutMilliseconds != 0 {
+      try visitor.visitSingularUInt32Field(value: self.timeoutMilliseconds, fieldNumber: 2)
+    }
+    if !self.modules.isEmpty {
+      try visitor.visitRepeatedStringField(value: self.modules, fieldNumber: 3)
+    }
+    if !self.moduleTimeoutMilliseconds.isEmpty {
+      try visitor.visitPackedUInt32Field(value: self.moduleTimeoutMilliseconds, fieldNumber: 4)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  static func ==(lhs: WireTargetReport.Timing, rhs: WireTargetReport.Timing) -> Bool {
+    if lhs.intervalMilliseconds != rhs.intervalMilliseconds {return false}
+    if lhs.timeoutMilliseconds != rhs.timeoutMilliseconds {return false}
+    if lhs.modules != rhs.modules {return false}
+    if lhs.moduleTimeoutMilliseconds != rhs.moduleTimeoutMilliseconds {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -7276,14 +7427,14 @@ nonisolated extension WireVerdictSettings: SwiftProtobuf.Message, SwiftProtobuf.
 
 nonisolated extension WireHealthAttachment: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".HealthAttachment"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}sample\0\u{1}report\0\u{1}digest\0\u{1}targets\0\u{4}$without_uptime_milliseconds\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}sample\0\u{1}report\0\u{1}digest\0\u{1}targets\0\u{2}%history\0\u{c}(\u{1}")
 
   fileprivate class _StorageClass {
     var _sample: WireHealthSample? = nil
     var _report: WireObserverReport? = nil
     var _digest: WireViewDigest? = nil
     var _targets: WireTargetReport? = nil
-    var _withoutUptimeMilliseconds: UInt64? = nil
+    var _history: WireHistoryMessage? = nil
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -7298,7 +7449,7 @@ nonisolated extension WireHealthAttachment: SwiftProtobuf.Message, SwiftProtobuf
       _report = source._report
       _digest = source._digest
       _targets = source._targets
-      _withoutUptimeMilliseconds = source._withoutUptimeMilliseconds
+      _history = source._history
     }
   }
 
@@ -7321,7 +7472,7 @@ nonisolated extension WireHealthAttachment: SwiftProtobuf.Message, SwiftProtobuf
         case 2: try { try decoder.decodeSingularMessageField(value: &_storage._report) }()
         case 3: try { try decoder.decodeSingularMessageField(value: &_storage._digest) }()
         case 4: try { try decoder.decodeSingularMessageField(value: &_storage._targets) }()
-        case 40: try { try decoder.decodeSingularUInt64Field(value: &_storage._withoutUptimeMilliseconds) }()
+        case 41: try { try decoder.decodeSingularMessageField(value: &_storage._history) }()
         default: break
         }
       }
@@ -7346,8 +7497,8 @@ nonisolated extension WireHealthAttachment: SwiftProtobuf.Message, SwiftProtobuf
       try { if let v = _storage._targets {
         try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
       } }()
-      try { if let v = _storage._withoutUptimeMilliseconds {
-        try visitor.visitSingularUInt64Field(value: v, fieldNumber: 40)
+      try { if let v = _storage._history {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 41)
       } }()
     }
     try unknownFields.traverse(visitor: &visitor)
@@ -7362,11 +7513,140 @@ nonisolated extension WireHealthAttachment: SwiftProtobuf.Message, SwiftProtobuf
         if _storage._report != rhs_storage._report {return false}
         if _storage._digest != rhs_storage._digest {return false}
         if _storage._targets != rhs_storage._targets {return false}
-        if _storage._withoutUptimeMilliseconds != rhs_storage._withoutUptimeMilliseconds {return false}
+        if _storage._history != rhs_storage._history {return false}
         return true
       }
       if !storagesAreEqual {return false}
     }
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension WireHistoryMessage: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  static let protoMessageName: String = _protobuf_package + ".HistoryMessage"
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}index\0\u{1}coverage\0\u{1}request\0\u{1}part\0")
+
+  mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt64Field(value: &self.index) }()
+      case 2: try { try decoder.decodeSingularUInt64Field(value: &self.coverage) }()
+      case 3: try { try decoder.decodeSingularMessageField(value: &self._request) }()
+      case 4: try { try decoder.decodeSingularMessageField(value: &self._part) }()
+      default: break
+      }
+    }
+  }
+
+  func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    if self.index != 0 {
+      try visitor.visitSingularUInt64Field(value: self.index, fieldNumber: 1)
+    }
+    if self.coverage != 0 {
+      try visitor.visitSingularUInt64Field(value: self.coverage, fieldNumber: 2)
+    }
+    try { if let v = self._request {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 3)
+    } }()
+    try { if let v = self._part {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
+    } }()
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  static func ==(lhs: WireHistoryMessage, rhs: WireHistoryMessage) -> Bool {
+    if lhs.index != rhs.index {return false}
+    if lhs.coverage != rhs.coverage {return false}
+    if lhs._request != rhs._request {return false}
+    if lhs._part != rhs._part {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension WireHistoryMessage.Request: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  static let protoMessageName: String = WireHistoryMessage.protoMessageName + ".Request"
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}earliest_index\0\u{1}offset\0")
+
+  mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt64Field(value: &self.earliestIndex) }()
+      case 2: try { try decoder.decodeSingularUInt32Field(value: &self.offset) }()
+      default: break
+      }
+    }
+  }
+
+  func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.earliestIndex != 0 {
+      try visitor.visitSingularUInt64Field(value: self.earliestIndex, fieldNumber: 1)
+    }
+    if self.offset != 0 {
+      try visitor.visitSingularUInt32Field(value: self.offset, fieldNumber: 2)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  static func ==(lhs: WireHistoryMessage.Request, rhs: WireHistoryMessage.Request) -> Bool {
+    if lhs.earliestIndex != rhs.earliestIndex {return false}
+    if lhs.offset != rhs.offset {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension WireHistoryMessage.Part: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  static let protoMessageName: String = WireHistoryMessage.protoMessageName + ".Part"
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}index\0\u{1}offset\0\u{1}last\0\u{1}content\0")
+
+  mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt64Field(value: &self.index) }()
+      case 2: try { try decoder.decodeSingularUInt32Field(value: &self.offset) }()
+      case 3: try { try decoder.decodeSingularBoolField(value: &self.last) }()
+      case 4: try { try decoder.decodeSingularBytesField(value: &self.content) }()
+      default: break
+      }
+    }
+  }
+
+  func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.index != 0 {
+      try visitor.visitSingularUInt64Field(value: self.index, fieldNumber: 1)
+    }
+    if self.offset != 0 {
+      try visitor.visitSingularUInt32Field(value: self.offset, fieldNumber: 2)
+    }
+    if self.last != false {
+      try visitor.visitSingularBoolField(value: self.last, fieldNumber: 3)
+    }
+    if !self.content.isEmpty {
+      try visitor.visitSingularBytesField(value: self.content, fieldNumber: 4)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  static func ==(lhs: WireHistoryMessage.Part, rhs: WireHistoryMessage.Part) -> Bool {
+    if lhs.index != rhs.index {return false}
+    if lhs.offset != rhs.offset {return false}
+    if lhs.last != rhs.last {return false}
+    if lhs.content != rhs.content {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -7414,7 +7694,7 @@ nonisolated extension WireViewDigest: SwiftProtobuf.Message, SwiftProtobuf._Mess
 
 nonisolated extension WireViewSnapshot: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".ViewSnapshot"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}membership\0\u{1}rows\0\u{3}cluster_time_milliseconds\0\u{3}wall_time_milliseconds\0\u{1}transitions\0\u{1}links\0\u{1}unwatched\0\u{3}unwatched_milliseconds\0\u{1}floors\0\u{1}roster\0\u{2}\u{1e}uptime\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}membership\0\u{1}rows\0\u{3}cluster_time_milliseconds\0\u{3}wall_time_milliseconds\0\u{1}transitions\0\u{1}links\0\u{1}unwatched\0\u{3}unwatched_milliseconds\0\u{1}floors\0\u{1}roster\0\u{2}\u{1e}uptime\0\u{3}departed_uptime\0")
 
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -7433,6 +7713,7 @@ nonisolated extension WireViewSnapshot: SwiftProtobuf.Message, SwiftProtobuf._Me
       case 9: try { try decoder.decodeRepeatedMessageField(value: &self.floors) }()
       case 10: try { try decoder.decodeSingularMessageField(value: &self._roster) }()
       case 40: try { try decoder.decodeSingularBytesField(value: &self.uptime) }()
+      case 41: try { try decoder.decodeSingularBytesField(value: &self.departedUptime) }()
       default: break
       }
     }
@@ -7476,6 +7757,9 @@ nonisolated extension WireViewSnapshot: SwiftProtobuf.Message, SwiftProtobuf._Me
     if !self.uptime.isEmpty {
       try visitor.visitSingularBytesField(value: self.uptime, fieldNumber: 40)
     }
+    if !self.departedUptime.isEmpty {
+      try visitor.visitSingularBytesField(value: self.departedUptime, fieldNumber: 41)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -7491,6 +7775,7 @@ nonisolated extension WireViewSnapshot: SwiftProtobuf.Message, SwiftProtobuf._Me
     if lhs.floors != rhs.floors {return false}
     if lhs._roster != rhs._roster {return false}
     if lhs.uptime != rhs.uptime {return false}
+    if lhs.departedUptime != rhs.departedUptime {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -146,6 +146,8 @@ public struct TargetProblem: Equatable, Sendable {
 
     public static let silent = TargetProblem(.silent)
     public static let refused = TargetProblem(.refused)
+    /// The module cannot use the address, so nothing was sent.
+    public static let invalidAddress = TargetProblem(.unreachable, reason: "invalid address")
 
     /// The value of the metric label `reason`.
     public var label: String {
@@ -170,6 +172,9 @@ public struct TargetProblem: Equatable, Sendable {
         case .silent, .unreachable, .nameNotFound, .nameServer: false
         }
     }
+
+    /// The same label, for a failure that did not come from the target's machine.
+    public var withoutResponse: TargetProblem { isAnswer ? TargetProblem(.unreachable, reason: label) : self }
 
     /// The kind and the status as one number.
     public var code: UInt32 { UInt32(kind.rawValue) << 16 | UInt32(status) }

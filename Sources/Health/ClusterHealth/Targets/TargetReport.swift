@@ -15,6 +15,8 @@ public struct TargetReport: Equatable, Sendable {
     public var knownThrough: TargetID
     /// Ascending by target. None unless `isReady`.
     public var exceptions: [TargetException]
+    /// Nil in a report without exceptions, and from earlier versions. The leader then assumes its own flags and default timeouts.
+    public var timing: ProberTiming?
 
     /// Whether the report has results.
     public var isReady: Bool { isFit || isProvisional }

@@ -1,33 +1,44 @@
 import RaftCore
 
-extension FeatureLevel {
-    /// Nodes keep an `UptimeHistory`. It is never required, because earlier versions skip the history without harm.
-    public static let uptime: UInt32 = 2
-}
-
 extension ClusterHealthView {
-    /// Whether the leader may start the history. It does not wait for a member that is down and has never reported.
-    public var supportsUptime: Bool {
-        rows.allSatisfy { _, row in row.sample.map { $0.featureLevel >= FeatureLevel.uptime } ?? (row.isUp == false) }
+    /// Takes a copy of the history as of the last round, if it covers more than this view's own.
+    ///
+    /// - Returns: whether it has.
+    @discardableResult
+    public mutating func offer(_ history: UptimeHistory) -> Bool {
+        if let uptime, uptime.coverage >= history.coverage { return false }
+        uptime = history
+        return true
+    }
+
+    /// Keeps the history of an earlier view of this cluster, if this one has a younger history or none. The time between has no data.
+    public mutating func keepOlderHistory(of earlier: ClusterHealthView) {
+        guard var history = earlier.uptime, history.nodes.timeline.now > uptime?.nodes.timeline.now ?? -1, let clusterTime, let wallTime
+        else { return }
+        history.skip(wallTime.milliseconds &- (earlier.wallTime ?? wallTime).milliseconds)
+        history.record(rows, wall: wallTime)
+        history.record(roster, Succession(), at: clusterTime, wall: wallTime)
+        uptime = history
     }
 
     /// Books the time up to a round that is not applied yet.
-    mutating func advanceUptime(to round: HealthRound) {
-        if let installed = round.uptime {
-            uptime = installed
-            uptime?.installedAt = round.clusterTime
-        }
+    ///
+    /// - Returns: whether the history is a new one.
+    mutating func advanceUptime(to round: HealthRound) -> Bool {
+        let isNew = (round.uptime ?? (uptime == nil ? UptimeHistory() : nil)).map { offer($0) } ?? false
+        if isNew { uptime?.installedAt = round.clusterTime }
         if let clusterTime, let wallTime { uptime?.advance(to: round, from: clusterTime, wall: wallTime, isBlind: roster.isBlind) }
+        return isNew
     }
 
     /// Takes the states that a round has left.
     ///
     /// - Parameter previous: the time of the round before it.
-    mutating func recordUptime(after round: HealthRound, previous: ClusterTime?) {
-        guard uptime != nil, let time = clusterTime else { return }
+    mutating func recordUptime(after round: HealthRound, _ succession: Succession, isNew: Bool, previous: ClusterTime?) {
+        guard let time = clusterTime else { return }
         uptime?.record(rows, wall: round.wallTime)
         // No round tells of a maintenance that expires.
         let hasExpiry = roster.maintained.contains { $0.maintenance?.holds(at: previous ?? time) != $0.maintenance?.holds(at: time) }
-        if round.roster != nil || round.uptime != nil || hasExpiry { uptime?.record(roster, at: time, wall: round.wallTime) }
+        if round.roster != nil || isNew || hasExpiry { uptime?.record(roster, succession, at: time, wall: round.wallTime) }
     }
 }

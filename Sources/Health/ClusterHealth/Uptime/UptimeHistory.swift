@@ -4,9 +4,8 @@ import RaftCore
 ///
 ///     view.uptime?.targets.totals(of: UInt64(row.id.rawValue), last: UptimeWindow.month.milliseconds).ratio
 ///
-/// A round installs a history, and each later round extends it, whichever version proposed that one. So a replica has either the same
-/// history as all others, or none because an earlier version took its snapshot. Then the leader installs its own again. No decision and
-/// no digest depends on it.
+/// Each round extends it, whichever version proposed that one. Earlier versions drop all or parts of it, so replicas may differ. The one
+/// with less `coverage` then fetches another's. No verdict and no digest depends on it.
 public struct UptimeHistory: Equatable, Sendable {
     public private(set) var targets = UptimeLedger()
     public private(set) var nodes = UptimeLedger()
@@ -32,8 +31,8 @@ public struct UptimeHistory: Equatable, Sendable {
 
     public init() {}
 
-    /// - Returns: nil for bytes that are not `encoded`.
-    public init?(encoded: [UInt8]) {
+    /// - Returns: nil for bytes that are not `encoded` and `encodedDeparted`.
+    public init?(encoded: [UInt8], departed: [UInt8] = []) {
         var reader = PackedReader(encoded)
         guard reader.number() == UptimeHistory.format else { return nil }
         installedAt = ClusterTime(milliseconds: reader.word())
@@ -44,8 +43,21 @@ public struct UptimeHistory: Equatable, Sendable {
         nodes = UptimeLedger(from: &reader)
         targets = UptimeLedger(from: &reader)
         guard reader.isAtEnd, !reader.isDamaged else { return nil }
+        guard !departed.isEmpty else { return }
+        reader = PackedReader(departed)
+        nodes.departed = DepartedTracks(from: &reader, now: nodes.timeline.now)
+        targets.departed = DepartedTracks(from: &reader, now: targets.timeline.now)
+        guard reader.isAtEnd, !reader.isDamaged else { return nil }
     }
 
+    /// - Returns: nil for bytes that are not an `archive`.
+    public init?(archive: [UInt8]) {
+        var reader = PackedReader(archive)
+        let present = reader.block(atMost: archive.count)
+        self.init(encoded: Array(present), departed: Array(archive[reader.position...]))
+    }
+
+    /// All but the departed targets and nodes, which version 0.1.0 could not read.
     public var encoded: [UInt8] {
         var bytes: [UInt8] = []
         bytes.pack(UptimeHistory.format)
@@ -56,12 +68,32 @@ public struct UptimeHistory: Equatable, Sendable {
         return bytes
     }
 
-    /// What fits into so many bytes: all of it, all but the targets' lists of outages, or nothing.
-    public func fitting(_ bytes: Int) -> UptimeHistory {
-        if encoded.count <= bytes { return self }
-        var smaller = self
-        smaller.targets.forgetEndedOutages()
-        return smaller.encoded.count <= bytes ? smaller : UptimeHistory()
+    /// Empty when nothing has departed.
+    public var encodedDeparted: [UInt8] {
+        var bytes: [UInt8] = []
+        guard !nodes.departed.isEmpty || !targets.departed.isEmpty else { return bytes }
+        nodes.departed.pack(into: &bytes)
+        targets.departed.pack(into: &bytes)
+        return bytes
+    }
+
+    /// All of it.
+    public var archive: [UInt8] {
+        var bytes: [UInt8] = []
+        bytes.pack(block: encoded)
+        return bytes + encodedDeparted
+    }
+
+    /// The milliseconds that it reaches back, summed over all targets and nodes. Of two copies at one index, the greater is the richer.
+    ///
+    /// - Complexity: O(targets)
+    public var coverage: UInt64 { nodes.coverage &+ targets.coverage }
+
+    /// Books a time of which nothing is known.
+    mutating func skip(_ milliseconds: Int64) {
+        nodes.timeline.addGap(milliseconds.packable)
+        targets.timeline.addGap(milliseconds.packable)
+        restart = nil
     }
 
     /// Books the time from the last round to this one.
@@ -90,18 +122,19 @@ public struct UptimeHistory: Equatable, Sendable {
         let rows = Array(members)
         nodes.record(
             rows.map { UptimeLedger.Reading(id: $0.rawValue, isUp: $1.isUp, isInMaintenance: $1.state == .maintenance) },
-            wall: wall.milliseconds.packable, name: { rows[$0].value.name }, reason: { rows[$0].value.downReason?.label })
+            Succession(), wall: wall.milliseconds.packable, name: { rows[$0].value.name }, reason: { rows[$0].value.downReason?.label })
     }
 
     /// - Complexity: O(targets), with a small constant.
-    mutating func record(_ roster: Roster, at time: ClusterTime, wall: WallTime) {
+    mutating func record(_ roster: Roster, _ succession: Succession, at time: ClusterTime, wall: WallTime) {
         let readings = roster.rows.map { row in
             UptimeLedger.Reading(
                 id: UInt64(row.id.rawValue), isUp: row.hasNoData ? nil : row.isUp,
                 isInMaintenance: roster.maintenance(of: row.id, at: time) != nil)
         }
         targets.record(
-            readings, wall: wall.milliseconds.packable, name: { roster.targets[$0].name }, reason: { roster.rows[$0].problem?.label })
+            readings, succession, wall: wall.milliseconds.packable, name: { roster.targets[$0].name },
+            reason: { roster.rows[$0].problem?.label })
     }
 
     private mutating func correctRestart(after milliseconds: Int64, wall: Int64) {

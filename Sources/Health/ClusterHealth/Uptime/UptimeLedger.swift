@@ -5,6 +5,7 @@ public struct UptimeLedger: Equatable, Sendable {
     var timeline = UptimeTimeline()
     /// Ascending by ID.
     private(set) var tracks: [UptimeTrack] = []
+    var departed = DepartedTracks()
 
     /// What the view says of a target or node.
     struct Reading {
@@ -52,40 +53,72 @@ public struct UptimeLedger: Equatable, Sendable {
     /// The latest outages, newest first.
     public func outages(of id: UInt64) -> [Outage] { tracks.position(of: id, by: \.id).map { tracks[$0].outages(now: timeline.now) } ?? [] }
 
+    var coverage: UInt64 { tracks.reduce(departed.coverage) { $0 &+ UInt64(timeline.now - $1.spans.start) } }
+
+    /// The maintenance that a departed target was in when it left.
+    func maintenance(ofDeparted name: String) -> Membership.Maintenance? {
+        departed.entry(named: UptimeLedger.checksum(of: name), now: timeline.now)?.maintenance
+    }
+
     /// Takes the states after a round.
     ///
     /// - Parameters:
     ///   - readings: of all, ascending by ID.
     ///   - name: of the one at an index of `readings`.
     ///   - reason: why that one is down.
-    mutating func record(_ readings: [Reading], wall: Int64, name: (Int) -> String, reason: (Int) -> String?) {
-        if !tracks.elementsEqual(readings, by: { $0.id == $1.id }) { match(readings, name: name) }
+    mutating func record(_ readings: [Reading], _ succession: Succession, wall: Int64, name: (Int) -> String, reason: (Int) -> String?) {
         var boundaries: [Int64] = []
+        func compact(_ track: inout UptimeTrack, on timeline: UptimeTimeline) {
+            // Staggered, so that targets that flap together do not all merge in one round.
+            guard track.spans.count > UptimeSpans.maximumCount - Int(track.id % 64) else { return }
+            if boundaries.isEmpty { boundaries = timeline.boundaries(wall: wall) }
+            track.spans.merge(within: boundaries)
+        }
+        let timeline = timeline
+        if !tracks.elementsEqual(readings, by: { $0.id == $1.id }) {
+            let leaving = match(readings, succession, name: name).map { track in
+                var track = track
+                track.enter(.noData, isUp: nil, reason: "", at: timeline.now, wall: wall)
+                compact(&track, on: timeline)
+                return DepartedTracks.Entry(track: track, maintenance: succession.maintenance(ofRemoved: track.id))
+            }
+            departed.update(adding: leaving, present: tracks, now: timeline.now)
+        }
         for (index, reading) in readings.enumerated() {
             let state = UptimeTrack.State(isUp: reading.isUp, isInMaintenance: reading.isInMaintenance)
             guard tracks[index].isChanged(by: state, isUp: reading.isUp) else { continue }
             tracks[index].enter(state, isUp: reading.isUp, reason: reason(index) ?? "", at: timeline.now, wall: wall)
-            // Staggered, so that targets that flap together do not all merge in one round.
-            guard tracks[index].spans.count > UptimeSpans.maximumCount - Int(reading.id % 64) else { continue }
-            if boundaries.isEmpty { boundaries = timeline.boundaries(wall: wall) }
-            tracks[index].spans.merge(within: boundaries)
+            compact(&tracks[index], on: timeline)
         }
     }
 
-    mutating func forgetEndedOutages() { for index in tracks.indices { tracks[index].forgetEndedOutages() } }
-
-    /// Gives each reading its track: its own, that of a predecessor of the same name, or a new one.
-    private mutating func match(_ readings: [Reading], name: (Int) -> String) {
+    /// Gives each reading its track: its own, that of a predecessor, or a new one.
+    ///
+    /// - Returns: the tracks whose IDs are gone.
+    private mutating func match(_ readings: [Reading], _ succession: Succession, name: (Int) -> String) -> [UptimeTrack] {
         let gone = tracks.filter { readings.position(of: $0.id, by: \.id) == nil }.sorted { $0.nameChecksum < $1.nameChecksum }
         tracks = readings.enumerated().map { index, reading in
             if let own = tracks.position(of: reading.id, by: \.id) { return tracks[own] }
-            var checksum = WordChecksum(purpose: 0x7570_7469_6d65)
-            checksum.add(Array(name(index).utf8))
-            guard var track = gone.position(of: checksum.value, by: \.nameChecksum).map({ gone[$0] }) else {
-                return UptimeTrack(id: reading.id, nameChecksum: checksum.value, at: timeline.now)
-            }
-            track.id = reading.id
+            let checksum = UptimeLedger.checksum(of: name(index))
+            let twin = succession.twin(of: reading.id).flatMap { tracks.position(of: $0, by: \.id) }.map { tracks[$0] }
+            let former = gone.position(of: checksum, by: \.nameChecksum).map { gone[$0] } ?? predecessor(named: checksum, or: twin)
+            guard var track = former else { return UptimeTrack(id: reading.id, nameChecksum: checksum, at: timeline.now) }
+            (track.id, track.nameChecksum) = (reading.id, checksum)
             return track
         }
+        return gone
+    }
+
+    /// After a rename and back, the twin has the namesake's past and the time between too.
+    private func predecessor(named checksum: UInt64, or twin: UptimeTrack?) -> UptimeTrack? {
+        guard let namesake = departed.entry(named: checksum, now: timeline.now)?.track else { return twin }
+        guard let twin, twin.spans.start <= max(namesake.spans.start, timeline.now - UptimeTimeline.retention) else { return namesake }
+        return twin
+    }
+
+    private static func checksum(of name: String) -> UInt64 {
+        var checksum = WordChecksum(purpose: 0x7570_7469_6d65)
+        checksum.add(Array(name.utf8))
+        return checksum.value
     }
 }

@@ -3,7 +3,7 @@ struct UptimeTrack: Equatable, Sendable {
     /// The `TargetID` or `NodeID`.
     var id: UInt64
     /// By this a successor of the same name finds the track.
-    let nameChecksum: UInt64
+    var nameChecksum: UInt64
     var spans: UptimeSpans
     /// The state since the end of `spans`.
     private var state = State.noData
@@ -67,8 +67,6 @@ struct UptimeTrack: Equatable, Sendable {
         if let oldest = endedBlocks.dropLast(Outage.maximumListed - 1).last { ended = Array(ended[oldest.endIndex...]) }
         ended.pack(block: last.packed)
     }
-
-    mutating func forgetEndedOutages() { ended = [] }
 
     func totals(since position: Int64, now: Int64) -> UptimeTotals {
         var sum = currentSpan(at: now)

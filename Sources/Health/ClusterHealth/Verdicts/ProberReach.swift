@@ -1,5 +1,5 @@
-/// How many targets a prober reaches. Any response counts, also a refused connection, because it shows that the prober's network works.
-struct ProberReach: Equatable, Sendable {
+/// How many targets a prober reaches. Any response of the target itself counts, also a refused connection, because it shows that the prober's network works.
+public struct ProberReach: Equatable, Sendable {
     private(set) var reached = 0
     private(set) var missed = 0
     /// The shortest silence among the missed targets. If the prober has lost its uplink, that is when.
@@ -30,7 +30,9 @@ struct ProberReach: Equatable, Sendable {
     }
 
     /// Whether the prober reaches almost nothing: less than a tenth.
-    var isIsolated: Bool { missed >= ProberReach.fewestTargets && reached * 10 < reached + missed }
+    var isIsolated: Bool { ProberReach.isIsolated(reached: reached, missed: missed) }
+
+    public static func isIsolated(reached: Int, missed: Int) -> Bool { missed >= fewestTargets && reached * 10 < reached + missed }
 
     /// The margin keeps probers that are just on either side of a tenth from overruling each other.
     func isClearlyMore(than other: ProberReach) -> Bool { !isIsolated && reached >= 2 * other.reached + 2 }

@@ -13,7 +13,6 @@ public struct RosterPlanner: Equatable, Sendable {
     private var blindSince: MonotonicInstant?
     /// When a round last had only targets that came back. A thousand that return within seconds need no round each.
     private var lastRecovery: MonotonicInstant?
-    private static let recoverySpacing = Duration.seconds(1)
     /// Something may have to be decided from then on.
     private var lookAgain: MonotonicInstant
 
@@ -71,8 +70,8 @@ public struct RosterPlanner: Equatable, Sendable {
         (round.dataLost, round.dataRegained) = (finding.dataLost, finding.dataRegained)
         guard round != RosterRound() else { return nil }
         if !roster.isBlind, finding.verdicts.allSatisfy(\.isUp) {
-            if let last = lastRecovery, now < last + RosterPlanner.recoverySpacing {
-                lookAgain = min(lookAgain, last + RosterPlanner.recoverySpacing)
+            if let last = lastRecovery, now < last + timing.second {
+                lookAgain = min(lookAgain, last + timing.second)
                 return nil
             }
             lastRecovery = now

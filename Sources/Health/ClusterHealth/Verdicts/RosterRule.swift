@@ -47,12 +47,10 @@ enum RosterRule {
         var cursors = places.map { _ in 0 }
         var finding = Finding()
         var cohorts: [Cohort] = []
-        let classes = TimingClasses(roster.targets, defaults: timing)
-        let witnessCycles = places.map { classes.witnessCycle(of: $0.report, roster.rows) }
+        let timings = self.timings(of: places, roster, defaults: timing)
         let noResult = timing.blindAfter.tenths
-        for (row, number) in zip(roster.rows, classes.ofRow) {
-            let limits = classes.limits[number]
-            let evidence = TargetEvidence(of: row.id, places, &cursors, limits, witnessCycles: witnessCycles, noResult: noResult)
+        for (position, row) in roster.rows.enumerated() {
+            let evidence = TargetEvidence(of: row.id, at: position, places, &cursors, timings, noResult: noResult)
             // Its source no longer lists it, so it was probably switched off on purpose.
             if row.isMissing, row.isUp != false, evidence.reaching.nonzeroBitCount < needed { continue }
             if row.hasNoData {
@@ -63,14 +61,14 @@ enum RosterRule {
             }
             if evidence.lost.nonzeroBitCount >= needed {
                 guard row.isUp != false else { continue }
-                let limit = evidence.isSlow ? limits.togetherWhenSlow : limits.together
-                let cohort = Cohort.position(in: &cohorts, interval: limits.interval, isSlow: evidence.isSlow)
+                let limit = evidence.isSlow ? evidence.togetherWhenSlow : evidence.together
+                let cohort = Cohort.position(in: &cohorts, interval: evidence.interval, isSlow: evidence.isSlow)
                 cohorts[cohort].lost.append(TargetVerdict(target: row.id, problem: evidence.problem, places: evidence.lost))
                 cohorts[cohort].waitTenths = min(cohorts[cohort].waitTenths, limit - min(limit, evidence.silence(sharedBy: needed)))
             } else if evidence.reaching.nonzeroBitCount >= needed {
                 if row.isUp != true { finding.verdicts.append(TargetVerdict(target: row.id, problem: nil, places: evidence.reaching)) }
             } else if row.isUp != false, (evidence.lost | evidence.failing).nonzeroBitCount >= needed {
-                let cohort = Cohort.position(in: &cohorts, interval: limits.interval, isSlow: evidence.isSlow)
+                let cohort = Cohort.position(in: &cohorts, interval: evidence.interval, isSlow: evidence.isSlow)
                 cohorts[cohort].someoneFollows = true
             }
         }
@@ -83,6 +81,23 @@ enum RosterRule {
         }
         finding.verdicts.sort { $0.target < $1.target }
         return finding
+    }
+
+    /// A prober's classes, and their `witnessCycle`. Nil for one that reaches all targets.
+    fileprivate typealias Timing = (classes: TimingClasses, witnessCycle: UInt32)?
+
+    private static func timings(of places: [Place], _ roster: Roster, defaults: RosterTiming) -> [Timing] {
+        var timings: [Timing] = []
+        for report in places.map(\.report) {
+            guard !report.exceptions.isEmpty else {
+                timings.append(nil)
+                continue
+            }
+            let known = zip(places, timings).first { $1 != nil && $0.report.timing == report.timing }?.1?.classes
+            let classes = known ?? TimingClasses(roster.targets, of: report.timing, defaults: defaults)
+            timings.append((classes, classes.witnessCycle(of: report, roster.rows)))
+        }
+        return timings
     }
 
     /// Targets that may wait for each other.
@@ -124,10 +139,12 @@ private struct TargetEvidence {
     private var silences: [UInt32] = []
     private(set) var problem = TargetProblem.silent
     private(set) var isSlow = false
+    /// The longest of the probers that have an exception, as in `TimingClasses.Limits`.
+    private(set) var (interval, together, togetherWhenSlow): (UInt32, UInt32, UInt32) = (0, 0, 0)
 
     /// - Parameter cursors: the place in each report up to which targets were judged already.
     init(
-        of target: TargetID, _ places: [RosterRule.Place], _ cursors: inout [Int], _ limits: TimingClasses.Limits, witnessCycles: [UInt32],
+        of target: TargetID, at position: Int, _ places: [RosterRule.Place], _ cursors: inout [Int], _ timings: [RosterRule.Timing],
         noResult: UInt32
     ) {
         for (number, place) in places.enumerated() where target <= place.report.knownThrough {
@@ -135,9 +152,13 @@ private struct TargetEvidence {
         }
         guard reaching.nonzeroBitCount < places.count else { return }
         for (number, place) in places.enumerated() where target <= place.report.knownThrough {
-            guard let exception = place.report.exception(for: target, from: &cursors[number]) else { continue }
+            guard let exception = place.report.exception(for: target, from: &cursors[number]), let (classes, witnessCycle) = timings[number]
+            else { continue }
+            let limits = classes.limits[classes.ofRow[position]]
+            interval = max(interval, limits.interval)
+            (together, togetherWhenSlow) = (max(together, limits.together), max(togetherWhenSlow, limits.togetherWhenSlow))
             let isDisputed = !exception.problem.isAnswer && (reaching != 0 || place.awaitsAnother)
-            let disputed = limits.disputed + (max(witnessCycles[number], limits.cycle) - limits.cycle)
+            let disputed = limits.disputed + (max(witnessCycle, limits.cycle) - limits.cycle)
             isSlow = isSlow || exception.isSlow
             switch exception.stage {
             case .unprobed: if exception.silenceTenths >= noResult { withoutResult += 1 }

@@ -1,6 +1,4 @@
-/// The targets of a roster, sorted into classes with the same timing, and how long the leader waits in each.
-///
-/// The leader does not know the probers' module files, so it assumes the default timeout for a module.
+/// The targets of a roster, sorted into classes with the same timing, and how long the leader waits in each, for one prober.
 struct TimingClasses {
     /// Ascending by `Limits.cycle`.
     let limits: [Limits]
@@ -20,7 +18,7 @@ struct TimingClasses {
         /// How long a prober may need to reach the target again after its uplink has returned.
         let recovery: UInt32
 
-        init(_ timing: TargetTiming) {
+        init(_ timing: TargetTiming, second: Duration) {
             let margin = Duration.milliseconds(300)
             cycle = (timing.interval + timing.connectTimeout).tenths
             interval = timing.interval.tenths
@@ -28,7 +26,7 @@ struct TimingClasses {
             together =
                 (timing.interval + timing.pace + timing.confirmation + min(timing.connectTimeout, timing.confirmation) + margin).tenths
             togetherWhenSlow = (timing.interval + timing.pace + timing.timeout * 2 + margin).tenths
-            recovery = (timing.interval + max(timing.interval, timing.connectTimeout) + .seconds(1)).tenths
+            recovery = (timing.interval + max(timing.interval, timing.connectTimeout) + second).tenths
         }
 
         static func < (lhs: Limits, rhs: Limits) -> Bool {
@@ -38,13 +36,14 @@ struct TimingClasses {
     }
 
     /// - Complexity: O(targets × log targets), and O(targets) when neighbours have the same timing.
-    init(_ targets: [Target], defaults: RosterTiming) {
+    init(_ targets: [Target], of prober: ProberTiming?, defaults: RosterTiming) {
+        let prober = prober ?? ProberTiming(interval: defaults.interval, timeout: defaults.timeout, modules: [])
         var runs: [(limits: Limits, count: Int)] = []
         for position in targets.indices {
             if position > 0, targets[position].hasTiming(of: targets[position - 1]) {
                 runs[runs.count - 1].count += 1
             } else {
-                runs.append((Limits(TargetTiming(of: targets[position], defaults: defaults)), 1))
+                runs.append((Limits(prober.timing(of: targets[position], defaults: defaults), second: defaults.second), 1))
             }
         }
         var distinct: [Limits] = []

@@ -80,7 +80,7 @@ extension Checkers {
         let patience = stalledDisk.electionTimeout
         try rounds.awake(id, voters: voters, local: local, electionTimeout: patience)
         try stalledDisk.awake(
-            id, voters: voters, writing: writing, isTransferring: replica.inspection.isTransferring,
+            id, writing: writing, isTransferring: replica.inspection.isTransferring, local: local,
             reachable: voters.first { $0 != id && rounds.isHeard($0, by: id, since: local + patience / -2) })
     }
 

@@ -34,7 +34,8 @@ struct Checkers {
     var peerMatch = PeerMatch()
     var stickyVote: StickyVote
     var targets = TargetCheckers()
-    let stalledDisk: StalledDisk
+    var stalledDisk: StalledDisk
+    private let serveLimit: Duration
     var views = ViewOracle()
     var news = ToldNews()
     var samples = SampleTruth()
@@ -59,10 +60,12 @@ struct Checkers {
         ledger = Ledger(founding: founding)
         bounds = Bounds(limits: configuration.raft.limits)
         honesty = ObserverHonesty(configuration.observer)
+        targets.evidence.freshness = configuration.roster.second * 3
         targets.evidence.blindAfter = configuration.roster.interval * 3
         evidence = VerdictEvidence(freshness: configuration.rounds.reportFreshness)
         stickyVote = StickyVote(electionTimeout: configuration.raft.electionTimeout)
-        stalledDisk = StalledDisk(electionTimeout: configuration.raft.electionTimeout)
+        stalledDisk = StalledDisk(configuration.raft)
+        serveLimit = configuration.serveLimit
         namedLeader = NamedLeader(electionTimeout: configuration.raft.electionTimeout)
         roundPace = RoundPace(configuration.rounds)
         guards = ChangeGuards(configuration.raft)
@@ -170,11 +173,14 @@ struct Checkers {
         try uptime.proposed(round, in: entry.term, view, at: now)
         try FloorTruth.proposed(round, by: id, commit: after.commit, ledger)
         try roundPace.proposed(round, in: entry.term, by: id, view, local: local, at: now)
+        let served = scrapes.limit(in: entry.term, usual: serveLimit, commits: 5)
         do throws(Violation) {
-            try unwatched.proposed(round, by: id, since: roundProposed(before: entry, in: replica, isServed: false), view, at: now)
+            try unwatched.proposed(
+                round, by: id, since: roundProposed(before: entry, in: replica, isServed: false), served: served, view, at: now)
         } catch {
             // The round before may never have been served. Then the time without a view began earlier.
-            try unwatched.proposed(round, by: id, since: roundProposed(before: entry, in: replica, isServed: true), view, at: now)
+            try unwatched.proposed(
+                round, by: id, since: roundProposed(before: entry, in: replica, isServed: true), served: served, view, at: now)
         }
     }
 

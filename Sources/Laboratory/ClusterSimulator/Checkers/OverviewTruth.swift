@@ -26,7 +26,7 @@ enum OverviewTruth {
     private static func state(of row: TargetRow, in roster: Roster, at time: ClusterTime) -> TargetState {
         let maintenance = roster.maintained.last { $0.target == row.id }?.maintenance
         if let maintenance, maintenance.endMilliseconds > time.milliseconds { return .maintenance }
-        guard !roster.isBlind, let isUp = row.isUp else { return .unknown }
+        guard !roster.isBlind, !row.hasNoData, let isUp = row.isUp else { return .unknown }
         return isUp ? row.isFlapping(at: time) ? .flapping : .up : .down
     }
 }

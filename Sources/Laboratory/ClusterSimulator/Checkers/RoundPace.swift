@@ -7,7 +7,7 @@ struct RoundPace {
     private let spacing: Duration
     private var last: [NodeID: (term: Term, at: MonotonicInstant)] = [:]
     /// The latest rounds, of whatever leader, in true time.
-    private(set) var proposals: [(at: Int64, isAboutServers: Bool)] = []
+    private(set) var proposals: [(at: Int64, isNews: Bool)] = []
 
     private static let maximumProposals = 1_024
 
@@ -22,7 +22,7 @@ struct RoundPace {
     mutating func proposed(
         _ round: HealthRound, in term: Term, by id: NodeID, _ view: ClusterHealthView, local: MonotonicInstant, at now: Int64
     ) throws(Violation) {
-        proposals.append((now, round.roster != nil))
+        proposals.append((now, round.roster != nil || !round.decisions.isEmpty))
         if proposals.count > RoundPace.maximumProposals { proposals.removeFirst(RoundPace.maximumProposals / 2) }
         defer { last[id] = (term, local) }
         guard let before = last[id], before.term == term, local - before.at < interval else { return }

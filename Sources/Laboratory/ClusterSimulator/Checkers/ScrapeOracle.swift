@@ -8,6 +8,8 @@ struct ScrapeOracle {
     private var requests: [UInt64: Request] = [:]
     /// When each entry was proposed, by the proposer's own clock.
     private var proposals: [Place: Proposal] = [:]
+    /// By term: how long the leader's latest rounds took until it had applied them, in nanoseconds.
+    private var commitTimes: [Term: [Int64]] = [:]
     private var newestServed: UInt64 = 0
     private(set) var served = 0
     private(set) var refused = 0
@@ -42,6 +44,22 @@ struct ScrapeOracle {
     /// When an entry was proposed, in true time; nil for one that nobody was seen to propose.
     func proposedAt(_ index: UInt64, _ term: UInt64) -> Int64? { proposals[Place(index: index, term: term)]?.at }
 
+    /// When an entry was proposed, by the proposer's clock.
+    func proposedLocally(_ index: LogIndex, _ term: Term) -> MonotonicInstant? {
+        proposals[Place(index: index.rawValue, term: term.rawValue)].map { MonotonicInstant(nanoseconds: $0.local) }
+    }
+
+    /// A leader has applied a round of its own.
+    mutating func applied(_ index: LogIndex, _ term: Term, local: MonotonicInstant) {
+        guard let proposed = proposedLocally(index, term) else { return }
+        commitTimes[term] = (commitTimes[term] ?? []).suffix(4) + [(local - proposed).wholeNanoseconds]
+    }
+
+    /// A view may be three times as old as the slowest of the latest commits took, and five times as old as usual at most.
+    func limit(in term: Term, usual: Duration, commits: Int = 4) -> Duration {
+        min(max(usual, .nanoseconds(3 * (commitTimes[term]?.suffix(commits).max() ?? 0))), usual * 5)
+    }
+
     mutating func asked(ticket: UInt64, _ ledger: Ledger) {
         requests[ticket] = Request(committed: ledger.committedIndex, served: newestServed)
     }
@@ -71,7 +89,7 @@ struct ScrapeOracle {
         if let canonical, canonical != snapshot.view { throw fail(id, "another view at \(index) than was applied") }
         let term = snapshot.status.term
         guard snapshot.status.role == .leader, leader(term) == id else { throw fail(id, "view of term \(term), which it does not lead") }
-        let result = try checkRound(id, index, term, local, limit, ledger)
+        let result = try checkRound(id, index, term, local, self.limit(in: term, usual: limit), ledger)
         newestServed = max(newestServed, index)
         served += 1
         return result

@@ -21,7 +21,7 @@ struct TargetEvidence {
     }
 
     /// How long a report counts.
-    private static let freshness = Duration.seconds(3)
+    var freshness = Duration.seconds(3)
     /// For how long too few places can judge, before no state is known: three intervals.
     var blindAfter = Duration.zero
 
@@ -55,7 +55,7 @@ struct TargetEvidence {
     /// - Parameter roster: of the view that the round was drawn from.
     mutating func looked(by id: NodeID, in term: Term, _ roster: Roster, voters: [NodeID], local: MonotonicInstant) {
         guard let heard = leaders[id], heard.term == term, !roster.rows.isEmpty else { return }
-        let fresh = voters.compactMap { heard.newest[$0] }.filter { local - $0.at < TargetEvidence.freshness }
+        let fresh = voters.compactMap { heard.newest[$0] }.filter { local - $0.at < freshness }
         let certain = fresh.count { mustVote($0.report, among: fresh.map(\.report), voters, roster) }
         guard fresh.count >= Quorum.majority(of: voters.count), certain >= min(2, voters.count) else { return }
         leaders[id]?.couldJudge = local
@@ -67,11 +67,12 @@ struct TargetEvidence {
     func proposed(
         _ part: RosterRound, in entry: LogEntry, by id: NodeID, _ roster: Roster, voters: [NodeID], local: MonotonicInstant
     ) throws(Violation) {
-        let isNews = part.change.map { $0 != RosterChange() } ?? (part.isBlind.map { $0 != roster.isBlind } ?? !part.verdicts.isEmpty)
+        let hasMarks = !part.verdicts.isEmpty || !part.dataLost.isEmpty || !part.dataRegained.isEmpty
+        let isNews = part.change.map { $0 != RosterChange() } ?? (part.isBlind.map { $0 != roster.isBlind } ?? hasMarks)
         guard isNews else { throw Violation("log-growth", "entry \(entry.index) of \(id) changes nothing about watched servers") }
         guard part.change == nil else { return }
         let newest = leaders[id]?.term == entry.term ? leaders[id]?.newest ?? [:] : [:]
-        let fresh = voters.compactMap { newest[$0] }.filter { local - $0.at < TargetEvidence.freshness }.map(\.report)
+        let fresh = voters.compactMap { newest[$0] }.filter { local - $0.at < freshness }.map(\.report)
         let fit = fresh.filter { mustVote($0, among: fresh, voters, roster) }
         // Without the reports of a majority, no state is known.
         let isHeard = fresh.count >= Quorum.majority(of: voters.count)
@@ -83,6 +84,10 @@ struct TargetEvidence {
         }
         if part.isBlind == true, let since = leaders[id]?.couldJudge, local - since < blindAfter {
             throw fail(id, entry, "says that no place can judge, and enough could \(local - since) ago")
+        }
+        for target in part.dataLost
+        where !fresh.contains(where: { $0.exceptions.contains { $0.target == target && $0.stage == .unprobed } }) {
+            throw fail(id, entry, "says that \(target) has no data, and all places have a result")
         }
         guard !part.verdicts.isEmpty else { return }
         let voting = fresh.filter { report in voters.firstIndex(of: report.observer).map { part.fit >> $0 & 1 == 1 } ?? false }

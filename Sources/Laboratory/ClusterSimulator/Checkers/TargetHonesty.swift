@@ -14,6 +14,12 @@ struct TargetHonesty {
     private struct Record {
         /// It was on the first list, so that the place cannot judge without it.
         var isInitial: Bool
+        var timing: TargetTiming
+        let addedAt: MonotonicInstant
+        /// When the place last had a reason to have no result: the target was new, or the place could not judge.
+        var excusedAt: MonotonicInstant
+        /// Its last probe had no result.
+        var lacksResult = false
         /// Since the place last stood still.
         var results = 0
         /// Equal results at the end.
@@ -23,6 +29,7 @@ struct TargetHonesty {
         /// How often two probes in a row have failed.
         var losses = 0
         var mayBeLost = false
+        var isForgiven = false
         /// When `mayBeLost` last changed, or the first result came.
         var settledAt: MonotonicInstant?
         /// The last answer, or the first probe when there was none.
@@ -43,20 +50,36 @@ struct TargetHonesty {
         deaf.remove(slot)
     }
 
-    mutating func watches(_ ids: [TargetID], from slot: Int) {
+    mutating func watches(_ ids: [TargetID], timings: [TargetTiming], from slot: Int, at local: MonotonicInstant) {
         let former = places[slot] ?? [:]
         var records: [TargetID: Record] = [:]
-        for id in ids { records[id] = former[id] ?? Record(isInitial: former.isEmpty) }
+        for (id, timing) in zip(ids, timings) {
+            records[id] = former[id] ?? Record(isInitial: former.isEmpty, timing: timing, addedAt: local, excusedAt: local)
+            records[id]?.timing = timing
+        }
         places[slot] = records
         deaf.remove(slot)
     }
 
-    /// The process was frozen for longer than an interval. Its place has to look at all servers again.
-    mutating func stoodStill(_ slot: Int) {
-        for id in (places[slot] ?? [:]).keys {
+    /// The process was frozen. Its place has to look again at each server for which that was longer than an interval and a timeout.
+    ///
+    /// - Returns: whether there is one.
+    mutating func stoodStill(_ slot: Int, from start: MonotonicInstant, to end: MonotonicInstant) -> Bool {
+        var isDisturbed = false
+        for (id, record) in places[slot] ?? [:] {
+            places[slot]?[id]?.excusedAt = end
+            let noticed = max(record.timing.interval * 3 / 2, record.timing.timeout * 3 + record.timing.interval / 2)
+            guard record.addedAt <= start, end - start > noticed else { continue }
             places[slot]?[id]?.results = 0
             places[slot]?[id]?.isInitial = true
+            isDisturbed = true
         }
+        return isDisturbed
+    }
+
+    mutating func endedWithoutResult(_ target: TargetID, from slot: Int) {
+        places[slot]?[target]?.lacksResult = true
+        places[slot]?[target]?.isInitial = false
     }
 
     mutating func began(_ target: TargetID, from slot: Int, at local: MonotonicInstant) {
@@ -68,7 +91,8 @@ struct TargetHonesty {
         guard var record = places[slot]?[target] else { return }
         defer { listen(slot) }
         record.isSeen = isSeen ?? isAnswered
-        let wasLost = record.results > 0 ? record.mayBeLost : nil
+        let wasLost = record.results > 0 && !record.lacksResult ? record.mayBeLost : nil
+        record.lacksResult = false
         record.results += 1
         if isAnswered {
             record.answers += 1
@@ -76,10 +100,12 @@ struct TargetHonesty {
             record.deafFailures = 0
             record.silentSince = local
             let needed = record.losses > 1 ? TargetHonesty.answersNeeded.most : TargetHonesty.answersNeeded.first
-            if record.answers >= needed { record.mayBeLost = false }
+            if record.answers >= needed { (record.mayBeLost, record.isForgiven) = (false, false) }
         } else {
             record.failures += 1
-            record.answers = 0
+            // The first early probe of a lost server may fail. One answer still stands then.
+            record.isForgiven = record.mayBeLost && record.answers > 0 && !record.isForgiven
+            record.answers = record.isForgiven ? 1 : 0
             record.hasFailed = true
             if record.failures == 2, !record.mayBeLost { record.losses += 1 }
             if record.failures >= 2 { record.mayBeLost = true }
@@ -105,7 +131,7 @@ struct TargetHonesty {
     /// Whether a place has no reason to call a target lost.
     func reaches(_ target: TargetID, from slot: Int) -> Bool {
         guard let record = places[slot]?[target] else { return false }
-        return record.results > 0 && !record.mayBeLost
+        return record.results > 0 && !record.mayBeLost && !record.lacksResult
     }
 
     /// Whether a place has had no reason to call a target lost since an instant of its own clock.
@@ -116,42 +142,49 @@ struct TargetHonesty {
 
     /// Whether a target has answered its last probe from a place.
     func answers(_ target: TargetID, from slot: Int) -> Bool {
-        places[slot]?[target].map { $0.results > 0 && $0.failures == 0 } ?? false
+        places[slot]?[target].map { $0.results > 0 && $0.failures == 0 && !$0.lacksResult } ?? false
     }
 
     /// Whether the next failure of a target will be a surprise.
     func isSteady(_ target: TargetID, from slot: Int) -> Bool {
         guard let record = places[slot]?[target], answers(target, from: slot), record.losses < 2 else { return false }
-        return !record.hasFailed || record.answers >= TargetHonesty.answersNeeded.most
+        return !record.hasFailed || record.answers > TargetHonesty.answersNeeded.most
     }
 
     // MARK: The report
 
-    func said(_ report: TargetReport, from slot: Int, _ id: NodeID, at local: MonotonicInstant) throws(Violation) {
+    mutating func said(_ report: TargetReport, from slot: Int, _ id: NodeID, at local: MonotonicInstant) throws(Violation) {
         guard report.observer == id else { throw Violation("target-honesty", "\(id) reports as place \(report.observer)") }
         if report.isFit, deaf.contains(slot) { throw Violation("target-honesty", "\(id) is fit, and reaches no target") }
+        if !report.isFit { for id in (places[slot] ?? [:]).keys { places[slot]?[id]?.excusedAt = local } }
         guard report.isReady else {
             if report.exceptions.isEmpty { return }
             throw Violation("target-honesty", "\(id) names servers, and says that it cannot judge")
         }
         for target in (places[slot] ?? [:]).keys.sorted() {
             let exception = report.exceptions.first { $0.target == target }
-            if report.isProvisional || local >= warmAt[slot] ?? .never, exception?.stage == .unprobed { continue }
-            guard let record = places[slot]?[target], let lie = lie(exception, record, at: local) else { continue }
+            let isWarm = report.isProvisional || local >= warmAt[slot] ?? .never
+            guard let record = places[slot]?[target], let lie = lie(exception, record, isWarm: isWarm, at: local) else { continue }
             let words = exception.map { "\($0.stage), silent for \($0.silenceTenths) tenths of a second" } ?? "reached"
             throw Violation("target-honesty", "\(id) calls \(target) \(words), \(lie)")
         }
     }
 
     /// What is untrue of a statement; nil when nothing is.
-    private func lie(_ exception: TargetException?, _ record: Record, at local: MonotonicInstant) -> String? {
+    private func lie(_ exception: TargetException?, _ record: Record, isWarm: Bool, at local: MonotonicInstant) -> String? {
         guard let exception else {
             if record.results == 0 { return "which it has not probed" }
+            if record.lacksResult { return "whose last probe had no result" }
             return record.failures > 0 ? "which did not answer its last probe" : nil
         }
         let silence = (local.nanoseconds - (record.silentSince ?? local).nanoseconds) / 100_000_000
         switch exception.stage {
-        case .unprobed: return record.isInitial ? "and could not judge without it" : nil
+        case .unprobed:
+            if record.lacksResult { return nil }
+            if record.isInitial, record.results == 0, !isWarm { return "and could not judge without it" }
+            // A probe in flight ends first. The next one begins within an interval.
+            let limit = record.timing.interval * 9 / 8 + record.timing.timeout * 2 + record.timing.pace
+            return local - record.excusedAt > limit ? "for \(local - record.excusedAt) now" : nil
         case .failing, .wavering: if record.failures == 0 { return "which has answered its last probe" }
         case .lost:
             if !record.mayBeLost { return "without two failures in a row" }

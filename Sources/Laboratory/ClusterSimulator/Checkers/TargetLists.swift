@@ -125,7 +125,9 @@ struct TargetLists {
         for item in roster.maintained {
             guard let maintenance = item.maintenance, let position = roster.position(of: item.target) else { continue }
             let name = roster.targets[position].name
-            guard aside[maintenance.reason]?.contains(name) != true else { continue }
+            // A twin, which has another name for the same server, inherits it.
+            let servers = (aside[maintenance.reason] ?? []).map(TargetWorld.server(named:))
+            guard !servers.contains(TargetWorld.server(named: name)) else { continue }
             throw Violation("request", "\(name) is in maintenance at \(index) by '\(maintenance.reason)', which was not about it")
         }
         let wanted = inForce.last { $0.index <= index }?.digest

@@ -18,15 +18,18 @@ struct UnwatchedTruth {
 
     /// - Parameters:
     ///   - since: when the round before it was proposed, in true time.
+    ///   - served: up to which age the leader could serve the view before it.
     ///   - view: with that round applied.
-    func proposed(_ round: HealthRound, by id: NodeID, since: Int64?, _ view: ClusterHealthView, at now: Int64) throws(Violation) {
+    func proposed(_ round: HealthRound, by id: NodeID, since: Int64?, served: Duration = .zero, _ view: ClusterHealthView, at now: Int64)
+        throws(Violation)
+    {
         guard let threshold, let since else { return }
         let gap = now - since
         func fail(_ words: String) -> Violation {
             Violation("unwatched", "a round of \(id), \(gap / RunPlan.millisecond) ms after the one before, tells \(words)")
         }
         guard let told = round.unwatched else {
-            guard gap > threshold * 2 + tolerance else { return }
+            guard gap > max(threshold * 2, served.wholeNanoseconds) + tolerance else { return }
             throw fail("of no time without a view")
         }
         let length = Int64(told.milliseconds) * RunPlan.millisecond

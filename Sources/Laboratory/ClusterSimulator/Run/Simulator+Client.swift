@@ -26,6 +26,7 @@ extension Simulator {
         let elections = checkers.electionSafety
         var isProven = false
         if case .proven = outcome { isProven = true }
+        if machines[slot].standing.isLeader { countInDrill(isServed: isProven) }
         try checkers.rounds.answered(
             machines[slot].identity.id, ticket: ticket, isProven: isProven, term: machines[slot].standing.term,
             voters: machines[slot].node?.membership?.voters ?? [], at: report.events)

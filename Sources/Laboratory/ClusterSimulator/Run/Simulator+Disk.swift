@@ -8,9 +8,8 @@ extension Simulator {
         try machines[slot].store.begin(batch)
         machines[slot].writeStartedAt = now
         machines[slot].writeStartedLocal = local(slot)
-        // A slow disk takes less than what counts as stalled.
-        let timeout = plan.timing.electionTimeout
-        let slowness = machines[slot].diskIsSlow ? random.number(from: timeout / 2, to: timeout * 4 / 5) : 0
+        let usual = machines[slot].diskSlowness
+        let slowness = usual == 0 ? 0 : random.number(from: usual * 9 / 10, to: usual * 11 / 10)
         let latency = plan.disk.latency + random.number(from: 0, to: plan.disk.jitter + 1)
         let due = max(now + max(latency, slowness), machines[slot].diskStalledUntil)
         heap.push(.written(slot: slot, boot: machines[slot].boot), at: due)

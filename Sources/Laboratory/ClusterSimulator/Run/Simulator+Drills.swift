@@ -18,13 +18,22 @@ enum Drill: Equatable {
     case join(slot: Int)
     /// A disk takes nothing any more: its machine calls itself degraded, and does not lead.
     case stall(NodeID)
+    case slowDisks(SlowDiskDrill)
 
-    var isJoin: Bool { if case .join = self { true } else { false } }
+    /// What it needs beside the settling time, in nanoseconds.
+    var extraTime: Int64 {
+        switch self {
+        // A node that joins asks twice a second. One that was to found the cluster waits for three seconds first.
+        case .join: 6 * RunPlan.second
+        case .slowDisks(let drill): 12 * drill.slowness
+        case .end, .transfer, .putAside, .remove, .demote, .stall: 0
+        }
+    }
 
     /// The command that must be carried out.
     var ticket: UInt64? {
         switch self {
-        case .end, .join, .stall: nil
+        case .end, .join, .stall, .slowDisks: nil
         case .transfer(_, let ticket), .putAside(let ticket), .remove(_, let ticket), .demote(_, let ticket): ticket
         }
     }
@@ -46,7 +55,7 @@ extension Simulator {
         let asked = random.element(of: running)
         let id = machines[victim].identity.id
         let isVoter = governing.voters.contains(id)
-        switch random.number(below: 12) {
+        switch random.number(below: 18) {
         case 0:
             drill = .transfer(to: other, ticket: lastTicket + 1)
             try order(.transferLeadership(other), .transfer, at: asked)
@@ -76,6 +85,7 @@ extension Simulator {
             drill = .stall(id)
             machines[victim].diskStalledUntil = Simulator.forGood
             begin(ActiveFault(kind: .diskStall, slots: [victim]), for: Simulator.forGood)
+        case 12...: return try slowDownDisks(of: running, voting: voting, leading: leading, governing)
         default: return try endOne(victim, leading)
         }
         return victim == leading ? nil : leader
@@ -141,6 +151,7 @@ extension Simulator {
             guard role == .voter && plan.provesNames || role == .learner && mayStayLearner else {
                 throw fail("\(machines[slot].name) is \(role.map { "a \($0)" } ?? "no member") long after it asked to join")
             }
+        case .slowDisks(let drill): try check(drill)
         case .stall(let id):
             guard newestStates[id] == .degraded, leadingSlot.map({ machines[$0].identity.id }) != id else {
                 throw fail("\(id) has a disk that takes nothing, and is called \(newestStates[id]?.label ?? "nothing")")
@@ -148,5 +159,5 @@ extension Simulator {
         }
     }
 
-    private func fail(_ words: String) -> Violation { Violation("drill", words + "; " + describeCluster()) }
+    func fail(_ words: String) -> Violation { Violation("drill", words + "; " + describeCluster()) }
 }

@@ -43,7 +43,7 @@ extension Simulator {
         case .putAside: try putAside(for: duration)
         case .permanent, .deadForGood, .frozenForGood, .fullForGood, .stalledForGood, .framesLostForGood, .leaderHitForGood, .laterVersion,
             .serverDead, .rackDead, .halfDeafPlace, .answersLost, .answersLate, .listChanged, .listApplied, .oldList, .listInPartition,
-            .serversDie, .rackDiesAlone, .deafPlace, .serversAside, .sourcePolled:
+            .serversDie, .rackDiesAlone, .deafPlace, .serversAside, .sourcePolled, .noResults, .uplinkLost, .slowDisks:
             break
         }
     }
@@ -90,7 +90,7 @@ extension Simulator {
             for slot in fault.slots where step > 0 { machines[slot].clock.freezeWall(at: now) }
             for slot in fault.slots where step < 0 { machines[slot].clock.thawWall() }
         case .diskFull, .fullForGood: for slot in fault.slots { machines[slot].diskIsFull = step > 0 }
-        case .diskSlow: for slot in fault.slots { machines[slot].diskIsSlow = step > 0 }
+        case .diskSlow, .slowDisks: for slot in fault.slots where step < 0 { machines[slot].diskSlowness = 0 }
         default: changePairs(fault, by: step)
         }
     }
@@ -165,6 +165,13 @@ extension Simulator {
 
     // MARK: Disks
 
+    /// The machines share storage on which a write takes so many nanoseconds.
+    mutating func slowDown(_ slots: [Int], to slowness: Int64, _ kind: FaultKind, for duration: Int64) {
+        let slots = slots.filter { machines[$0].diskSlowness == 0 }
+        for slot in slots { machines[slot].diskSlowness = slowness }
+        begin(ActiveFault(kind: kind, slots: slots), for: duration)
+    }
+
     private mutating func troubleDisk(_ slot: Int, _ kind: FaultKind, for duration: Int64) {
         guard machines[slot].isRunning else { return }
         switch kind {
@@ -172,7 +179,9 @@ extension Simulator {
             machines[slot].diskStalledUntil = now + duration
             begin(ActiveFault(kind: kind, slots: [slot]), for: duration)
         case .diskSlow:
-            if !machines[slot].diskIsSlow { begin(ActiveFault(kind: kind, slots: [slot]), for: duration) }
+            let slowness = random.number(from: plan.timing.electionTimeout / 2, to: plan.timing.electionTimeout * 3)
+            let others = random.shuffled(machines.count).prefix(Int(random.number(below: UInt64(machines.count + 1))))
+            slowDown(machines.indices.filter { $0 == slot || others.contains($0) }, to: slowness, kind, for: duration)
         case .diskFull:
             if !machines[slot].diskIsFull { begin(ActiveFault(kind: kind, slots: [slot]), for: duration) }
         default:

@@ -29,8 +29,7 @@ extension Simulator {
         case .founding: return plan.timing.electionTimeout * random.number(from: 1, to: 20)
         case .chaos: return plan.timing.electionTimeout * random.number(from: 4, to: 60)
         case .calm(isSettled: false): return plan.settlingTime + plan.timing.heartbeat
-        // A node that joins asks twice a second. One that was to found the cluster waits for three seconds first.
-        case .calm(isSettled: true): return plan.settlingTime + (drill?.isJoin == true ? 6 * RunPlan.second : 0)
+        case .calm(isSettled: true): return plan.settlingTime + (drill?.extraTime ?? 0)
         }
     }
 
@@ -130,7 +129,7 @@ extension Simulator {
         for slot in machines.indices {
             machines[slot].isAway = false
             machines[slot].diskIsFull = false
-            machines[slot].diskIsSlow = false
+            machines[slot].diskSlowness = 0
             machines[slot].diskStalledUntil = 0
             machines[slot].nextSyncFails = false
             machines[slot].nextWriteTears = false

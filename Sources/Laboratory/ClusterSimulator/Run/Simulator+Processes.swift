@@ -129,6 +129,12 @@ extension Simulator {
         let after = Machine.Standing(node)
         machines[slot].standing = after
         note(input, after, effects.count, on: slot)
+        for index in stride(from: before.applied.rawValue, to: after.applied.rawValue, by: 1).map({ LogIndex($0 + 1) }) where after.isLeader
+        {
+            if case .command = node.inspectedEntry(at: index)?.content {
+                checkers.scrapes.applied(index, after.term, local: moment.monotonic)
+            }
+        }
         for effect in effects {
             switch effect {
             case .answerRequest(_, .membershipRefused(.nameTaken)): wipedRefused += 1
@@ -146,6 +152,8 @@ extension Simulator {
         let isNews = try checkers.stepped(
             machines[slot].identity, from: before, lastTerm: lastTerm, to: after, node, effects: effects.count, at: now,
             local: moment.monotonic)
+        let proposedAt = checkers.scrapes.proposedLocally(after.commit, after.term)
+        checkers.stalledDisk.stepped(machines[slot].identity.id, after, proposedAt: proposedAt, local: moment.monotonic)
         try checkers.peerMatch.stepped(machines[slot].identity.id, input, stale, after, node, checkers.ledger)
         try checkers.answered(
             input, effects, by: machines[slot].identity.id, from: before, to: after, node, local: moment.monotonic, writing: writing(slot))

@@ -27,6 +27,9 @@ extension Simulator {
         case .halfDeafPlace: begin(ActiveTargetFault(kind: .halfDeafPlace, servers: someServers(), place: slot), for: duration)
         case .deafPlace:
             begin(ActiveTargetFault(kind: .deafPlace, servers: Array(targets.servers.indices), place: slot), for: duration)
+        case .noResults:
+            let place = targets.random.number(below: 2) == 0 ? nil : slot
+            begin(ActiveTargetFault(kind: .noResults, servers: someServers(), place: place), for: duration)
         case .serversAside:
             let servers = someServers().map { TargetWorld.name(of: $0) }
             try setServersAside(servers, for: targets.random.number(below: 2) == 0 ? nil : duration, at: slot)
@@ -71,7 +74,11 @@ extension Simulator {
         switch fault.kind {
         case .answersLost: targets.losing += step
         case .answersLate: targets.delaying += step
-        case .halfDeafPlace, .deafPlace:
+        case .noResults:
+            for place in fault.place.map({ [$0] }) ?? Array(machines.indices) {
+                for server in fault.servers { targets.obstacles[place * targets.servers.count + server] += step }
+            }
+        case .halfDeafPlace, .deafPlace, .uplinkLost:
             for server in fault.servers { targets.cuts[(fault.place ?? 0) * targets.servers.count + server] += step }
         default:
             let lastWords: TargetProblem? = targets.random.element(

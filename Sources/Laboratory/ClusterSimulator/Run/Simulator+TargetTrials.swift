@@ -9,6 +9,8 @@ extension Simulator {
     mutating func servesTrial() throws(Violation) -> Bool {
         guard targets.plan.isOn, !checkers.liveness.isWaiting else { return false }
         if let trial = targets.trial, try isUndecided(trial) { return true }
+        if let end = targets.uplinkTrialEnds, now < end { return true }
+        targets.uplinkTrialEnds = nil
         if try awaitsFile() { return true }
         if targets.stage.phase != phaseNumber { targets.stage = (phaseNumber, 0) }
         targets.stage.next += 1
@@ -47,7 +49,6 @@ extension Simulator {
 
     /// In calm, a minority of the places loses its way to some servers. Once that is old, some racks die, one after another.
     private mutating func prepareCalm() -> Bool {
-        let interval = targets.plan.interval
         switch targets.stage.next {
         case 1:
             healServers()
@@ -65,51 +66,92 @@ extension Simulator {
                     begin(ActiveTargetFault(kind: .halfDeafPlace, servers: [server], place: voters[position]), for: Simulator.forGood)
                 }
             }
-            heap.push(.phaseEnds(number: phaseNumber), at: now + interval * 10)
+            heap.push(.phaseEnds(number: phaseNumber), at: now + longest(\.interval) * 10 + longest(\.connectTimeout))
             return true
-        case 2...5: return beginTrial(isCalm: true)
+        case 2 where beginUplinkTrial(), 3 where beginUplinkTrial(): return true
+        case 2...7: return beginTrial(isCalm: true)
         default: return false
         }
     }
 
-    // MARK: A trial
+    /// Of all targets on all machines, in nanoseconds.
+    private func longest(_ part: (TargetTiming) -> Duration) -> Int64 {
+        let timings = machines.indices.flatMap { slot in targets.shown.targets.map { targets.plan.timing(of: $0, on: slot) } }
+        return part(timings.max { part($0) < part($1) } ?? targets.plan.timing.ofPlainTarget).wholeNanoseconds
+    }
+
+    // MARK: Trials
+
+    /// Most probers, but not all, lose their uplinks for a while. No target may go down, neither then nor when they return.
+    private mutating func beginUplinkTrial() -> Bool {
+        let voters = (checkers.ledger.configurations.settled?.voters ?? []).compactMap { slot(of: $0) }
+        let rows = targets.shown.rows
+        guard voters.count > 2, rows.count > 2, targets.activeFaults.isEmpty, !targets.shown.isBlind else { return false }
+        let isReached = voters.allSatisfy { slot in
+            machines[slot].isRunning && rows.allSatisfy { $0.isUp == true && checkers.targets.honesty.reaches($0.id, from: slot) }
+        }
+        guard isReached else { return false }
+        targets.hasRouters = targets.random.number(below: 4) == 0
+        let cycle = longest(\.interval) + longest(\.connectTimeout)
+        let duration = targets.random.number(from: targets.plan.interval, to: 3 * cycle)
+        let count = Int(targets.random.number(from: Int64(Quorum.majority(of: voters.count)), to: Int64(voters.count)))
+        for position in targets.random.shuffled(voters.count).prefix(count) {
+            begin(ActiveTargetFault(kind: .uplinkLost, servers: Array(targets.servers.indices), place: voters[position]), for: duration)
+        }
+        let end = now + duration + cycle + 4 * longest(\.interval)
+        targets.uplinkTrialEnds = end
+        heap.push(.phaseEnds(number: phaseNumber), at: end)
+        return true
+    }
 
     private mutating func beginTrial(isCalm: Bool) -> Bool {
         let voters = (checkers.ledger.configurations.settled?.voters ?? []).compactMap { slot(of: $0) }
-        guard !voters.isEmpty, let list = targets.shown.list, let time = checkers.stateMachineSafety.view(at: newestApplied)?.clusterTime
+        guard !voters.isEmpty, let time = checkers.stateMachineSafety.view(at: newestApplied)?.clusterTime
         else { return false }
-        let watched = targets.servers.indices.filter { targets.servers[$0].isUp && row(of: $0) != nil }
+        let watched = targets.servers.indices.filter { targets.servers[$0].isUp && !rows(of: [$0]).isEmpty }
         guard !watched.isEmpty else { return false }
         let first = targets.random.element(of: watched)
         let rack = servers(inRackOf: first).filter(watched.contains)
-        let wanted = targets.random.element(of: [[first], rack, rack, watched])
+        let wanted = targets.random.element(of: [[first], [first], rack, rack, watched])
         // The others are called down still, or were lost so often that a place hesitates.
         let victims = wanted.filter { server in
-            guard let row = row(of: server), row.isUp == true else { return false }
-            return voters.allSatisfy { !machines[$0].isRunning || checkers.targets.honesty.isSteady(row.id, from: $0) }
+            rows(of: [server]).allSatisfy { row, _ in
+                row.isUp == true && !row.isMissing
+                    && voters.allSatisfy { !machines[$0].isRunning || checkers.targets.honesty.isSteady(row.id, from: $0) }
+            }
         }
         guard !victims.isEmpty else { return false }
-        // An imported target of the same server has its own schedule, so it may go down apart from the rack.
-        let isExact = isCalm && victims.count == wanted.count && isSettled(voters) && !targets.shown.rows.contains(where: \.isImported)
-        let bound = isCalm ? targetBound : targetBound + targets.plan.interval * 9 / 4 + 2 * plan.timing.electionTimeout
+        let timings = voters.flatMap { slot in rows(of: victims).map { targets.plan.timing(of: $0.target, on: slot) } }
+        // Targets wait only for those with the same timing.
+        let isExact = isCalm && victims.count == wanted.count && isSettled(voters) && timings.allSatisfy { $0 == timings[0] }
+        // Elsewhere, a prober that has died may still say that it reaches them. Then the others must first rule out their own isolation.
+        let dispute = longest(\.interval) * 2 + longest(\.connectTimeout) + 2 * plan.timing.electionTimeout
+        let bound = (timings.map(bound(for:)).max() ?? 0) + (isCalm ? 0 : dispute)
         targets.trial = TargetTrial(
-            victims: victims, since: now, deadline: now + bound, isExact: isExact, clusterTime: time, list: list.digest)
+            victims: victims, since: now, deadline: now + bound, isExact: isExact, clusterTime: time, targets: targets.shown.targets,
+            ids: targets.shown.rows.map(\.id))
         begin(ActiveTargetFault(kind: isExact ? .rackDiesAlone : .serversDie, servers: victims), for: Simulator.forGood)
         heap.push(.phaseEnds(number: phaseNumber), at: now + bound)
         return true
     }
 
-    /// How long after its death a server may be shown up, where all places can judge. Each place probes it within an interval, again
-    /// half an interval later, and waits a quarter of one for the answer.
-    private var targetBound: Int64 {
+    /// How long after its death a server may be shown up, where all places can judge. Each place probes it within an interval and an
+    /// eighth, confirms the failure, and waits for that answer too.
+    private func bound(for timing: TargetTiming) -> Int64 {
         let travel = plan.network.latency + plan.network.jitter + plan.disk.latency + plan.disk.jitter
-        return targets.plan.interval * 15 / 8 + 10 * plan.timing.heartbeat + 4 * travel
+        let probing = timing.interval * 9 / 8 + max(timing.confirmation, timing.connectTimeout) + timing.connectTimeout
+        return probing.wholeNanoseconds + 10 * plan.timing.heartbeat + 4 * travel
     }
 
-    /// Only targets of the files take part in trials, because a late poll may take an imported one away.
-    private func row(of server: Int) -> TargetRow? {
-        let name = TargetWorld.name(of: server)
-        return zip(targets.shown.rows, targets.shown.targets).first { !$0.isImported && $1.name == name }?.0
+    /// A file and a source may both list a server, under two names.
+    private func rows(of servers: [Int]) -> [(row: TargetRow, target: Target)] {
+        zip(targets.shown.rows, targets.shown.targets).filter { servers.contains(TargetWorld.server(named: $1.name)) }
+    }
+
+    /// Whether a late poll or command has changed the targets since a trial began.
+    private func isVoid(_ trial: TargetTrial) -> Bool {
+        trial.targets != targets.shown.targets || trial.ids != targets.shown.rows.map(\.id)
+            || rows(of: trial.victims).contains { $0.row.isMissing }
     }
 
     /// Whether all places probe in turn and doubt no server, so that servers which die together are found together.
@@ -125,7 +167,7 @@ extension Simulator {
             else {
                 return false
             }
-            guard now - (place.turnedAt ?? 0) > targets.plan.interval * 5 else { return false }
+            guard now - (place.turnedAt ?? 0) > longest(\.interval) * 5 else { return false }
             return place.servers.allSatisfy { item in
                 let isReached = targets.servers[item.server].isUp && targets.cuts[slot * targets.servers.count + item.server] == 0
                 return !isReached || checkers.targets.honesty.answers(item.target, from: slot)
@@ -136,7 +178,7 @@ extension Simulator {
     /// Whether all victims are shown down, or nobody can tell any more.
     var isDecided: Bool {
         guard let trial = targets.trial else { return false }
-        return trial.list != targets.shown.list?.digest || trial.victims.allSatisfy { row(of: $0)?.isUp == false }
+        return isVoid(trial) || rows(of: trial.victims).allSatisfy { $0.row.isUp == false }
     }
 
     /// - Returns: whether the trial goes on.
@@ -144,13 +186,13 @@ extension Simulator {
         let waited = (now - trial.since) / RunPlan.millisecond
         guard isDecided else {
             guard now >= trial.deadline else { return true }
-            let names = trial.victims.filter { row(of: $0)?.isUp != false }.map { TargetWorld.name(of: $0) }
+            let names = rows(of: trial.victims).filter { $0.row.isUp != false }.map(\.target.name)
             throw Violation("target-detection", "\(names) died \(waited) ms ago and are not shown down; \(describeCluster())")
         }
         targets.trial = nil
-        guard trial.isExact, trial.list == targets.shown.list?.digest else { return false }
+        guard trial.isExact, !isVoid(trial) else { return false }
         let events = targets.shown.events.filter { $0.kind == .down && $0.clusterTime > trial.clusterTime }
-        let names = trial.victims.map { TargetWorld.name(of: $0) }
+        let names = rows(of: trial.victims).map(\.target.name).sorted()
         guard events.count == 1, events[0].names.sorted() == names else {
             throw Violation("target-rack", "\(names) died together, and went down as \(events.map(\.names)) within \(waited) ms")
         }
@@ -164,22 +206,24 @@ extension Simulator {
         guard targets.plan.isOn else { return }
         let voters = (checkers.ledger.configurations.settled?.voters ?? []).compactMap { slot(of: $0) }
         // Recoveries share rounds, a second apart.
-        let wait = RunPlan.second + targetBound
-        for (row, target) in zip(targets.shown.rows, targets.shown.targets) where row.isUp != true || targets.shown.isBlind {
+        let wait = targets.plan.timing.second.wholeNanoseconds + bound(for: targets.plan.timing.ofPlainTarget)
+        for (row, target) in zip(targets.shown.rows, targets.shown.targets) where row.isUp != true || row.hasNoData || targets.shown.isBlind
+        {
             let reaching = voters.count { slot in
                 let since = local(slot).moved(byNanoseconds: -wait)
                 return machines[slot].isRunning && checkers.targets.honesty.reaches(row.id, from: slot, since: since)
             }
             guard reaching >= max(Quorum.majority(of: voters.count), min(2, voters.count)) else { continue }
-            let state = targets.shown.isBlind ? "unknown" : row.isUp == nil ? "new" : "down"
+            let state = targets.shown.isBlind || row.hasNoData ? "unknown" : row.isUp == nil ? "new" : "down"
             throw Violation("settled-servers", "\(target.name) is called \(state), \(reaching) of \(voters.count) places reach it")
         }
     }
 
     /// In calm, only processes end. That changes the state of no server.
-    func checkUndisturbed(_ server: Int, wasKnown: Bool, isUp: Bool) throws(Violation) {
-        guard phase == .calm(isSettled: true), wasKnown, let row = row(of: server) else { return }
-        let name = TargetWorld.name(of: server)
+    func checkUndisturbed(_ row: TargetRow, named name: String, wasKnown: Bool, isUp: Bool) throws(Violation) {
+        let server = TargetWorld.server(named: name)
+        if targets.uplinkTrialEnds != nil, !isUp { throw Violation("false-down", "\(name) is shown down, and only uplinks were lost") }
+        guard phase == .calm(isSettled: true), wasKnown else { return }
         let voters = (checkers.ledger.configurations.settled?.voters ?? []).compactMap { slot(of: $0) }
         guard isUp != targets.servers[server].isUp else { return }
         guard !isUp else { throw Violation("undisturbed-server", "\(name) is dead, and is shown up") }

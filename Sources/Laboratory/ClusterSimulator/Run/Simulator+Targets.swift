@@ -46,10 +46,16 @@ extension Simulator {
         }
         if targets.places[slot]?.servers.isEmpty == true { beginWarmUp(slot) }
         let ids = order.roster.rows.map(\.id)
-        targets.places[slot]?.servers = zip(ids, order.roster.targets).map { ($0, TargetWorld.server(named: $1.name)) }
+        // A node that has lost its vote may get it back before these end. Its prober no longer knows them then.
+        if ids.isEmpty { targets.places[slot]?.underWay = [] }
+        let settings = ProberTiming(targets.plan.timing, for: order.roster.targets) { targets.plan.timeout(of: $0.module, on: slot) }
+        let timings = order.roster.targets.map { targets.plan.timing(of: $0, on: slot) }
+        targets.places[slot]?.servers = ids.indices.map { (ids[$0], TargetWorld.server(named: order.roster.targets[$0].name), timings[$0]) }
         targets.places[slot]?.prober.watch(
-            ids, knownThrough: order.roster.lastID, turn: order.turn, of: order.places, at: moment.monotonic, wall: moment.wall)
-        checkers.targets.honesty.watches(ids, from: slot)
+            ids, timings: timings, settings: settings, knownThrough: order.roster.lastID, turn: order.turn, of: order.places,
+            at: moment.monotonic,
+            wall: moment.wall)
+        checkers.targets.honesty.watches(ids, timings: timings, from: slot, at: moment.monotonic)
         armPlace(slot)
     }
 
@@ -67,16 +73,22 @@ extension Simulator {
         let moment = machines[slot].clock.moment(at: now)
         while let first = targets.places[slot]?.underWay.first, first.ends <= now {
             targets.places[slot]?.underWay.removeFirst()
+            guard first.hasResult else {
+                checkers.targets.honesty.endedWithoutResult(first.target, from: slot)
+                targets.places[slot]?.prober.endedWithoutResult(first.target, at: moment.monotonic)
+                continue
+            }
             checkers.targets.honesty.ended(
                 first.target, isAnswered: first.problem == nil, isSeen: targets.sees(first.problem), from: slot, at: moment.monotonic)
             targets.places[slot]?.prober.ended(first.target, first.problem, at: moment.monotonic)
         }
         for target in targets.places[slot]?.prober.takeDue(at: moment.monotonic, wall: moment.wall) ?? [] {
-            guard let server = targets.places[slot]?.server(of: target) else { continue }
+            guard let (_, server, timing) = targets.places[slot]?.servers.first(where: { $0.target == target }) else { continue }
             let latency = 2 * (plan.network.latency + targets.random.number(from: 0, to: plan.network.jitter + 1))
-            let (problem, wait) = targets.outcome(of: server, from: slot, latency: latency)
+            let (problem, wait) = targets.outcome(of: server, timing, from: slot, latency: latency)
+            let hasResult = !targets.isObstructed(server, from: slot)
             checkers.targets.honesty.began(target, from: slot, at: moment.monotonic)
-            targets.places[slot]?.begin(target, ends: now + wait, problem)
+            targets.places[slot]?.begin(target, ends: now + (hasResult ? wait : latency), problem, hasResult: hasResult)
         }
         var report: TargetReport?
         if let place = targets.places[slot], place.prober.revision > 0, now >= reportDue(place) {
@@ -92,7 +104,8 @@ extension Simulator {
 
     /// Soon after a change, and else once a second: a report counts for three.
     private func reportDue(_ place: Place) -> Int64 {
-        place.reportedAt + (place.prober.revision == place.reportedRevision ? RunPlan.second : plan.timing.heartbeat)
+        place.reportedAt
+            + (place.prober.revision == place.reportedRevision ? targets.plan.timing.second.wholeNanoseconds : plan.timing.heartbeat)
     }
 
     /// Sees to it that an event comes when a place has something to do.
@@ -110,11 +123,8 @@ extension Simulator {
 
     /// A process runs on.
     mutating func placeThawed(_ slot: Int) {
-        let frozen = local(slot) - machines[slot].frozenSince
-        if frozen.wholeNanoseconds > targets.plan.interval * 3 / 2 {
-            checkers.targets.honesty.stoodStill(slot)
-            beginWarmUp(slot)
-        }
+        let isDisturbed = checkers.targets.honesty.stoodStill(slot, from: machines[slot].frozenSince, to: local(slot))
+        if isDisturbed { beginWarmUp(slot) }
         armPlace(slot)
     }
 
@@ -217,7 +227,7 @@ extension Simulator {
                 continue
             }
             if trace != nil { trace?("\(now / 1_000)us #\(report.events) \(target.name) is called \(isUp ? "up" : "down") at \(index)") }
-            try checkUndisturbed(TargetWorld.server(named: target.name), wasKnown: old.isUp != nil && !row.isImported, isUp: isUp)
+            try checkUndisturbed(row, named: target.name, wasKnown: old.isUp != nil, isUp: isUp)
         }
         if phase == .calm(isSettled: true), roster.isBlind, !former.isBlind {
             throw Violation("undisturbed-server", "no state of a server is known any more, though nothing happened to the places")

@@ -11,7 +11,10 @@ struct UpgradeRun {
     private let new: String
     /// Whether the former program can watch servers. It then does so from the start.
     private var formerWatches = false
-    private var formerHasModules = false
+    /// Whether it has modules, sources and a history. These too are then used from the start.
+    private let formerHasModules: Bool
+    /// When the outage of the target that is down began, by its history.
+    private var outageStarts: [String]?
     private var course: Course
     private var steps: [(what: String, began: ContinuousClock.Instant)] = []
 
@@ -23,14 +26,19 @@ struct UpgradeRun {
         var settings = try HarnessCluster.Settings(count: 3, binary: former)
         // Snapshots follow each other within ten seconds.
         settings.flags = ["--health.interval=100ms", "--raft.snapshot-entries=100"]
+        let hasModules: Bool =
+            (try? SystemCommand.run(["sh", "-c", #""$0" serve --help | grep -q -e --watch.prometheus"#, former])) != nil
+        let imported: ImportedTarget? = hasModules ? try ImportedTarget() : nil
+        defer { imported?.tearDown() }
+        if let imported { settings.flags.append("--watch.prometheus=\(imported.url)") }
         let cluster = try HarnessCluster(settings)
         defer { cluster.tearDown() }
         try await cluster.startAll()
-        var run = UpgradeRun(cluster, former: former, new: new)
+        var run = UpgradeRun(cluster, former: former, new: new, formerHasModules: hasModules)
         do {
             // A program without this command ends with another status.
-            run.formerWatches = try await run.applyList(at: cluster.nodes[0]).status == 0
-            run.formerHasModules = try await cluster.nodes[0].command(["serve", "--help"]).text.contains("--probe.config-file")
+            run.formerWatches = try await run.applyList(at: cluster.nodes[0], withModule: hasModules).status == 0
+            if hasModules { try await run.expectHistory() }
             try await run.roll(to: new, "from the former program to the new one")
             try await run.roll(to: former, "back")
             try await run.roll(to: new, "to the new one again")
@@ -44,8 +52,9 @@ struct UpgradeRun {
         return run
     }
 
-    private init(_ cluster: HarnessCluster, former: String, new: String) {
+    private init(_ cluster: HarnessCluster, former: String, new: String, formerHasModules: Bool) {
         self.cluster = cluster
+        self.formerHasModules = formerHasModules
         self.former = former
         self.new = new
         watch = cluster.watch(every: .milliseconds(200))
@@ -70,7 +79,7 @@ struct UpgradeRun {
             try await start(node)
             try await cluster.settled()
             if number == 0 { try await untilSnapshot("received", of: node) }
-            if formerWatches { try await untilServersAreUp() }
+            if formerHasModules { try await expectHistory() } else if formerWatches { try await untilServersAreUp() }
             if !formerHasModules, number == 0, program == new { try await expectNoList(at: node) }
         }
     }
@@ -147,10 +156,29 @@ extension UpgradeRun {
         }
     }
 
-    private func untilServersAreUp(down: Double = 0) async throws {
-        try await eventually("three targets up and \(Int(down)) down", within: .seconds(60), every: .milliseconds(200)) {
+    private func untilServersAreUp(_ up: Double = 3, down: Double = 0) async throws {
+        try await eventually("\(Int(up)) targets up and \(Int(down)) down", within: .seconds(60), every: .milliseconds(200)) {
             let found = try await samples(of: try await cluster.leader())
-            return ["up", "down"].map { found.value("quorum_targets", ["state": $0]) } == [3, down] ? () : nil
+            return ["up", "down"].map { found.value("quorum_targets", ["state": $0]) } == [up, down] ? () : nil
+        }
+    }
+
+    private struct TargetPage: Decodable {
+        struct History: Decodable { let outages: [Outage] }
+        struct Outage: Decodable { let start: String }
+        let history: History
+    }
+
+    /// Every node has the imported target, and the one outage that the first node had in the beginning.
+    private mutating func expectHistory() async throws {
+        try await untilServersAreUp(4, down: 1)
+        for node in cluster.nodes {
+            let known: [String]? = outageStarts
+            outageStarts = try await eventually("the outage \(known ?? []) in the history of \(node.name)", within: .seconds(30)) {
+                let body: Data = Data(try await node.request("/api/v1/target?name=tls").body)
+                let starts: [String]? = (try? JSONDecoder().decode(TargetPage.self, from: body))?.history.outages.map(\.start)
+                return starts?.count == 1 && starts == known ?? starts ? starts : nil
+            }
         }
     }
 

@@ -84,11 +84,23 @@ public final class ProbeConnection {
     public func startTLS(_ options: TLSOptions, serverName: String, alpn: [String] = [], then: @escaping (TLSFacts) -> Void) {
         guard socket.isOpen else { return }
         run.begin("tls")
-        do throws(ProbeObstacle) {
-            let client = try run.worker.environment.tlsClients.client(for: options)
-            guard let session = TLSSession(client, serverName: serverName, alpn: alpn, acceptsCommonName: run.request.isBuiltIn) else {
-                return run.fail(TargetProblem(.certificate), "the server name is not valid for TLS")
+        let environment = run.worker.environment
+        guard let (client, isDue) = environment.tlsClients.known(for: options) else {
+            (onData, onEnd) = (nil, nil)
+            return run.offload({ environment.tlsClients.make(for: options, again: false) }) { [self] client in
+                if socket.isOpen { shakeHands(with: client, serverName: serverName, alpn: alpn, then: then) }
             }
+        }
+        if isDue { _ = environment.background.submit(cost: .max) { _ = environment.tlsClients.make(for: options, again: true) } }
+        shakeHands(with: client, serverName: serverName, alpn: alpn, then: then)
+    }
+
+    private func shakeHands(
+        with client: Result<TLSClient, ProbeObstacle>, serverName: String, alpn: [String], then: @escaping (TLSFacts) -> Void
+    ) {
+        do throws(ProbeObstacle) {
+            guard let session = TLSSession(try client.get(), serverName: serverName, alpn: alpn, acceptsCommonName: run.request.isBuiltIn)
+            else { return run.fail(TargetProblem(.certificate), "the server name is not valid for TLS") }
             layers.append(session)
         } catch {
             return run.giveUp(error)

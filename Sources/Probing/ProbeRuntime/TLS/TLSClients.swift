@@ -48,13 +48,12 @@ import Synchronization
 final class TLSClients: Sendable {
     private let systemFile: String?
     private let unverifiedChains = ChainCache()
-    private let state = Mutex(State())
+    /// Not a dictionary: hashing reads a whole CA bundle, while comparing a string with itself reads nothing.
+    private let entries = Mutex<[Entry]>([])
+    /// Held while a client is made, which may wait for the disk.
+    private let system = Mutex<TrustStore?>(nil)
 
-    private struct State {
-        /// Not a dictionary: hashing reads a whole CA bundle, while comparing a string with itself reads nothing.
-        var entries: [(options: TLSOptions, client: Result<TLSClient, ProbeObstacle>, until: Int64)] = []
-        var system: TrustStore?
-    }
+    private typealias Entry = (options: TLSOptions, client: Result<TLSClient, ProbeObstacle>, until: Int64)
 
     private static let maximumEntries = 256
     /// The system renews its CAs, so they are read again.
@@ -63,40 +62,56 @@ final class TLSClients: Sendable {
 
     init(systemFile: String?) { self.systemFile = systemFile }
 
-    func client(for wanted: TLSOptions) throws(ProbeObstacle) -> TLSClient {
+    /// The client for these options if there is one. It never blocks.
+    ///
+    /// - Returns: also whether the caller should have it made again. Meanwhile it stays in use, so that a hung disk stops no probe.
+    func known(for wanted: TLSOptions) -> (client: Result<TLSClient, ProbeObstacle>, isDue: Bool)? {
         var options = wanted
         options.serverName = nil
         let now = MonotonicClock.now
-        return try state.withLock { state in
-            if let index = state.entries.firstIndex(where: { now < $0.until && $0.options == options }) {
-                // After a reload the strings are equal, but no longer the same.
-                state.entries[index].options = options
-                return state.entries[index].client
-            }
-            state.entries = state.entries.filter { now < $0.until }.suffix(TLSClients.maximumEntries - 1)
-            do throws(ProbeObstacle) {
-                let trust = options.insecureSkipVerify ? nil : try trust(in: options.ca, &state, at: now)
-                let client = try TLSClient(options, trust: trust, chains: trust?.chains ?? unverifiedChains)
-                state.entries.append((options, .success(client), max((trust?.readAt ?? now) + Self.lifetime, now + Self.retryDelay)))
-                return .success(client)
-            } catch {
-                state.entries.append((options, .failure(error), now + TLSClients.retryDelay))
-                return .failure(error)
-            }
-        }.get()
+        return entries.withLock { entries in
+            guard let index = entries.firstIndex(where: { $0.options == options }) else { return nil }
+            // After a reload the strings are equal, but no longer the same.
+            entries[index].options = options
+            let isDue = now >= entries[index].until
+            if isDue { entries[index].until = now + TLSClients.retryDelay }
+            return (entries[index].client, isDue)
+        }
     }
 
-    private func trust(in pem: String?, _ state: inout State, at now: Int64) throws(ProbeObstacle) -> TrustStore {
+    /// Makes a client, which may read the system's CAs. Never call it on a loop.
+    ///
+    /// - Parameter again: also when there is one.
+    func make(for wanted: TLSOptions, again: Bool) -> Result<TLSClient, ProbeObstacle> {
+        var options = wanted
+        options.serverName = nil
+        return system.withLock { system in
+            if !again, let made = entries.withLock({ $0.first { $0.options == options } }) { return made.client }
+            let now = MonotonicClock.now
+            let entry: Entry
+            do throws(ProbeObstacle) {
+                let trust = options.insecureSkipVerify ? nil : try trust(in: options.ca, &system, at: now)
+                let client = try TLSClient(options, trust: trust, chains: trust?.chains ?? unverifiedChains)
+                entry = (options, .success(client), max((trust?.readAt ?? now) + Self.lifetime, now + Self.retryDelay))
+            } catch {
+                entry = (options, .failure(error), now + TLSClients.retryDelay)
+            }
+            entries.withLock { $0 = $0.filter { $0.options != options }.suffix(TLSClients.maximumEntries - 1) + [entry] }
+            return entry.client
+        }
+    }
+
+    private func trust(in pem: String?, _ system: inout TrustStore?, at now: Int64) throws(ProbeObstacle) -> TrustStore {
         if let pem {
             guard let own = unsafe TrustStore(quorum_trust_parse(pem, pem.utf8.count)) else {
                 throw .other("tls_config: the CA file has no PEM certificate")
             }
             return own
         }
-        if let system = state.system, now - system.readAt < TLSClients.lifetime { return system }
+        if let system, now - system.readAt < TLSClients.lifetime { return system }
         let read = if let systemFile { unsafe quorum_trust_read(systemFile) } else { unsafe quorum_trust_read(nil) }
-        guard let system = unsafe TrustStore(read) ?? state.system else { throw .noCertificateAuthorities }
-        state.system = system
-        return system
+        guard let trust = unsafe TrustStore(read) ?? system else { throw .noCertificateAuthorities }
+        system = trust
+        return trust
     }
 }

@@ -1,0 +1,41 @@
+import ClusterHealth
+import Foundation
+import RaftCore
+
+// The uptime history, and the messages in which nodes pass it on.
+
+func readUptime(_ bytes: Data, departed: Data = Data(), _ field: String) throws(WireFormatError) -> UptimeHistory? {
+    guard !bytes.isEmpty else { return nil }
+    guard let history = UptimeHistory(encoded: [UInt8](bytes), departed: [UInt8](departed)) else { throw .malformed(what: field) }
+    return history
+}
+
+func wireHistoryMessage(_ message: HistoryMessage) -> WireHistoryMessage {
+    var wire = WireHistoryMessage()
+    (wire.index, wire.coverage) = (message.mark.index.rawValue, message.mark.coverage)
+    if let request = message.request {
+        wire.request.earliestIndex = request.earliest.rawValue
+        wire.request.offset = UInt32(clamping: request.offset)
+    }
+    if let part = message.part {
+        wire.part.index = part.index.rawValue
+        wire.part.offset = UInt32(clamping: part.offset)
+        wire.part.last = part.isLast
+        wire.part.content = Data(part.bytes)
+    }
+    return wire
+}
+
+func readHistoryMessage(_ wire: WireHistoryMessage, _ field: String) throws(WireFormatError) -> HistoryMessage {
+    var message = HistoryMessage(mark: HistoryMessage.Mark(index: try checkedIndex(wire.index, field + ".index"), coverage: wire.coverage))
+    if wire.hasRequest {
+        let earliest = try checkedIndex(wire.request.earliestIndex, field + ".request.earliest_index")
+        message.request = HistoryMessage.Request(earliest: earliest, offset: Int(wire.request.offset))
+    }
+    if wire.hasPart {
+        message.part = HistoryMessage.Part(
+            index: try checkedIndex(wire.part.index, field + ".part.index"), offset: Int(wire.part.offset), isLast: wire.part.last,
+            bytes: [UInt8](wire.part.content))
+    }
+    return message
+}

@@ -1,0 +1,40 @@
+/// The settings of one prober that decide how long its probes take. Module files and flags are each node's own.
+public struct ProberTiming: Equatable, Sendable {
+    /// `--watch.interval` and `--watch.timeout`.
+    public var interval: Duration
+    public var timeout: Duration?
+    /// The modules in use that have a timeout, ascending by name.
+    public var modules: [Module]
+
+    public struct Module: Equatable, Sendable {
+        public var name: String
+        public var timeout: Duration
+
+        public init(name: String, timeout: Duration) {
+            self.name = name
+            self.timeout = timeout
+        }
+    }
+
+    public init(interval: Duration, timeout: Duration?, modules: [Module]) {
+        self.interval = interval
+        self.timeout = timeout
+        self.modules = modules
+    }
+
+    /// - Parameter timeout: of a target's module, by this prober's module file.
+    public init(_ defaults: RosterTiming, for targets: [Target], timeout: (Target) -> Duration?) {
+        self.init(interval: defaults.interval, timeout: defaults.timeout, modules: [])
+        for target in targets where !target.module.isEmpty && modules.position(of: target.module, by: \.name) == nil {
+            guard let timeout = timeout(target) else { continue }
+            modules.insert(
+                Module(name: target.module, timeout: timeout), at: modules.firstIndex { $0.name > target.module } ?? modules.count)
+        }
+    }
+
+    /// - Parameter defaults: the leader's own.
+    func timing(of target: Target, defaults: RosterTiming) -> TargetTiming {
+        let moduleTimeout = modules.position(of: target.module, by: \.name).map { modules[$0].timeout }
+        return TargetTiming(of: target, moduleTimeout: moduleTimeout, defaults: defaults.with(interval: interval, timeout: timeout))
+    }
+}

@@ -1,0 +1,124 @@
+import RaftCore
+
+/// What a change of the target set hands on from one name to another.
+///
+/// Targets with the same address, module and hostname are twins. A new target starts with its twin's history and maintenance, whether the
+/// twin leaves in the same change or later. An address that is used again after its target has left has no twin.
+struct Succession {
+    /// Ascending by the new target.
+    private var twins: [(new: TargetID, old: TargetID)] = []
+    /// Ascending.
+    private var leftInMaintenance: [RosterChange.Maintained] = []
+
+    init() {}
+
+    /// - Parameter roster: before the change.
+    /// - Complexity: O(targets × log added)
+    init(_ roster: Roster, _ change: RosterChange, at time: ClusterTime) {
+        leftInMaintenance = roster.maintained.filter {
+            change.removed.position(of: $0.target) != nil && $0.maintenance?.holds(at: time) == true
+        }
+        twins = zip(roster.ids(ofAdded: change), roster.twins(ofAdded: change)).compactMap { id, twin in
+            twin.map { (id, roster.rows[$0].id) }
+        }
+    }
+
+    /// The IDs are raw values, as the history has them.
+    func twin(of id: UInt64) -> UInt64? { twins.position(of: id, by: { UInt64($0.new.rawValue) }).map { UInt64(twins[$0].old.rawValue) } }
+
+    func maintenance(ofRemoved id: UInt64) -> Membership.Maintenance? {
+        leftInMaintenance.position(of: id, by: { UInt64($0.target.rawValue) }).flatMap { leftInMaintenance[$0].maintenance }
+    }
+}
+
+extension Roster {
+    /// How many targets a change replaces by a twin with another name.
+    public func renames(in change: RosterChange) -> Int {
+        let names = change.added.map(\.name).sorted()
+        let gone = change.removed.compactMap(position(of:)).map { targets[$0] }
+        let formerNames = gone.map(\.name).sorted()
+        let new = ProbeIndex(change.added.filter { formerNames.position(of: $0.name) == nil })
+        var left = new.groupSizes
+        return gone.count { target in
+            guard names.position(of: target.name) == nil, let group = new.group(of: target), left[group] > 0 else { return false }
+            left[group] -= 1
+            return true
+        }
+    }
+
+    fileprivate func ids(ofAdded change: RosterChange) -> [TargetID] {
+        change.added.indices.map { TargetID(lastID.rawValue &+ UInt32($0 + 1)) }
+    }
+
+    /// For each added target the position of a twin: one that is leaving, or else the oldest.
+    fileprivate func twins(ofAdded change: RosterChange) -> [Int?] {
+        guard !change.added.isEmpty else { return [] }
+        let added = ProbeIndex(change.added)
+        var chosen = [Int?](repeating: nil, count: added.groupSizes.count)
+        for position in targets.indices {
+            guard let group = added.group(of: targets[position]) else { continue }
+            let isLeaving = rows[position].isMissing || change.removed.position(of: rows[position].id) != nil
+            if chosen[group] == nil || isLeaving { chosen[group] = position }
+        }
+        return change.added.map { added.group(of: $0).flatMap { chosen[$0] } }
+    }
+}
+
+extension ClusterHealthView {
+    /// Adds the maintenance that targets inherit from a twin, or from a departed target of their name.
+    ///
+    /// The leader spells it out, so that replicas of earlier versions come to the same view.
+    public func handOnMaintenance(in change: inout RosterChange, at time: ClusterTime) {
+        let leaving = change.removed.compactMap { id in
+            roster.maintenance(of: id, at: time).flatMap { maintenance in roster.position(of: id).map { (roster.targets[$0], maintenance) }
+            }
+        }
+        if !leaving.isEmpty {
+            let index = ProbeIndex(leaving.map(\.0))
+            var inherited = [Membership.Maintenance?](repeating: nil, count: index.groupSizes.count)
+            for (target, maintenance) in leaving { if let group = index.group(of: target) { inherited[group] = maintenance } }
+            for (row, target) in zip(roster.rows, roster.targets) where change.removed.position(of: row.id) == nil {
+                guard let group = index.group(of: target), roster.maintenance(of: row.id, at: time) == nil else { continue }
+                change.maintained.append(RosterChange.Maintained(target: row.id, maintenance: inherited[group]))
+            }
+        }
+        let twins = roster.maintained.isEmpty ? [] : roster.twins(ofAdded: change)
+        for (position, id) in roster.ids(ofAdded: change).enumerated() {
+            let twin = twins.isEmpty ? nil : twins[position].flatMap { roster.maintenance(of: roster.rows[$0].id, at: time) }
+            guard let maintenance = twin ?? uptime?.targets.maintenance(ofDeparted: change.added[position].name),
+                maintenance.holds(at: time)
+            else { continue }
+            change.maintained.append(RosterChange.Maintained(target: id, maintenance: maintenance))
+        }
+    }
+}
+
+/// Sorts targets into groups of twins.
+private struct ProbeIndex {
+    /// One target of each group, ascending.
+    private var keys: [Key] = []
+    private(set) var groupSizes: [Int] = []
+
+    private struct Key: Comparable {
+        let target: Target
+
+        static func == (lhs: Key, rhs: Key) -> Bool { lhs.target.hasSameProbe(as: rhs.target) }
+
+        static func < (lhs: Key, rhs: Key) -> Bool {
+            (lhs.target.address, lhs.target.module, lhs.target.hostname, lhs.target.probe.rawValue)
+                < (rhs.target.address, rhs.target.module, rhs.target.hostname, rhs.target.probe.rawValue)
+        }
+    }
+
+    init(_ targets: [Target]) {
+        for key in targets.map(Key.init).sorted() {
+            if keys.last != key {
+                keys.append(key)
+                groupSizes.append(0)
+            }
+            groupSizes[keys.count - 1] += 1
+        }
+    }
+
+    func group(of target: Target) -> Int? { keys.position(of: Key(target: target)) }
+}

@@ -1,0 +1,75 @@
+import RaftCore
+
+/// The histories of targets or nodes that were removed, so that a name which returns goes on with its own.
+struct DepartedTracks: Equatable, Sendable {
+    /// Ascending by the checksum of the name, none twice.
+    private var entries: [Entry] = []
+
+    /// The track has had no data since its departure, which is the end of its spans.
+    struct Entry: Equatable, Sendable {
+        var track: UptimeTrack
+        var maintenance: Membership.Maintenance?
+
+        fileprivate var lifetime: Int64 { track.spans.end - track.spans.start }
+
+        fileprivate func isKept(at now: Int64) -> Bool { now - track.spans.end <= UptimeWindow.month.milliseconds }
+    }
+
+    /// Beyond it the shortest-lived go first, so that the churn of service discovery does not push out a server's history.
+    static let maximumCount = 20_000
+    private static let maximumReasonBytes = 4_096
+
+    init() {}
+
+    init(from reader: inout PackedReader, now: Int64) {
+        for _ in 0..<reader.count(atMost: DepartedTracks.maximumCount) where !reader.isDamaged {
+            var entry = Entry(track: UptimeTrack(from: &reader, now: now))
+            if reader.number(atMost: 1) == 1 {
+                let end = reader.word()
+                let reason = String(decoding: reader.block(atMost: DepartedTracks.maximumReasonBytes), as: UTF8.self)
+                entry.maintenance = Membership.Maintenance(endMilliseconds: end, reason: reason)
+            }
+            entries.append(entry)
+        }
+    }
+
+    func pack(into bytes: inout [UInt8]) {
+        bytes.pack(Int64(entries.count))
+        for entry in entries {
+            entry.track.pack(into: &bytes)
+            bytes.pack(entry.maintenance == nil ? 0 : 1)
+            guard let maintenance = entry.maintenance else { continue }
+            bytes.pack(word: maintenance.endMilliseconds)
+            bytes.pack(block: Array(maintenance.reason.utf8.prefix(DepartedTracks.maximumReasonBytes)))
+        }
+    }
+
+    var isEmpty: Bool { entries.isEmpty }
+
+    var coverage: UInt64 { entries.reduce(0) { $0 &+ UInt64($1.lifetime) } }
+
+    /// - Parameter now: the position on the timeline.
+    func entry(named checksum: UInt64, now: Int64) -> Entry? {
+        entries.position(of: checksum, by: \.track.nameChecksum).flatMap { entries[$0].isKept(at: now) ? entries[$0] : nil }
+    }
+
+    /// Adds those that leave, and forgets those that have expired or whose names are present again.
+    ///
+    /// - Complexity: O(n log n)
+    mutating func update(adding leaving: [Entry], present: [UptimeTrack], now: Int64) {
+        guard !entries.isEmpty || !leaving.isEmpty else { return }
+        let names = present.map(\.nameChecksum).sorted()
+        entries = (entries + leaving).filter { $0.isKept(at: now) && names.position(of: $0.track.nameChecksum) == nil }
+        if entries.count > DepartedTracks.maximumCount {
+            let lifetimes = entries.map(\.lifetime).sorted(by: >)
+            let shortest = lifetimes[DepartedTracks.maximumCount - 1]
+            var room = DepartedTracks.maximumCount - lifetimes.count { $0 > shortest }
+            entries.removeAll { entry in
+                guard entry.lifetime == shortest else { return entry.lifetime < shortest }
+                room -= 1
+                return room < 0
+            }
+        }
+        entries.sort { $0.track.nameChecksum < $1.track.nameChecksum }
+    }
+}

@@ -1,0 +1,103 @@
+import RaftCore
+import Testing
+
+@testable import ClusterHealth
+
+/// What becomes of history and maintenance when targets leave, return or get another name. `t1` has been up for a day.
+@Suite struct SuccessionTests {
+    private var world = UptimeWorld()
+    private let day = UptimeWindow.day.milliseconds
+    private let original: Target
+
+    init() {
+        world.pass(day)
+        original = world.view.roster.targets[0]
+    }
+
+    private func named(_ name: String) -> Target { RosterFixture.target(name, address: original.address) }
+
+    /// As a leader does it.
+    private mutating func apply(_ targets: [Target], after milliseconds: Int64 = 0) throws {
+        let (view, time) = (world.view, ClusterTime(milliseconds: UInt64(world.time + milliseconds)))
+        let command = RosterCommand.apply(TargetList(targets), at: "a")
+        var change = try #require(try view.roster.change(for: command, members: nil, at: time, wallTime: WallTime(milliseconds: 0)))
+        view.handOnMaintenance(in: &change, at: time)
+        world.change(after: milliseconds) { planned, _ in planned = change }
+    }
+
+    private mutating func maintain(_ id: TargetID) {
+        let maintenance = Membership.Maintenance(endMilliseconds: UInt64(world.time + 2 * day), reason: "work")
+        world.change(after: 0) { change, _ in change.maintained = [RosterChange.Maintained(target: id, maintenance: maintenance)] }
+    }
+
+    private var reason: String? {
+        world.view.roster.maintenance(of: world.view.roster.lastID, at: ClusterTime(milliseconds: UInt64(world.time)))?.reason
+    }
+
+    @Test(arguments: [1, 30, 31] as [Int64]) mutating func aNameThatReturnsWithin30DaysGoesOn(days: Int64) throws {
+        maintain(world.view.roster.lastID)
+        try apply([])
+        let stored = try #require(world.view.uptime.flatMap { UptimeHistory(archive: $0.archive) })
+        #expect(stored == world.view.uptime)
+        try apply([original], after: days * day)
+        #expect(world.totals() == (days <= 30 ? UptimeTotals(up: day, noData: days * day) : UptimeTotals()))
+        #expect(reason == (days < 2 ? "work" : nil))
+        #expect(world.view.uptime?.encodedDeparted == [])
+    }
+
+    @Test mutating func aRenameKeepsBoth() throws {
+        maintain(world.view.roster.lastID)
+        var change = RosterChange()
+        (change.removed, change.added) = ([world.view.roster.lastID], [named("new"), RosterFixture.target("other")])
+        #expect(world.view.roster.renames(in: change) == 1)
+        try apply([named("new")])
+        #expect(world.totals() == UptimeTotals(up: day) && reason == "work")
+    }
+
+    @Test mutating func aMoveWithAnOverlapKeepsBoth() throws {
+        try apply([original, named("new")])
+        #expect(world.totals() == UptimeTotals(up: day) && reason == nil)
+        maintain(world.view.roster.rows[0].id)
+        try apply([named("new")])
+        #expect(world.totals() == UptimeTotals(up: day) && reason == "work")
+    }
+
+    @Test mutating func aRenameAndBackKeepsTheTimeBetween() throws {
+        try apply([named("new")])
+        world.decide(isUp: true, after: 0)
+        try apply([original], after: day)
+        #expect(world.totals() == UptimeTotals(up: 2 * day))
+    }
+
+    @Test(arguments: [0, 1, 2]) mutating func anAddressThatIsUsedLaterOrProbedOtherwiseInheritsNothing(way: Int) throws {
+        maintain(world.view.roster.lastID)
+        var other = named("new")
+        if way == 0 { try apply([]) } else if way == 1 { other.module = "web" } else { other.hostname = "h" }
+        try apply([other])
+        #expect(world.totals() == UptimeTotals() && reason == nil)
+    }
+
+    @Test mutating func churnDoesNotPushOutALongHistory() throws {
+        for wave in 0..<3 {
+            try apply(
+                (0..<DepartedTracks.maximumCount / 2).map { RosterFixture.target("pod-\(wave)-\($0)") }, after: 1_000 * Int64(3 - wave))
+        }
+        try apply([original], after: 1)
+        #expect(world.totals().up == day + 3_000)
+        // The last wave lived for the shortest time.
+        try apply([RosterFixture.target("pod-0-7"), RosterFixture.target("pod-2-7")])
+        let lengths = world.view.roster.rows.map { world.ledger.totals(of: UInt64($0.id.rawValue), last: day).length }
+        #expect(lengths == [3_001, 0])
+    }
+
+    @Test mutating func aPoorerCopyReplacesNothing() {
+        world.pass(0) { $0.uptime = UptimeHistory() }
+        #expect(world.totals() == UptimeTotals(up: day))
+        var later = world
+        later.pass(day)
+        later.view.uptime = nil
+        later.pass(1)
+        later.view.keepOlderHistory(of: world.view)
+        #expect(later.totals() == UptimeTotals(up: day, noData: day + 1))
+    }
+}
