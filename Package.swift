@@ -14,13 +14,10 @@ let hot = strict + (Context.environment["QUORUM_OPTIMISE"] == "1" ? [.unsafeFlag
 /// `make` sets it. `Context.gitInformation` would go stale, because SwiftPM caches this manifest across commits.
 let commit = Context.environment["QUORUM_COMMIT"] ?? ""
 
-let nioCore: Target.Dependency = .product(name: "NIOCore", package: "swift-nio")
-let nioPosix: Target.Dependency = .product(name: "NIOPosix", package: "swift-nio")
-let nioConcurrencyHelpers: Target.Dependency = .product(name: "NIOConcurrencyHelpers", package: "swift-nio")
-let nioHTTP1: Target.Dependency = .product(name: "NIOHTTP1", package: "swift-nio")
+func nio(_ name: String) -> Target.Dependency { .product(name: name, package: "swift-nio") }
+let (nioCore, nioPosix, nioConcurrencyHelpers) = (nio("NIOCore"), nio("NIOPosix"), nio("NIOConcurrencyHelpers"))
+let (nioHTTP1, nioEmbedded, nioTLS) = (nio("NIOHTTP1"), nio("NIOEmbedded"), nio("NIOTLS"))
 let nioHTTP2: Target.Dependency = .product(name: "NIOHTTP2", package: "swift-nio-http2")
-let nioEmbedded: Target.Dependency = .product(name: "NIOEmbedded", package: "swift-nio")
-let nioTLS: Target.Dependency = .product(name: "NIOTLS", package: "swift-nio")
 let nioSSL: Target.Dependency = .product(name: "NIOSSL", package: "swift-nio-ssl")
 let logging: Target.Dependency = .product(name: "Logging", package: "swift-log")
 let serviceLifecycle: Target.Dependency = .product(name: "ServiceLifecycle", package: "swift-service-lifecycle")
@@ -28,11 +25,14 @@ let unixSignals: Target.Dependency = .product(name: "UnixSignals", package: "swi
 let swiftProtobuf: Target.Dependency = .product(name: "SwiftProtobuf", package: "swift-protobuf")
 let grdb: Target.Dependency = .product(name: "GRDB", package: "GRDB.swift")
 let yams: Target.Dependency = .product(name: "Yams", package: "Yams")
+let x509: Target.Dependency = .product(name: "X509", package: "swift-certificates")
+let asn1: Target.Dependency = .product(name: "SwiftASN1", package: "swift-asn1")
 let argumentParser: Target.Dependency = .product(name: "ArgumentParser", package: "swift-argument-parser")
 /// No target imports these. A version applies only to a package of which a target uses a product.
 let pinned: [Target.Dependency] = [
     .product(name: "AsyncAlgorithms", package: "swift-async-algorithms"), .product(name: "Atomics", package: "swift-atomics"),
     .product(name: "DequeModule", package: "swift-collections"), .product(name: "SystemPackage", package: "swift-system"),
+    .product(name: "Crypto", package: "swift-crypto"),
 ]
 
 /// These need no other package.
@@ -101,8 +101,9 @@ let otherTargets: [Target] = [
         swiftSettings: strict),
     .target(
         name: "ClusterTransport",
-        dependencies: ["Certificates", "NodeReplica", "RaftCore", "WireFormat", logging, nioConcurrencyHelpers, nioCore, nioPosix, nioSSL],
-        path: "Sources/Consensus/ClusterTransport", swiftSettings: strict),
+        dependencies: [
+            "Certificates", "NodeReplica", "RaftCore", "WireFormat", logging, nioConcurrencyHelpers, nioCore, nioPosix, nioSSL, x509,
+        ], path: "Sources/Consensus/ClusterTransport", swiftSettings: strict),
     .target(
         name: "LogStorage", dependencies: ["RaftCore", "WireFormat", grdb], path: "Sources/Consensus/LogStorage", swiftSettings: strict),
     .target(
@@ -148,13 +149,13 @@ let otherTargets: [Target] = [
     .target(
         name: "ProbeHTTP",
         dependencies: [
-            "ClusterHealth", "NameResolution", "ProbeOptions", "ProbeRuntime", "Zlib", nioCore, nioEmbedded, nioHTTP1, nioHTTP2, nioPosix,
+            "Addresses", "ClusterHealth", "NameResolution", "ProbeOptions", "ProbeRuntime", "Zlib", nioCore, nioEmbedded, nioHTTP2,
         ], path: "Sources/Probing/ProbeHTTP", swiftSettings: strict),
     .target(
         name: "ProbeKinds",
         dependencies: [
-            "ClusterHealth", "DNSMessages", "DocumentFiles", "NameResolution", "ProbeHTTP", "ProbeOptions", "ProbeRuntime", "RaftCore",
-            "RegularExpressions", "Zlib", nioCore, swiftProtobuf,
+            "Addresses", "ClusterHealth", "DNSMessages", "DocumentFiles", "NameResolution", "ProbeHTTP", "ProbeOptions", "ProbeRuntime",
+            "RaftCore", "RegularExpressions", "Zlib", nioCore, swiftProtobuf,
         ], path: "Sources/Probing/ProbeKinds", swiftSettings: strict),
     .target(name: "ProbeLoops", dependencies: ["CEpoll"], path: "Sources/Probing/ProbeLoops", swiftSettings: strict),
     .target(
@@ -162,27 +163,29 @@ let otherTargets: [Target] = [
         swiftSettings: strict),
     .target(
         name: "ProbeRuntime",
-        dependencies: ["CProbeTLS", "ClusterHealth", "NameResolution", "ProbeLoops", "ProbeOptions", "RaftCore", "Redaction", nioCore],
-        path: "Sources/Probing/ProbeRuntime", swiftSettings: strict),
+        dependencies: [
+            "Addresses", "CProbeTLS", "ClusterHealth", "NameResolution", "ProbeLoops", "ProbeOptions", "RaftCore", "Redaction", asn1,
+            nioCore, x509,
+        ], path: "Sources/Probing/ProbeRuntime", swiftSettings: strict),
     .target(
         name: "PrometheusTargets",
-        dependencies: ["ClusterHealth", "DocumentFiles", "RaftCore", "Redaction", "RegularExpressions", "WatchList"],
+        dependencies: ["Addresses", "ClusterHealth", "DocumentFiles", "RaftCore", "Redaction", "RegularExpressions", "WatchList"],
         path: "Sources/Probing/PrometheusTargets", swiftSettings: strict),
     .target(
         name: "TargetProbes",
         dependencies: ["ClusterHealth", "NameResolution", "ProbeKinds", "ProbeLoops", "ProbeRuntime", "ProbeScheduling", "RaftCore"],
         path: "Sources/Probing/TargetProbes", swiftSettings: strict),
     .target(
-        name: "WatchList", dependencies: ["ClusterHealth", "DocumentFiles", "Redaction"], path: "Sources/Probing/WatchList",
+        name: "WatchList", dependencies: ["Addresses", "ClusterHealth", "DocumentFiles", "Redaction"], path: "Sources/Probing/WatchList",
         swiftSettings: strict),
     .testTarget(
         name: "NameResolutionTests", dependencies: ["DNSMessages", "NameResolution", "ProbeLoops", "TestSupport"],
         path: "Tests/Probing/NameResolutionTests", swiftSettings: strict),
     .testTarget(
-        name: "ProbeHTTPTests", dependencies: ["ClusterHealth", "ProbeHTTP", "ProbeOptions", "RaftCore", "Zlib", nioCore],
+        name: "ProbeHTTPTests", dependencies: ["Addresses", "ClusterHealth", "ProbeHTTP", "ProbeOptions", "RaftCore", "Zlib", nioCore],
         path: "Tests/Probing/ProbeHTTPTests", swiftSettings: strict),
     .testTarget(
-        name: "ProbeKindsTests", dependencies: ["ClusterHealth", "ProbeHTTP", "ProbeKinds", "ProbeOptions", "RaftCore"],
+        name: "ProbeKindsTests", dependencies: ["Addresses", "ClusterHealth", "ProbeHTTP", "ProbeKinds", "ProbeOptions", "RaftCore"],
         path: "Tests/Probing/ProbeKindsTests", swiftSettings: strict),
     .testTarget(name: "ProbeOptionsTests", dependencies: ["ProbeOptions"], path: "Tests/Probing/ProbeOptionsTests", swiftSettings: strict),
     .testTarget(
@@ -191,11 +194,12 @@ let otherTargets: [Target] = [
     .testTarget(
         name: "TargetProbesTests",
         dependencies: [
-            "Certificates", "ClusterHealth", "NameResolution", "ProbeKinds", "ProbeLoops", "ProbeOptions", "ProbeRuntime", "RaftCore",
-            "TargetProbes", "TestSupport", nioCore, nioHTTP1, nioHTTP2, nioPosix,
+            "Addresses", "Certificates", "ClusterHealth", "NameResolution", "ProbeKinds", "ProbeLoops", "ProbeOptions", "ProbeRuntime",
+            "RaftCore", "TargetProbes", "TestSupport", nioCore, nioHTTP1, nioHTTP2, nioPosix,
         ], path: "Tests/Probing/TargetProbesTests", swiftSettings: strict),
     .testTarget(
-        name: "WatchListTests", dependencies: ["ClusterHealth", "DocumentFiles", "WatchList"], path: "Tests/Probing/WatchListTests",
+        name: "WatchListTests", dependencies: ["Addresses", "ClusterHealth", "DocumentFiles", "WatchList"],
+        path: "Tests/Probing/WatchListTests",
         swiftSettings: strict),
 
     // Web
@@ -213,8 +217,10 @@ let otherTargets: [Target] = [
             .embedInCode("Resources/tools.js"), .embedInCode("Resources/uptime.js"),
         ], swiftSettings: strict),
     .target(
-        name: "WebSecurity", dependencies: ["CCrypt", "ExporterConfiguration", nioConcurrencyHelpers, nioCore, nioPosix, nioSSL, nioTLS],
-        path: "Sources/Web/WebSecurity", swiftSettings: strict),
+        name: "WebSecurity",
+        dependencies: [
+            "Certificates", "CCrypt", "ExporterConfiguration", nioConcurrencyHelpers, nioCore, nioPosix, nioSSL, nioTLS, asn1, x509,
+        ], path: "Sources/Web/WebSecurity", swiftSettings: strict),
     .testTarget(
         name: "MetricsServerTests",
         dependencies: [
@@ -237,25 +243,24 @@ let otherTargets: [Target] = [
     .target(
         name: "ExporterNode",
         dependencies: [
-            "CCommit", "Certificates", "ClusterHealth", "ClusterRecovery", "ClusterTransport", "DocumentFiles", "ExporterConfiguration",
-            "Exposition",
-            "HealthProbes", "LogStorage", "MetricCatalog", "MetricsServer", "NameResolution", "NodeReplica", "ProbeHTTP", "ProbeKinds",
-            "ProbeOptions", "ProbeRuntime", "PrometheusTargets", "RaftCore", "Redaction", "ScrapeRendering", "StatusDocuments",
-            "StatusPage", "TargetProbes", "WatchList", "WebSecurity", "WireFormat", logging, nioConcurrencyHelpers, nioCore, nioPosix,
-            serviceLifecycle, unixSignals,
+            "Addresses", "CCommit", "Certificates", "ClusterHealth", "ClusterRecovery", "ClusterTransport", "DocumentFiles",
+            "ExporterConfiguration", "Exposition", "HealthProbes", "LogStorage", "MetricCatalog", "MetricsServer", "NameResolution",
+            "NodeReplica", "ProbeHTTP", "ProbeKinds", "ProbeOptions", "ProbeRuntime", "PrometheusTargets", "RaftCore", "Redaction",
+            "ScrapeRendering", "StatusDocuments", "StatusPage", "TargetProbes", "WatchList", "WebSecurity", "WireFormat", logging,
+            nioConcurrencyHelpers, nioCore, nioPosix, serviceLifecycle, unixSignals,
         ], path: "Sources/App/ExporterNode", resources: [.embedInCode("Resources/runbooks.md")], swiftSettings: strict),
     .target(
         name: "OperatorCommands",
         dependencies: [
-            "Certificates", "ClusterHealth", "ClusterRecovery", "DocumentFiles", "ExporterConfiguration", "LogStorage", "NameResolution",
-            "ProbeHTTP", "ProbeOptions", "ProbeRuntime", "RaftCore", "StatusDocuments", "WatchList", argumentParser,
+            "Addresses", "Certificates", "ClusterHealth", "ClusterRecovery", "DocumentFiles", "ExporterConfiguration", "LogStorage",
+            "NameResolution", "ProbeHTTP", "ProbeOptions", "ProbeRuntime", "RaftCore", "StatusDocuments", "WatchList", argumentParser,
         ], path: "Sources/App/OperatorCommands", swiftSettings: strict),
     .executableTarget(
         name: "quorum-exporter",
         dependencies: [
-            "CProcessStart", "ClusterHealth", "DemoCluster", "DocumentFiles", "ExporterConfiguration", "ExporterNode", "NameResolution",
-            "OperatorCommands", "ProbeKinds", "ProbeOptions", "ProbeRuntime", "Redaction", "StatusDocuments", "TargetProbes", "WatchList",
-            "WireFormat", argumentParser,
+            "Addresses", "CProcessStart", "ClusterHealth", "DemoCluster", "DocumentFiles", "ExporterConfiguration", "ExporterNode",
+            "NameResolution", "OperatorCommands", "ProbeKinds", "ProbeOptions", "ProbeRuntime", "Redaction", "StatusDocuments",
+            "TargetProbes", "WatchList", "WireFormat", argumentParser,
         ], path: "Sources/App/quorum-exporter", swiftSettings: strict),
     .testTarget(
         name: "DemoClusterTests",
@@ -281,18 +286,23 @@ let otherTargets: [Target] = [
     .testTarget(
         name: "OperatorCommandsTests",
         dependencies: [
-            "Certificates", "CommandFixtures", "OperatorCommands", "ProbeHTTP", "ProbeRuntime", "StatusDocuments", argumentParser,
+            "Addresses", "Certificates", "CommandFixtures", "OperatorCommands", "ProbeHTTP", "ProbeRuntime", "StatusDocuments",
+            argumentParser,
         ], path: "Tests/App/OperatorCommandsTests", swiftSettings: strict),
 
     // Support
-    // Signs with the BoringSSL inside NIOSSL. swift-certificates would bring a second one to build.
+    .target(name: "Addresses", path: "Sources/Support/Addresses", swiftSettings: strict),
+    .testTarget(
+        name: "AddressesTests", dependencies: ["Addresses", "RaftCore"], path: "Tests/Support/AddressesTests", swiftSettings: strict),
+    // Signs with the BoringSSL inside NIOSSL, which also reads the keys that swift-certificates refuses.
     .target(name: "CCertificates", dependencies: [nioSSL], path: "Sources/Support/CCertificates"),
     .target(name: "CCommit", path: "Sources/Support/CCommit", cSettings: [.define("QUORUM_COMMIT", to: "\"\(commit)\"")]),
     .systemLibrary(name: "CCrypt", path: "Sources/Support/CCrypt", pkgConfig: "libcrypt", providers: [.apt(["libcrypt-dev"])]),
     .target(name: "CProcessStart", path: "Sources/Support/CProcessStart"),
     .target(name: "CRE2", path: "Sources/Support/CRE2", linkerSettings: [.linkedLibrary("re2")]),
     .target(name: "CSpawn", path: "Sources/Support/CSpawn"),
-    .target(name: "Certificates", dependencies: ["CCertificates"], path: "Sources/Support/Certificates", swiftSettings: strict),
+    .target(
+        name: "Certificates", dependencies: ["CCertificates", asn1, x509], path: "Sources/Support/Certificates", swiftSettings: strict),
     .target(name: "DocumentFiles", dependencies: ["Redaction", yams], path: "Sources/Support/DocumentFiles", swiftSettings: strict),
     .target(name: "RegularExpressions", dependencies: ["CRE2"], path: "Sources/Support/RegularExpressions", swiftSettings: strict),
     .testTarget(
@@ -371,10 +381,14 @@ let package = Package(
         .package(url: "https://github.com/swift-server/swift-service-lifecycle", exact: "2.13.0"),
         // The logging interface that the libraries above already speak.
         .package(url: "https://github.com/apple/swift-log", exact: "1.16.2"),
-        // The libraries above are built on these four. They are named here only to fix their versions.
+        // Builds every path from a target's certificate to a CA, and reads alternative names.
+        .package(url: "https://github.com/apple/swift-certificates", exact: "1.21.1"),
+        .package(url: "https://github.com/apple/swift-asn1", exact: "1.7.4"),
+        // The libraries above are built on these five. They are named here only to fix their versions.
         .package(url: "https://github.com/apple/swift-async-algorithms", exact: "1.1.4"),
         .package(url: "https://github.com/apple/swift-atomics", exact: "1.3.0"),
         .package(url: "https://github.com/apple/swift-collections", exact: "1.6.0"),
+        .package(url: "https://github.com/apple/swift-crypto", exact: "3.12.3"),
         .package(url: "https://github.com/apple/swift-system", exact: "1.8.1"),
     ],
     targets: coreTargets + otherTargets
@@ -382,7 +396,5 @@ let package = Package(
 
 // `make test-core` builds only the core, which takes a fraction of the time.
 if Context.environment["QUORUM_PURE"] == "1" {
-    package.products = []
-    package.dependencies = []
-    package.targets = coreTargets
+    (package.products, package.dependencies, package.targets) = ([], [], coreTargets)
 }

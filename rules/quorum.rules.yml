@@ -1296,15 +1296,16 @@ groups:
             {{ . | first | label "url" }}/?target={{ urlquery $labels.member }}{{ end }}
 
       - alert: QuorumServerCertificateEnds
-        # Once it has expired, the target is down.
-        expr: server:quorum_server_certificate:ends - time() > 0
+        expr: server:quorum_server_certificate:ends - time()
         for: 10m
         labels:
           severity: '{{ if eq $labels.severity "info" "none" }}{{ $labels.severity }}{{ else }}warning{{ end }}'
         annotations:
-          summary: The certificate of {{ $labels.member }} expires in {{ humanizeDuration $value }}
+          summary: >-
+            The certificate of {{ $labels.member }}
+            {{ if gt $value 0.0 }}expires in {{ humanizeDuration $value }}{{ else }}has expired{{ end }}
           description: |-
-            After that, clients that verify it refuse the target. Renew the certificate.
+            Clients that verify it refuse an expired certificate. Renew it.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumservercertificateends{{ end }}'
           page_url: >-
             {{ with printf "job:quorum_page:info{cluster=%q,job=%q}" $labels.cluster $labels.job | query -}}

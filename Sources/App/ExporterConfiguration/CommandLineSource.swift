@@ -40,7 +40,7 @@ struct CommandLineSource {
         } else {
             mistakes.append(
                 "\(MistakeText.plain(flag)) is not a flag of this command"
-                    + NearestName.suggestion(flag, among: options.map(\.flag)))
+                    + (BlackboxEquivalents.flags[flag].map { "; \($0)" } ?? NearestName.suggestion(flag, among: options.map(\.flag))))
             // Most likely its value: one mistake is enough.
             if attached == nil, let next = rest.first, !next.hasPrefix("-") { rest.removeFirst() }
         }

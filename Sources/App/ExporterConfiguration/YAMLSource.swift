@@ -115,7 +115,8 @@ struct YAMLSource {
             return "\(place(position, key)): cannot stand in the file; allowed: \(option.flag), \(option.variable)"
         }
         let known = options.filter { $0.shape != .notInFile }.map(\.key)
-        return "\(place(position, key)): is not a known key" + NearestName.suggestion(key, among: known)
+        return "\(place(position, key)): is not a known key"
+            + (BlackboxEquivalents.keys[key].map { "; \($0)" } ?? NearestName.suggestion(key, among: known))
     }
 
     private func place(_ position: TextPlace, _ key: String) -> SettingPlace {

@@ -63,6 +63,7 @@ extension Exporter {
                 let count = servers.list.targets.count
                 summary = ", and probes \(count) target\(count == 1 ? "" : "s")" + (count == 0 ? "" : ": \(servers.list.countsByModule)")
                 warnings += servers.warnings + servers.guesses + modules.obstacles(for: servers.list.targets)
+                warnings += modules.invalidAddresses(among: servers.list.targets)
             }
         } catch {
             errors += error.lines

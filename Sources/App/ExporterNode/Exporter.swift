@@ -273,7 +273,7 @@ public enum Exporter {
             clusterName: configuration.cluster.name, webURL: own.webURL, store: store, transport: transport, security: security,
             telemetry: telemetry, probes: board, log: log.output, reloader: reload.reloader, member: own.name, isStopping: isStopping,
             watcher: watcher, ownList: ownList, divergedAt: DivergenceMark.found(in: configuration.storagePath, logger: logger)?.at,
-            modules: modules)
+            modules: modules, servesProbeRoute: configuration.web.allowsProbe)
         let documents = Documents(
             own: own, clusterName: configuration.cluster.name, startedAt: startedAt, staleAfter: configuration.health.downAfter,
             startPatience: max(.seconds(10), configuration.raft.electionTimeout * 4),

@@ -31,6 +31,7 @@ struct NodeFactsSource: Sendable {
     /// When an earlier process stopped because its replica differed.
     let divergedAt: WallTime?
     var modules = ActiveModules()
+    var servesProbeRoute: Bool = false
 
     /// Whether the node has caught up with the cluster and goes on: what `/-/ready` answers, and every document and metric that says so.
     func isReady(_ snapshot: ReplicaSnapshot) -> Bool { snapshot.caughtUp && !isStopping.isSet }
@@ -67,6 +68,7 @@ struct NodeFactsSource: Sendable {
         facts.proberHealth = ProberHealthFacts(
             isModuleFileRefused: !modules.errors.isEmpty, modulesDiffer: !modules.differingVoters(in: snapshot.view, own: member).isEmpty,
             isResolverFailing: watcher.resolverHealth?.isFailing, overloaded: watcher.statistics?.overloaded)
+        facts.proberHealth.servesProbeRoute = servesProbeRoute
         facts.targetListDiffers = ownList.differ(from: snapshot.view.roster.list?.digest)
         return facts
     }

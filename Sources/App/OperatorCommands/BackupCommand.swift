@@ -9,18 +9,22 @@ public struct BackupCommand: ParsableCommand {
         commandName: "backup", abstract: "Writes a consistent copy of the cluster's data, from a running node.",
         discussion: "Run this on any node. 'quorum-exporter recover --from FILE' starts a cluster from the copy.")
 
-    @Argument(help: "The file to write. An earlier backup is replaced once the new one is complete.") var file: String
+    @Argument(help: "The file to write, or - for standard output. An earlier backup is replaced once the new one is complete.") var file:
+        String
     @OptionGroup var options: NodeOptions
     @OptionGroup var limit: TimeLimit
 
     public init() {}
 
     public func validate() throws {
-        if file == "-" { throw ValidationError("a backup cannot go to standard output. Name a file") }
+        if file == "-", isatty(STDOUT_FILENO) == 1 {
+            throw ValidationError(
+                "standard output is a terminal, which would damage the backup. Redirect it, and run kubectl without --tty")
+        }
     }
 
     public func run() throws {
-        guard mayReplace else { throw CommandFailure(description: "\(file) exists already, and is no backup") }
+        guard file == "-" || mayReplace else { throw CommandFailure(description: "\(file) exists already, and is no backup") }
         let node = try options.node()
         var request = node.request("/api/v1/backup")
         request.responseLimit = BackupFile.maximumBytes
@@ -31,8 +35,17 @@ public struct BackupCommand: ParsableCommand {
         } catch {
             throw CommandFailure(description: "\(node.name): the response \(error)")
         }
-        try PrivateFiles.write(bytes, to: file, mode: 0o600)
-        print(TextColumns.lines(state.summary + [["written", "\(file), \(Words.number(bytes.count)) bytes"]]).joined(separator: "\n"))
+        let written: String = "\(file == "-" ? "standard output" : file), \(Words.number(bytes.count)) bytes"
+        let summary: String = TextColumns.lines(state.summary + [["written", written]]).joined(separator: "\n")
+        if file == "-" {
+            guard SystemCalls.write(bytes, to: STDOUT_FILENO) else {
+                throw CommandFailure(description: "standard output cannot be written: \(SystemCalls.reason())")
+            }
+            _ = SystemCalls.write(summary + "\n", to: STDERR_FILENO)
+        } else {
+            try PrivateFiles.write(bytes, to: file, mode: 0o600)
+            print(summary)
+        }
     }
 
     /// The file is replaced by a rename, which must not hit a store, a link or a device.

@@ -18,7 +18,9 @@ public struct RecoverCommand: ParsableCommand {
 
     @Option(name: .customLong("storage.path"), help: ArgumentHelp("The stopped node's storage path.", valueName: "directory"))
     var storagePath: String
-    @Option(name: .customLong("from"), help: ArgumentHelp("Takes the data from a backup instead of the store.", valueName: "file"))
+    @Option(
+        name: .customLong("from"),
+        help: ArgumentHelp("Takes the data from a backup instead of the store; - is standard input.", valueName: "file"))
     var backup: String?
     @Option(
         name: .customLong("cluster.member"),
@@ -34,6 +36,7 @@ public struct RecoverCommand: ParsableCommand {
 
     public func validate() throws {
         if storagePath.isEmpty { throw ValidationError("--storage.path is empty") }
+        if backup == "-", !isConfirmed { throw ValidationError("--from - needs --yes, because the backup takes standard input") }
         if let address { try checkAddress(address) }
     }
 
@@ -43,12 +46,12 @@ public struct RecoverCommand: ParsableCommand {
         } catch LogStorageError.locked {
             throw CommandFailure(description: "\(storagePath): in use by another process. Stop the node first")
         } catch let error as RecoveryError {
-            throw CommandFailure(description: "\(backup ?? storagePath): \(error)")
+            throw CommandFailure(description: "\(backup == "-" ? "standard input" : backup ?? storagePath): \(error)")
         }
     }
 
     private func recover() throws {
-        let restored = try backup.map { try BackupFile.decode(Self.read($0)) }
+        let restored = try backup.map { try BackupFile.decode($0 == "-" ? Self.readStandardInput() : Self.read($0)) }
         let noStore = CommandFailure(description: "\(storagePath): there is no store. --from FILE recovers from a backup")
         guard unsafe restored != nil || access(storagePath, F_OK) == 0 || errno != ENOENT else { throw noStore }
         let store = try StoppedStore(path: storagePath)
@@ -97,6 +100,19 @@ public struct RecoverCommand: ParsableCommand {
         } catch {
             return (member, "an unusable store (\(error))")
         }
+    }
+
+    private static func readStandardInput() throws -> [UInt8] {
+        var (bytes, block): ([UInt8], [UInt8]) = ([], [UInt8](repeating: 0, count: 1 << 16))
+        while bytes.count <= BackupFile.maximumBytes {
+            let count: Int = unsafe Glibc.read(STDIN_FILENO, &block, block.count)
+            if count == 0 { return bytes }
+            guard count > 0 || errno == EINTR else {
+                throw CommandFailure(description: "standard input cannot be read: \(SystemCalls.reason())")
+            }
+            bytes += block.prefix(max(count, 0))
+        }
+        throw CommandFailure(description: "standard input is too large for a backup")
     }
 
     private static func read(_ path: String) throws -> [UInt8] {

@@ -1,3 +1,4 @@
+import Addresses
 import ArgumentParser
 import ClusterHealth
 import DocumentFiles
@@ -53,6 +54,10 @@ struct Probe: AsyncParsableCommand {
     func run() async throws {
         let modules = try readModules()
         let target = try makeTarget(hasModuleFile: modules.digest != nil)
+        if let module, modules.digest == nil, let builtIn = target.builtInModule {
+            StandardError.write(
+                "Running the built-in probe \(builtIn). For a node's module \(module.quoted), name its file with --probe.config-file.")
+        }
         let probes = OneOffProbes(ProbeSettings(userAgent: "quorum-exporter/\(BuildInfo.release)"))
         let result = await probes.run(target, modules: modules)
         probes.stop()

@@ -1,13 +1,13 @@
 import Certificates
 import NIOSSL
+import X509
 
 /// The member that a certificate belongs to, as its subject alternative URIs tell.
 enum CertificateIdentity {
     /// The subject alternative URIs, in the certificate's order.
     static func uris(of certificate: NIOSSLCertificate) -> [String] {
-        certificate._subjectAlternativeNames().compactMap { name in
-            guard name.nameType == .uri else { return nil }
-            return unsafe name.contents.withUnsafeBufferPointer { unsafe String(decoding: $0, as: UTF8.self) }
+        AlternativeNames.of(der: (try? certificate.toDERBytes()) ?? []).compactMap { name in
+            if case .uniformResourceIdentifier(let uri) = name { uri } else { nil }
         }
     }
 

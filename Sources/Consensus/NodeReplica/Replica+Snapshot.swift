@@ -27,7 +27,7 @@ extension Replica {
             effects.append(.diverged("snapshot \(snapshot.position) holds a state this version cannot read: \(error)"))
             return
         }
-        view.keepOlderHistory(of: former)
+        if view.keepOlderHistory(of: former) { wantsSnapshot = true }
         history.restored()
         if let membership = view.membership { removed.applied(membership) }
         appliedIndex = snapshot.position.index

@@ -15,6 +15,8 @@ public struct HistoryTwin {
     /// An early probe has failed since the lost server began to answer.
     private var isLimited = false
 
+    private var earlyFailures = 0
+
     public init() {}
 
     private func row(of outcome: Bool) -> Int { outcomes.prefix { $0 == outcome }.count }
@@ -22,9 +24,11 @@ public struct HistoryTwin {
     public mutating func ended(isAnswered: Bool) {
         if !isAnswered, isLost, outcomes.first == true, !isLimited {
             outcomes.insert(contentsOf: [true, false], at: 0)
+            earlyFailures += 1
             return isLimited = true
         }
-        defer { isLimited = isLimited && isLost && isAnswered }
+        if !isAnswered { earlyFailures = 0 }
+        defer { isLimited = isLimited && isLost && isAnswered && earlyFailures > 1 }
         // One that has never failed counts as steady.
         if !isAnswered, outcomes.first != false { wasSurprise = (row(of: true) >= 16 || !outcomes.contains(false)) && returns < 2 }
         outcomes.insert(isAnswered, at: 0)

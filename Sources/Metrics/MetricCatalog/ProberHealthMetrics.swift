@@ -7,6 +7,8 @@ public struct ProberHealthFacts: Equatable, Sendable {
     /// Nil while nothing is probed.
     public var isResolverFailing: Bool?
     public var overloaded: UInt64?
+    /// Whether the node stands in for blackbox_exporter.
+    public var servesProbeRoute: Bool = false
 
     public init(isModuleFileRefused: Bool? = nil, modulesDiffer: Bool? = nil, isResolverFailing: Bool? = nil, overloaded: UInt64? = nil) {
         self.isModuleFileRefused = isModuleFileRefused
@@ -21,6 +23,10 @@ extension Catalog {
         .gauge(
             "quorum_module_file_refused", help: "Whether this node's module file is refused because of an error",
             .value { $0.proberHealth.isModuleFileRefused }),
+        .gauge(
+            "blackbox_exporter_config_last_reload_successful",
+            help: "Whether this node's module file is accepted; only with --web.enable-probe",
+            .value { $0.proberHealth.servesProbeRoute ? $0.proberHealth.isModuleFileRefused.map { !$0 } : nil }),
         .gauge(
             "quorum_modules_differ", help: "Whether a voter that is up has other probe modules than this node",
             .value { $0.proberHealth.modulesDiffer }),

@@ -124,6 +124,8 @@ void quorum_session_lend(quorum_session *session, const void *bytes, size_t coun
     session->input_count = count;
 }
 
+size_t quorum_session_unread(const quorum_session *session) { return session->input_count; }
+
 const uint8_t *quorum_session_output(quorum_session *session, size_t *count) {
     const uint8_t *bytes = NULL;
     BIO_mem_contents(SSL_get_wbio(session->ssl), &bytes, count);

@@ -36,6 +36,9 @@ public struct DNSMessage: Sendable {
 
     public var isTruncated: Bool { bytes[2] & 0x02 != 0 }
 
+    /// Whether the server has neither authority for the name nor recursion, so that an empty response says nothing.
+    public var isLame: Bool { bytes[2] & 0x04 == 0 && bytes[3] & 0x80 == 0 }
+
     /// Includes the upper bits that EDNS adds. Source: RFC 6891, §6.1.3.
     public var responseCode: ResponseCode {
         let upper = additionals.last { $0.type == .opt }.map { UInt16($0.ttlSeconds >> 24) } ?? 0

@@ -86,6 +86,7 @@ import ProbeLoops
         if kind == QUORUM_REPLY_NO_NAME { return .noName }
         guard let message = DNSMessage(bytes) else { return .failed("the DNS resolver sent a malformed response") }
         guard message.responseCode == .noError else { return .failed("the DNS resolver responded with \(message.responseCode)") }
+        guard !message.answers.isEmpty || !message.isLame else { return .failed("the DNS resolver does not recurse") }
         let records = message.answers.filter { $0.type == type && $0.recordClass == .internet }
         guard records.allSatisfy({ $0.data.count == (type == .a ? 4 : 16) }) else {
             return .failed("the DNS resolver sent a malformed response")

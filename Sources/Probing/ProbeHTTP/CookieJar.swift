@@ -1,3 +1,5 @@
+import Addresses
+
 /// The cookies of one chain of redirects. Source: RFC 6265, §5.
 ///
 /// There is no list of public suffixes, so a server may set a cookie for `co.uk`. It reaches only hosts that this server redirects to.

@@ -22,19 +22,9 @@ final class EmbeddedPipeline<Message> {
 
     deinit { close() }
 
-    /// - Parameter bytes: nil at the end of the input.
-    func decode(_ bytes: ByteBuffer?) -> [Result<Message, any Error>] {
-        if let bytes {
-            channel.pipeline.syncOperations.fireChannelRead(NIOAny(bytes))
-            channel.pipeline.syncOperations.fireChannelReadComplete()
-        } else {
-            close()
-        }
-        return takeDecoded()
-    }
-
-    /// What the handler has passed on since the last call.
-    func takeDecoded() -> [Result<Message, any Error>] {
+    func decode(_ bytes: ByteBuffer) -> [Result<Message, any Error>] {
+        channel.pipeline.syncOperations.fireChannelRead(NIOAny(bytes))
+        channel.pipeline.syncOperations.fireChannelReadComplete()
         defer { collector.results = [] }
         return collector.results
     }

@@ -1,3 +1,4 @@
+import Addresses
 import NIOCore
 
 /// Header fields in their order. Names are compared without regard to case.

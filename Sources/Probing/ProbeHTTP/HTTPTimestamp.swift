@@ -1,3 +1,4 @@
+import Addresses
 import Glibc
 
 /// Unix seconds of a date in a header, in one of HTTP's three formats or that of cookies. Source: RFC 9110, §5.6.7.

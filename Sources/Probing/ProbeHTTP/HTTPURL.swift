@@ -1,3 +1,4 @@
+public import Addresses
 public import ProbeRuntime
 
 /// An `http` or `https` URL, taken apart.
@@ -10,29 +11,17 @@ public struct HTTPURL: Equatable, Sendable {
     public private(set) var credentials: [UInt8]?
 
     /// Text without a scheme is an `http` URL.
-    ///
-    /// - Returns: nil for another scheme, or an invalid host or port.
-    public init?(_ text: String) {
-        var rest = Array(text.utf8)[...]
-        isSecure = false
-        if let scheme = Self.scheme(of: rest), rest[scheme.endIndex...].starts(with: "://".utf8) {
-            isSecure = scheme.equals(lowercase: "https")
-            guard isSecure || scheme.equals(lowercase: "http") else { return nil }
-            rest = rest[(scheme.endIndex + 3)...]
+    public init(parsing text: String) throws(AddressError) {
+        let address: Address = try Address(text, defaultScheme: "http")
+        isSecure = address.scheme == "https"
+        guard isSecure || address.scheme == "http" else {
+            throw AddressError("begins with an unknown scheme", allowed: "a URL with http:// or https://")
         }
-        var authority = rest.prefix { $0 != .slash && $0 != .questionMark && $0 != .numberSign }
-        let path = rest[authority.endIndex...].prefix { $0 != .numberSign }
-        if let end = authority.lastIndex(of: UInt8(ascii: "@")) {
-            credentials = Self.unescaped(authority[..<end]) + (authority[..<end].contains(.colon) ? [] : [.colon])
-            authority = authority[(end + 1)...]
-        }
-        // The zone of an IPv6 address begins with an escaped percent sign, and a port may be empty.
-        if authority.drop(while: { $0 != .percent }).starts(with: "%25".utf8) { authority = Self.unescaped(authority)[...] }
-        if authority.last == .colon, authority.dropLast().last != .colon { authority.removeLast() }
-        guard let parsed = HostPort(authority.text), parsed.host.utf8.count <= 255 else { return nil }
-        endpoint = parsed
-        requestTarget = Self.escaped(path.first == .slash ? path : [.slash] + path)
+        (endpoint, credentials) = (HostPort(host: address.host, port: address.port), address.credentials)
+        requestTarget = Self.escaped(Array((address.path ?? "/").utf8)[...])
     }
+
+    public init?(_ text: String) { try? self.init(parsing: text) }
 
     public var scheme: String { isSecure ? "https" : "http" }
     public var host: String { endpoint.host }
@@ -54,7 +43,7 @@ public struct HTTPURL: Equatable, Sendable {
 
     /// Whether a `Location` has its own host.
     static func namesHost(_ reference: String) -> Bool {
-        reference.utf8.starts(with: "//".utf8) || scheme(of: Array(reference.utf8)[...]) != nil
+        reference.utf8.starts(with: "//".utf8) || Address.scheme(of: Array(reference.utf8)[...]) != nil
     }
 
     /// The URL that a `Location` leads to; nil unless it is a valid `http` or `https` URL. Source: RFC 3986, §5.2.
@@ -84,29 +73,13 @@ public struct HTTPURL: Equatable, Sendable {
         requestTarget = "/" + kept.joined(separator: "/") + requestTarget.dropFirst(path.count)
     }
 
-    private static func scheme(of bytes: ArraySlice<UInt8>) -> ArraySlice<UInt8>? {
-        let name = bytes.prefix { $0.isLetter || $0.isDigit || "+-.".utf8.contains($0) }
-        return name.first?.isLetter == true && bytes[name.endIndex...].first == .colon ? name : nil
-    }
-
-    /// Spaces, control characters and everything beyond ASCII as `%20` and so on.
+    /// The path as Go sends it: as written if it is valid, and otherwise decoded and encoded anew. The query loses only what would break
+    /// the request line.
     private static func escaped(_ bytes: ArraySlice<UInt8>) -> String {
-        guard bytes.contains(where: { $0 < 33 || $0 > 126 }) else { return bytes.text }
-        let digits = Array("0123456789ABCDEF".utf8)
-        let escaped = bytes.flatMap { byte -> [UInt8] in
-            (33...126).contains(byte) ? [byte] : [.percent, digits[Int(byte >> 4)], digits[Int(byte & 15)]]
-        }
-        return escaped[...].text
-    }
-
-    private static func unescaped(_ bytes: ArraySlice<UInt8>) -> [UInt8] {
-        var rest = bytes
-        var plain: [UInt8] = []
-        while let byte = rest.popFirst() {
-            let decoded = byte == .percent && rest.count >= 2 ? UInt8(rest.prefix(2).text, radix: 16) : nil
-            if decoded != nil { rest = rest.dropFirst(2) }
-            plain.append(decoded ?? byte)
-        }
-        return plain
+        let path: ArraySlice<UInt8> = bytes.prefix { $0 != .questionMark }
+        func isPlain(_ byte: UInt8) -> Bool { byte.isLetter || byte.isDigit || "/-_.~$&+,:;=@".utf8.contains(byte) }
+        let isValid: Bool = path.allSatisfy { isPlain($0) || "%!'()*[]".utf8.contains($0) }
+        return (isValid ? path.text : path.percentDecoded[...].percentEncoded(keeping: isPlain))
+            + bytes[path.endIndex...].percentEncoded(keeping: \.isVisible)
     }
 }

@@ -1,3 +1,4 @@
+import Addresses
 import NameResolution
 
 /// Asks a SOCKS5 proxy for a connection. Source: RFC 1928 and RFC 1929.

@@ -1,3 +1,4 @@
+public import Addresses
 import ClusterHealth
 import DNSMessages
 import NIOCore
@@ -41,12 +42,14 @@ public final class DNSProbe: ProbeKind {
         validator = try DNSValidator(options, queryType: type)
     }
 
+    public func check(_ address: String) throws(AddressError) { _ = try Self.server(address) }
+
+    private static func server(_ address: String) throws(AddressError) -> HostPort { try HostPort(address, allowed: "host or host:port") }
+
     public func start(_ run: ProbeRun) {
         run.metrics = Metrics()
         guard let query else { return run.giveUp("query_name is not a domain name") }
-        guard let server = run.prepared({ HostPort(run.address) }) else {
-            return run.fail(.invalidAddress, "a dns target is host or host:port")
-        }
+        guard let server = run.parsedAddress(Self.server) else { return }
         let port = server.port ?? (tls == nil ? 53 : 853)
         let message = query.message(id: .random(in: .min ... .max))
         run.resolve(server, .preferred(preference)) { [self] addresses in

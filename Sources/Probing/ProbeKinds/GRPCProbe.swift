@@ -1,3 +1,4 @@
+public import Addresses
 import ClusterHealth
 import Foundation
 import ProbeHTTP
@@ -33,12 +34,12 @@ public struct GRPCProbe: ProbeKind {
         }
     }
 
+    public func check(_ address: String) throws(AddressError) { _ = try HTTPURL(parsing: address) }
+
     public func start(_ run: ProbeRun) {
         let call = Call()
         run.onFinish = { run.metrics = call.metrics }
-        guard let request = run.prepared({ request(for: run) }) else {
-            return run.fail(HTTPFailure(.invalidAddress, "the address is not host:port"))
-        }
+        guard let request = run.parsedAddress({ text throws(AddressError) in try request(for: text, in: run) }) else { return }
         // As in blackbox_exporter, the name must have an address that the preference allows.
         run.resolve(request.url.endpoint, .preferred(preference)) { _ in
             call.metrics.code = .unavailable
@@ -51,10 +52,9 @@ public struct GRPCProbe: ProbeKind {
     }
 
     /// Only `tls` decides on TLS and on the default port, whatever scheme the address has.
-    private func request(for run: ProbeRun) -> HTTPRequest? {
-        guard let written = HTTPURL(run.address),
-            let url = HTTPURL((usesTLS ? "https://" : "http://") + written.authority + "/grpc.health.v1.Health/Check")
-        else { return nil }
+    private func request(for address: String, in run: ProbeRun) throws(AddressError) -> HTTPRequest {
+        let authority: String = try HTTPURL(parsing: address).authority
+        let url: HTTPURL = try HTTPURL(parsing: (usesTLS ? "https://" : "http://") + authority + "/grpc.health.v1.Health/Check")
         var request = HTTPRequest(url)
         request.method = "POST"
         request.authority = HTTPURL.authority(

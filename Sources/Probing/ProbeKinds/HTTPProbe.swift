@@ -1,3 +1,4 @@
+public import Addresses
 import ClusterHealth
 import Foundation
 import ProbeHTTP
@@ -44,11 +45,11 @@ public final class HTTPProbe: ProbeKind {
         hostname.isEmpty || headers["Host"] ?? hostname == hostname ? nil : "the hostname differs from the module's Host header"
     }
 
+    public func check(_ address: String) throws(AddressError) { _ = try HTTPURL(parsing: address) }
+
     public func start(_ run: ProbeRun) {
         if let conflict = conflict(withHostname: run.hostname) { return run.giveUp(conflict) }
-        guard let request = run.prepared({ request(for: run) }) else {
-            return run.fail(HTTPFailure(.invalidAddress, "the address is no valid http or https URL"))
-        }
+        guard let request = run.parsedAddress({ text throws(AddressError) in try request(for: text, in: run) }) else { return }
         let check = Check(probe: self)
         let transfer = HTTPTransfer(request, client: client, run: run, handler: check)
         run.onFinish = { run.metrics = HTTPMetrics(transfer, failedByExpression: check.failsByExpression) }
@@ -56,8 +57,8 @@ public final class HTTPProbe: ProbeKind {
         transfer.start()
     }
 
-    private func request(for run: ProbeRun) -> HTTPRequest? {
-        guard let url = HTTPURL(run.address) else { return nil }
+    private func request(for address: String, in run: ProbeRun) throws(AddressError) -> HTTPRequest {
+        let url: HTTPURL = try HTTPURL(parsing: address)
         var request = HTTPRequest(url)
         request.method = method
         request.authority = [run.hostname, headers["Host"] ?? ""].first { !$0.isEmpty } ?? url.authority

@@ -1,3 +1,4 @@
+public import Addresses
 import ClusterHealth
 import NameResolution
 public import ProbeOptions
@@ -28,12 +29,18 @@ public struct ICMPProbe: ProbeKind {
 
     public var isLight: Bool { true }
 
+    public func check(_ address: String) throws(AddressError) { _ = try host(address) }
+
+    private func host(_ address: String) throws(AddressError) -> HostPort {
+        let host: HostPort = try HostPort(address, allowed: "a host")
+        // The built-in probe ignores a port, because its lists may have been made for other probes.
+        guard host.port == nil || choice == .any else { throw AddressError("has a port", allowed: "a host") }
+        return host
+    }
+
     public func start(_ run: ProbeRun) {
         run.metrics = Metrics()
-        // The built-in probe ignores a port, because its lists may have been made for other probes.
-        guard let target = run.prepared({ HostPort(run.address) }), target.port == nil || choice == .any else {
-            return run.fail(TargetProblem(.nameNotFound), "an icmp target is a host without a port")
-        }
+        guard let target = run.parsedAddress(host) else { return }
         run.resolve(target, choice) { addresses in
             run.sendEcho(to: addresses[0], echo) { hopLimit in
                 run.metrics = Metrics(hopLimit: hopLimit)

@@ -1,3 +1,4 @@
+public import Addresses
 import ClusterHealth
 import NameResolution
 public import ProbeOptions
@@ -40,10 +41,17 @@ public final class TCPProbe: ProbeKind {
 
     public var isLight: Bool { !usesTLS && steps.isEmpty }
 
+    public func check(_ address: String) throws(AddressError) { _ = try Self.endpoint(address) }
+
+    private static func endpoint(_ address: String) throws(AddressError) -> HostPort {
+        let endpoint: HostPort = try HostPort(address, allowed: "host:port")
+        guard endpoint.port != nil else { throw AddressError("has no port", allowed: "host:port") }
+        return endpoint
+    }
+
     public func start(_ run: ProbeRun) {
-        guard let target = run.prepared({ HostPort(run.address) }), let port = target.port else {
-            return run.fail(TargetProblem(.nameNotFound), "a tcp target is host:port")
-        }
+        run.metrics = TCPMetrics()
+        guard let target = run.parsedAddress(Self.endpoint), let port = target.port else { return }
         run.resolve(target, choice) { [self] addresses in
             run.connect(to: addresses, port: port, source: source) { [self] connection in
                 let name = tls.serverName ?? (run.hostname.isEmpty ? target.host : run.hostname)
@@ -54,13 +62,11 @@ public final class TCPProbe: ProbeKind {
     }
 
     private func converse(_ run: ProbeRun, _ connection: ProbeConnection, serverName: String) {
-        run.metrics = TCPMetrics()
         guard !steps.isEmpty else { return run.succeed() }
         QueryResponse(steps, run: run, connection: connection, tls: tls, serverName: serverName).start()
     }
 }
 
-/// Exists once the connection is established.
 struct TCPMetrics: ProbeMetrics {
     var failedDueToRegex = false
     var failedDueToBytes = false

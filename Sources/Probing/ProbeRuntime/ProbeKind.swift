@@ -1,3 +1,4 @@
+public import Addresses
 public import ProbeOptions
 
 /// A way to probe, with the options of one module.
@@ -11,6 +12,9 @@ public protocol ProbeKind: Sendable {
     /// - Parameter options: the module's section for this kind, such as `tcp`.
     init(_ options: OptionSection) throws(OptionError)
 
+    /// Throws for an address with which every probe would fail.
+    func check(_ address: String) throws(AddressError)
+
     /// Begins one probe, on the run's thread. It must not block.
     func start(_ run: ProbeRun)
 
@@ -19,5 +23,6 @@ public protocol ProbeKind: Sendable {
 }
 
 extension ProbeKind {
+    public func check(_ address: String) throws(AddressError) {}
     public var isLight: Bool { false }
 }

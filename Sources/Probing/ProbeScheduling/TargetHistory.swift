@@ -8,7 +8,8 @@ import ClusterHealth
 /// - Two refused connections in a row always lose it, because packet loss refuses nothing.
 /// - After 64 answers in a row, that is forgotten.
 /// - The probe after a lost target's answer comes early, and a rate limit may refuse it. So its failure only ends the early probes, and
-///   leaves one answer standing. Status 429 and a refused connection are no packet loss, so after these each answer counts as 8.
+///   leaves one answer standing. Status 429 or 503 and a refused connection are no packet loss, so after these each answer counts as 8.
+///   Any other failure may be chance, so the early probes get a second try.
 struct TargetHistory: Equatable, Sendable {
     private(set) var stage = Stage.unprobed
     /// Of the last probe that failed.
@@ -20,6 +21,8 @@ struct TargetHistory: Equatable, Sendable {
     private var returns: UInt8 = 0
     /// Set from the failure of an early probe until the target is back or fails again: what each answer counts meanwhile.
     private var limitedWeight: UInt8?
+    /// Whether the early probes have had their second try since the last regular failure.
+    private var hasRetried: Bool = false
 
     enum Stage: UInt8, Sendable {
         case unprobed, reached, failing, wavering, lost
@@ -63,6 +66,7 @@ struct TargetHistory: Equatable, Sendable {
             stage = .reached
         case .reached, .failing, .wavering: stage = .reached
         case .lost:
+            if limitedWeight == 1, !hasRetried { (limitedWeight, hasRetried) = (nil, true) }
             guard run >= answersNeeded else { return }
             returns = min(returns, .max - 1) + 1
             (stage, limitedWeight) = (.reached, nil)
@@ -72,11 +76,11 @@ struct TargetHistory: Equatable, Sendable {
 
     mutating func failed(_ problem: TargetProblem) {
         guard stage != .lost || hasFailedLast || limitedWeight != nil else {
-            let isLimit = problem == .refused || problem.label == TargetProblem(status: 429).label
+            let isLimit = problem == .refused || [429, 503].contains { problem.label == TargetProblem(status: $0).label }
             (run, limitedWeight) = isLimit ? (run, 8) : (1, 1)
             return
         }
-        limitedWeight = nil
+        (limitedWeight, hasRetried) = (nil, false)
         let isRefusedAgain = hasFailedLast && self.problem == .refused && problem == .refused
         self.problem = problem
         let wasSteady = stage == .unprobed || (!hasFailedLast && run >= TargetHistory.steadyRun)

@@ -1,29 +1,38 @@
+import Addresses
 import ClusterHealth
 import DocumentFiles
 
 /// An element of `activeTargets` in Prometheus's `/api/v1/targets`.
 struct ActiveTarget {
-    /// The `job_name` of its scrape configuration.
+    /// The `job_name` of its scrape configuration; with vmagent, the label `job`.
     let pool: String
+    /// The `job_name`, also with vmagent.
+    let configuredJob: String
     /// What Prometheus connects to.
     let endpoint: Endpoint
     let hasProbePath: Bool
+    /// Whether service discovery found the exporter instead of the target, as for a ServiceMonitor.
+    let isDiscoveredAsExporter: Bool
     /// After relabelling.
     private(set) var labels: [String: String] = [:]
     /// The first value of each.
     private(set) var parameters: [String: String] = [:]
-    /// 0 when Prometheus is too old to tell.
+    /// 0 when the server does not tell.
     let intervalMilliseconds: UInt32
     let timeoutMilliseconds: UInt32
 
     /// What blackbox_exporter takes off the scrape timeout.
     private static let timeoutOffsetMilliseconds: UInt32 = 500
+    private static let blackboxParameters: Set<String> = ["target", "module", "hostname", "debug"]
+    /// The default ports of the JSON, MySQL, PostgreSQL, MongoDB, SSL, domain and script exporters.
+    private static let otherExportersPorts: Set<UInt16> = [7979, 9104, 9187, 9216, 9219, 9222, 9469]
 
     init?(_ node: ListNode) {
         guard let url = node["scrapeUrl"]?.text, case .map(let entries) = node["labels"]?.content else { return nil }
         for entry in entries where entry.value.text != "" { labels[entry.key] = entry.value.text }
         guard let pool = node["scrapePool"]?.text ?? labels["job"], !pool.isEmpty else { return nil }
         self.pool = pool
+        configuredJob = node["scrapeInterval"] == nil ? node["discoveredLabels"]?["job"]?.text ?? pool : pool
         let head = url.utf8.prefix { $0 != UInt8(ascii: "?") }
         endpoint = Endpoint(url)
         hasProbePath = Substring(head).hasSuffix("/probe")
@@ -32,9 +41,31 @@ struct ActiveTarget {
             let value = Self.unescaped(pair.dropFirst(name.count + 1))
             parameters[Self.unescaped(name)] = value.isEmpty ? nil : value
         }
-        intervalMilliseconds = Self.milliseconds(node["scrapeInterval"])
-        let timeout = Self.milliseconds(node["scrapeTimeout"])
+        func label(_ name: String) -> ListNode? { node["labels"]?[name] ?? node["discoveredLabels"]?[name] }
+        let discovered: String? = node["discoveredLabels"]?["__address__"]?.text
+        isDiscoveredAsExporter = discovered.map(Endpoint.init) == endpoint && discovered != parameters["target"]
+        // vmagent and Thanos have only the labels.
+        intervalMilliseconds = Self.milliseconds(node["scrapeInterval"] ?? label("__scrape_interval__"))
+        let timeout = Self.milliseconds(node["scrapeTimeout"] ?? label("__scrape_timeout__"))
         timeoutMilliseconds = timeout > Self.timeoutOffsetMilliseconds ? timeout - Self.timeoutOffsetMilliseconds : timeout
+    }
+
+    /// What shows that a request without a module is for another exporter than blackbox_exporter.
+    var signOfOtherExporter: String? {
+        guard parameters["module"] == nil else { return nil }
+        if let name = parameters.keys.filter({ !Self.blackboxParameters.contains($0) }).min() { return "the parameter \(name.quoted)" }
+        return Self.otherExportersPorts.contains(endpoint.port) ? "the port \(endpoint.port)" : nil
+    }
+
+    /// Those of the target's `probe_success`, without the ones that change when the exporter moves.
+    func probeLabels(after rules: [RelabelRule]) -> [String: String] {
+        var result: [String: String] = labels
+        result["__name__"] = "probe_success"
+        for rule in rules { rule.apply(to: &result) }
+        guard isDiscoveredAsExporter else { return result }
+        for name in ["pod", "container"] where result[name] == labels[name] { result[name] = nil }
+        if result["instance"].map(Endpoint.init) == endpoint { result["instance"] = nil }
+        return result
     }
 
     /// Within what the probers support. Weeks and years do not parse, and are beyond it too.
@@ -46,21 +77,13 @@ struct ActiveTarget {
     }
 
     private static func unescaped(_ bytes: ArraySlice<UInt8>) -> String {
-        var (result, rest) = ([UInt8](), bytes)
-        while let byte = rest.popFirst() {
-            if byte == UInt8(ascii: "%"), rest.count >= 2, let value = UInt8(String(decoding: rest.prefix(2), as: UTF8.self), radix: 16) {
-                result.append(value)
-                rest = rest.dropFirst(2)
-            } else {
-                result.append(byte == UInt8(ascii: "+") ? 0x20 : byte)
-            }
-        }
-        return String(decoding: result, as: UTF8.self)
+        bytes.map { $0 == UInt8(ascii: "+") ? .space : $0 }[...].percentDecoded[...].text
     }
 }
 
 extension ListNode {
     var text: String? { if case .text(let text) = content { text } else { nil } }
+    var elements: [ListNode] { if case .list(let elements) = content { elements } else { [] } }
 
     subscript(key: String) -> ListNode? {
         guard case .map(let entries) = content else { return nil }

@@ -1,20 +1,16 @@
+import Addresses
 import Glibc
 
 /// The host and port of a URL, of `host:port` or of a bare host.
 struct Endpoint: Hashable, CustomStringConvertible {
     /// In lower case, an IPv6 address without brackets.
     private(set) var host: String
-    var port: String
+    var port: UInt16
 
-    init(_ address: String) {
-        let scheme = address.prefix { $0 != ":" }
-        let rest = address[scheme.endIndex...].hasPrefix("://") ? address[scheme.endIndex...].dropFirst(3) : address[...]
-        let authority = (rest.prefix { $0 != "/" && $0 != "?" && $0 != "#" }.split(separator: "@").last ?? "").lowercased()
-        (host, port) = (authority, scheme == "https" ? "443" : "80")
-        if let colon = authority.lastIndex(of: ":"), authority[..<colon].hasSuffix("]") || !authority[..<colon].contains(":") {
-            (host, port) = (String(authority[..<colon]), String(authority[colon...].dropFirst()))
-        }
-        host.removeAll { $0 == "[" || $0 == "]" }
+    /// An invalid address stands for itself.
+    init(_ text: String) {
+        let address: Address? = try? Address(text)
+        (host, port) = ((address?.host ?? text).lowercased(), address?.port ?? (address?.scheme == "https" ? 443 : 80))
     }
 
     /// Whether it means another machine on each machine. The unspecified address does too.

@@ -1,3 +1,4 @@
+public import ClusterHealth
 public import RegularExpressions
 
 /// What decides which of a Prometheus server's targets are imported.
@@ -6,12 +7,15 @@ public struct ImportSettings: Sendable {
     public var server: String
     /// Nil for all jobs that probe.
     public var jobs: JobPattern?
+    public var relabelling: MetricRelabelling = MetricRelabelling()
     /// The names in the module file; nil without one.
     public var modules: Set<String>?
     /// The cluster address and the web URL of each node.
     public var nodes: [(address: String, webURL: String)] = []
     /// The targets that are imported already, by their names.
     public var knownAddresses: [String: String] = [:]
+    /// Their labels.
+    public var knownLabels: [String: [Target.Label]] = [:]
     /// Their jobs.
     public var knownJobs: Set<String> = []
     /// Their modules. A built-in probe never stands in for one of these, because it could be weaker.

@@ -1,3 +1,4 @@
+import Addresses
 import ClusterHealth
 import DocumentFiles
 import RaftCore
@@ -10,21 +11,18 @@ struct TargetCollector {
     private let sharesLoopback: Bool
     private var targets: [Key: Target] = [:]
     private let ownEndpoints: Set<Endpoint>
-    private var exporters: Set<Endpoint> = []
+    /// With a digest of each one's jobs and targets. Replicas have the same.
+    private var exporters: [Endpoint: Int] = [:]
     /// Whether an exporter other than these nodes has a target that is not imported yet, and whether its job is not either.
     private var othersHaveNew = (target: false, job: false)
     /// The number of targets, by the words about them.
-    private var omissions: [String: Int] = [:]
+    private var remarks: [String: Int] = [:]
 
     /// Addresses that differ only in a secret may have the same name at first.
     private struct Key: Hashable {
         let name: String
-        let secretAddress: String?
-
-        init(_ target: Target) {
-            name = target.name
-            secretAddress = target.name.hasPrefix(target.address) || Redaction.text(target.address) == target.address ? nil : target.address
-        }
+        /// As Prometheus has it. The target's own may have gained a scheme.
+        var secretAddress: String?
     }
 
     private struct Omission: Error { let cause: String }
@@ -39,12 +37,14 @@ struct TargetCollector {
         ownEndpoints = Set(settings.ownEndpoints)
     }
 
-    var warnings: [String] { omissions.map { "\($0) (\($1) target\($1 == 1 ? "" : "s"))" }.sorted() }
+    var warnings: [String] { remarks.map { "\($0) (\($1) target\($1 == 1 ? "" : "s"))" }.sorted() }
 
     var result: SourcePoll.Result {
         // These nodes count as one exporter. Imported jobs that move to them one at a time raise no doubt.
-        let others = exporters.subtracting(ownEndpoints).map(\.description.quoted).sorted()
-        let all = others + (exporters.isDisjoint(with: ownEndpoints) ? [] : ["these nodes"])
+        let replicas: [Int: String] = Dictionary(
+            exporters.filter { !ownEndpoints.contains($0.key) }.map { ($1, $0.description.quoted) }, uniquingKeysWith: min)
+        let others = replicas.values.sorted()
+        let all = others + (ownEndpoints.isDisjoint(with: exporters.keys) ? [] : ["these nodes"])
         if settings.jobs == nil, all.count > 1, others.count > 1 ? othersHaveNew.target : othersHaveNew.job {
             return .failed("its jobs use \(all.count) exporters, such as \(all[0]) and \(all[1]); \(Self.advice)")
         }
@@ -57,15 +57,20 @@ struct TargetCollector {
         guard settings.jobs?.chooses(active) ?? (active.hasProbePath && active.parameters["target"] != nil) else { return }
         do throws(Omission) {
             var target = try probe(of: active)
-            if exporters.count < Self.maximumExporters { exporters.insert(active.endpoint.canonical) }
+            if exporters.count < Self.maximumExporters {
+                exporters[active.endpoint.canonical, default: 0] &+= [active.pool, target.name].hashValue
+            }
             guard sharesLoopback || !Endpoint(target.address).isLoopback else {
                 throw Omission(cause: "a loopback address would be another machine for the nodes")
             }
-            (target.source, target.labels) = (active.pool, try Self.labels(of: active))
+            (target.source, target.labels) = (active.pool, try labels(of: active, named: target.name))
             if settings.knownAddresses[target.name] == nil, !ownEndpoints.contains(active.endpoint.canonical) {
                 othersHaveNew = (true, othersHaveNew.job || !settings.knownJobs.contains(active.pool))
             }
-            keep(target)
+            keep(target, written: active.parameters["target"] ?? target.address)
+            if active.hasProbePath, active.intervalMilliseconds == 0 {
+                remark("in job \(active.pool.quoted), --watch.interval applies, because the server does not tell the scrape interval")
+            }
         } catch {
             omit(active.pool, error.cause)
         }
@@ -79,6 +84,9 @@ struct TargetCollector {
             return try Self.checked { () throws(AddressError) in try BuiltInModule.tcp.target(active.endpoint.description) }
         }
         guard active.hasProbePath else { throw Omission(cause: "a connection to its exporter would say nothing about the target") }
+        if let sign = active.signOfOtherExporter {
+            throw Omission(cause: "\(sign) belongs to another exporter; if it is a blackbox job, give it the parameter module")
+        }
         let (module, hostname) = (active.parameters["module"] ?? "http_2xx", active.parameters["hostname"] ?? "")
         var target: Target
         var named = Target(name: Self.masked(address), address: address)
@@ -114,9 +122,11 @@ struct TargetCollector {
     /// Where two addresses share those 16 bits, one gets a name with more. Each keeps the name that it has.
     private var namedTargets: [Target] {
         var named = targets.filter { $0.key.secretAddress == nil }.map(\.value)
-        let masked = targets.filter { $0.key.secretAddress != nil }.map { _, target in
-            let rest = target.name.dropFirst(Self.masked(target.address).count)
-            return (target: target, names: stride(from: 16, through: 64, by: 4).lazy.map { Self.masked(target.address, bits: $0) + rest })
+        let masked = targets.compactMap { key, target in
+            key.secretAddress.map { written in
+                let rest = target.name.dropFirst(Self.masked(written).count)
+                return (target: target, names: stride(from: 16, through: 64, by: 4).lazy.map { Self.masked(written, bits: $0) + rest })
+            }
         }
         let known = Set(settings.knownAddresses.values)
         var taken: Set<String> = []
@@ -130,8 +140,15 @@ struct TargetCollector {
         return named
     }
 
-    private static func labels(of active: ActiveTarget) throws(Omission) -> [Target.Label] {
-        let kept = active.labels.filter { !$0.key.hasPrefix("__") }.sorted { $0.key < $1.key }
+    private mutating func labels(of active: ActiveTarget, named name: String) throws(Omission) -> [Target.Label] {
+        var all: [String: String] = active.labels
+        if active.parameters["target"] != nil {
+            let job: MetricRelabelling.Job = settings.relabelling.job(active.configuredJob)
+            if let doubt = job.doubt { remark("in job \(active.pool.quoted), \(doubt)") }
+            if job.isPending, let last = settings.knownLabels[name] { return last }
+            all = active.probeLabels(after: job.rules)
+        }
+        let kept = all.filter { !$0.key.hasPrefix("__") }.sorted { $0.key < $1.key }
         guard kept.count <= PublishedLabels.maximumCount else {
             throw Omission(cause: "there are more than \(PublishedLabels.maximumCount) labels")
         }
@@ -144,19 +161,22 @@ struct TargetCollector {
     }
 
     /// One probe is one target, however many jobs ask for it. The shortest interval wins, and then the first job by name.
-    private mutating func keep(_ target: Target) {
-        guard let other = targets.updateValue(target, forKey: Key(target)) else { return }
+    private mutating func keep(_ target: Target, written address: String) {
+        let key: Key = Key(
+            name: target.name, secretAddress: target.name.hasPrefix(address) || Redaction.text(address) == address ? nil : address)
+        guard let other = targets.updateValue(target, forKey: key), other != target else { return }
         func rank(_ one: Target) -> (UInt32, String, String, UInt32, String) {
             let labels = one.labels.map { "\($0.name)=\($0.value)" }.joined(separator: "\n")
             return (one.intervalMilliseconds, one.source, labels, one.timeoutMilliseconds, one.address)
         }
         let (first, second) = rank(other) < rank(target) ? (other, target) : (target, other)
-        targets[Key(target)] = first
+        targets[key] = first
         omit(second.source, "the same probe is imported already")
     }
 
-    private mutating func omit(_ job: String, _ cause: String) {
-        let words = "skipped in job \(job.quoted), because \(cause)"
-        if omissions.count < Self.maximumWarnings || omissions[words] != nil { omissions[words, default: 0] += 1 }
+    private mutating func omit(_ job: String, _ cause: String) { remark("skipped in job \(job.quoted), because \(cause)") }
+
+    private mutating func remark(_ words: String) {
+        if remarks.count < Self.maximumWarnings || remarks[words] != nil { remarks[words, default: 0] += 1 }
     }
 }

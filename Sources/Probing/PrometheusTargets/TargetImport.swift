@@ -8,7 +8,9 @@ import DocumentFiles
 /// Targets are read one at a time, so that discovered labels take no memory beyond the response. Don't call it on an event loop.
 public struct TargetImport: Sendable {
     public let result: SourcePoll.Result
-    /// About the targets that are left out, one line for each job and cause.
+    /// Whether the server says that targets may be missing, as Thanos does when a shard is down.
+    public private(set) var isPartial: Bool = false
+    /// About the targets that are left out or differ from Prometheus's, one line for each job and cause.
     public private(set) var warnings: [String] = []
 
     /// To be added to the server's URL.
@@ -26,12 +28,13 @@ public struct TargetImport: Sendable {
                 try collector.add(active)
             }
             guard root["status"]?.text == "success", root["data"]?["activeTargets"] != nil else { throw malformed }
+            isPartial = root["warnings"]?.elements.isEmpty == false
         } catch {
             // A syntax error has a place, and may quote the response.
             result = .failed(error.place == nil ? error.text : malformed.text)
             return
         }
         result = collector.result
-        warnings = collector.warnings
+        warnings = collector.warnings + (isPartial ? ["no target is removed, because the response has warnings and may be partial"] : [])
     }
 }

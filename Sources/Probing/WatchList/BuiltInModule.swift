@@ -1,3 +1,4 @@
+public import Addresses
 public import ClusterHealth
 
 /// A probe that needs no module file, by one of its names.

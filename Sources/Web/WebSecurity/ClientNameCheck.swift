@@ -1,6 +1,9 @@
+import Certificates
 import NIOCore
 import NIOSSL
 import NIOTLS
+import SwiftASN1
+import X509
 
 /// Ends a connection whose client shows a certificate without one of the allowed names. Stands behind the TLS handler.
 final class ClientNameCheck: ChannelInboundHandler {
@@ -28,22 +31,19 @@ final class ClientNameCheck: ChannelInboundHandler {
     private func isAllowed(_ context: ChannelHandlerContext) -> Bool {
         do {
             guard let certificate = try context.pipeline.syncOperations.nioSSL_peerCertificate() else { return false }
-            return certificate._subjectAlternativeNames().contains { name in Self.text(name).map(allowed.contains) ?? false }
+            return try AlternativeNames.of(der: certificate.toDERBytes()).contains { name in Self.text(name).map(allowed.contains) ?? false
+            }
         } catch {
             return false  // The connection has just ended.
         }
     }
 
     /// A name as the file spells it: host, email address, URI or IP address.
-    private static func text(_ name: _SubjectAlternativeName) -> String? {
-        if name.nameType == .ipAddress {
-            do {
-                return try SocketAddress(packedIPAddress: ByteBuffer(bytes: name.contents), port: 0).ipAddress
-            } catch {
-                return nil
-            }
+    private static func text(_ name: GeneralName) -> String? {
+        switch name {
+        case .dnsName(let text), .rfc822Name(let text), .uniformResourceIdentifier(let text): text
+        case .ipAddress(let octets): (try? SocketAddress(packedIPAddress: ByteBuffer(bytes: octets.bytes), port: 0))?.ipAddress
+        default: nil
         }
-        guard [.dnsName, .email, .uri].contains(name.nameType) else { return nil }
-        return String(decoding: name.contents, as: UTF8.self)
     }
 }

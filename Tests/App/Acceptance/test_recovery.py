@@ -193,9 +193,17 @@ def test_a_backup_of_another_member_keeps_the_member_of_the_store(saved, binary,
     start_cluster(names="b").wait_for(dict.fromkeys(RACK, "maintenance"), "b")
 
 
-def test_a_dash_is_no_backup_file(binary, tmp_path):
-    result = subprocess.run([binary, "backup", "-", "--storage.path=a"], cwd=tmp_path, capture_output=True, text=True, timeout=150)
-    assert result.returncode == 2 and "standard output" in result.stderr
+def test_a_backup_goes_through_pipes(start_cluster, binary, tmp_path):
+    cluster = start_cluster(names="a")
+    maintain_rack(cluster)
+    taken = subprocess.run([binary, "backup", "-", "--admin.socket=a.socket"], cwd=tmp_path, capture_output=True, timeout=150, check=True)
+    cluster.kill("a")
+    shutil.rmtree(tmp_path / "a")
+    command = [binary, "recover", "--storage.path=a", "--from", "-"]
+    for flags, content, status in [([], taken.stdout, 2), (["--yes"], taken.stdout[:-1], 1), (["--yes"], taken.stdout, 0)]:
+        assert subprocess.run(command + flags, cwd=tmp_path, input=content, capture_output=True, timeout=150).returncode == status
+    cluster.start("a")
+    cluster.wait_for(dict.fromkeys(RACK, "maintenance"))
 
 
 def test_a_damaged_backup_is_refused(saved, binary, tmp_path):

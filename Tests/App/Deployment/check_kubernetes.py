@@ -4,6 +4,7 @@ import json
 import os
 import re
 import shutil
+import subprocess
 
 import pytest
 from containers import GATEWAY, Engine, run, wait_for_targets
@@ -118,6 +119,48 @@ def test_a_pod_with_a_new_volume_rejoins_after_its_removal(site):
     site.start([lost.name])
     eventually(lambda: site.pods[NAMES[0]].execute("members", "remove", lost.name))
     site.wait_until_ready({GATEWAY: "up"})
+
+
+def test_an_update_never_stops_a_voter_that_the_quorum_needs(site):
+    def stopping():
+        return [pod["metadata"]["name"] for pod in site.plane.get("pods")["items"] if "deletionTimestamp" in pod["metadata"]]
+
+    def update(patience):
+        environment = {**os.environ, "KUBECONFIG": "kubeconfig", "HOME": site.plane.directory, "PATIENCE": patience}
+        return subprocess.Popen([site.manifests / "update"], cwd=site.plane.directory, env=environment)
+
+    def replace(name, is_ready=True):
+        def is_alone():
+            assert stopping() == [name]
+        eventually(is_alone)
+        site.pods[name].delete()
+        site.start([name])
+        if is_ready:
+            site.wait_until_ready({GATEWAY: "up"})
+    site.pods[NAMES[1]].report(is_ready=False)
+    site.plane.kubectl("rollout", "restart", "statefulset/quorum-exporter")
+    first = update("300")
+    replace(NAMES[1], is_ready=False)
+    first.terminate()
+    first.wait()
+    assert update("5").wait(150) == 1 and stopping() == []
+    site.wait_until_ready({GATEWAY: "up"})
+    last = update("300")
+    replace(NAMES[0])
+    replace(NAMES[2])
+    assert last.wait(150) == 0
+
+
+def test_a_backup_leaves_a_pod_and_restores_a_cluster_that_lost_all_volumes(site):
+    backup = subprocess.run([*site.pods[NAMES[2]].command, "backup", "-"], capture_output=True, check=True, timeout=300).stdout
+    for pod in site.pods.values():
+        pod.delete()
+        shutil.rmtree(pod.volumes["data"])
+    site.plane.kubectl("create", "--validate=strict", "--warnings-as-errors", "--filename", site.manifests / "recover.yaml")
+    Pod(site.plane, site.engine, site.plane.get("pod", "recover"), stdin=backup)
+    site.start(NAMES)
+    site.wait_until_ready({GATEWAY: "up"})
+    assert "before the restart" in site.pods[NAMES[1]].execute("maintenance", "list")
 
 
 def schemaless_definition(kind):

@@ -5,6 +5,7 @@ import json
 import os
 import re
 import secrets
+import subprocess
 import tempfile
 from pathlib import Path
 
@@ -62,14 +63,14 @@ class ControlPlane:
 
 
 class Pod:
-    """Runs a pod as the API server describes it."""
+    """Runs a pod as the API server describes it. With `stdin`, it runs to its end."""
 
-    def __init__(self, plane, engine, manifest):
+    def __init__(self, plane, engine, manifest, stdin=None):
         self.plane, self.name, self.spec = plane, manifest["metadata"]["name"], manifest["spec"]
         (self.container,), security = self.spec["containers"], self.spec["securityContext"]
         self.host = engine.new_host({one["name"]: one["value"] for one in security.get("sysctls", [])})
         self.group, self.volumes, self.environment = security["fsGroup"], {}, {}
-        for variable in self.container["env"]:
+        for variable in self.container.get("env", []):
             field = variable.get("valueFrom", {}).get("fieldRef", {}).get("fieldPath", "").removeprefix("metadata.")
             self.environment[variable["name"]] = manifest["metadata"][field] if field else self.expand(variable["value"])
         for volume in self.spec["volumes"]:
@@ -83,6 +84,9 @@ class Pod:
         mounts = [(self.volumes[one["name"]], one["mountPath"], one.get("readOnly")) for one in self.container["volumeMounts"]]
         user = f"{security['runAsUser']}:{security['runAsGroup']}"
         self.command = engine.entrypoint(self.host, self.name, user, self.environment, mounts)
+        if stdin:
+            subprocess.run([*self.command, *self.container["args"]], input=stdin, check=True, timeout=300)
+            return
         self.process = start(engine.stack, plane.directory, self.name, *self.command, *map(self.expand, self.container["args"]))
         self.report(is_ready=False)
 

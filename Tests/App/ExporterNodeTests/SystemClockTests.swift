@@ -1,4 +1,5 @@
 import ClusterHealth
+import CoreFoundation
 import Foundation
 import Glibc
 import NodeReplica

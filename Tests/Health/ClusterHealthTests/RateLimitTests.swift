@@ -7,6 +7,8 @@ import Testing
 @Suite struct RateLimitTests {
     private struct World {
         var isDead = false
+        /// The probe with this number is lost on its way.
+        var dropped = -1
         private(set) var isLost = false
         private(set) var wasLost = false
         private(set) var probes: [MonotonicInstant] = []
@@ -30,7 +32,7 @@ import Testing
             for _ in 0..<100_000 where prober.nextDue <= end {
                 now = max(now, prober.nextDue)
                 for target in prober.takeDue(at: now, wall: wall) {
-                    let isTaken = !isDead && taken.map { now - $0 >= limit } ?? true
+                    let isTaken = !isDead && probes.count != dropped && taken.map { now - $0 >= limit } ?? true
                     if isTaken { taken = now }
                     probes.append(now)
                     prober.ended(target, isTaken ? nil : isDead ? .silent : refusal, at: now)
@@ -53,10 +55,8 @@ import Testing
             var world = try World(interval: interval, limit: limit, refusal: refusal, phase: phase)
             world.run(for: interval * 70)
             #expect(refusal.kind == .status ? !world.wasLost : !world.isLost, "phase \(phase)")
-            if world.isLost {
-            }
             // A second outage soon after the first needs more successes. Only a refusal that is no loss of packets makes up for that.
-            for _ in 0..<(refusal.status == 429 || refusal == .refused ? 2 : 1) {
+            for _ in 0..<(refusal == .silent ? 1 : 2) {
                 world.isDead = true
                 world.run(for: interval * 3)
                 #expect(world.isLost)
@@ -76,6 +76,18 @@ import Testing
         for _ in 0..<3_600 where world.probes.count == before { world.run(for: .seconds(1)) }
         world.run(for: .seconds(3))
         #expect(world.wasLost && !world.isLost)
+    }
+
+    @Test func oneLostProbeDelaysAnHourlyTargetsSecondRecoveryByOneInterval() throws {
+        var world = try World(interval: .seconds(3_600), limit: .zero, refusal: .silent, phase: 0)
+        for isDead in [true, false, true] {
+            world.isDead = isDead
+            world.run(for: .seconds(7_200))
+        }
+        (world.isDead, world.dropped) = (false, world.probes.count + 2)
+        #expect(world.isLost)
+        world.run(for: .seconds(7_300))
+        #expect(!world.isLost)
     }
 
     @Test(arguments: limits.indices) func probesAreAtLeastAConfirmationApart(index: Int) throws {

@@ -62,6 +62,22 @@ import Testing
         #expect(world.totals() == UptimeTotals(up: day) && reason == "work")
     }
 
+    @Test mutating func anOlderTwinInheritsNoMaintenance() throws {
+        try apply([original, named("new")])
+        maintain(world.view.roster.lastID)
+        try apply([original])
+        #expect(world.view.roster.maintained.isEmpty)
+    }
+
+    @Test mutating func maintenanceThatEndedUnderAnotherNameStaysEnded() throws {
+        maintain(world.view.roster.lastID)
+        try apply([named("new")])
+        let id = world.view.roster.lastID
+        world.change(after: 0) { change, _ in change.maintained = [RosterChange.Maintained(target: id, maintenance: nil)] }
+        try apply([original])
+        #expect(reason == nil)
+    }
+
     @Test mutating func aRenameAndBackKeepsTheTimeBetween() throws {
         try apply([named("new")])
         world.decide(isUp: true, after: 0)

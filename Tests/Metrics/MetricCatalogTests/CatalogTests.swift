@@ -51,7 +51,7 @@ import Testing
     @Test(arguments: Catalog.all)
     func `A name follows the naming rules`(definition: MetricDefinition) {
         let name = definition.name
-        #expect(name.hasPrefix("quorum_") || name.hasPrefix("process_"))
+        #expect(name.hasPrefix("quorum_") || name.hasPrefix("process_") || name == "blackbox_exporter_config_last_reload_successful")
         #expect(name.hasSuffix("_total") == (definition.type == .counter))
         #expect(name.hasSuffix("_info") == (definition.type == .info))
         let base = definition.type == .counter ? String(name.dropLast("_total".count)) : name

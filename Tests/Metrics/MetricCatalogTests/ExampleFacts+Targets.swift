@@ -26,6 +26,7 @@ extension ExampleFacts {
         facts.targetListRefused = true
         facts.targetLatencies = [TargetLatency(target: "db1:5432", duration: .nanoseconds(1_234_567))]
         facts.proberHealth = ProberHealthFacts(isModuleFileRefused: true, modulesDiffer: false, isResolverFailing: true, overloaded: 3)
+        facts.proberHealth.servesProbeRoute = true
         var durations = Histogram()
         for nanoseconds: UInt64 in [400_000, 2_100_000, 1_250_000_000] { durations.observe(nanoseconds: nanoseconds) }
         facts.targetProbes = NodeFacts.TargetProbeFacts(

@@ -103,11 +103,9 @@ def test_the_route_has_the_same_series(case, their_responses, our_responses):
     # How far a probe gets within a short timeout depends on the machine's load.
     if case.is_compared and "timeout: 60s" in case.definition:
         expected, actual = comparable(their_responses[case][1]), comparable(body)
-        # Zeros that 0.28 leaves out: for gRPC without a certificate, and for TCP without a connection.
+        # 0.28 leaves out this zero for gRPC without a certificate.
         if case.module.startswith("grpc"):
             actual.setdefault("probe_ssl_earliest_cert_expiry", 0)
-        if case.module.startswith("tcp") and not case.is_up:
-            actual.setdefault("probe_failed_due_to_regex", 0)
         assert actual == expected, case.definition
 
 

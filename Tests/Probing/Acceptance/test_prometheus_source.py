@@ -19,7 +19,8 @@ class Source(http.server.BaseHTTPRequestHandler):
             status = self.server.status if self.headers["Authorization"] == self.server.authorization else 401
         targets = [{"scrapePool": "web", "labels": {"job": "web"}, "scrapeInterval": "1s", "scrapeTimeout": "60s",
                     "scrapeUrl": f"http://127.0.0.1:9115/probe?module=http_2xx&target={url}"} for url in self.server.targets]
-        body = json.dumps({"status": "success", "data": {"activeTargets": targets}}).encode()
+        body = json.dumps({"status": "success", "data": {"activeTargets": targets, "yaml": "scrape_configs: [{job_name: web}]"},
+                           "warnings": self.server.warnings}).encode()
         self.send_response(status)
         self.send_header("Content-Length", str(len(body)))
         self.end_headers()
@@ -34,7 +35,7 @@ def source(stack, targets, tls=None):
     if tls:
         server.socket = tls.wrap_socket(server.socket, server_side=True)
     server.url = f"{'https' if tls else 'http'}://127.0.0.1:{server.server_port}"
-    server.status, server.authorization, server.targets = 200, None, targets
+    server.status, server.authorization, server.targets, server.warnings = 200, None, targets, []
     return serve(stack, server)
 
 
@@ -83,6 +84,22 @@ def test_a_pair_is_joined_and_a_stale_server_keeps_its_targets_until_it_is_dropp
         assert set(cluster.targets()) == set(up(both))
     eventually(is_dropped)
     assert second.url not in cluster.get("/metrics")
+
+
+def test_a_partial_list_adds_targets_and_removes_none(cleanup, start_cluster):
+    site = source(cleanup, []).url
+    urls = [f"{site}/{number}" for number in range(8)]
+    server = source(cleanup, urls[:2])
+    cluster = start_cluster(*FAST, "--watch.prometheus", server.url, names="a")
+    cluster.wait_for(up(*urls[:2]))
+    server.warnings = ["a shard is down"]
+    # Each step takes at least one poll.
+    for count in range(3, len(urls) + 1):
+        server.targets = urls[1:count]
+        cluster.wait_for(up(*urls[:count]))
+    assert "may be partial" in cluster.log()
+    server.warnings = []
+    cluster.wait_for(up(*urls[1:]))
 
 
 def test_a_stale_server_shows_its_latest_error_and_logs_each_once(cleanup, start_cluster):
@@ -135,11 +152,15 @@ def test_credentials_are_sent_over_tls_read_again_and_never_shown(cleanup, start
 
 @pytest.mark.parametrize(("flag", "error"), [
     ("--watch.prometheus=http://me:hunter@127.0.0.1:1", "is not a usable URL"),
+    ("--config.check", "check-config --probe.config-file"),
+    ("--web.route-prefix=/x", "--web.external-url"),
+    ("--config.file=blackbox.yml", "goes to --probe.config-file"),
     ("--watch.prometheus-job=a)|(b", "is not a regular expression"),
     ("--watch.prometheus-config-file=client.yml", "client.yml:1:"),
 ])
 def test_a_wrong_option_is_refused(binary, tmp_path, flag, error):
     (tmp_path / "client.yml").write_text("bearer_tokn: hunter")
+    (tmp_path / "blackbox.yml").write_text("modules: {page: {prober: http}}")
     command = [binary, "check-config", "--watch.prometheus=http://127.0.0.1:1", flag]
     result = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True)
     assert result.returncode == 2 and error in result.stderr and "hunter" not in result.stderr

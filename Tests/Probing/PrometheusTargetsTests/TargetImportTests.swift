@@ -43,6 +43,70 @@ import Testing
         #expect(read([entry(url, labels: #","role":"db""#), entry("db:9100/metrics")]).targets == [expected])
     }
 
+    @Test func aMaskedNameKeepsTheAddressAsItWasWritten() {
+        let found = read([entry("box/probe?target=h/b%3Ftoken%3Dabc")]) { $0.modules = nil }.targets
+        #expect(found.map(\.address) == ["http://h/b?token=abc"] && found[0].name.starts(with: /h\/b\?token=xxxxx#[0-9a-f]+#http_2xx/))
+    }
+
+    @Test func anotherExportersJobIsSkippedAndBlocksNothing() {
+        let others = ["mysql/probe?target=db:3306&auth_module=client", "postgres:9187/probe?target=db:5432"].map { entry($0, job: "db") }
+        let found = read(others + [entry("box/probe?target=a"), entry("box/probe?target=b&module=ping&site=x")])
+        #expect(found.targets.map(\.name) == ["a#http_2xx", "b#ping"])
+        #expect(found.warnings.count { $0.contains("belongs to another exporter") } == 2)
+    }
+
+    @Test func replicasOfAnExporterCountOnce() {
+        let entries = ["one", "two"].flatMap { box in ["a", "b"].map { entry("\(box)/probe?target=\($0)") } }
+        #expect(read(entries).targets.count == 2 && read(entries).warnings.isEmpty)
+        #expect(read(entries + [entry("two/probe?target=c")]).failure.contains("2 exporters"))
+    }
+
+    @Test func withoutAnIntervalTheLabelsTellItOrAWarningSaysSo() {
+        let bare = #"{"labels":{"job":"a"},"scrapeUrl":"http://box/probe?target=a","discoveredLabels":{"#
+        let told = read([bare + #""__scrape_interval__":"5m0s","__scrape_timeout__":"4s"}}"#])
+        #expect(told.targets.map { [$0.intervalMilliseconds, $0.timeoutMilliseconds] } == [[300_000, 3_500]] && told.warnings.isEmpty)
+        #expect(read([bare + "}}"]).warnings.joined().contains("does not tell the scrape interval"))
+    }
+
+    private func configuration(_ rules: String) -> [UInt8] {
+        Array(#"{"data":{"yaml":"scrape_configs: [{job_name: web, metric_relabel_configs: [\#(rules)]}]"}}"#.utf8)
+    }
+
+    @Test func theLastLabelsStayWhileTheRulesCannotBeRead() {
+        func labels(_ rules: MetricRelabelling) -> ([String], Int) {
+            let found = read([entry("box/probe?target=a")]) {
+                ($0.relabelling, $0.knownLabels) = (rules, ["a#http_2xx": [Target.Label(name: "team", value: "former")]])
+            }
+            return (found.targets[0].labels.map(\.value), found.warnings.count)
+        }
+        let (never, rule) = (MetricRelabelling(), "{target_label: team, replacement: pay}")
+        let known = never.reading(status: 200, body: configuration(rule))
+        #expect(labels(known) == (["web", "pay"], 0))
+        for status in [200, 403, 404, 503] {
+            #expect(labels(known.reading(status: status, body: [])) == (["web", "pay"], 1))
+            #expect(labels(never.reading(status: status, body: [])) == (status == 404 ? ["web"] : ["former"], 1))
+        }
+        #expect(labels(known.reading(status: 200, body: configuration(rule + ", {action: hashmod}"))) == (["web", "pay"], 1))
+    }
+
+    @Test func rulesThatGrowWithoutEndOrAreDamagedGiveValidLabelsAtWorst() {
+        let growing = Array(repeating: "{source_labels: [job, job], target_label: job}, {action: labelmap, replacement: $1x_$1}", count: 60)
+        let found = read([entry("box/probe?target=a")]) {
+            $0.relabelling = $0.relabelling.reading(status: 200, body: configuration(growing.joined(separator: ",")))
+        }
+        #expect(found.failure.contains("too long"))
+        let whole = configuration(
+            "{source_labels: [job], regex: '(w)(.*)', target_label: $2, replacement: $1}, {action: labeldrop, regex: job}")
+        var state: UInt64 = 1
+        for _ in 0..<500 {
+            var bytes = whole
+            state = state &* 6_364_136_223_846_793_005 &+ 1
+            bytes[Int(state >> 40) % bytes.count] = UInt8(truncatingIfNeeded: state >> 32)
+            let targets = read([entry("box/probe?target=a")]) { $0.relabelling = $0.relabelling.reading(status: 200, body: bytes) }.targets
+            #expect(targets.count == 1 && targets[0].labels.allSatisfy { !$0.name.isEmpty && !$0.value.isEmpty })
+        }
+    }
+
     @Test func theOrderDoesNotMatter() {
         let entries = [
             entry("box/probe?target=a", job: "y"), entry("box/probe?target=a", job: "x"), entry("box/probe?target=a&module=ping"),

@@ -117,7 +117,9 @@ import Testing
     @Test func anAcceptedChainHoldsOnlyForItsHostAndUntilItExpires() {
         let cache = ChainCache()
         func subject(_ host: String) -> ChainCache.Subject { ChainCache.Subject(host: host, acceptsCommonName: false) }
-        _ = cache.add(CertificateChain(CertificateChain.Fields(), earliestExpiry: 30, verifiedExpiry: 20), .one, for: subject("a"), at: 10)
+        _ = cache.add(
+            CertificateChain(unsafe CertificateFields { _, _ in }, earliestExpiry: 30, leafExpiry: 30, verifiedExpiry: 20), .one,
+            for: subject("a"), at: 10)
         let asked: [(ChainCache.Digest, String, Int64)] = [
             (.one, "a", 19), (.one, "a", 20), (.one, "a", 9), (.one, "b", 19), (.zero, "a", 19),
         ]
@@ -127,8 +129,11 @@ import Testing
     @Test func everyShortAddressIsRefusedOrReadsBackTheSame() {
         var texts = [""]
         for _ in 0..<5 { texts = [""] + texts.flatMap { text in "a1:[ ".map { text + String($0) } } }
-        let parsed = (texts + texts.map { "[a]" + $0 }).compactMap { HostPort($0) }
-        let changed = parsed.filter { HostPort("[\($0.host)]" + ($0.port.map { ":\($0)" } ?? "")) != $0 || $0.host.contains(" ") }
+        let parsed = (texts + texts.map { "[a]" + $0 }).compactMap { try? HostPort($0, allowed: "") }
+        let changed = parsed.filter {
+            (try? HostPort(($0.host.contains(":") ? "[\($0.host)]" : $0.host) + ($0.port.map { ":\($0)" } ?? ""), allowed: "")) != $0
+                || $0.host.contains(" ")
+        }
         #expect(changed.isEmpty && parsed.contains(HostPort(host: "a", port: 11)))
     }
 }

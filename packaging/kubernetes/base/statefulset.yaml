@@ -8,8 +8,8 @@ spec:
   replicas: 3
   # No node is ready until all initial members run, so the default policy would wait for the first pod forever.
   podManagementPolicy: Parallel
-  # Lets a restarted node probe its targets before an update stops the next one.
-  minReadySeconds: 15
+  # A rolling update ignores unready pods and the disruption budget, so it can stop a voter that the quorum needs. Run ../update instead.
+  updateStrategy: {type: OnDelete, rollingUpdate: null}
   selector:
     matchLabels: {app.kubernetes.io/name: quorum-exporter}
   template:

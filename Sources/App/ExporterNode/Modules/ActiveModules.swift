@@ -1,3 +1,4 @@
+import Addresses
 import ClusterHealth
 import DocumentFiles
 import ExporterConfiguration
@@ -5,6 +6,7 @@ import Foundation
 import Logging
 import ProbeKinds
 import ProbeOptions
+import ProbeRuntime
 import RaftCore
 import StatusDocuments
 import Synchronization
@@ -97,6 +99,19 @@ extension ModuleSet {
 
     /// One line for each module that these targets need and this node cannot run.
     func obstacles(for targets: [Target]) -> [String] { unavailable(for: targets).map { Self.line($0.count, $0.reason) } }
+
+    /// One line for each of the first targets whose module cannot use its address.
+    func invalidAddresses(among targets: [Target]) -> [String] {
+        let lines = targets.lazy.compactMap { target -> String? in
+            do throws(AddressError) {
+                if case .success(let module) = module(for: target) { try module.kind.check(target.address) }
+                return nil
+            } catch {
+                return "\(target.address.quoted) \(error.found), so it is down; the module \(target.module.quoted) allows: \(error.allowed)"
+            }
+        }
+        return Array(lines.prefix(20))
+    }
 
     /// The same in one line, with the most frequent causes.
     func obstacleSummary(for targets: [Target]) -> String? {

@@ -33,33 +33,38 @@ struct PrometheusService: Service {
     func run() async throws {
         await cancelWhenGracefulShutdown {
             var logged: [String]?
+            var relabelling: MetricRelabelling = MetricRelabelling()
             while !Task.isCancelled {
                 var next = ContinuousClock.now + .milliseconds(100)
                 // The import depends on the members and on the targets that the cluster has.
                 if logged != nil || driver.snapshot.caughtUp {
                     next = .now + options.interval
-                    let found = await poll()
+                    let found = await poll(&relabelling)
                     guard !Task.isCancelled else { return }
                     logged = log(found, after: logged)
-                    await driver.perform(.polled(SourcePoll(source: server, interval: options.interval, result: found.result)))
+                    await driver.perform(
+                        .polled(SourcePoll(source: server, interval: options.interval, result: found.result, isPartial: found.isPartial)))
                 }
                 do { try await Task.sleep(until: next) } catch { return }
             }
         }
     }
 
-    private func poll() async -> TargetImport {
+    private func poll(_ relabelling: inout MetricRelabelling) async -> TargetImport {
         // Read for each poll, so that tokens and certificates can rotate.
         guard case .returned(let client, _) = await lane.run({ Result { try options.client() } }) else {
             return TargetImport(failure: "this node is too slow to read --watch.prometheus-config-file or the last response")
         }
         do {
-            let response = try await download(TargetImport.path, client.get())
+            // First, so that the larger response is not held meanwhile.
+            let rules: MetricRelabelling = await refreshed(relabelling, try client.get())
+            relabelling = rules
+            let response = try await download(TargetImport.path, client.get(), limit: TargetImport.maximumResponseBytes)
             guard response.status == 200 else {
                 let hint = [401, 403].contains(response.status) ? "; check --watch.prometheus-config-file" : ""
                 return TargetImport(failure: "it responds with status \(response.status)" + hint)
             }
-            guard case .returned(let found, _) = await lane.run({ TargetImport(response: response.body, settings: settings()) }) else {
+            guard case .returned(let found, _) = await lane.run({ TargetImport(response: response.body, settings: settings(rules)) }) else {
                 return TargetImport(failure: "this node is too slow to read the response")
             }
             return found
@@ -68,14 +73,29 @@ struct PrometheusService: Service {
         }
     }
 
+    private func refreshed(_ former: MetricRelabelling, _ client: HTTPClientOptions) async -> MetricRelabelling {
+        var failed: MetricRelabelling = former
+        do {
+            let response: FetchedResponse = try await download(
+                MetricRelabelling.path, client, limit: MetricRelabelling.maximumResponseBytes)
+            if case .returned(let rules, _) = await lane.run({ former.reading(status: response.status, body: response.body) }) {
+                return rules
+            }
+            failed.fail("this node is too slow to read the response")
+        } catch {
+            failed.fail("\(error)")
+        }
+        return failed
+    }
+
     /// Each time that downloads are short of memory, one of them goes on. So there are as many attempts as there may be sources.
-    private func download(_ path: String, _ client: HTTPClientOptions) async throws -> FetchedResponse {
+    private func download(_ path: String, _ client: HTTPClientOptions, limit: Int) async throws -> FetchedResponse {
         var attempts = TargetSource.maximumCount
         while true {
             attempts -= 1
             do throws(FetchError) {
                 return try await fetch(
-                    server + path, options: client, limit: TargetImport.maximumResponseBytes, timeout: Self.requestTimeout)
+                    server + path, options: client, limit: limit, timeout: Self.requestTimeout)
             } catch {
                 guard error.isShortOfMemory, attempts > 0 else { throw error }
             }
@@ -83,14 +103,15 @@ struct PrometheusService: Service {
         }
     }
 
-    private func settings() -> ImportSettings {
+    private func settings(_ relabelling: MetricRelabelling) -> ImportSettings {
         let (view, defined) = (driver.snapshot.view, modules.current)
         var settings = ImportSettings(server: server)
-        settings.jobs = jobs
+        (settings.jobs, settings.relabelling) = (jobs, relabelling)
         settings.modules = defined.digest == nil ? nil : Set(defined.probers.keys)
         settings.nodes = view.membership?.members.map { ($0.address, $0.webURL) } ?? []
         for target in view.roster.targets where !target.source.isEmpty {
             settings.knownAddresses[target.name] = target.address
+            settings.knownLabels[target.name] = target.labels
             settings.knownJobs.insert(target.source)
             settings.knownModules.insert(target.module)
         }

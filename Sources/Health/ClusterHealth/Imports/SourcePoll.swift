@@ -7,6 +7,8 @@ public struct SourcePoll: Equatable, Sendable {
     /// Until this node's next poll.
     public var interval: Duration
     public var result: Result
+    /// Whether the list may lack targets that still exist.
+    public var isPartial: Bool
 
     public enum Result: Equatable, Sendable {
         /// Each target has its job in `Target.source`. An empty list counts as a failure.
@@ -15,7 +17,8 @@ public struct SourcePoll: Equatable, Sendable {
         case failed(String)
     }
 
-    public init(source: String, interval: Duration, result: Result) {
+    public init(source: String, interval: Duration, result: Result, isPartial: Bool = false) {
+        self.isPartial = isPartial
         self.source = source
         self.interval = interval
         self.result = result
@@ -58,6 +61,7 @@ public struct SourceReport: Equatable, Sendable {
             failure = "its list exceeds \(TargetList.maximumTargets) targets or \(TargetList.maximumBytes) bytes of text"
         case .listed(let list): compare(list, with: roster, members)
         }
+        if poll.isPartial { (missing, missingWithJob) = ([], []) }
     }
 
     private mutating func compare(_ list: TargetList, with roster: Roster, _ members: Membership?) {

@@ -70,24 +70,32 @@ extension ClusterHealthView {
     /// The leader spells it out, so that replicas of earlier versions come to the same view.
     public func handOnMaintenance(in change: inout RosterChange, at time: ClusterTime) {
         let leaving = change.removed.compactMap { id in
-            roster.maintenance(of: id, at: time).flatMap { maintenance in roster.position(of: id).map { (roster.targets[$0], maintenance) }
+            roster.maintenance(of: id, at: time).flatMap { maintenance in
+                roster.position(of: id).map { (roster.targets[$0], id, maintenance) }
             }
         }
         if !leaving.isEmpty {
             let index = ProbeIndex(leaving.map(\.0))
-            var inherited = [Membership.Maintenance?](repeating: nil, count: index.groupSizes.count)
-            for (target, maintenance) in leaving { if let group = index.group(of: target) { inherited[group] = maintenance } }
+            var inherited = [(from: TargetID, maintenance: Membership.Maintenance)?](repeating: nil, count: index.groupSizes.count)
+            for (target, id, maintenance) in leaving.reversed() {
+                if let group = index.group(of: target) { inherited[group] = (id, maintenance) }
+            }
             for (row, target) in zip(roster.rows, roster.targets) where change.removed.position(of: row.id) == nil {
-                guard let group = index.group(of: target), roster.maintenance(of: row.id, at: time) == nil else { continue }
-                change.maintained.append(RosterChange.Maintained(target: row.id, maintenance: inherited[group]))
+                // An older twin is no successor.
+                guard let heritage = index.group(of: target).flatMap({ inherited[$0] }), heritage.from < row.id,
+                    roster.maintenance(of: row.id, at: time) == nil
+                else { continue }
+                change.maintained.append(RosterChange.Maintained(target: row.id, maintenance: heritage.maintenance))
             }
         }
-        let twins = roster.maintained.isEmpty ? [] : roster.twins(ofAdded: change)
-        for (position, id) in roster.ids(ofAdded: change).enumerated() {
-            let twin = twins.isEmpty ? nil : twins[position].flatMap { roster.maintenance(of: roster.rows[$0].id, at: time) }
-            guard let maintenance = twin ?? uptime?.targets.maintenance(ofDeparted: change.added[position].name),
-                maintenance.holds(at: time)
-            else { continue }
+        for ((position, id), twin) in zip(roster.ids(ofAdded: change).enumerated(), roster.twins(ofAdded: change)) {
+            let former: Membership.Maintenance? =
+                if let twin {
+                    roster.maintenance(of: roster.rows[twin].id, at: time)
+                } else {
+                    uptime?.targets.maintenance(ofDeparted: change.added[position].name)
+                }
+            guard let maintenance = former, maintenance.holds(at: time) else { continue }
             change.maintained.append(RosterChange.Maintained(target: id, maintenance: maintenance))
         }
     }

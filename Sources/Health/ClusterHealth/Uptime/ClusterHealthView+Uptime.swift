@@ -12,13 +12,17 @@ extension ClusterHealthView {
     }
 
     /// Keeps the history of an earlier view of this cluster, if this one has a younger history or none. The time between has no data.
-    public mutating func keepOlderHistory(of earlier: ClusterHealthView) {
+    ///
+    /// - Returns: whether it did.
+    @discardableResult
+    public mutating func keepOlderHistory(of earlier: ClusterHealthView) -> Bool {
         guard var history = earlier.uptime, history.nodes.timeline.now > uptime?.nodes.timeline.now ?? -1, let clusterTime, let wallTime
-        else { return }
+        else { return false }
         history.skip(wallTime.milliseconds &- (earlier.wallTime ?? wallTime).milliseconds)
         history.record(rows, wall: wallTime)
         history.record(roster, Succession(), at: clusterTime, wall: wallTime)
         uptime = history
+        return true
     }
 
     /// Books the time up to a round that is not applied yet.

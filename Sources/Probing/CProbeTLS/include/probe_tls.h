@@ -38,6 +38,8 @@ void quorum_session_free(quorum_session *session);
 
 /// Lends bytes from the server until the next call of this function.
 void quorum_session_lend(quorum_session *session, const void *bytes, size_t count);
+/// How many of the lent bytes were not read.
+size_t quorum_session_unread(const quorum_session *session);
 /// The bytes for the server, valid until the next call.
 const uint8_t *quorum_session_output(quorum_session *session, size_t *count);
 void quorum_session_clear_output(quorum_session *session);
@@ -67,14 +69,20 @@ quorum_chain *quorum_chain_parse(const quorum_session *session);
 void quorum_chain_free(quorum_chain *chain);
 /// The earliest expiry, in seconds since 1970.
 int64_t quorum_chain_expiry(const quorum_chain *chain);
-/// Returns why the chain is invalid for the host, or NULL and the earliest expiry on the path to the CA.
-const char *quorum_chain_verify(
-    quorum_chain *chain, quorum_trust *trust, const char *host, int is_address, int accepts_common_name, int64_t *expiry);
+int64_t quorum_chain_leaf_expiry(const quorum_chain *chain);
+/// Tries one path to a CA. Returns why it is invalid, or NULL and its earliest expiry.
+const char *quorum_chain_verify(quorum_chain *chain, quorum_trust *trust, int64_t *expiry);
+/// Whether the leaf is for this host, by BoringSSL's rules.
+int quorum_chain_names(const quorum_chain *chain, const char *host, int is_address, int accepts_common_name);
+/// The CAs. They belong to `trust`.
+const quorum_chain *quorum_trust_certificates(const quorum_trust *trust);
 
-enum { QUORUM_FIELD_SUBJECT, QUORUM_FIELD_ISSUER, QUORUM_FIELD_DNS_NAME, QUORUM_FIELD_SERIAL, QUORUM_FIELD_FINGERPRINT };
+enum { QUORUM_FIELD_SUBJECT, QUORUM_FIELD_ISSUER, QUORUM_FIELD_DNS_NAME, QUORUM_FIELD_SERIAL, QUORUM_FIELD_FINGERPRINT, QUORUM_FIELD_DER };
 
 /// The OID is empty except for the attributes of subject and issuer.
 typedef void (*quorum_field_visitor)(void *context, int field, const char *oid, const uint8_t *bytes, size_t count);
 void quorum_chain_visit_leaf(const quorum_chain *chain, quorum_field_visitor visit, void *context);
+/// Visits the DER of each certificate that is not marked as distrusted.
+void quorum_chain_visit_all(const quorum_chain *chain, quorum_field_visitor visit, void *context);
 
 #endif

@@ -19,7 +19,7 @@ public enum ProbeObstacle: Error, Equatable, Sendable, CustomStringConvertible {
             "this machine's kernel does not permit icmp probes: add this process's group to the sysctl net.ipv4.ping_group_range, "
                 + "or, outside the packaged service, give the process CAP_NET_RAW"
         case .noCertificateAuthorities: "no CA certificates are installed, so https targets cannot be probed: install ca-certificates"
-        case .stopped: "the prober is stopping"
+        case .stopped: "the probe was cancelled, because its client has disconnected or the prober is stopping"
         case .shortage(let reason), .resolver(let reason), .module(let reason), .other(let reason): reason
         }
     }

@@ -42,9 +42,11 @@ public final class ProbeConnection {
 
     /// A target could otherwise ask for replies, such as to HTTP/2 pings, and never read them.
     private static let maximumBacklog = 8 << 20
+    /// Of a `PathSearch`: a few signatures.
+    private static let searchCost: Int = 1 << 22
 
     private var run: ProbeRun { socket.run }
-    private var wantsInput: Bool { socket.isOpen && !isPaused && (onData != nil || onHandshake != nil) }
+    private var wantsInput: Bool { socket.isOpen && !isPaused && layers.last?.pendingCheck == nil && (onData != nil || onHandshake != nil) }
 
     init(_ socket: ProbeSocket, error: Int32) {
         self.socket = socket
@@ -123,7 +125,7 @@ public final class ProbeConnection {
         isHandling = true
         first()
         if wantsInput, !isScheduled {
-            if ready.contains(.read), ending == nil, incoming.readableBytes == 0 { read() }
+            if ready.contains(.read), ending == nil, incoming.readableBytes == 0, onHandshake == nil || layers.last?.facts == nil { read() }
             deliver()
         }
         isHandling = false
@@ -162,6 +164,12 @@ public final class ProbeConnection {
             if let expiry = layer.certificateExpiry { run.certificateExpiry = min(expiry, run.certificateExpiry ?? .max) }
             if let failure = layer.failure { ending = .failed(failure.problem, failure.detail) }
             if layer.isClosed { ending = ending ?? .closed }
+        }
+        guard let layer = layers.last, let check = layer.pendingCheck else { return }
+        run.offload(cost: ProbeConnection.searchCost, check.searched) { [self] searched in
+            guard socket.isOpen else { return }
+            layer.judge(searched)
+            handle([]) { decrypt(ByteBuffer()) }
         }
     }
 

@@ -2,6 +2,7 @@ import CProbeTLS
 import ProbeLoops
 import ProbeOptions
 import Synchronization
+import X509
 
 /// Parsed CA certificates.
 ///
@@ -10,6 +11,7 @@ import Synchronization
     let store: OpaquePointer
     let readAt = MonotonicClock.now
     let chains = ChainCache()
+    private let parsed: Mutex<CertificateStore?> = Mutex(nil)
 
     init?(_ store: OpaquePointer?) {
         guard let store = unsafe store else { return nil }
@@ -17,6 +19,16 @@ import Synchronization
     }
 
     deinit { unsafe quorum_trust_free(store) }
+
+    /// The same for `PathSearch`, parsed at the first use.
+    var roots: CertificateStore {
+        parsed.withLock { known in
+            let roots: CertificateStore =
+                known ?? CertificateStore(PathSearch.parse(unsafe CertificateFields.der(of: quorum_trust_certificates(store))))
+            known = roots
+            return roots
+        }
+    }
 }
 
 /// One `tls_config`, ready for handshakes.

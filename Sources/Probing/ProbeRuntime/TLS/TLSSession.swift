@@ -12,6 +12,10 @@ import ProbeLoops
     private let isAddress: Bool
     private var chain: CertificateChain?
     private var hasReceivedData = false
+    /// What came behind the certificates while they wait for `judge`.
+    private var unread: ByteBuffer = ByteBuffer()
+    /// The handshake stands still until the caller has searched it, and has passed it to `judge`.
+    private(set) var pendingCheck: ChainCheck?
     /// Set once the handshake is complete.
     private(set) var facts: TLSFacts?
     /// Known also when the certificate is refused.
@@ -53,16 +57,20 @@ import ProbeLoops
 
     /// Takes all of the server's bytes, goes on with the handshake, and returns the data in them.
     func decrypt(_ input: ByteBuffer, scratch: inout [UInt8]) -> ByteBuffer {
-        var data = ByteBuffer()
+        var (data, input): (ByteBuffer, ByteBuffer) = (ByteBuffer(), input)
+        if unread.readableBytes > 0 {
+            unread.writeBuffer(&input)
+            swap(&input, &unread)
+        }
         let room = Int32(scratch.count)
         unsafe input.withUnsafeReadableBytes { bytes in
             unsafe quorum_session_lend(session, bytes.baseAddress, bytes.count)
             defer { unsafe quorum_session_lend(session, nil, 0) }
-            while failure == nil, !isClosed {
+            while failure == nil, !isClosed, pendingCheck == nil {
                 let result = unsafe Int(facts == nil ? quorum_session_handshake(session) : quorum_session_read(session, &scratch, room))
                 switch result {
                 case QUORUM_SESSION_NEEDS_INPUT: return
-                case QUORUM_SESSION_NEEDS_VERDICT: judgeChain()
+                case QUORUM_SESSION_NEEDS_VERDICT: checkChain()
                 case QUORUM_SESSION_CLOSED: isClosed = true
                 case QUORUM_SESSION_FAILED: failure = (TargetProblem(.closed), causeOfError)
                 case _ where facts == nil: completeHandshake()
@@ -71,6 +79,7 @@ import ProbeLoops
                     data.writeBytes(scratch[..<result])
                 }
             }
+            if pendingCheck != nil { unsafe unread.writeBytes(bytes.suffix(quorum_session_unread(session))) }
         }
         return data
     }
@@ -117,33 +126,38 @@ import ProbeLoops
 
     // MARK: The handshake
 
-    private func judgeChain() {
-        let now = MonotonicClock.wallMilliseconds / 1_000
+    private var now: Int64 { MonotonicClock.wallMilliseconds / 1_000 }
+
+    private var digest: ChainCache.Digest {
         var digest = ChainCache.Digest()
         unsafe withUnsafeMutableBytes(of: &digest) { unsafe quorum_chain_digest(session, $0.baseAddress) }
-        chain =
-            client.chains.accepted(digest, for: subject, at: now)
-            ?? verifyChain().map { client.chains.add($0, digest, for: subject, at: now) }
-        unsafe quorum_session_judge(session, chain == nil ? 0 : 1)
-        // After a refusal, one more step writes the alert.
-        if let chain { certificateExpiry = chain.expiry(at: now) } else { unsafe quorum_session_handshake(session) }
+        return digest
     }
 
-    /// - Returns: nil when it is refused, with `failure` set.
-    private func verifyChain() -> CertificateChain? {
-        guard let parsed = unsafe quorum_chain_parse(session) else {
-            failure = (TargetProblem(.certificate), "the server's certificate is malformed")
-            return nil
-        }
+    private func checkChain() {
+        if let known = client.chains.accepted(digest, for: subject, at: now) { return accept(known) }
+        guard let parsed = unsafe quorum_chain_parse(session) else { return refuse("the server's certificate is malformed") }
         defer { unsafe quorum_chain_free(parsed) }
-        guard let trust = client.trust else { return unsafe CertificateChain(parsed: parsed, verifiedExpiry: nil) }
-        var expiry: Int64 = 0
-        let problem = unsafe quorum_chain_verify(
-            parsed, trust.store, subject.host, isAddress ? 1 : 0, subject.acceptsCommonName ? 1 : 0, &expiry)
-        guard let problem = unsafe problem else { return unsafe CertificateChain(parsed: parsed, verifiedExpiry: expiry) }
-        certificateExpiry = unsafe quorum_chain_expiry(parsed)
-        failure = (TargetProblem(.certificate), "the certificate of \(subject.host) is refused: \(unsafe String(cString: problem))")
-        return nil
+        let check: ChainCheck = unsafe ChainCheck(parsed, trust: client.trust, subject: subject, isAddress: isAddress, now: now)
+        if check.needsSearch { pendingCheck = check } else { judge(check) }
+    }
+
+    func judge(_ check: ChainCheck) {
+        (pendingCheck, certificateExpiry) = (nil, check.leafExpiry)
+        guard let accepted = check.accepted else { return refuse("the certificate of \(subject.host) is refused: \(check.problem ?? "")") }
+        accept(client.chains.add(accepted, digest, for: subject, at: now))
+    }
+
+    private func accept(_ accepted: CertificateChain) {
+        (chain, certificateExpiry) = (accepted, accepted.expiry)
+        unsafe quorum_session_judge(session, 1)
+    }
+
+    private func refuse(_ detail: String) {
+        failure = (TargetProblem(.certificate), detail)
+        unsafe quorum_session_judge(session, 0)
+        // One more step writes the alert.
+        unsafe quorum_session_handshake(session)
     }
 
     private func completeHandshake() {

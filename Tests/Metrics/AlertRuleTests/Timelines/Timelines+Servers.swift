@@ -149,8 +149,9 @@ extension Timeline {
         Timeline("server-certificates", "One certificate ends in two weeks, another one has ended, and a node cannot judge.", watching) {
             $0.worlds[0].servers.certificates = ["r1-1": 14 * 86_400 + 300, "r1-2": 100, "r1-3": 9_999_999]
             $0.worlds[0].change { $0.further["quorum_place_fit"] = $0.name == "c" ? 0 : 1 }
-            $0.fires(Alert("QuorumServerCertificateEnds", member: "r1-1"), Alert("QuorumPlaceUnfit", node: "c"))
-            $0.firing(at: 840)
+            let expired = Alert("QuorumServerCertificateEnds", member: "r1-2")
+            $0.fires(Alert("QuorumServerCertificateEnds", member: "r1-1"), expired, Alert("QuorumPlaceUnfit", node: "c"))
+            $0.firing(at: 840, expired)
         },
         Timeline("servers-not-probed", "A node may not ping. Another one lacks descriptors for two minutes.", watching) { timeline in
             for minute in 1...19 {

@@ -1,12 +1,12 @@
-/// Encodes host names such as `bücher.test` for DNS, with the Unicode data of the standard library.
-enum InternationalHost {
+import Foundation
+
+/// Encodes host names such as `bücher.test` for DNS.
+public enum InternationalHost {
     /// Nil for a name that would need more mapping than lower case and composition, because a guess could name another host.
     static func encoded(_ host: Substring) -> String? {
         guard host.utf8.contains(where: { $0 >= 0x80 }) else { return String(host) }
-        var composed: [UInt8] = []
-        host.lowercased()._withNFCCodeUnits { composed.append($0) }
         var labels: [String] = []
-        let scalars = Array(String(decoding: composed, as: UTF8.self).unicodeScalars)
+        let scalars = Array(host.lowercased().precomposedStringWithCanonicalMapping.unicodeScalars)
         for label in scalars.split(omittingEmptySubsequences: false, whereSeparator: ".。．｡".unicodeScalars.contains) {
             guard label.count <= 63, label.allSatisfy(isAllowed) else { return nil }
             let points = label.map { Int($0.value) }
@@ -16,7 +16,7 @@ enum InternationalHost {
     }
 
     /// Replaces only the host of a URL or of `host:port`.
-    static func encoded(inAddress text: String) -> String {
+    public static func encoded(inAddress text: String) -> String {
         guard text.utf8.contains(where: { $0 >= 0x80 }) else { return text }
         let scheme = text.prefix { $0.isASCII && $0.isLetter }
         let host = text.dropFirst(text[scheme.endIndex...].hasPrefix("://") ? scheme.count + 3 : 0).prefix { !":/?#".contains($0) }

@@ -1,0 +1,78 @@
+import DocumentFiles
+import RegularExpressions
+
+/// The `metric_relabel_configs` of a server's jobs, which `/api/v1/targets` leaves out.
+///
+///     settings.relabelling = settings.relabelling.reading(status: 200, body: body)
+///
+/// It keeps the last rules that it has read through failures. Don't call `reading` on an event loop.
+public struct MetricRelabelling: Sendable {
+    /// Nil until a configuration is read.
+    private var jobs: [String: Job]?
+    /// Of the response that `jobs` is from.
+    private var digest: Int?
+    /// Why the latest request gave no rules.
+    private var failure: String?
+    private var isRouteMissing: Bool = false
+
+    /// To be added to the server's URL.
+    public static let path: String = "/api/v1/status/config"
+    public static let maximumResponseBytes: Int = 64 << 20
+
+    struct Job: Sendable {
+        var rules: [RelabelRule] = []
+        /// What is wrong with the labels that `rules` give.
+        var doubt: String?
+        /// Whether the rules may become known, so that a known target should keep its labels.
+        var isPending: Bool = false
+    }
+
+    public init() {}
+
+    public func reading(status: Int, body: [UInt8]) -> MetricRelabelling {
+        var (next, hasher): (MetricRelabelling, Hasher) = (self, Hasher())
+        (next.isRouteMissing, next.failure) = ([404, 405, 501].contains(status), status == 200 ? nil : "status \(status)")
+        unsafe body.withUnsafeBytes { unsafe hasher.combine(bytes: $0) }
+        let digest: Int = hasher.finalize()
+        guard status == 200, digest != self.digest else { return next }
+        if let jobs = Self.jobs(in: body) { (next.jobs, next.digest) = (jobs, digest) } else { next.fail("it has no configuration") }
+        return next
+    }
+
+    /// - Parameter cause: without secrets.
+    public mutating func fail(_ cause: String) { failure = cause }
+
+    func job(_ name: String) -> Job {
+        guard let failure else {
+            return jobs.map { $0[name] ?? Job(doubt: "its metric_relabel_configs are not applied, because \(Self.path) lacks the job") }
+                ?? Job()
+        }
+        guard jobs?[name] == nil, isRouteMissing else {
+            let doubt: String = "its last labels stay, because its metric_relabel_configs cannot be read from \(Self.path): \(failure)"
+            return Job(rules: jobs?[name]?.rules ?? [], doubt: doubt, isPending: jobs?[name] == nil)
+        }
+        return Job(doubt: "its metric_relabel_configs are not applied, because the server has no \(Self.path)")
+    }
+
+    private static func jobs(in body: [UInt8]) -> [String: Job]? {
+        guard let text = (try? JSONList.read(body))?["data"]?["yaml"]?.text, let root = try? YAMLList.read(Array(text.utf8)).root else {
+            return nil
+        }
+        let spellsOutDefaults: Bool = root["global"]?["evaluation_interval"] != nil && root["global"]?["scrape_timeout"] != nil
+        var (jobs, patterns): ([String: Job], [String: RegularExpression]) = ([:], [:])
+        for node in root["scrape_configs"]?.elements ?? [] {
+            var job: Job = Job()
+            for rule in node["metric_relabel_configs"]?.elements ?? [] {
+                do {
+                    if let rule = try RelabelRule(rule, spellsOutDefaults: spellsOutDefaults, patterns: &patterns) {
+                        job.rules.append(rule)
+                    }
+                } catch {
+                    job.doubt = "a \(error.action.quoted) rule of its metric_relabel_configs is not applied"
+                }
+            }
+            jobs[node["job_name"]?.text ?? ""] = job
+        }
+        return jobs
+    }
+}

@@ -1,0 +1,15 @@
+/// The reason why a text is no target.
+public struct AddressError: Error, Equatable, Sendable {
+    /// For example `has no usable port`.
+    public let found: String
+    public let allowed: String
+
+    public static let host: AddressError = AddressError("has no usable host", allowed: "a host of at most 253 letters, digits and . _ -")
+    public static let userName = AddressError(
+        "has a user name in it, which everybody could read in the metrics", allowed: "a URL without one, and basic_auth in a module")
+
+    public init(_ found: String, allowed: String = "host, host:port, [IPv6 address]:port, or a URL with http:// or https://") {
+        self.found = found
+        self.allowed = allowed
+    }
+}
