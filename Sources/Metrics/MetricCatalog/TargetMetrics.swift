@@ -21,7 +21,7 @@ extension Catalog {
             .constant("digest", "source", "by") { $0.list.map { [$0.digest.hexadecimal, $0.source, $0.isByHand ? "hand" : "file"] } }),
         .gauge("quorum_target_list_timestamp_seconds", help: "When the target list became active", .value { $0.list?.wallTime }),
         .gauge(
-            "quorum_member_certificate_expiry_timestamp_seconds", help: "The earliest expiry in the target's TLS chain",
+            "quorum_member_certificate_expiry_timestamp_seconds", help: "When the target's longest valid certificate path expires",
             .noMembers, targets: .value { $0.certificateExpiry }),
         .gauge(
             "quorum_target_incident_timestamp_seconds",

@@ -116,7 +116,7 @@ static int is_within_root_limits(STACK_OF(X509) *path) {
 }
 
 /// Returns X509_V_OK or an error. `roots` replace those of the store, unless they are NULL.
-static int verify(X509 *leaf, STACK_OF(X509) *others, X509_STORE *store, STACK_OF(X509) *roots, int64_t *expiry) {
+static int verify(X509 *leaf, STACK_OF(X509) *others, X509_STORE *store, STACK_OF(X509) *roots, int limits_root, int64_t *expiry) {
     X509_STORE_CTX *check = X509_STORE_CTX_new();
     int error = X509_V_ERR_OUT_OF_MEM;
     if (check != NULL && X509_STORE_CTX_init(check, store, leaf, others) && X509_STORE_CTX_set_default(check, "ssl_server")) {
@@ -125,11 +125,11 @@ static int verify(X509 *leaf, STACK_OF(X509) *others, X509_STORE *store, STACK_O
         // An installed certificate is trusted also when it is not at the end of its chain, as in curl and Go.
         X509_VERIFY_PARAM_set_flags(parameters, X509_V_FLAG_PARTIAL_CHAIN);
         X509_VERIFY_PARAM_set_depth(parameters, MAXIMUM_DEPTH);
-        if (X509_verify_cert(check) == 1 && (roots == NULL || is_within_root_limits(X509_STORE_CTX_get0_chain(check)))) {
+        if (X509_verify_cert(check) == 1 && (!limits_root || is_within_root_limits(X509_STORE_CTX_get0_chain(check)))) {
             error = X509_V_OK;
             *expiry = quorum_chain_expiry((const quorum_chain *)X509_STORE_CTX_get0_chain(check));
         } else {
-            error = X509_STORE_CTX_get_error(check) == X509_V_OK ? X509_V_ERR_UNSPECIFIED : X509_STORE_CTX_get_error(check);
+            error = X509_STORE_CTX_get_error(check) == X509_V_OK ? X509_V_ERR_INVALID_CA : X509_STORE_CTX_get_error(check);
         }
     }
     X509_STORE_CTX_free(check);
@@ -146,17 +146,20 @@ static STACK_OF(X509) *current(const STACK_OF(X509) *certificates) {
     return valid;
 }
 
-const char *quorum_chain_verify(quorum_chain *chain, quorum_trust *trust, int64_t *expiry) {
+const char *quorum_chain_verify(quorum_chain *chain, quorum_trust *trust, int limits_root, int64_t *expiry) {
     STACK_OF(X509) *sent = (STACK_OF(X509) *)chain;
-    int error = verify(sk_X509_value(sent, 0), sent, trust->store, NULL, expiry);
+    int error = verify(sk_X509_value(sent, 0), sent, trust->store, NULL, limits_root, expiry);
     // BoringSSL takes the first issuer that fits, also one that has expired. PathSearch cannot read every kind of certificate.
     if (error == X509_V_ERR_CERT_HAS_EXPIRED || error == X509_V_ERR_CERT_NOT_YET_VALID) {
         STACK_OF(X509) *others = current(sent), *roots = current(trust->certificates);
-        if (roots != NULL && verify(sk_X509_value(sent, 0), others, trust->store, roots, expiry) == X509_V_OK) error = X509_V_OK;
+        int again = roots == NULL ? error : verify(sk_X509_value(sent, 0), others, trust->store, roots, 1, expiry);
+        if (again == X509_V_OK || again == X509_V_ERR_UNSUPPORTED_CONSTRAINT_TYPE || again == X509_V_ERR_PERMITTED_VIOLATION) error = again;
         sk_X509_free(others);
         sk_X509_free(roots);
     }
     ERR_clear_error();
+    // BoringSSL says so of every constraint on addresses. The text is shown only when PathSearch refuses the chain too.
+    if (error == X509_V_ERR_UNSUPPORTED_CONSTRAINT_TYPE) return "it is outside a CA's name constraints, or they are not supported";
     return error == X509_V_OK ? NULL : X509_verify_cert_error_string(error);
 }
 

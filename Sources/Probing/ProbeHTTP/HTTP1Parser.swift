@@ -107,15 +107,16 @@ struct HTTP1Parser {
     private mutating func endHead() throws(HTTPFailure) -> ResponseHead {
         var headers: HeaderFields = HeaderFields(fields)
         fields = []
-        let codings: [String] = version == "HTTP/1.0" ? [] : headers.values(of: "Transfer-Encoding").map { $0.lowercased() }
+        let codings: [String] =
+            version == "HTTP/1.0" ? [] : headers.values(of: "Transfer-Encoding").filter { !$0.isEmpty }.map { $0.lowercased() }
         let isChunked: Bool = codings.contains { $0.hasSuffix("chunked") }
         if isChunked { headers["Content-Length"] = nil }
         let lengths: [String] = headers.values(of: "Content-Length")
         let length: Int? = lengths.first.flatMap { Self.number(Array($0.utf8)[...], radix: 10) }
-        guard lengths.allSatisfy({ length != nil && $0 == lengths[0] }), length == nil || codings.allSatisfy({ $0 == "identity" }) else {
-            throw Self.invalid("Content-Length")
-        }
         let isEmpty: Bool = status == 101 || status == 204 || status == 304
+        let isFramed: Bool =
+            lengths.allSatisfy { length != nil && $0 == lengths[0] } && (length == nil || codings.allSatisfy { $0 == "identity" })
+        guard isFramed || isEmpty else { throw Self.invalid("Content-Length") }
         state =
             isHeadRequest || isEmpty || length == 0
             ? .done : isChunked ? .chunkSize : length.map { .data(remaining: $0, isChunk: false) } ?? .untilClose

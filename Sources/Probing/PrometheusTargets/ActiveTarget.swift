@@ -63,7 +63,7 @@ struct ActiveTarget {
         result["__name__"] = "probe_success"
         for rule in rules { rule.apply(to: &result) }
         guard isDiscoveredAsExporter else { return result }
-        for name in ["pod", "container"] where result[name] == labels[name] { result[name] = nil }
+        for name in ["pod", "container", "node"] where result[name] == labels[name] { result[name] = nil }
         if result["instance"].map(Endpoint.init) == endpoint { result["instance"] = nil }
         return result
     }

@@ -38,10 +38,12 @@ public struct Address: Equatable, Sendable {
             credentials = authority[..<end].percentDecoded + (authority[..<end].contains(.colon) ? [] : [.colon])
             authority = authority[(end + 1)...]
         }
+        // In `user:/pass@host`, what looks like an empty or named port is the start of a password.
+        let mayHavePassword: Bool = rest[authority.endIndex...].contains(UInt8(ascii: "@"))
         if scheme != nil {
             // In a URL, the zone of an IPv6 address begins with an escaped percent sign, and the port may be empty.
             if authority.drop(while: { $0 != .percent }).starts(with: "%25".utf8) { authority = authority.percentDecoded[...] }
-            if authority.last == .colon, authority.dropLast().last != .colon { authority.removeLast() }
+            if authority.last == .colon, authority.dropLast().last != .colon, !mayHavePassword { authority.removeLast() }
         }
         hasBrackets = authority.first == UInt8(ascii: "[")
         let (name, digits): (ArraySlice<UInt8>, ArraySlice<UInt8>?) = try Self.split(authority)
@@ -50,7 +52,7 @@ public struct Address: Equatable, Sendable {
         guard name.allSatisfy({ $0 > .space && $0 != 127 }) else { throw .host }
         host = InternationalHost.encoded(name.text[...]) ?? name.text
         guard host.utf8.count <= 255 else { throw .host }
-        port = try digits.map(Self.port)
+        port = try digits.map { digits throws(AddressError) in try Self.port(digits, names: mayHavePassword ? [:] : Self.services) }
     }
 
     /// Whether it has more than a host and a port.
@@ -78,8 +80,8 @@ public struct Address: Equatable, Sendable {
         return (authority, nil)
     }
 
-    private static func port(_ written: ArraySlice<UInt8>) throws(AddressError) -> UInt16 {
-        guard let port = written.allSatisfy(\.isDigit) ? UInt16(written.text) : services[written.text], port > 0 else {
+    private static func port(_ written: ArraySlice<UInt8>, names: [String: UInt16]) throws(AddressError) -> UInt16 {
+        guard let port = written.allSatisfy(\.isDigit) ? UInt16(written.text) : names[written.text], port > 0 else {
             throw AddressError("has no usable port", allowed: "a port from 1 to 65535")
         }
         return port

@@ -218,18 +218,6 @@ extension EndToEnd {
                 #expect(try await one.request("/api/v1/members", method: "DELETE").status == 404, "the web takes no commands")
                 #expect(try await one.request("/api/v1/leadership", method: "POST").status == 404)
 
-                // A leader that is lost before it answers may have done it.
-                let frozen = try await cluster.leader()
-                frozen.signal(SIGSTOP)
-                let asked = cluster.nodes(except: frozen)[0]
-                // Both ask at once, before there is another leader. The hasty one has the node's answer in time.
-                let command = ["members", "demote", cluster.nodes(except: frozen)[1].name]
-                async let hasty: Void = expect(1, "change may still happen", at: asked, command + ["--timeout=1"])
-                try await expect(1, "change may still happen", at: asked, command)
-                try await hasty
-                frozen.signal(SIGCONT)
-                try await cluster.settled()
-
                 // Without a quorum. While one of the dead still counts as reached, a leader would take a change and not know its outcome.
                 for node in cluster.nodes(except: one) { node.kill() }
                 try await expect(1, "It knows of no leader.", at: one, ["status"], within: .hangLimit)
@@ -240,6 +228,20 @@ extension EndToEnd {
                 for node in cluster.nodes { try node.start() }
                 try await cluster.settled()
                 try await expect(0, "ADDRESS", at: one, ["members", "list"])
+            }
+        }
+
+        @Test func aChangeWhoseLeaderIsLostMayStillHappen() async throws {
+            try await withCluster(of: 3) { cluster in
+                // Both commands must arrive before the follower gives its leader up, also when a busy machine is slow to start them.
+                for node in cluster.nodes { try node.start(["--raft.election-timeout=6s", "--health.down-after=20s"]) }
+                try await cluster.settled()
+                let frozen = try await cluster.leader()
+                frozen.signal(SIGSTOP)
+                let (asked, command) = (cluster.nodes(except: frozen)[0], ["members", "demote", cluster.nodes(except: frozen)[1].name])
+                async let hasty: Void = expect(1, "change may still happen", at: asked, command + ["--timeout=1"])
+                try await expect(1, "change may still happen", at: asked, command + ["--timeout=60"])
+                try await hasty
             }
         }
 

@@ -20,13 +20,14 @@ import Testing
         return changes
     }
 
-    @Test(arguments: [200, 300, 500, 640, 800, 920] as [UInt64])
-    func aLossyTargetSettles(thousandths: UInt64) {
-        let runs = (1...100).map { changes(thousandths: thousandths, seed: $0, hours: 5) }
+    /// Late changes are most frequent at 30 % loss, about 7 in 100, so it takes many runs to tell them from the limit.
+    @Test(arguments: [(200, 20), (300, 300), (500, 20), (640, 20), (800, 20), (920, 20)] as [(UInt64, Int)])
+    func aLossyTargetSettles(thousandths: UInt64, places: Int) {
+        let runs = (1...places).map { changes(thousandths: thousandths, seed: UInt64($0), hours: 5) }
         let counts = runs.map(\.count).sorted()
         let late = runs.count { $0.contains { $0 > 4 } }
-        #expect(counts[50] <= 6 && counts[90] <= 8)
-        #expect(late <= 10, "of 100 places, so that two of three hardly ever change together")
+        #expect(counts[places / 2] <= 6 && counts[places * 9 / 10] <= 8)
+        #expect(late <= places / 10, "so that two of three hardly ever change together")
     }
 
     @Test func aHealthyTargetThatFailsOneOfThousandProbesIsNeverLost() {

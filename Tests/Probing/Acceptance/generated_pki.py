@@ -21,6 +21,7 @@ FLAWS = {
     "permits ours": x509.NameConstraints([x509.DNSName("lab.test"), LOOPBACK], None),
     "permits other names": x509.NameConstraints([x509.DNSName("other.test")], None),
     "permits other addresses": x509.NameConstraints([ELSEWHERE], None),
+    "excludes our names": x509.NameConstraints(None, [x509.DNSName("lab.test")]),
     "excludes our address": x509.NameConstraints(None, [LOOPBACK]),
     "excludes other addresses": x509.NameConstraints(None, [ELSEWHERE]),
 }
@@ -70,8 +71,11 @@ def hierarchy(seed):
     draw.shuffle(bundle)
     draw.shuffle(sent)
     leaf, flaw = Party("leaf"), draw.choice([None] * 15 + ["expired", "for clients"])
-    names = [x509.DNSName("*.lab.test"), x509.IPAddress(ipaddress.ip_address("127.0.0.1"))]
+    # docs/probes.md: a malformed name is never within permitted names that come with addresses.
+    malformed = [] if "permits ours" in str(story) else ["a-.lab.test"]
+    names = [x509.DNSName(draw.choice(["*.lab.test"] * 5 + malformed)), x509.IPAddress(ipaddress.ip_address("127.0.0.1"))]
     key = leaf.key.private_bytes(serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, serialization.NoEncryption())
     host = draw.choice(["app.lab.test", "my_app.lab.test", "127.0.0.1"] * 4 + ["a.b.lab.test", "lab.test"])
+    host = host if names[0].value.startswith("*") else names[0].value
     served = key + issuer.issue(leaf, 400, flaw, names) + b"".join(sent)
     return Hierarchy(b"".join(bundle), served, host, f"{host}; leaf: {flaw}; {story}", has_limited_root)

@@ -17,6 +17,8 @@ LAST_EXPIRY = "probe_ssl_last_chain_expiry_timestamp_seconds"
 PLACES = {
     "value": b"HTTP/1.1 200 OK\r\nSet-Cookie: a=b%bc\r\nContent-Length: 0\r\n\r\n",
     "name": b"HTTP/1.1 200 OK\r\nX%bY: 1\r\nContent-Length: 0\r\n\r\n",
+    "coding": b"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\nContent-Length: 1%b\r\n\r\n0\r\n\r\n",
+    "length": b"HTTP/1.1 204 OK\r\nContent-Length: %b\r\n\r\n",
     "reason": b"HTTP/1.1 200 O%bK\r\nContent-Length: 0\r\n\r\n",
     "location": b"HTTP/1.1 302 Found\r\nLocation: /a%bb\r\nContent-Length: 0\r\n\r\n",
     "query": b"HTTP/1.1 302 Found\r\nLocation: /a?b%bc\r\nContent-Length: 0\r\n\r\n",

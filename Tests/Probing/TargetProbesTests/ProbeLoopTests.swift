@@ -113,7 +113,7 @@ import Testing
     @Test func anAddressThatMakesNoSenseIsNeverUp() async throws {
         let place = try TestPlace()
         place.watch([(.tcp, "127.0.0.1"), (.http, "ftp://127.0.0.1/")])
-        #expect(try await place.verdict() == TargetProblem(.nameNotFound))
+        #expect(try await place.verdict() == .invalidAddress)
         _ = try await place.report { _ in place.loop.measurements.result(of: TargetID(2))?.obstacle != nil }
     }
 }

@@ -126,6 +126,12 @@ import Testing
         #expect(asked.map { cache.accepted($0, for: subject($1), at: $2) != nil } == [true, false, false, false, false])
     }
 
+    @Test func aFailedSearchIsNotRepeatedForFiveMinutes() {
+        let cache = ChainCache()
+        cache.noteNoPath(.one, at: 10)
+        #expect([9, 10, 309, 310].map { cache.hasNoPath(.one, at: $0) } == [false, true, true, false] && !cache.hasNoPath(.zero, at: 10))
+    }
+
     @Test func everyShortAddressIsRefusedOrReadsBackTheSame() {
         var texts = [""]
         for _ in 0..<5 { texts = [""] + texts.flatMap { text in "a1:[ ".map { text + String($0) } } }

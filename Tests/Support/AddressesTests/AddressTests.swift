@@ -17,7 +17,7 @@ import Testing
         ("[fe80::5%eth0]:22", "- fe80::5%eth0 22 -"), ("HTTP://u:p@[fe80::5%25eth0]:/a?b#c", "http fe80::5%eth0 - /a?b"),
         ("a?u=http://b", "- a - /?u=http://b"), ("bu\u{308}cher.test:1", "- xn--bcher-kva.test 1 -"), ("db1:", "has no usable port"),
         ("db1:+1", "has no usable port"), ("a:b:c", "has more than one colon"), ("[::1", "has no closing bracket"), (":80", "has no host"),
-        ("a b", "has no usable host"),
+        ("a b", "has no usable host"), ("https://me:/pw@a/", "has no usable port"), ("me:ssh/pw@a", "has no usable port"),
     ])
     func itIsTakenApart(text: String, expected: String) { #expect(parts(text) == expected) }
 

@@ -71,7 +71,8 @@ void quorum_chain_free(quorum_chain *chain);
 int64_t quorum_chain_expiry(const quorum_chain *chain);
 int64_t quorum_chain_leaf_expiry(const quorum_chain *chain);
 /// Tries one path to a CA. Returns why it is invalid, or NULL and its earliest expiry.
-const char *quorum_chain_verify(quorum_chain *chain, quorum_trust *trust, int64_t *expiry);
+/// `limits_root` holds the trusted CA to its own purpose and path length.
+const char *quorum_chain_verify(quorum_chain *chain, quorum_trust *trust, int limits_root, int64_t *expiry);
 /// Whether the leaf is for this host, by BoringSSL's rules.
 int quorum_chain_names(const quorum_chain *chain, const char *host, int is_address, int accepts_common_name);
 /// The CAs. They belong to `trust`.

@@ -23,7 +23,10 @@ final class ChainCache: Sendable {
     }
 
     private let state = Mutex((entries: [Digest: Entry](), bytes: 0))
+    private let refusedAt: Mutex<[Digest: Int64]> = Mutex([:])
 
+    private static let maximumRefused: Int = 32_768
+    private static let refusalSeconds: Int64 = 300
     /// By estimate. A full cache starts afresh.
     private static let maximumBytes = 16 << 20
 
@@ -31,6 +34,18 @@ final class ChainCache: Sendable {
         state.withLock { state in
             guard let entry = state.entries[digest], entry.holds(at: now), entry.subjects.contains(subject) else { return nil }
             return entry.chain
+        }
+    }
+
+    /// Whether a `PathSearch` has just failed. A down target would otherwise cause one with each probe.
+    func hasNoPath(_ digest: Digest, at now: Int64) -> Bool {
+        refusedAt.withLock { $0[digest] }.map { (0..<ChainCache.refusalSeconds).contains(now - $0) } ?? false
+    }
+
+    func noteNoPath(_ digest: Digest, at now: Int64) {
+        refusedAt.withLock { refused in
+            if refused.count >= ChainCache.maximumRefused { refused = [:] }
+            refused[digest] = now
         }
     }
 

@@ -18,13 +18,14 @@ struct ChainCheck: Sendable {
         leaf = unsafe CertificateFields { unsafe quorum_chain_visit_leaf(parsed, $0, $1) }
         (earliestExpiry, leafExpiry) = unsafe (quorum_chain_expiry(parsed), quorum_chain_leaf_expiry(parsed))
         guard let trust else { return }
-        var expiry: Int64 = 0
-        problem = unsafe quorum_chain_verify(parsed, trust.store, &expiry).map { unsafe String(cString: $0) }
-        if problem == nil { verifiedExpiry = expiry }
         let names: [[UInt8]] = isAddress ? [] : leaf.values(QUORUM_FIELD_DNS_NAME).map(\.bytes)
-        let isNamed: Bool =
-            unsafe names.contains { Self.matches($0[...], subject.host) }
-            || quorum_chain_names(parsed, subject.host, isAddress ? 1 : 0, 0) != 0
+        let isPlainlyNamed: Bool = unsafe quorum_chain_names(parsed, subject.host, isAddress ? 1 : 0, 0) != 0
+        let isNamed: Bool = isPlainlyNamed || names.contains { Self.matches($0[...], subject.host) }
+        var expiry: Int64 = 0
+        // A name that only Go accepts needs a path that Go accepts.
+        let limitsRoot: Int32 = isNamed && !isPlainlyNamed ? 1 : 0
+        problem = unsafe quorum_chain_verify(parsed, trust.store, limitsRoot, &expiry).map { unsafe String(cString: $0) }
+        if problem == nil { verifiedExpiry = expiry }
         if isNamed {
             if leafExpiry >= now, verifiedExpiry != leafExpiry { pending = (unsafe CertificateFields.der(of: parsed), trust) }
         } else if unsafe isAddress || !subject.acceptsCommonName || quorum_chain_names(parsed, subject.host, 0, 1) == 0 {

@@ -7,9 +7,10 @@ import X509
 
 /// Tries every path from a server's certificate to a CA with swift-certificates, as Go does. BoringSSL tries only one.
 enum PathSearch {
-    /// Of the certificates that the server sent. With `maximumLookups`, it bounds the signatures that a server can have us check.
+    /// Of the certificates that the server sent.
     private static let maximumSent: Int = 32
-    private static let maximumLookups: Int = 100
+    /// Bounds the signatures that a server can have us check, as Go does.
+    private static let maximumCandidates: Int = 100
 
     /// It waits for the library's task. Never call it on a loop.
     ///
@@ -35,7 +36,7 @@ enum PathSearch {
 
     private final class Search: Sendable {
         let longest: Mutex<Int64?> = Mutex(nil)
-        let lookups: Atomic<Int> = Atomic(0)
+        let candidates: Atomic<Int> = Atomic(0)
     }
 
     private struct Intermediates: CustomCertificateStore {
@@ -43,7 +44,8 @@ enum PathSearch {
         let search: Search
 
         subscript(subject: X509.DistinguishedName) -> [Certificate]? {
-            search.lookups.add(1, ordering: .relaxed).newValue <= PathSearch.maximumLookups ? all.filter { $0.subject == subject } : nil
+            let found: [Certificate] = all.filter { $0.subject == subject }
+            return search.candidates.add(found.count, ordering: .relaxed).newValue <= PathSearch.maximumCandidates ? found : nil
         }
 
         func contains(_ certificate: Certificate) -> Bool { all.contains(certificate) }
@@ -76,7 +78,18 @@ enum PathSearch {
             try path.allSatisfy { try $0.extensions.extendedKeyUsage.map { $0.contains(.serverAuth) || $0.contains(.any) } ?? true }
                 && path.dropFirst().allSatisfy { try $0.extensions.keyUsage?.keyCertSign ?? true }
                 && path.dropFirst().dropLast().allSatisfy { $0.version == .v3 }
-                && path.dropLast().allSatisfy { $0.signatureAlgorithm != .sha1WithRSAEncryption }
+                && path.dropLast().allSatisfy { $0.signatureAlgorithm != .sha1WithRSAEncryption } && !hasExcludedName(path)
+        }
+
+        /// `RFC5280Policy` lets a name pass that it finds malformed, such as `a-.example`.
+        private static func hasExcludedName(_ path: [Certificate]) throws -> Bool {
+            let excluded: [String] = try path.dropFirst().flatMap {
+                try $0.extensions.nameConstraints.map { Array($0.excludedDNSDomains) } ?? []
+            }
+            return try path[0].extensions.subjectAlternativeNames?.contains { name in
+                guard case .dnsName(let host) = name else { return false }
+                return excluded.contains { host.lowercased().hasSuffix(($0.hasPrefix(".") || $0.isEmpty ? "" : ".") + $0.lowercased()) }
+            } ?? false
         }
     }
 }

@@ -139,10 +139,11 @@ import ProbeLoops
         guard let parsed = unsafe quorum_chain_parse(session) else { return refuse("the server's certificate is malformed") }
         defer { unsafe quorum_chain_free(parsed) }
         let check: ChainCheck = unsafe ChainCheck(parsed, trust: client.trust, subject: subject, isAddress: isAddress, now: now)
-        if check.needsSearch { pendingCheck = check } else { judge(check) }
+        if check.needsSearch, !client.chains.hasNoPath(digest, at: now) { pendingCheck = check } else { judge(check) }
     }
 
     func judge(_ check: ChainCheck) {
+        if pendingCheck != nil, check.problem != nil { client.chains.noteNoPath(digest, at: now) }
         (pendingCheck, certificateExpiry) = (nil, check.leafExpiry)
         guard let accepted = check.accepted else { return refuse("the certificate of \(subject.host) is refused: \(check.problem ?? "")") }
         accept(client.chains.add(accepted, digest, for: subject, at: now))
