@@ -152,6 +152,9 @@ def test_an_update_never_stops_a_voter_that_the_quorum_needs(site):
 
 
 def test_a_backup_leaves_a_pod_and_restores_a_cluster_that_lost_all_volumes(site):
+    site.pods[NAMES[2]].execute("maintenance", "on", GATEWAY, "--for=1h", "--reason=before the backup")
+    # A follower's copy has the change a moment after the command has returned.
+    site.wait_until_ready({GATEWAY: "maintenance"})
     backup = subprocess.run([*site.pods[NAMES[2]].command, "backup", "-"], capture_output=True, check=True, timeout=300).stdout
     for pod in site.pods.values():
         pod.delete()
@@ -159,8 +162,8 @@ def test_a_backup_leaves_a_pod_and_restores_a_cluster_that_lost_all_volumes(site
     site.plane.kubectl("create", "--validate=strict", "--warnings-as-errors", "--filename", site.manifests / "recover.yaml")
     Pod(site.plane, site.engine, site.plane.get("pod", "recover"), stdin=backup)
     site.start(NAMES)
-    site.wait_until_ready({GATEWAY: "up"})
-    assert "before the restart" in site.pods[NAMES[1]].execute("maintenance", "list")
+    site.wait_until_ready({GATEWAY: "maintenance"})
+    assert "before the backup" in site.pods[NAMES[1]].execute("maintenance", "list")
 
 
 def schemaless_definition(kind):
