@@ -105,12 +105,9 @@ class Machine:
         self.expect("journalctl --identifier=quorum-exporter", message)
 
 
-def test_sizes_checksums_and_symbol_versions(tmp_path):
+def test_checksums_and_symbol_versions(tmp_path):
     run("sha256sum", "--check", "sha256sums.txt", cwd=PACKAGES)
-    (package,) = PACKAGES.glob("*.deb")
-    assert package.stat().st_size <= 15e6
     run("tar", "--strip-components=1", "-xf", *PACKAGES.glob("*.tar.gz"), cwd=tmp_path)
-    assert (tmp_path / "quorum-exporter").stat().st_size <= 55e6
     run(SCRIPTS / "symbols", tmp_path / "quorum-exporter")
 
 
@@ -180,3 +177,11 @@ def test_the_image_probes_https(settings, network, cleanup, tmp_path):
         (root / "etc/quorum-exporter" / name).write_text(text)
     start(cleanup, tmp_path, "node", *program, "serve", "--config.file=/etc/quorum-exporter/config.yml")
     check_probes_and_password()
+
+
+def test_sizes(tmp_path):
+    """Last, so that a miss hides no other check."""
+    (package,) = PACKAGES.glob("*.deb")
+    assert package.stat().st_size <= 15e6
+    run("tar", "--strip-components=1", "-xf", *PACKAGES.glob("*.tar.gz"), cwd=tmp_path)
+    assert (tmp_path / "quorum-exporter").stat().st_size <= 55e6
