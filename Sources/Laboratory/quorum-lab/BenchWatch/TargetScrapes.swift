@@ -38,8 +38,8 @@ enum TargetScrapes {
     private static func lines(
         _ servers: Int, _ coding: String, _ figures: Figures, _ unchanged: Comparison.Target, _ changed: Comparison.Target
     ) -> [Comparison] {
-        // The leadership check alone takes about as long as the goal allows, and the latencies are new in each scrape.
-        let ownBaseline = Comparison.Target(median: coding != "gzip" ? nil : servers == 1_000 ? 0.0036 : 0.019)
+        // The leadership check alone takes about as long as the goal allows.
+        let ownBaseline = Comparison.Target(median: servers == 1_000 && coding == "gzip" ? 0.0019 : nil)
         return [
             Comparison(
                 what: "scrape of \(servers) targets, \(coding), \(figures.bytes / 1_024) KiB", series: figures.unchanged, target: unchanged,
