@@ -67,6 +67,19 @@ import Testing
         #expect(cluster.everDown == [] && cluster.targets(.up).count == 23)
     }
 
+    /// The probers never count as isolated, because the hanging probes have not ended. The quickest targets return first.
+    @Test(arguments: [26, 29, 32, 35, 38, 41, 44, 47])
+    func `returning uplinks take no target down while long timeouts have hidden the loss`(seconds: Double) {
+        var cluster = ProbingCluster(targets: 15, moduleTimeout: .seconds(60)) { number, target in
+            if number > 13 { target.module = "web" } else if number > 3 { target.intervalMilliseconds = 10_000 }
+        }
+        cluster.cutOff = [0, 1]
+        cluster.run(seconds: seconds)
+        cluster.cutOff = []
+        cluster.run(seconds: 70)
+        #expect(cluster.everDown == [] && cluster.targets(.up).count == 15)
+    }
+
     @Test func `a restarted prober does not wait for a hanging target`() {
         var cluster = ProbingCluster(targets: 5) { if $0 == 5 { $1.timeoutMilliseconds = 60_000 } }
         cluster.dead = [5]

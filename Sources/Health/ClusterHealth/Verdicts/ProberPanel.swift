@@ -24,6 +24,7 @@ struct ProberPanel: Equatable, Sendable {
         /// The first report without results after that.
         var notReadySince: MonotonicInstant?
         var isolatedAt: MonotonicInstant?
+        var witnessCycle: UInt32 = 0
         /// How long after `readyAt` isolated probers wait for it. It never shrinks, because a new target shortens their silence.
         var grace = Duration.zero
     }
@@ -44,15 +45,22 @@ struct ProberPanel: Equatable, Sendable {
     /// - Complexity: O(targets × voters)
     mutating func voting(_ fresh: [Arrival], of voters: [NodeID], _ roster: Roster, at now: MonotonicInstant) -> [RosterRule.Place] {
         seats.keep { node, _ in voters.contains(node) }
-        var ready: [(bit: UInt8, arrival: Arrival, reach: ProberReach)] = []
+        var ready: [(bit: UInt8, arrival: Arrival, reach: ProberReach, classes: TimingClasses?)] = []
         var absent: [(voter: NodeID, reach: ProberReach)] = []
         for (position, voter) in voters.prefix(UInt8.bitWidth).enumerated() {
             var seat = seats[voter] ?? Seat(readyAt: lastView, isolatedAt: lastView)
             let arrival = fresh.first { $0.report.observer == voter }
             if let arrival, arrival.report.isReady {
                 let reach = ProberReach(arrival.report, of: roster)
-                seat = Seat(reach: reach, readyAt: arrival.at, isolatedAt: reach.isIsolated ? now : seat.isolatedAt)
-                ready.append((1 << UInt8(position), arrival, reach))
+                let known = ready.first { $0.classes != nil && $0.arrival.report.timing == arrival.report.timing }?.classes
+                let classes =
+                    arrival.report.exceptions.isEmpty
+                    ? nil : known ?? TimingClasses(roster.targets, of: arrival.report.timing, defaults: timing)
+                let witnessCycle = classes?.witnessCycle(of: arrival.report, roster.rows) ?? 0
+                // When quicker targets respond again, an isolation may have ended before the slow ones could show it.
+                let isolatedAt = reach.isIsolated || witnessCycle < seat.witnessCycle ? now : seat.isolatedAt
+                seat = Seat(reach: reach, readyAt: arrival.at, isolatedAt: isolatedAt, witnessCycle: witnessCycle)
+                ready.append((1 << UInt8(position), arrival, reach, classes))
             } else {
                 seat.notReadySince = seat.notReadySince ?? arrival?.at
                 absent.append((voter, seat.reach ?? ProberReach(presumedFrom: roster)))
@@ -60,18 +68,19 @@ struct ProberPanel: Equatable, Sendable {
             seats[voter] = seat
         }
         for (voter, lastReach) in absent {
-            for (_, arrival, reach) in ready where reach.isIsolated && lastReach.reached > reach.reached {
+            for (_, arrival, reach, _) in ready where reach.isIsolated && lastReach.reached > reach.reached {
                 extendGrace(of: voter, by: arrival, silenceTenths: reach.silenceTenths)
             }
         }
-        return ready.compactMap { bit, arrival, reach in
+        return ready.compactMap { bit, arrival, reach, classes in
             // After its uplink has returned, a prober needs a round of probes to learn that the targets are there.
             let wasIsolated = seats[arrival.report.observer]?.isolatedAt.map { now < $0 + timing.warmUp } ?? false
             let awaited = absent.filter { $0.reach.reached > reach.reached && awaits($0.voter, isolated: wasIsolated, at: now) }
             let others = ready.map(\.reach) + awaited.map(\.reach)
             if reach.isIsolated, others.contains(where: { $0.isClearlyMore(than: reach) }) { return nil }
             return RosterRule.Place(
-                bit: bit, report: arrival.report, ageTenths: (now - arrival.at).tenths,
+                bit: bit, report: arrival.report, ageTenths: (now - arrival.at).tenths, classes: classes,
+                witnessCycle: seats[arrival.report.observer]?.witnessCycle ?? 0,
                 sinceIsolationTenths: seats[arrival.report.observer]?.isolatedAt.map { (now - $0).tenths } ?? .max,
                 awaitsAnother: !awaited.isEmpty)
         }

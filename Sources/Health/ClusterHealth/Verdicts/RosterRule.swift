@@ -47,10 +47,9 @@ enum RosterRule {
         var cursors = places.map { _ in 0 }
         var finding = Finding()
         var cohorts: [Cohort] = []
-        let timings = self.timings(of: places, roster, defaults: timing)
         let noResult = timing.blindAfter.tenths
         for (position, row) in roster.rows.enumerated() {
-            let evidence = TargetEvidence(of: row.id, at: position, places, &cursors, timings, noResult: noResult)
+            let evidence = TargetEvidence(of: row.id, at: position, places, &cursors, noResult: noResult)
             // Its source no longer lists it, so it was probably switched off on purpose.
             if row.isMissing, row.isUp != false, evidence.reaching.nonzeroBitCount < needed { continue }
             if row.hasNoData {
@@ -83,23 +82,6 @@ enum RosterRule {
         return finding
     }
 
-    /// A prober's classes, and their `witnessCycle`. Nil for one that reaches all targets.
-    fileprivate typealias Timing = (classes: TimingClasses, witnessCycle: UInt32)?
-
-    private static func timings(of places: [Place], _ roster: Roster, defaults: RosterTiming) -> [Timing] {
-        var timings: [Timing] = []
-        for report in places.map(\.report) {
-            guard !report.exceptions.isEmpty else {
-                timings.append(nil)
-                continue
-            }
-            let known = zip(places, timings).first { $1 != nil && $0.report.timing == report.timing }?.1?.classes
-            let classes = known ?? TimingClasses(roster.targets, of: report.timing, defaults: defaults)
-            timings.append((classes, classes.witnessCycle(of: report, roster.rows)))
-        }
-        return timings
-    }
-
     /// Targets that may wait for each other.
     private struct Cohort {
         let interval: UInt32
@@ -121,7 +103,10 @@ enum RosterRule {
         let bit: UInt8
         let report: TargetReport
         let ageTenths: UInt32
-        /// How long ago the prober last reached almost nothing.
+        /// Nil for a prober that reaches all targets.
+        let classes: TimingClasses?
+        let witnessCycle: UInt32
+        /// How long ago the prober last reached almost nothing, or almost none of its quickest targets.
         let sinceIsolationTenths: UInt32
         /// A prober that reached more is expected back.
         let awaitsAnother: Bool
@@ -144,21 +129,20 @@ private struct TargetEvidence {
 
     /// - Parameter cursors: the place in each report up to which targets were judged already.
     init(
-        of target: TargetID, at position: Int, _ places: [RosterRule.Place], _ cursors: inout [Int], _ timings: [RosterRule.Timing],
-        noResult: UInt32
+        of target: TargetID, at position: Int, _ places: [RosterRule.Place], _ cursors: inout [Int], noResult: UInt32
     ) {
         for (number, place) in places.enumerated() where target <= place.report.knownThrough {
             if place.report.exception(for: target, from: &cursors[number]) == nil { reaching |= place.bit }
         }
         guard reaching.nonzeroBitCount < places.count else { return }
         for (number, place) in places.enumerated() where target <= place.report.knownThrough {
-            guard let exception = place.report.exception(for: target, from: &cursors[number]), let (classes, witnessCycle) = timings[number]
+            guard let exception = place.report.exception(for: target, from: &cursors[number]), let classes = place.classes
             else { continue }
             let limits = classes.limits[classes.ofRow[position]]
             interval = max(interval, limits.interval)
             (together, togetherWhenSlow) = (max(together, limits.together), max(togetherWhenSlow, limits.togetherWhenSlow))
             let isDisputed = !exception.problem.isAnswer && (reaching != 0 || place.awaitsAnother)
-            let disputed = limits.disputed + (max(witnessCycle, limits.cycle) - limits.cycle)
+            let disputed = limits.disputed + (max(place.witnessCycle, limits.cycle) - limits.cycle)
             isSlow = isSlow || exception.isSlow
             switch exception.stage {
             case .unprobed: if exception.silenceTenths >= noResult { withoutResult += 1 }

@@ -54,6 +54,7 @@ struct TimingClasses {
 
     /// The shortest cycle among whose targets a prober reaches a tenth. If it has lost its uplink, it takes that long to notice.
     ///
+    /// - Returns: 0 when that is the shortest cycle of all that it has probed, or when it is isolated.
     /// - Complexity: O(targets)
     func witnessCycle(of report: TargetReport, _ rows: [TargetRow]) -> UInt32 {
         guard limits.count > 1, !report.exceptions.isEmpty else { return 0 }
@@ -68,7 +69,7 @@ struct TimingClasses {
         var (reached, probed) = (0, 0)
         for (count, limits) in zip(counts, limits) {
             (reached, probed) = (reached + count.reached, probed + count.probed)
-            if reached > 0, reached * 10 >= probed { return limits.cycle }
+            if reached > 0, reached * 10 >= probed { return probed > count.probed ? limits.cycle : 0 }
         }
         return 0
     }
