@@ -20,6 +20,8 @@ public final class Crowd: Sendable {
         /// Whether each then sends another byte at every turn, four times a second.
         public var drips = false
         public var comesBack = false
+        /// Whether they connect from 127.0.0.2, and so count as another host than the test.
+        public var isFromAnotherHost: Bool = false
 
         public init() {}
     }
@@ -67,15 +69,19 @@ private struct CrowdClient {
             descriptor = socket(AF_INET, kind, 0)
             var address = sockaddr_in()
             address.sin_family = sa_family_t(AF_INET)
+            if manners.isFromAnotherHost {
+                address.sin_addr = in_addr(s_addr: UInt32(0x7F00_0002).bigEndian)
+                unsafe CrowdClient.call(Glibc.bind, descriptor, &address)
+            }
             address.sin_port = port.bigEndian
             address.sin_addr = in_addr(s_addr: UInt32(0x7F00_0001).bigEndian)
-            CrowdClient.connect(descriptor, &address)
+            unsafe CrowdClient.call(Glibc.connect, descriptor, &address)
         case .socket(let path):
             descriptor = socket(AF_UNIX, kind, 0)
             var address = sockaddr_un()
             address.sun_family = sa_family_t(AF_UNIX)
             unsafe withUnsafeMutableBytes(of: &address.sun_path) { unsafe $0.copyBytes(from: path.utf8) }
-            CrowdClient.connect(descriptor, &address)
+            unsafe CrowdClient.call(Glibc.connect, descriptor, &address)
         }
     }
 
@@ -106,9 +112,11 @@ private struct CrowdClient {
         _ = unsafe bytes.withUnsafeBytes { unsafe Glibc.send(descriptor, $0.baseAddress, $0.count, Int32(MSG_NOSIGNAL)) }
     }
 
-    private static func connect<Address>(_ descriptor: CInt, _ address: inout Address) {
+    private static func call<Address>(
+        _ function: (CInt, UnsafePointer<sockaddr>?, socklen_t) -> CInt, _ descriptor: CInt, _ address: inout Address
+    ) {
         _ = unsafe withUnsafeBytes(of: &address) { bytes in
-            unsafe Glibc.connect(descriptor, bytes.baseAddress?.assumingMemoryBound(to: sockaddr.self), socklen_t(bytes.count))
+            unsafe function(descriptor, bytes.baseAddress?.assumingMemoryBound(to: sockaddr.self), socklen_t(bytes.count))
         }
     }
 }

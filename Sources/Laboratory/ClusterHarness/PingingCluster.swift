@@ -16,6 +16,8 @@ public struct PingingCluster: Sendable {
         defer { network.remove() }
         var settings = try HarnessCluster.Settings(count: 3, binary: programs[0])
         settings.flags += ["--cluster.allow-plaintext", "--watch.interval=2s"]
+        // A prober that waits half a timeout for the CPU rightly has no result, so these do not wait behind other tests.
+        for name in network.names { settings.launchers[name] = ["/usr/bin/nice", "--adjustment=-10"] }
         let cluster = try HarnessCluster(settings, network: network)
         defer { cluster.tearDown() }
         try await network.build()

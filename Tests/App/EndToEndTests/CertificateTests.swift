@@ -127,7 +127,7 @@ extension EndToEnd {
             _ = try await eventually("a reminder", within: .hangLimit) { node.log.contains("certificate expires in ") ? true : nil }
             _ = try certificates.issue("a", uri: "quorum://test/node/a", by: "ours", days: 20)
             _ = try await eventually("the new end", within: .hangLimit) { try await daysLeft(node) == 20 ? true : nil }
-            #expect(node.log.contains("certificates renewed"), "\(node.lastLogLines)")
+            await [node].expectInLog("certificates renewed")
             withExtendedLifetime(certificates) {}
         }
 

@@ -44,7 +44,8 @@ extension EndToEnd {
                     let text = (try? await node.request("/metrics"))?.text ?? ""
                     return text.contains("status 503") ? text : nil
                 }
-                #expect(shown.contains("?key=OPS") && node.log.contains("labels are published as written"))
+                #expect(shown.contains("?key=OPS"))
+                await [node].expectInLog("labels are published as written")
                 #expect(try await node.command(["maintenance", "on", "web", "--for=1h", "--reason=see \(url)"]).status == 0)
                 let body = #"{"targets":[{"name":"x","address":"\#(url)","probe":"http","labels":{}}]}"#
                 let post = try NodeProcess(

@@ -17,6 +17,8 @@ extension EndToEnd {
                 manners.greeting = Array("GET /metrics HTTP/1.1\r\nX: ".utf8)
                 manners.drips = true
                 manners.comesBack = true
+                // A client of the crowd's own host loses its place when it pauses between connecting and asking, as on a busy machine.
+                manners.isFromAnotherHost = true
                 let crowd = Crowd(of: 400, at: .port(node.webPort), manners)
                 defer { crowd.disperse() }
                 try await eventually("a slow client that is cut off", within: .hangLimit) { crowd.timesCutOff > 100 ? () : nil }

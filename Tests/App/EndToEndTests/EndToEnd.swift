@@ -49,22 +49,24 @@ func expectNone(_ broken: [String], sourceLocation: SourceLocation = #_sourceLoc
 extension HarnessNode {
     /// Expects a line in the log, with its level and its whole message. The log may be a moment late.
     func expectLine(_ level: String, _ message: String, sourceLocation: SourceLocation = #_sourceLocation) async {
-        await expectLogged(level, message, by: [self], sourceLocation)
+        await [self].expectInLog(" level=\(level) msg=\"\(message)\"", sourceLocation: sourceLocation)
     }
 }
 
 extension HarnessCluster {
     /// Expects a line in the log of one of the nodes. Which of them leads may have changed.
     func expectLine(_ level: String, _ message: String, sourceLocation: SourceLocation = #_sourceLocation) async {
-        await expectLogged(level, message, by: nodes, sourceLocation)
+        await nodes.expectInLog(" level=\(level) msg=\"\(message)\"", sourceLocation: sourceLocation)
     }
 }
 
-private func expectLogged(_ level: String, _ message: String, by nodes: [HarnessNode], _ sourceLocation: SourceLocation) async {
-    let line = " level=\(level) msg=\"\(message)\""
-    let found = try? await eventually(line, within: .hangLimit) { nodes.contains { $0.log.contains(line) } ? true : nil }
-    let logs = nodes.map { "\($0.name):\n\($0.lastLogLines)" }.joined(separator: "\n")
-    #expect(found == true, "not logged:\(line)\n\(logs)", sourceLocation: sourceLocation)
+extension [HarnessNode] {
+    /// Waits until one of the nodes has logged the text, because a node writes its log on a thread of its own.
+    func expectInLog(_ text: String, sourceLocation: SourceLocation = #_sourceLocation) async {
+        let found = try? await eventually(text, within: .hangLimit) { contains { $0.log.contains(text) } ? true : nil }
+        let logs = map { "\($0.name):\n\($0.lastLogLines)" }.joined(separator: "\n")
+        #expect(found == true, "not logged: \(text)\n\(logs)", sourceLocation: sourceLocation)
+    }
 }
 
 extension Observation {

@@ -133,7 +133,7 @@ extension EndToEnd {
                     let cause = sample.labels["reason"] ?? "none"
                     let count = greetings.count { $0.cause == cause } + noise.count { $0.cause == cause }
                     #expect(Int(sample.value) == count, "\(cause)")
-                    if count > 0 { #expect(leader.log.contains(" reason=\(cause) text="), "\(cause)") }
+                    if count > 0 { await [leader].expectInLog(" reason=\(cause) text=") }
                 }
             }
         }

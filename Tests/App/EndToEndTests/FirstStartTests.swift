@@ -65,7 +65,7 @@ extension EndToEnd {
                 }
                 try victim.start(lists)
                 try await waitUntilUp(["a", "b", "c", "d"], cluster)
-                #expect(victim.log.contains("added to cluster"), "\(victim.lastLogLines)")
+                await [victim].expectInLog("added to cluster")
             }
         }
 

@@ -72,7 +72,7 @@ extension EndToEnd {
                 let end = try #require(unwatched.first?["to"])
                 #expect(starts.count == 3 && starts.allSatisfy { $0 >= end }, "no member was up before \(end): \(starts)")
                 let times = "from \(unwatched[0]["from"] ?? "?") to \(unwatched[0]["to"] ?? "?"): the quorum was lost"
-                #expect(cluster.nodes.contains { $0.log.contains(times) }, "\(times)\n\(cluster.logs)")
+                await cluster.nodes.expectInLog(times)
             }
         }
 
@@ -89,7 +89,7 @@ extension EndToEnd {
                 _ = try await cluster.leader()
                 let after = try Samples(parsing: try await node.request("/metrics").body)
                 #expect(after.value("quorum_replica_diverged_timestamp_seconds") == 1_772_366_400)
-                #expect(node.log.contains("entry 7: other decisions"))
+                await [node].expectInLog("entry 7: other decisions")
             }
         }
     }

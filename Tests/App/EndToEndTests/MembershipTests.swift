@@ -15,7 +15,7 @@ extension EndToEnd {
                 try newcomer.start()
                 try await watch.first("d up", askedAfter: started, within: .hangLimit) { $0.shows("d", up: true) }
                 try await cluster.node("a").waitForVote(of: "d")
-                #expect(newcomer.log.contains("added to cluster"))
+                await [newcomer].expectInLog("added to cluster")
                 #expect(try await newcomer.request("/-/ready").status == 200)
                 expectNone(HistoryChecks.neverDown(["a", "b", "c", "d"], in: watch.observations))
 
@@ -144,7 +144,7 @@ extension EndToEnd {
                 }
                 #expect(!refusers.contains(victim.name[...]), "\(victim.lastLogLines)")
                 let identities = "is known as incarnation \(former), this one is \(try await identity(of: victim)):"
-                #expect(victim.log.contains(identities), "\(identities)\n\(victim.lastLogLines)")
+                await [victim].expectInLog(identities)
                 victim.kill()
                 try await repair(victim, cluster, watch)
             }

@@ -25,7 +25,7 @@ extension EndToEnd {
                 node.signal(SIGHUP)
                 _ = try await eventually("the refused reload", within: .hangLimit) { try await successful(node) == 0 ? true : nil }
                 for mistake in ["quorum.yml:1:12: log.level: ", "quorum.yml:2:19: web.max-requests: "] {
-                    #expect(node.log.contains(mistake), "\(node.lastLogLines)")
+                    await [node].expectInLog(mistake)
                 }
                 #expect(process.ending == nil)
             }

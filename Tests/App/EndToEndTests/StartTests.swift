@@ -169,7 +169,7 @@ extension EndToEnd {
                 let started = ContinuousClock.now
                 try victim.start()
                 try await expectRefusals(at: leader)
-                #expect(victim.lastLogLines.contains("members remove \(victim.name)"))
+                await [victim].expectInLog("members remove \(victim.name)")
                 await pause(until: started + .seconds(4))
                 let after = watch.observations(askedAfter: started)
                 expectNone(after.compactMap { $0.node == victim.name && $0.view != nil ? "\(victim.name) served a view" : nil })
