@@ -117,7 +117,7 @@ import WireFormat
 
 /// A snapshot whose bytes follow from its position.
 func snapshot(at index: UInt64, term: UInt64, count: Int) -> Snapshot {
-    let bytes = (0..<count).map { UInt8(truncatingIfNeeded: $0 &* 7 &+ Int(index)) }
+    let bytes = patternBytes(count) { $0 &* 7 &+ index }
     return Snapshot(
         position: LogPosition(index: LogIndex(index), term: Term(term)), membership: exampleMembership, membershipIndex: LogIndex(1),
         bytes: bytes)

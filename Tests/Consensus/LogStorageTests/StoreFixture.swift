@@ -63,10 +63,18 @@ func storageWrite(_ indices: ClosedRange<UInt64>, term: UInt64, vote: NodeID? = 
         entries: indices.map { command($0, term: term) })
 }
 
+/// The low byte of `value` for each position modulo 256. In a debug build, `map` would take most of these tests' time.
+func patternBytes(_ count: Int, _ value: (UInt64) -> UInt64) -> [UInt8] {
+    var period: [UInt8] = []
+    while period.count < min(count, 256) { period.append(UInt8(value(UInt64(period.count)) & 0xFF)) }
+    while period.count < count { period += period }
+    return Array(period.prefix(count))
+}
+
 /// An entry whose bytes follow from its position, of a length that varies from 0 to 600.
 func command(_ index: UInt64, term: UInt64) -> LogEntry {
     let count = Int(index * 37 % 601)
-    let bytes = (0..<UInt64(count)).map { UInt8(truncatingIfNeeded: ($0 &+ index) &* 31 ^ term) }
+    let bytes = patternBytes(count) { ($0 &+ index) &* 31 ^ term }
     return LogEntry(index: LogIndex(index), term: Term(term), content: .command(bytes))
 }
 

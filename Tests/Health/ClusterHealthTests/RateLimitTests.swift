@@ -29,7 +29,8 @@ import Testing
 
         mutating func run(for duration: Duration) {
             let end = now + duration
-            for _ in 0..<100_000 where prober.nextDue <= end {
+            for _ in 0..<100_000 {
+                guard prober.nextDue <= end else { break }
                 now = max(now, prober.nextDue)
                 for target in prober.takeDue(at: now, wall: wall) {
                     let isTaken = !isDead && probes.count != dropped && taken.map { now - $0 >= limit } ?? true

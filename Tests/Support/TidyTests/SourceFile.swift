@@ -25,11 +25,13 @@ struct SourceFile: Sendable {
     let text: String
     /// The text without comments and with string literals emptied, line for line the same.
     let code: String
+    let codeLines: [Substring]
 
     init(path: String, text: String) {
         self.path = path
         self.text = text
         code = path.hasSuffix(".swift") ? CodeText.strip(text) : text
+        codeLines = code.split(separator: "\n", omittingEmptySubsequences: false)
     }
 
     /// `Sources/GROUP/X/…` and `Tests/GROUP/X/…` belong to X; anything else to no target.
@@ -45,11 +47,9 @@ struct SourceFile: Sendable {
 
     var isGenerated: Bool { path.hasSuffix(".pb.swift") }
 
-    var codeLines: [Substring] { code.split(separator: "\n", omittingEmptySubsequences: false) }
-
     /// The modules it imports, whatever the access level or the kind of import.
     var imports: [String] {
-        codeLines.compactMap { line in
+        codeLines.filter { $0.contains("import") }.compactMap { line in
             let words = line.split(whereSeparator: { $0 == " " || $0 == "\t" }).map(String.init)
             guard let at = words.firstIndex(of: "import"), words[..<at].allSatisfy(SourceFile.mayPrecedeImport) else { return nil }
             let kinds = ["struct", "class", "enum", "protocol", "func", "var", "let", "typealias"]

@@ -82,6 +82,6 @@ struct WriteSource {
 
     private mutating func bytes(_ count: UInt64) -> [UInt8] {
         let salt = random.next()
-        return (0..<count).map { UInt8(truncatingIfNeeded: $0 &* 31 &+ salt) }
+        return patternBytes(Int(count)) { $0 &* 31 &+ salt }
     }
 }
