@@ -96,9 +96,16 @@ struct SubjectNode {
     func expectAgreement() async throws {
         var faults: [String] = []
         for _ in 0..<200 {
-            let view = try await document(ViewDocument.self, "/api/v1/view")
-            let status = try await document(StatusDocument.self, "/api/v1/status")
-            faults = Agreement(try await numbers(), view, status).faults
+            // Back to back on one thread, because a round takes only 100 ms.
+            let responses = try await offload { [port = process.webPort] in
+                try ["/api/v1/view", "/numbers", "/api/v1/status"].map {
+                    try HTTPClient.request(host: "127.0.0.1", port: port, path: $0, timeout: .hangLimit)
+                }
+            }
+            try #require(responses.map(\.status) == [200, 200, 200])
+            let view = try JSONDecoder().decode(ViewDocument.self, from: Data(responses[0].body))
+            let status = try JSONDecoder().decode(StatusDocument.self, from: Data(responses[2].body))
+            faults = Agreement(try Samples(parsing: responses[1].body), view, status).faults
             if faults.isEmpty { return }
             await pause(for: .milliseconds(17))
         }
