@@ -31,8 +31,9 @@ WARNINGS := $(if $(CI),-warnings-as-errors)
 # A test whose outside program is missing fails, where plain `swift test` skips it.
 export QUORUM_REQUIRE_PROGRAMS := 1
 
-# An optimised build without debug information.
+# An optimised build without debug information. The second line lets the linker drop the libraries' unused public functions.
 RELEASE := -c release --scratch-path .build-release --static-swift-stdlib -debug-info-format none -Xswiftc -use-ld=lld
+RELEASE += -Xswiftc -Xfrontend -Xswiftc -internalize-at-link -Xcc -ffunction-sections -Xcc -fdata-sections
 
 # Python 3.11 or later with the packages of requirements.txt. A target that uses it depends on PYTHON_READY.
 PYTHON := .build-python/bin/python
