@@ -214,7 +214,7 @@ let otherTargets: [Target] = [
             .embedInCode("Resources/filters.js"), .embedInCode("Resources/grid.js"), .embedInCode("Resources/history.js"),
             .embedInCode("Resources/members.js"), .embedInCode("Resources/page.css"), .embedInCode("Resources/page.html"),
             .embedInCode("Resources/page.js"), .embedInCode("Resources/target.js"), .embedInCode("Resources/targets.js"),
-            .embedInCode("Resources/tools.js"), .embedInCode("Resources/uptime.js"),
+            .embedInCode("Resources/tools.js"), .embedInCode("Resources/uptime.js"), .embedInCode("Resources/list.js"),
         ], swiftSettings: strict),
     .target(
         name: "WebSecurity",
@@ -238,8 +238,8 @@ let otherTargets: [Target] = [
         name: "DemoCluster", dependencies: ["CSpawn", "ExporterConfiguration", "OperatorCommands", "StatusDocuments", argumentParser],
         path: "Sources/App/DemoCluster", swiftSettings: strict),
     .target(
-        name: "ExporterConfiguration", dependencies: ["DocumentFiles", "Redaction"], path: "Sources/App/ExporterConfiguration",
-        swiftSettings: strict),
+        name: "ExporterConfiguration", dependencies: ["ClusterHealth", "DocumentFiles", "Redaction", "WatchList"],
+        path: "Sources/App/ExporterConfiguration", swiftSettings: strict),
     .target(
         name: "ExporterNode",
         dependencies: [
@@ -338,8 +338,8 @@ let otherTargets: [Target] = [
         name: "quorum-lab",
         dependencies: [
             "ClusterHarness", "ClusterHealth", "ClusterTransport", "Exposition", "FlippedStores", "LogStorage", "MetricCatalog",
-            "NodeReplica", "RaftCore", "ScrapeHistory", "ScrapeRendering", "StatusDocuments", "WireFormat", argumentParser, logging,
-            nioCore, nioHTTP1, nioPosix, nioSSL,
+            "NodeReplica", "ProbeScheduling", "RaftCore", "ScrapeHistory", "ScrapeRendering", "StatusDocuments", "WireFormat",
+            argumentParser, logging, nioCore, nioHTTP1, nioPosix, nioSSL,
         ], path: "Sources/Laboratory/quorum-lab", swiftSettings: strict),
     .executableTarget(
         name: "quorum-simulator", dependencies: ["ClusterSimulator", "NodeReplica", "RaftCore", "RealStoreSimulation", "ScenarioFiles"],

@@ -700,6 +700,31 @@ groups:
             {{- end }}.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumresolverfailing{{ end }}'
 
+      # Probers that the cluster itself names. Held while no node serves the view.
+      - record: member:quorum_prober_warning:held
+        expr: |
+          group by (cluster, job, member, kind) (quorum_prober_warning and on (cluster, job, instance) instance:quorum_view:newest)
+          or
+          (
+            member:quorum_prober_warning:held and on (cluster, job) job:quorum_job:recent
+            unless on (cluster, job) (quorum_view_term and on (cluster, job, instance) instance:quorum_view:newest)
+          )
+
+      - alert: QuorumProberImpaired
+        expr: group by (cluster, job, member) (member:quorum_prober_warning:held) unless member:quorum_member:excused
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            Prober {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} is
+            {{ with printf "member:quorum_prober_warning:held{cluster=%q,job=%q,member=%q}" $labels.cluster $labels.job $labels.member
+            | query }}{{ . | first | label "kind" | reReplaceAll "_" " " }}{{ else }}impaired{{ end }}
+          description: |-
+            It reaches almost no targets, or cannot keep up with its probes.
+            If one more prober fails, there may be no data about the targets.
+          runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumproberimpaired{{ end }}'
+
       - alert: QuorumProberOverloaded
         expr: |
           (increase(quorum_target_probes_overloaded_total[5m]) > 0)
@@ -1078,11 +1103,24 @@ groups:
             unless on (cluster, job) (quorum_view_term and on (cluster, job, instance) instance:quorum_servers:view)
           )
 
+      # --- Targets with a warning. Held like those. Certificates have a rule of their own.
+      - record: server:quorum_server_warning:held
+        expr: |
+          group by (cluster, job, member, kind) (
+            quorum_target_warning{kind!="certificate"} and on (cluster, job, instance) instance:quorum_servers:view
+          )
+          or
+          (
+            server:quorum_server_warning:held and on (cluster, job) job:quorum_job:recent
+            unless on (cluster, job) (quorum_view_term and on (cluster, job, instance) instance:quorum_servers:view)
+          )
+
       # --- Targets that an alert is about.
       - record: server:quorum_server:alerting
         expr: |
           group by (cluster, job, member) (
             server:quorum_server_down:held or server:quorum_server_flapping:held or server:quorum_server_certificate:held
+            or server:quorum_server_warning:held
           )
 
       # --- Their labels. These change only with the target list, whichever node leads. The last operand serves an older leader.
@@ -1090,6 +1128,8 @@ groups:
       # Prometheus adds a node's labels to all its series, and renames a target's label of the same name to `exported_…`. PromQL can undo
       # that only by name. Where a target lacks the label, "(.*)" drops the node's, and "(.+)" keeps it. To add a name, write it in both
       # lists, with one more `label_replace(`.
+      #
+      # `quorum_display_name` is for the texts. Each alert drops it, because a label that changes would restart the alert.
       - record: server:quorum_server_labels:checksum
         expr: |
           max without (instance, role) (
@@ -1097,7 +1137,7 @@ groups:
             + on (cluster, job, instance, member) group_left (
               rack, exported_rack, team, exported_team, severity, exported_severity, zone, exported_zone, region, exported_region,
               datacenter, exported_datacenter, pod, exported_pod, node, exported_node, host, exported_host,
-              env, exported_env, service, exported_service, owner, exported_owner
+              env, exported_env, service, exported_service, owner, exported_owner, quorum_display_name
             )
             label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(
             label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(
@@ -1165,11 +1205,11 @@ groups:
             Reasons:
             {{- range $at, $_ := printf "topk(3, count by (reason) (server:quorum_server_down:lasting{cluster=%q,job=%q}))"
               $labels.cluster $labels.job | query }}
-            {{- if $at }},{{ end }} {{ .Labels.reason }} ({{ .Value }})
+            {{- if $at }},{{ end }} {{ reReplaceAll "^silent$" "timed out" .Labels.reason }} ({{ .Value }})
             {{- end }}. Some of them:
             {{- range $at, $_ := printf "topk(5, server:quorum_server_down:lasting{cluster=%q,job=%q})"
               $labels.cluster $labels.job | query | sortByLabel "member" }}
-            {{- if $at }},{{ end }} {{ .Labels.member }}
+            {{- if $at }},{{ end }} {{ or .Labels.quorum_display_name .Labels.member }}
             {{- end }}.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorummostserversdown{{ end }}'
           page_url: >-
@@ -1185,10 +1225,13 @@ groups:
           since: '{{ (or $labels.since $value | toTime).Format "2006-01-02 15:04:05 UTC" }}'
           # Targets that fail one after another have the same one, so that they can share a notification.
           incident: '{{ ($labels.incident | toTime).Format "2006-01-02 15:04:05 UTC" }}'
+          quorum_display_name: ""
         annotations:
+          title: '{{ or $labels.quorum_display_name $labels.member }}'
           summary: >-
-            {{ if and (ne $labels.member $labels.address) (not (match "://" $labels.member)) }}{{ $labels.member }} at {{ end -}}
-            {{ $labels.address }} is down:
+            {{ $name := or $labels.quorum_display_name $labels.member -}}
+            {{ if or (match "://" $name) (eq (reReplaceAll " [(].*" "" $name) $labels.address) -}}
+            {{ or $labels.quorum_display_name $labels.address }}{{ else }}{{ $name }} at {{ $labels.address }}{{ end }} is down:
             {{ if eq $labels.reason "silent" }}the probe timed out
             {{- else if eq $labels.reason "refused" }}connection refused
             {{- else if eq $labels.reason "closed" }}connection closed without a response
@@ -1285,12 +1328,55 @@ groups:
         for: 1m
         labels:
           severity: '{{ if eq $labels.severity "info" "none" }}{{ $labels.severity }}{{ else }}warning{{ end }}'
+          quorum_display_name: ""
         annotations:
-          summary: "{{ $labels.member }} is flapping"
+          summary: "{{ or $labels.quorum_display_name $labels.member }} is flapping"
           description: |-
             Does its service exit again and again, or does its network lose packets?
             QuorumServerDown waits until it has been down for five minutes.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumserverflapping{{ end }}'
+          page_url: >-
+            {{ with printf "job:quorum_page:info{cluster=%q,job=%q}" $labels.cluster $labels.job | query -}}
+            {{ . | first | label "url" }}/?target={{ urlquery $labels.member }}{{ end }}
+
+      - alert: QuorumServerUnreliable
+        expr: server:quorum_server_labels:checksum and on (cluster, job, member) server:quorum_server_warning:held{kind="unreliable"}
+        for: 1m
+        labels:
+          severity: '{{ if eq $labels.severity "info" "none" }}{{ $labels.severity }}{{ else }}warning{{ end }}'
+          quorum_display_name: ""
+        annotations:
+          summary: "{{ or $labels.quorum_display_name $labels.member }} is unreliable"
+          description: Its probes fail again and again, from most probers. Its page has the last failures.
+          runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumserverunreliable{{ end }}'
+          page_url: >-
+            {{ with printf "job:quorum_page:info{cluster=%q,job=%q}" $labels.cluster $labels.job | query -}}
+            {{ . | first | label "url" }}/?target={{ urlquery $labels.member }}{{ end }}
+
+      - alert: QuorumServerSlow
+        expr: server:quorum_server_labels:checksum and on (cluster, job, member) server:quorum_server_warning:held{kind="slow"}
+        for: 1m
+        labels:
+          severity: '{{ if eq $labels.severity "info" "none" }}{{ $labels.severity }}{{ else }}warning{{ end }}'
+          quorum_display_name: ""
+        annotations:
+          summary: "{{ or $labels.quorum_display_name $labels.member }} is slow"
+          description: Most of its responses take too long, from most probers. Its page shows which phase is slow.
+          runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumserverslow{{ end }}'
+          page_url: >-
+            {{ with printf "job:quorum_page:info{cluster=%q,job=%q}" $labels.cluster $labels.job | query -}}
+            {{ . | first | label "url" }}/?target={{ urlquery $labels.member }}{{ end }}
+
+      - alert: QuorumServerPartial
+        expr: server:quorum_server_labels:checksum and on (cluster, job, member) server:quorum_server_warning:held{kind="partial"}
+        for: 1m
+        labels:
+          severity: '{{ if eq $labels.severity "info" "none" }}{{ $labels.severity }}{{ else }}warning{{ end }}'
+          quorum_display_name: ""
+        annotations:
+          summary: "{{ or $labels.quorum_display_name $labels.member }} is lost by some probers"
+          description: The others reach it, so check the network between them. Its page names the probers.
+          runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumserverpartial{{ end }}'
           page_url: >-
             {{ with printf "job:quorum_page:info{cluster=%q,job=%q}" $labels.cluster $labels.job | query -}}
             {{ . | first | label "url" }}/?target={{ urlquery $labels.member }}{{ end }}
@@ -1300,9 +1386,10 @@ groups:
         for: 10m
         labels:
           severity: '{{ if eq $labels.severity "info" "none" }}{{ $labels.severity }}{{ else }}warning{{ end }}'
+          quorum_display_name: ""
         annotations:
           summary: >-
-            The certificate of {{ $labels.member }}
+            The certificate of {{ or $labels.quorum_display_name $labels.member }}
             {{ if gt $value 0.0 }}expires in {{ humanizeDuration $value }}{{ else }}has expired{{ end }}
           description: |-
             Clients that verify it refuse an expired certificate. Renew it.

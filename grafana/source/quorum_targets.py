@@ -17,7 +17,7 @@ def build() -> Board:
             line(4, (1, 4, selected.down()), (2, 4, selected.count("Unknown", "unknown", "orange")),
                  (3, 4, selected.count("In maintenance", "maintenance", "blue")), (4, 4, selected.count("Up", "up", "blue")),
                  (5, 4, selected.uptime()), (6, 4, targets.gap())),
-            line(12, (7, 14, selected.states()), (8, 10, selected.down_list())),
+            line(12, (7, 10, selected.states()), (8, 8, selected.down_list()), (14, 6, selected.warnings())),
             line(10, (9, 8, selected.latency_by_prober()), (10, 8, selected.latency_by_target()), (11, 8, selected.slowest())),
             line(10, (12, 12, selected.uptimes()), (13, 12, selected.certificates())),
         )

@@ -6,7 +6,7 @@ from members import STATES, WORDS
 from panels import GREY, SINCE, UPTIME, UPTIME_STEPS, Column, Panel, graph, link, listing, mappings, matrix, thresholds, tile, timeline
 from promql import CLUSTER, MEMBER, NO_TARGETS, NODE, VIEW, coded, complete, first, labelled, latest, of_highest, series, view, when
 from selection import GRAPHED, MOST_GRAPHED, in_state, maybe_unknown, selected
-from targets import REASONS, SOME_UNKNOWN, TARGET
+from targets import REASONS, SOME_UNKNOWN, TARGET, warning_list
 
 LATENCY = "quorum_target_latency_seconds"
 NAME = Column("Target", label="member", style=link("Open its page", "${page:raw}/?target=${__value.raw:percentencode}"))
@@ -64,6 +64,10 @@ def down_list() -> Panel:
         Column("Since", first(rows, labelled(all_known, "none"), labelled("vector(0)", "no data")), style=SINCE),
         sort="Since", descending=True,
     )
+
+
+def warnings() -> Panel:
+    return warning_list(of_highest(selected("quorum_target_warning", TARGET), VIEW))
 
 
 def states() -> Panel:

@@ -82,6 +82,22 @@ def down_list() -> Panel:
     )
 
 
+def warning_list(rows: str) -> Panel:
+    words = {"partial": "lost by some probers", "certificate": "certificate expiring", "not_ready": "not ready"}
+    probers = f'label_replace({view("quorum_prober_warning")}, "member", "prober $1", "member", "(.*)")'
+    found = f"group by (member, kind) ({probers} or topk(200, {rows}))"
+    style = {"mappings": mappings({kind: (text, "text") for kind, text in words.items()})}
+    return listing(
+        "Warnings", "Targets that are unreliable, slow, lost by some probers or near their certificate's expiry, and impaired probers.",
+        Column("Name", label="member"), Column("Warning", _or_placeholder(found, "member"), label="kind", style=style),
+        sort="Warning",
+    )
+
+
+def warnings() -> Panel:
+    return warning_list(view("quorum_target_warning", TARGET))
+
+
 def down_by_label() -> Panel:
     lost = f"({view('quorum_member_down_info', TARGET)} unless on ({MEMBER}) {series('quorum_member_maintenance_info', TARGET)})"
     # Where Prometheus gives the leader a label of this name, it renames the target's own.

@@ -42,6 +42,7 @@ tests:
               since: "1970-01-01 00:02:01 UTC", incident: "1970-01-01 00:02:01 UTC"}
             exp_annotations:
               page_url: http://a.example:10310/?target=db1
+              title: db1
               summary: "db1 at 10.0.7.1:5432 is down: the probe timed out"
               description: Check the machine and the network, including a shared uplink of the probers.
               external_labels: ""
@@ -50,6 +51,7 @@ tests:
               since: "1970-01-01 00:02:05 UTC", incident: "1970-01-01 00:02:01 UTC"}
             exp_annotations:
               page_url: http://a.example:10310/?target=db2
+              title: db2
               summary: "db2 at 10.0.7.2:5432 is down: the probe timed out"
               description: Check the machine and the network, including a shared uplink of the probers.
               external_labels: ""

@@ -11,28 +11,37 @@ struct DemoServers: Equatable, Sendable {
         let address: String
         /// How long an HTTP response takes; nil for a TCP target.
         var delaySeconds: Double?
+        /// Whether some of its responses have status 500.
+        var isUnreliable: Bool = false
     }
 
     /// Ten racks, so that each has a digit as its key.
     static let racks = (1...10).map { "r\($0)" }
     static let serversPerRack = 20
 
-    /// All servers, rack by rack.
-    static let all = racks.enumerated().flatMap { index, rack in
-        (1...serversPerRack).map { number in
-            Server(name: "\(rack)-\(number < 10 ? "0" : "")\(number)", rack: rack, address: "127.77.\(index + 1).\(number)")
-        }
-    }
+    /// All servers, rack by rack. The last two are unwell.
+    static let all: [Server] =
+        racks.enumerated().flatMap { index, rack in
+            (1...serversPerRack).map { number in
+                Server(name: "\(rack)-\(number < 10 ? "0" : "")\(number)", rack: rack, address: "127.77.\(index + 1).\(number)")
+            }
+        }.dropLast(2) + unwell(in: "r10")
 
     /// The targets of the demo without `--watch`.
-    static let services = [
-        Server(name: "shop", rack: "front", address: "127.77.0.1", delaySeconds: 0.02),
-        Server(name: "api", rack: "front", address: "127.77.0.2", delaySeconds: 0.01),
-        Server(name: slowService, rack: "front", address: "127.77.0.3", delaySeconds: 0.6),
-        Server(name: "database", rack: "back", address: "127.77.0.4"), Server(name: "cache", rack: "back", address: "127.77.0.5"),
-        Server(name: "queue", rack: "back", address: "127.77.0.6"),
-    ]
+    static let services =
+        [
+            Server(name: "api", rack: "front", address: "127.77.0.2", delaySeconds: 0.01),
+            Server(name: "database", rack: "back", address: "127.77.0.4"), Server(name: "cache", rack: "back", address: "127.77.0.5"),
+            Server(name: "queue", rack: "back", address: "127.77.0.6"),
+        ] + unwell(in: "front")
     static let slowService = "slow-search"
+
+    private static func unwell(in rack: String) -> [Server] {
+        [
+            Server(name: "flaky-shop", rack: rack, address: "127.77.0.1", delaySeconds: 0.02, isUnreliable: true),
+            Server(name: slowService, rack: rack, address: "127.77.0.3", delaySeconds: 2.6),
+        ]
+    }
 
     init(hasRacks: Bool = true) { self.hasRacks = hasRacks }
 

@@ -67,7 +67,11 @@ private struct DemoListeners {
             guard unsafe poll(&entries, nfds_t(entries.count), requests.pollTimeout) > 0 else { continue }
             for (entry, server) in zip(entries.dropFirst(), servers) where entry.revents != 0 {
                 while case let connection = accept(entry.fd, nil, nil), connection >= 0 {
-                    if let delay = server.delaySeconds { requests.add(connection, delaySeconds: delay) } else { close(connection) }
+                    if let delay = server.delaySeconds {
+                        requests.add(connection, delaySeconds: delay, mayFail: server.isUnreliable)
+                    } else {
+                        close(connection)
+                    }
                 }
             }
             if entries[0].revents != 0, !readInput() { return }

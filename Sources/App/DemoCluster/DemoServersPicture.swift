@@ -6,6 +6,8 @@ struct DemoServersPicture: Equatable {
     private(set) var counts: [String: Int] = [:]
     /// Those that are down.
     private(set) var down: [Down] = []
+    /// Such as `slow-search is slow`.
+    private var warnings: [String] = []
 
     /// A server that is down.
     struct Down: Equatable {
@@ -26,6 +28,9 @@ struct DemoServersPicture: Equatable {
                 let sample = SampleLine(line)
                 guard sample["role"] == "target" else { continue }
                 down.append(Down(name: sample["member"], rack: sample["rack"], reason: sample["reason"]))
+            } else if line.starts(with: "quorum_target_warning{".utf8) {
+                let sample: SampleLine = SampleLine(line)
+                warnings.append("\(sample["member"]) is \(WarningDocument.words(sample["kind"]))")
             }
         }
         if counts.isEmpty { return nil }
@@ -39,11 +44,11 @@ struct DemoServersPicture: Equatable {
         let states = ["up", "down", "maintenance", "unknown"].compactMap { state in
             counts[state].flatMap { $0 == 0 ? nil : "\($0) \(state)" + (state == "down" ? causes : "") }
         }
-        return "\(counts.values.reduce(0, +)) targets: \(states.joined(separator: ", "))"
+        return "\(counts.values.reduce(0, +)) targets: \(states.joined(separator: ", "))" + warnings.prefix(3).map { "; " + $0 }.joined()
     }
 
     /// The word of a headline's level.
-    var level: String { down.isEmpty ? isKnown ? "ok" : "unknown" : "critical" }
+    var level: String { down.isEmpty ? isKnown ? warnings.isEmpty ? "ok" : "warning" : "unknown" : "critical" }
 
     /// Whole racks and single servers, by the reason why they are down.
     private var causes: String {

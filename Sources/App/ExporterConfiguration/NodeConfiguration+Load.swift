@@ -1,3 +1,4 @@
+import ClusterHealth
 import DocumentFiles
 
 extension NodeConfiguration {
@@ -179,8 +180,10 @@ extension NodeConfiguration.Watch {
         let files = readFiles(&reader)
         let timeout = reader.value(of: OptionTable.watchTimeout)
         let exportsLatency = reader.value(of: OptionTable.watchLatencyMetrics)?.value ?? true
+        let thresholds: WarningThresholds = WarningThresholds.read(&reader)
         guard let interval = reader.value(of: OptionTable.watchInterval) else { return nil }
-        return NodeConfiguration.Watch(files: files, interval: interval.value, timeout: timeout?.value, exportsLatency: exportsLatency)
+        return NodeConfiguration.Watch(
+            files: files, interval: interval.value, timeout: timeout?.value, exportsLatency: exportsLatency, thresholds: thresholds)
     }
 
     static func readFiles(_ reader: inout SettingsReader) -> [String] {

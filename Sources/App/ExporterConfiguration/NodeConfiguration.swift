@@ -1,3 +1,5 @@
+public import ClusterHealth
+
 /// How one node runs: complete, checked, and never changed.
 ///
 /// Made by `load` alone, so that whoever holds one need not check anything again.
@@ -122,6 +124,7 @@ public struct NodeConfiguration: Equatable, Sendable {
         public var timeout: Duration?
         /// Whether `/metrics` has a series for each target's latency.
         public var exportsLatency = true
+        public var thresholds: WarningThresholds = WarningThresholds()
     }
 
     /// Logging.

@@ -3,20 +3,23 @@
 /// What a value must satisfy by itself stands here; what it must satisfy beside others stands in `NodeConfiguration`.
 public enum OptionTable {
     /// All options, in the order of the help.
-    public static let all: [OptionDescription] = [
-        webListenAddress.description, webConfigFile.description, webExternalURL.description, webTelemetryPath.description,
-        webMaxRequests.description, webEnableLifecycle.description, webEnableProbe.description, adminSocket.description,
-        clusterName.description, clusterMember.description, clusterListenAddress.description, clusterAdvertiseAddress.description,
-        clusterInitialMembers.description, clusterJoin.description, clusterTLSCertificate.description, clusterTLSKey.description,
-        clusterTLSAuthority.description, clusterAllowPlaintext.description, storagePath.description,
-        raftHeartbeatInterval.description, raftElectionTimeout.description, raftSnapshotEntries.description, healthInterval.description,
-        healthDownAfter.description, healthUpAfter.description, healthResourceMetrics.description, watchFile.description,
-        watchInterval.description, watchTimeout.description, watchLatencyMetrics.description, prometheus.description,
-        prometheusJob.description,
-        prometheusConfigFile.description, prometheusInterval.description, probeConfigFile.description,
-        logLevel.description, logFormat.description,
-        debugRecord.description, configFile.description,
-    ]
+    public static let all: [OptionDescription] =
+        [
+            webListenAddress.description, webConfigFile.description, webExternalURL.description, webTelemetryPath.description,
+            webMaxRequests.description, webEnableLifecycle.description, webEnableProbe.description, adminSocket.description,
+            clusterName.description, clusterMember.description, clusterListenAddress.description, clusterAdvertiseAddress.description,
+            clusterInitialMembers.description, clusterJoin.description, clusterTLSCertificate.description, clusterTLSKey.description,
+            clusterTLSAuthority.description, clusterAllowPlaintext.description, storagePath.description,
+            raftHeartbeatInterval.description, raftElectionTimeout.description, raftSnapshotEntries.description, healthInterval.description,
+            healthDownAfter.description, healthUpAfter.description, healthResourceMetrics.description, watchFile.description,
+            watchInterval.description, watchTimeout.description, watchLatencyMetrics.description,
+        ] + warnings.map(\.option.description) + [
+            prometheus.description,
+            prometheusJob.description,
+            prometheusConfigFile.description, prometheusInterval.description, probeConfigFile.description,
+            logLevel.description, logFormat.description,
+            debugRecord.description, configFile.description,
+        ]
 
     static let webListenAddress = ConfigurationOption(
         "web.listen-address", "HOST:PORT", .repeatable, default: ":10310",

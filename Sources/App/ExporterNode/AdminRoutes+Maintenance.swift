@@ -48,27 +48,27 @@ extension AdminRoutes {
     /// A member, or watched servers. No two of them have the same name.
     private enum Maintained {
         case member(Membership.Member)
-        /// At least one.
-        case targets([String])
+        /// At least one, and the title of the one that was named.
+        case targets([String], title: String? = nil)
 
         var name: String {
             switch self {
             case .member(let member): member.name
-            case .targets(let names): names.count == 1 ? names[0] : "\(Words.number(names.count)) targets"
+            case .targets(let names, let title): names.count == 1 ? title ?? names[0] : "\(Words.number(names.count)) targets"
             }
         }
 
         var isPlural: Bool {
             switch self {
             case .member: false
-            case .targets(let names): names.count > 1
+            case .targets(let names, _): names.count > 1
             }
         }
 
         func command(_ maintenance: Membership.Maintenance?) -> OperatorRequest.Command {
             switch self {
             case .member(let member): .changeMembership(.maintain(member.id, maintenance))
-            case .targets(let names): .changeRoster(.maintain(names, maintenance))
+            case .targets(let names, _): .changeRoster(.maintain(names, maintenance))
             }
         }
     }
@@ -85,8 +85,10 @@ extension AdminRoutes {
         guard case .failure(let refusal) = member, let name, !name.isEmpty else { return member.map { .member($0) } }
         let roster = driver.snapshot.view.roster
         guard !roster.targets.isEmpty else { return .failure(refusal) }
-        if roster.targets.contains(where: { $0.name == name }) { return .success(.targets([name])) }
-        let message = refusal.document.message + "; no target has this name either" + roster.suggestion(for: name)
+        let titles: TargetTitles = TargetTitles(roster.targets)
+        let meant: [Int] = titles.positions(meantBy: name)
+        if meant.count == 1 { return .success(.targets([roster.targets[meant[0]].name], title: titles.all[meant[0]])) }
+        let message = titles.ambiguity(of: name, meant) ?? refusal.document.message + "; no target has this name either"
         return .failure(self.refusal(refusal.status, refusal.document.error, message))
     }
 

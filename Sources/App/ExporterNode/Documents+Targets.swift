@@ -12,7 +12,8 @@ extension Documents {
         let overview = RosterOverview(view.roster, at: time)
         let limit = TargetsSummaryDocument.maximumItems
         let down = overview.count(.down) == 0 ? [] : overview.positions(matching: TargetFilter(states: [.down])).prefix(limit)
-        return TargetsSummaryDocument(
+        let titles: TargetTitles = titleCache.titles(of: view.roster)
+        var summary: TargetsSummaryDocument = TargetsSummaryDocument(
             counts: counts(overview.count), isBlind: view.roster.isBlind, down: down.map { view.roster.targets[$0].name },
             groups: overview.explanation.prefix(limit).map { document($0, view.roster) },
             list: view.roster.list.map { list in
@@ -20,6 +21,16 @@ extension Documents {
                     digest: list.digest.hexadecimal, source: list.source, isByHand: list.isByHand, at: timestamp(list.wallTime))
             },
             revision: view.roster.revision)
+        if down.contains(where: { titles.title(at: $0) != nil }) { summary.downTitles = down.map { titles.all[$0] } }
+        let warned: [Int] = overview.warnings.indices.filter { !overview.warnings[$0].isEmpty }
+        guard !warned.isEmpty else { return summary }
+        summary.counts.warning = warned.count
+        summary.warnings = TargetWarnings.kinds.compactMap { kind, label in
+            let positions: [Int] = warned.filter { overview.warnings[$0].contains(kind) }
+            return positions.isEmpty
+                ? nil : WarningDocument(kind: label, count: positions.count, titles: positions.prefix(limit).map { titles.all[$0] })
+        }
+        return summary
     }
 
     /// The answer to a question about watched servers. Only those that are shown become documents.
@@ -49,20 +60,27 @@ extension Documents {
             document.groups = Array(outages) + others
         }
         let resumedAt = view.targetsResumedAt
-        document.targets = positions.prefix(question.limit).map { self.document(at: $0, overview, view, resumedAt) }
+        let titles: TargetTitles = titleCache.titles(of: view.roster)
+        document.targets = positions.prefix(question.limit).map { self.document(at: $0, overview, view, resumedAt, titles) }
         return document
     }
 
     func targetEvents(_ roster: Roster) -> [TargetEventDocument]? {
         guard !roster.isUnused else { return nil }
+        let titles: TargetTitles = titleCache.titles(of: roster)
         return roster.events.map { event in
-            TargetEventDocument(
+            var item: TargetEventDocument = TargetEventDocument(
                 event: event.kind.label, count: Int(event.count), names: event.names, labels: document(event.labels),
                 reason: event.problem?.label, at: timestamp(event.wallTime))
+            let titled: [String] = event.names.map(titles.title(of:))
+            if titled != event.names { item.titles = titled }
+            return item
         }
     }
 
-    func document(at position: Int, _ overview: RosterOverview, _ view: ClusterHealthView, _ resumed: WallTime?) -> TargetDocument {
+    func document(at position: Int, _ overview: RosterOverview, _ view: ClusterHealthView, _ resumed: WallTime?, _ titles: TargetTitles)
+        -> TargetDocument
+    {
         let (row, target, state) = (view.roster.rows[position], view.roster.targets[position], overview.states[position])
         let isUp = view.roster.isBlind || row.hasNoData ? nil : row.isUp
         let maintenance = view.clusterTime.flatMap { view.roster.maintenance(of: row.id, at: $0) }
@@ -76,6 +94,8 @@ extension Documents {
                 TransitionCountDocument(to: TargetState.down.label, count: UInt64(row.timesDown)),
             ],
             maintenance: maintenance.flatMap { document($0, view) })
+        item.title = titles.title(at: position)
+        if !overview.warnings[position].isEmpty { item.warnings = overview.warnings[position].labels }
         explainer?.explain(&item, target, id: row.id)
         return item
     }
@@ -147,9 +167,12 @@ struct TargetsQuestion: Equatable, Sendable {
     /// - Parameter query: names and values as in docs/api.md. Others are ignored, as on all pages.
     init(_ query: [(name: String, value: String)]) throws(Mistake) {
         var (states, labels, text): ([TargetState], [Target.Label], String) = ([], [], "")
+        var takesWarnings: Bool = false
         for (name, value) in query {
             switch name {
-            case "state": states += try TargetsQuestion.states(value)
+            case "state":
+                states += try TargetsQuestion.states(value)
+                takesWarnings = takesWarnings || value.split(separator: ",").contains("warning")
             case "search": text += " " + value
             case "label":
                 guard let mark = value.firstIndex(of: ":"), mark != value.startIndex else {
@@ -167,6 +190,7 @@ struct TargetsQuestion: Equatable, Sendable {
             }
         }
         filter = TargetFilter(states: states, text: text, labels: labels)
+        filter.takesWarnings = takesWarnings
     }
 
     private static func states(_ text: String) throws(Mistake) -> [TargetState] {
@@ -179,7 +203,8 @@ struct TargetsQuestion: Equatable, Sendable {
             case "down": states.append(.down)
             case "unknown": states.append(.unknown)
             case "maintenance": states.append(.maintenance)
-            default: throw Mistake(text: "state is \"\(name)\"; allowed are down, unknown, flapping, maintenance and up")
+            case "warning": break
+            default: throw Mistake(text: "state is \"\(name)\"; allowed are \(Words.list(TargetsDocument.stateFilters))")
             }
         }
         return states

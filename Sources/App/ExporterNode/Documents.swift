@@ -14,6 +14,7 @@ struct Documents: Sendable {
     /// How long a start may take until the node knows a leader.
     let startPatience: Duration
     var explainer: TargetExplainer?
+    let titleCache: TitleCache = TitleCache()
 
     /// - Parameter versions: of the programs of those that this node is connected to.
     func status(_ snapshot: ReplicaSnapshot, versions: [NodeID: String], isReady: Bool, isServing: Bool) -> StatusDocument {
@@ -133,7 +134,7 @@ struct Documents: Sendable {
 
     private func document(_ row: MemberRow, id: NodeID, _ view: ClusterHealthView, matchIndex: UInt64?) -> MemberStateDocument {
         let counts = zip(MemberState.allCases, row.transitionsTo).map { TransitionCountDocument(to: $0.label, count: $1) }
-        return MemberStateDocument(
+        var member: MemberStateDocument = MemberStateDocument(
             member: row.name, id: id.description, role: row.role.label, address: row.address, webURL: row.webURL, state: row.state.label,
             isUp: row.isUp, since: row.sinceWall.milliseconds > 0 ? timestamp(view.shownSince(row)) : nil,
             downReason: row.downReason?.label,
@@ -141,6 +142,8 @@ struct Documents: Sendable {
             // The last numbers of a member that is down would pass for the present.
             sample: row.isUp == false ? nil : row.sample.map(document), matchIndex: row.isUp == false ? nil : matchIndex,
             maintenance: view.maintenance(of: row).flatMap { document($0, view) })
+        member.proberTrouble = row.isUp == false ? nil : view.roster.warnings.probers[id]?.label
+        return member
     }
 
     private func document(_ sample: HealthSample) -> SampleDocument {

@@ -14,6 +14,7 @@ import ScrapeRendering
 import ServiceLifecycle
 import TargetProbes
 import UnixSignals
+import WatchList
 import WebSecurity
 import WireFormat
 
@@ -106,13 +107,12 @@ public enum Exporter {
         let transport = try ClusterTransport(
             configuration: try transportConfiguration(configuration, own: own), hello: hello, eventLoop: eventLoop, logger: logger,
             onEvent: { driver.handle($0) })
+        var probing: ProbeLoop.Settings = ProbeLoop.Settings(
+            observer: own.id, timing: try RosterTiming(interval: configuration.watch.interval, timeout: configuration.watch.timeout),
+            userAgent: "quorum-exporter/\(BuildInfo.release)")
+        probing.thresholds = { configuration.watch.thresholds.overridden(by: $0.labels) }
         // The driver first, because it answers the transport's events.
-        let watcher = TargetWatcher(
-            ProbeLoop.Settings(
-                observer: own.id, timing: try RosterTiming(interval: configuration.watch.interval, timeout: configuration.watch.timeout),
-                userAgent: "quorum-exporter/\(BuildInfo.release)"),
-            logger: logger
-        ) { report in eventLoop.execute { driver.received(report) } }
+        let watcher = TargetWatcher(probing, logger: logger) { report in eventLoop.execute { driver.received(report) } }
         let modules = ActiveModules(path: configuration.moduleFile, logger: logger) { watcher.use($0) }
         try modules.reload()
         await driver.start(transport: transport, watcher: watcher)

@@ -97,6 +97,22 @@ extension NodeDriver {
         logger.info("has caught up with the cluster of \(NodeDriver.names(membership))")
     }
 
+    /// Tells which probers are in trouble from now on, and which no longer. What is applied again after a start is no news.
+    func logProbers(_ new: ReplicaSnapshot) {
+        guard new.caughtUp else { return }
+        let (old, now): (ReplicaSnapshot, NodeMap<ProberTrouble>) = (snapshot, new.view.roster.warnings.probers)
+        let former: NodeMap<ProberTrouble> = old.caughtUp ? old.view.roster.warnings.probers : NodeMap()
+        guard now != former else { return }
+        for (id, row) in new.view.rows where now[id] != former[id] {
+            switch now[id] {
+            case .isolated: logger.warning("prober \(row.name) is isolated: it reaches almost no targets, and the others decide without it")
+            case .overloaded: logger.warning("prober \(row.name) is overloaded: it lacks the CPU or the file descriptors for its probes")
+            case .notReady: logger.warning("prober \(row.name) is not ready: it reports no results")
+            case nil: if row.isUp != false, row.role == .voter { logger.info("prober \(row.name) works again") }
+            }
+        }
+    }
+
     private func logMaintenance(in membership: Membership, since former: Membership) {
         for member in membership.members where member.maintenance != former.member(member.id)?.maintenance {
             if let maintenance = member.maintenance {

@@ -155,6 +155,7 @@ actor NodeDriver {
             case .stopAnnounced: askers.answerStops()
             case .publish(let snapshot):
                 logCatchingUp(snapshot)
+                logProbers(snapshot)
                 published.withLockedValue { $0 = snapshot }
             case .log(let fact): log(fact)
             case .transition(let transition): log(transition)

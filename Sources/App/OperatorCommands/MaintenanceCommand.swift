@@ -40,9 +40,9 @@ extension MaintenanceCommand {
         }
 
         public func run() throws {
-            let seconds = try MaintenanceCommand.seconds(duration)
+            let (seconds, query) = (try MaintenanceCommand.seconds(duration), try chosen.query())
             try Administration(node: options.node(), seconds: limit.timeout)
-                .perform("POST", "/api/v1/members/maintenance", chosen.query() + [("for", "\(seconds)"), ("reason", reason)])
+                .perform("POST", "/api/v1/members/maintenance", query + [("for", "\(seconds)"), ("reason", reason)])
         }
     }
 
@@ -52,12 +52,11 @@ extension MaintenanceCommand {
         @Option(help: ArgumentHelp("All targets with this label instead. Can be repeated.", valueName: "name=value")) var label: [String] =
             []
 
-        func validate() throws {
-            _ = try label.map(WatchCommand.label)
-            guard (name == nil) != label.isEmpty else { throw ValidationError("give either a name or --label") }
-        }
+        func validate() throws { _ = try label.map(WatchCommand.label) }
 
+        /// Not in `validate`, which runs before an unknown flag is reported, and would take that flag's value for a name.
         func query() throws -> [(String, String?)] {
+            guard (name == nil) != label.isEmpty else { throw ValidationError("give either a name or --label") }
             if let name { return [("member", name)] }
             return try label.map { ("label", try WatchCommand.label($0)) }
         }
@@ -75,8 +74,8 @@ extension MaintenanceCommand {
         public init() {}
 
         public func run() throws {
-            try Administration(node: options.node(), seconds: limit.timeout)
-                .perform("DELETE", "/api/v1/members/maintenance", chosen.query())
+            let query: [(String, String?)] = try chosen.query()
+            try Administration(node: options.node(), seconds: limit.timeout).perform("DELETE", "/api/v1/members/maintenance", query)
         }
     }
 
@@ -129,7 +128,8 @@ extension MaintenanceCommand {
     }
 
     static func lines(_ status: StatusDocument, _ servers: [TargetDocument] = []) -> [String] {
-        let rows = items(status, servers).map { [$0.name, $0.until.description, $0.reason].map(\.printable) }
+        let titles: [String: String] = Dictionary(servers.map { ($0.name, $0.title ?? $0.name) }) { first, _ in first }
+        let rows = items(status, servers).map { [titles[$0.name] ?? $0.name, $0.until.description, $0.reason].map(\.printable) }
         return rows.isEmpty ? ["nothing is in maintenance"] : TextColumns.lines([["NAME", "UNTIL", "REASON"]] + rows)
     }
 }

@@ -7,17 +7,19 @@ struct TargetDetailText {
     /// Since 1970, for how long the state has lasted.
     let nowMilliseconds: Int64
 
-    var lines: [String] { Array([[headline], facts, probers, windows, outages].filter { !$0.isEmpty }.joined(separator: [""])) }
+    var lines: [String] { Array([[headline], facts, probers, failures, windows, outages].filter { !$0.isEmpty }.joined(separator: [""])) }
 
     private var headline: String {
         let target = detail.target
         let isInMaintenance = target.state == "maintenance"
-        var text = "\(target.name) \(detail.isStale ? "was last" : "is") \(isInMaintenance ? "in maintenance" : target.state)"
+        var text =
+            "\(target.title ?? target.name) \(detail.isStale ? "was last" : "is") \(isInMaintenance ? "in maintenance" : target.state)"
         if isInMaintenance, target.isUp == false { text += " and down" }
         if target.isFlapping { text += " (flapping)" }
-        if let reason = target.reason { text += ": \(reason)" }
+        if let reason = target.reason { text += ": \(Words.reason(reason))" }
+        if let warnings = target.warnings { text += ". Warning: " + warnings.map(WarningDocument.words).joined(separator: ", ") }
         if detail.isStale { text += ". The node has no current view." }
-        let levels = ["up": "ok", "down": "critical", "maintenance": "notice"]
+        let levels = ["up": target.warnings == nil ? "ok" : "warning", "down": "critical", "maintenance": "notice"]
         return colour.bold(colour.text(text.printable, level: detail.isStale ? "warning" : levels[target.state] ?? "warning"))
     }
 
@@ -26,7 +28,8 @@ struct TargetDetailText {
         let since = target.since.map { "\($0) (\(Words.span(seconds: Double(nowMilliseconds - $0.milliseconds) / 1_000)))" }
         let certificate = detail.certificateExpires.map { "\($0.milliseconds < nowMilliseconds ? "expired" : "expires") \($0)" }
         let facts: [(String, String?)] = [
-            ("Since", since), ("Address", target.address), ("Module", detail.module), ("Labels", target.labels.text),
+            ("Name", target.title.map { _ in target.name }), ("Since", since), ("Address", target.address), ("Module", detail.module),
+            ("Labels", target.labels.text),
             ("Certificate", certificate), ("Maintenance", target.maintenance.map { "until \($0.until): \($0.reason)" }),
         ]
         return TextColumns.lines(facts.map { [$0, $1?.printable ?? ""] }.filter { !$0[1].isEmpty })
@@ -37,10 +40,21 @@ struct TargetDetailText {
             let phases = prober.phases.map { "\($0.name) \(milliseconds($0.seconds))" }.joined(separator: ", ")
             return [
                 prober.name, prober.result.replacing("_", with: " "), prober.latencySeconds.map(milliseconds) ?? "-",
-                UptimeText.span(prober.ageSeconds ?? 0), phases.isEmpty ? "-" : phases, prober.detail ?? prober.reason ?? "",
+                UptimeText.span(prober.ageSeconds ?? 0), phases.isEmpty ? "-" : phases,
+                prober.detail ?? prober.reason.map(Words.reason) ?? "",
             ]
         }
         return table(["PROBER", "RESULT", "LATENCY", "AGE", "PHASES", "DETAIL"], rows)
+    }
+
+    /// Of the probers that have seen one.
+    private var failures: [String] {
+        let rows: [[String]] = detail.probers.compactMap { prober in
+            guard let failure = prober.lastFailure, let recent = prober.recent else { return nil }
+            let share: String = "\(recent.count { $0.result == "failure" }) of \(recent.count)"
+            return [prober.name, share, UptimeText.span(failure.ageSeconds) + " ago", failure.detail ?? Words.reason(failure.reason)]
+        }
+        return table(["PROBER", "FAILED", "LAST FAILURE", "DETAIL"], rows)
     }
 
     private var windows: [String] {
@@ -50,7 +64,7 @@ struct TargetDetailText {
 
     private var outages: [String] {
         let rows: [[String]] = (detail.history?.outages ?? []).map {
-            [$0.start.description, $0.end?.description ?? "ongoing", UptimeText.span($0.downSeconds), $0.reason]
+            [$0.start.description, $0.end?.description ?? "ongoing", UptimeText.span($0.downSeconds), Words.reason($0.reason)]
         }
         return table(["OUTAGE", "END", "DOWN", "REASON"], rows)
     }

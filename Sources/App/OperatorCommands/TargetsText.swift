@@ -9,7 +9,9 @@ struct TargetsText {
     /// How many lines `status` has for servers.
     static let shortest = 20
     /// Asks for the servers that are not simply up. Those that went down together are one group, and so is a rack in maintenance.
-    static let worst = "/api/v1/targets?state=down,unknown,flapping,maintenance&fold=true&limit=\(shortest)"
+    static let worst = worstOfFirstVersion + "&state=warning"
+    /// Version 0.1.0 refuses the state `warning`.
+    static let worstOfFirstVersion: String = "/api/v1/targets?state=down,unknown,flapping,maintenance&fold=true&limit=\(shortest)"
 
     /// For `status`: the counts, then the worst ones.
     ///
@@ -21,7 +23,9 @@ struct TargetsText {
         let groups = (found.groups ?? []).prefix(TargetsText.shortest / 2)
         let targets = found.targets.prefix(TargetsText.shortest - groups.count)
         guard !groups.isEmpty || !targets.isEmpty else { return counts }
-        let rows = groups.filter { !$0.isPutAside }.map(row) + targets.map(row) + groups.filter(\.isPutAside).map(row)
+        let rows =
+            groups.filter { !$0.isPutAside }.map(row) + self.rows(Array(targets), obstacle: summary.obstacle)
+            + groups.filter(\.isPutAside).map(row)
         let lines = TextColumns.lines([["TARGET", "STATE", "NOTE"]] + rows.map { $0.cells.map(\.printable) })
         let left = found.total - targets.count - groups.reduce(0) { $0 + $1.folded }
         let more = left > 0 ? ["and \(Words.number(left)) more: quorum-exporter watch list"] : []
@@ -38,7 +42,8 @@ struct TargetsText {
             (counts.up - counts.flapping, "up"),
         ].filter { $0.0 > 0 }
         let all = "\(Words.number(counts.total)) \(counts.total == 1 ? "target" : "targets")"
-        return parts.isEmpty ? all : all + ": " + parts.map { "\(Words.number($0)) \($1)" }.joined(separator: ", ")
+        let warned: String = counts.warning.map { "; \(Words.number($0)) with \($0 == 1 ? "a warning" : "warnings")" } ?? ""
+        return parts.isEmpty ? all : all + ": " + parts.map { "\(Words.number($0)) \($1)" }.joined(separator: ", ") + warned
     }
 
     private func row(_ group: TargetGroupDocument) -> (level: String, cells: [String]) {
@@ -47,22 +52,35 @@ struct TargetsText {
             return ("notice", ["\(group.label) \(group.value)", "maintenance of all \(Words.number(group.counts.total))", note])
         }
         let state = "\(Words.number(group.folded)) of \(Words.number(group.counts.total)) down\(span(group.since))"
-        return ("critical", ["\(group.label) \(group.value)", state, group.reasons?.joined(separator: ", ") ?? group.reason ?? ""])
+        let reasons: [String] = group.reasons ?? group.reason.map { [$0] } ?? []
+        return ("critical", ["\(group.label) \(group.value)", state, reasons.map(Words.reason).joined(separator: ", ")])
+    }
+
+    /// Targets that are unknown for one cause are one row, which leaves out a cause that the headline has.
+    private func rows(_ targets: [TargetDocument], obstacle: String?) -> [(level: String, cells: [String])] {
+        targets.compactMap { target in
+            let alike: [TargetDocument] = targets.filter { $0.state == "unknown" && $0.detail != nil && $0.detail == target.detail }
+            guard target.state == "unknown", alike.count > 2 else { return row(target) }
+            guard alike[0].name == target.name else { return nil }
+            let note: String = target.detail == obstacle ? "see above" : target.detail ?? ""
+            return ("warning", ["\(target.title ?? target.name) and \(alike.count - 1) more", "unknown", note])
+        }
     }
 
     private func row(_ target: TargetDocument) -> (level: String, cells: [String]) {
         let isUnsteady = target.state == "up" && target.isFlapping
         let level = target.state == "down" ? "critical" : target.state == "maintenance" ? "notice" : "warning"
         let state = isUnsteady ? "flapping" : target.state + (target.state == "maintenance" ? "" : span(target.since))
-        return (level, [target.name, state, note(on: target)])
+        return (level, [target.title ?? target.name, state, note(on: target)])
     }
 
     private func note(on target: TargetDocument) -> String {
         let maintenance = target.maintenance.map { "Until \($0.until): \($0.reason)." }
-        let reason = target.reason.map { target.maintenance == nil ? $0 : "Down: \($0)" } ?? target.detail
-        let address = target.address == target.name ? nil : target.address
+        let reason = target.reason.map(Words.reason).map { target.maintenance == nil ? $0 : "Down: \($0)" } ?? target.detail
+        let address = target.address == target.title ?? target.name ? nil : target.address
         let place = [address, target.labels.text].compactMap { $0 }.filter { !$0.isEmpty }.joined(separator: " ")
-        return [maintenance, [reason, place].compactMap { $0 }.filter { !$0.isEmpty }.joined(separator: ", ")]
+        let warnings: String? = target.warnings?.map(WarningDocument.words).joined(separator: ", ")
+        return [maintenance, [reason, warnings, place].compactMap { $0 }.filter { !$0.isEmpty }.joined(separator: ", ")]
             .compactMap { $0 }.filter { !$0.isEmpty }.joined(separator: " ")
     }
 
@@ -75,15 +93,22 @@ struct TargetsText {
         let old = found.isStale ? ["These are the last known states: the node has no present view.", ""] : []
         if let groups = found.groups { return old + list(groups) }
         guard !found.targets.isEmpty else { return old + ["no targets found"] }
+        let hasWarnings: Bool = found.targets.contains { $0.warnings != nil }
         let rows = found.targets.map { target in
-            [
-                target.name, target.isFlapping && target.state == "up" ? "flapping" : target.state, target.since?.description ?? "-",
-                target.address, target.reason?.replacing(" ", with: "-") ?? "-", target.labels.text,
-            ].map(\.printable)
+            let state: String = target.isFlapping && target.state == "up" ? "flapping" : target.state
+            let reason: String = target.reason.map(Words.reason)?.replacing(" ", with: "-") ?? "-"
+            let warnings: [String] = hasWarnings ? [target.warnings?.joined(separator: ",") ?? "-"] : []
+            let first: [String] = [target.title ?? target.name, state, target.since?.description ?? "-", target.address, reason]
+            return (first + warnings + [target.labels.text]).map(\.printable)
         }
-        let lines = TextColumns.lines([["SERVER", "STATE", "SINCE", "ADDRESS", "REASON", "LABELS"]] + rows)
+        let head: [String] = ["TARGET", "STATE", "SINCE", "ADDRESS", "REASON"] + (hasWarnings ? ["WARNINGS"] : []) + ["LABELS"]
+        let lines = TextColumns.lines([head] + rows)
         let isWhole = found.total <= rows.count
-        let unknown = found.targets.filter { $0.isUp == nil }.compactMap { target in target.detail.map { "\(target.name): \($0)" } }
+        let explained: [TargetDocument] = found.targets.filter { $0.isUp == nil && $0.detail != nil }
+        let unknown: [String] = Dictionary(grouping: explained) { $0.detail ?? "" }.map { detail, targets in
+            (targets[0].title ?? targets[0].name) + (targets.count > 1 ? " and \(Words.number(targets.count - 1)) more" : "")
+                + ": \(detail)"
+        }.sorted()
         return old + lines + (unknown.isEmpty ? [] : [""] + unknown.map(\.printable))
             + (isWhole ? [] : ["", "\(Words.number(rows.count)) of \(Words.number(found.total)) targets; --limit shows more"])
     }

@@ -9,7 +9,10 @@ enum UptimeText {
             lines.append("no targets found")
         } else {
             let count = "\(Words.number(found.total)) \(found.total == 1 ? "target" : "targets")"
-            lines += ["Uptime of \(count) in the last \(found.window.printable): \(percent(found.uptime.ratio))", ""]
+            let window: String = found.window.printable
+            let period: String =
+                found.coveredSeconds.map { "\(Words.span(seconds: $0)) (there is no history for all of \(window))" } ?? window
+            lines += ["Uptime of \(count) in the last \(period): \(percent(found.uptime.ratio))", ""]
             lines += table(found.group?.uppercased() ?? "TARGET", rows)
             if rows.reduce(0, { $0 &+ ($1.targets ?? 1) }) < found.total { lines.append("--limit shows more") }
         }
@@ -23,7 +26,8 @@ enum UptimeText {
             let uptime = row.uptime
             let spans = [uptime.downSeconds, uptime.maintenanceSeconds, uptime.noDataSeconds].map(span)
             cells.append(
-                [row.name.isEmpty ? "(none)" : row.name, "\(row.targets ?? 1)", percent(uptime.ratio), "\(uptime.outages)"] + spans)
+                [row.name.isEmpty ? "(none)" : row.title ?? row.name, "\(row.targets ?? 1)", percent(uptime.ratio), "\(uptime.outages)"]
+                    + spans)
         }
         if !hasGroups { for index in cells.indices { cells[index].remove(at: 1) } }
         return TextColumns.lines(cells.map { $0.map(\.printable) })

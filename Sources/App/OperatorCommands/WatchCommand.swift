@@ -20,7 +20,7 @@ extension WatchCommand {
     public struct List: ParsableCommand {
         public static let configuration = CommandConfiguration(abstract: "Lists targets as a node has them, worst first.")
 
-        @Option(help: ArgumentHelp("Only those in this state: down, unknown, flapping, maintenance or up.", valueName: "state"))
+        @Option(help: ArgumentHelp("Only those in this state: down, unknown, flapping, warning, maintenance or up.", valueName: "state"))
         var state: String?
         @Option(help: ArgumentHelp("Only those whose name, address or labels contain these words.", valueName: "text"))
         var search: String?
@@ -34,7 +34,13 @@ extension WatchCommand {
 
         public init() {}
 
-        public func validate() throws { _ = try label.map(WatchCommand.label) }
+        public func validate() throws {
+            _ = try label.map(WatchCommand.label)
+            for name in state?.split(separator: ",").map(String.init) ?? [] where !TargetsDocument.stateFilters.contains(name) {
+                throw ValidationError(
+                    "--state: \"\(name.printable)\" is not one of \(TargetsDocument.stateFilters.joined(separator: ", "))")
+            }
+        }
 
         public func run() throws {
             let found = try source.get(TargetsDocument.self, path)

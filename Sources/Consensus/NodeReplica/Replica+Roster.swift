@@ -65,7 +65,7 @@ extension Replica {
     mutating func planRoster(at time: ClusterTime) -> (part: RosterRound, wish: RosterWishes.Wish?)? {
         let verdictsFirst = wishes.hadTurn
         wishes.hadTurn = false
-        if verdictsFirst, let verdicts = planVerdicts() { return (verdicts, nil) }
+        if verdictsFirst, let verdicts = planVerdicts(at: time) { return (verdicts, nil) }
         while let wish = wishes.first {
             switch change(for: wish.command, at: time) {
             case .success(let change?):
@@ -76,13 +76,13 @@ extension Replica {
             }
             wishes.removeFirst()
         }
-        if !verdictsFirst, let verdicts = planVerdicts() { return (verdicts, nil) }
+        if !verdictsFirst, let verdicts = planVerdicts(at: time) { return (verdicts, nil) }
         return sourcePlanner?.plan(view.roster, at: now, wallTime: moment.wall).map { (round(with: $0, level: FeatureLevel.modules), nil) }
     }
 
-    private mutating func planVerdicts() -> RosterRound? {
-        let (instant, voters, roster) = (now, view.membership?.voters ?? [], view.roster)
-        return rosterPlanner?.plan(roster, voters: voters, at: instant)
+    private mutating func planVerdicts(at time: ClusterTime) -> RosterRound? {
+        let (instant, view) = (now, view)
+        return rosterPlanner?.plan(view, time: time, at: instant)
     }
 
     private func round(with change: RosterChange, level: UInt32) -> RosterRound {

@@ -16,6 +16,7 @@ func wireRosterRound(_ round: RosterRound) -> WireRosterRound {
     wire.dataLost = round.dataLost.map(\.rawValue)
     wire.dataRegained = round.dataRegained.map(\.rawValue)
     wire.requiredLevel = wireLevel(round.requiredLevel)
+    if let warnings = round.warnings { wire.warnings = wireWarnings(warnings) }
     return wire
 }
 
@@ -37,6 +38,7 @@ func readRosterRound(_ wire: WireRosterRound) throws(WireFormatError) -> RosterR
     round.dataLost = wire.dataLost.map(TargetID.init)
     round.dataRegained = wire.dataRegained.map(TargetID.init)
     round.requiredLevel = level
+    round.warnings = wire.hasWarnings ? try readWarnings(wire.warnings, field + ".warnings") : nil
     return round
 }
 
@@ -166,6 +168,7 @@ func wireRoster(_ roster: Roster) -> WireRoster {
     if offsets.contains(where: { $0 != 0 }) { wire.incidentOffsetsMilliseconds = offsets }
     wire.withoutData = roster.rows.filter(\.hasNoData).map(\.id.rawValue)
     wire.requiredLevel = wireLevel(roster.requiredLevel)
+    if roster.warnings != ClusterWarnings() { wire.warnings = wireWarnings(roster.warnings) }
     return wire
 }
 
@@ -207,7 +210,8 @@ func readRoster(_ wire: WireRoster, _ field: String) throws(WireFormatError) -> 
     let roster = Roster(
         rows: rows, targets: targets, lastID: TargetID(wire.lastID), list: wire.hasList ? try readMark(wire.list, field + ".list") : nil,
         files: files.map, maintained: try readMaintained(wire.maintained, field + ".maintained"), isBlind: wire.blind, events: events,
-        revision: wire.revision, chain: wire.chain, requiredLevel: level, sources: try readSources(wire.sources, field + ".sources"))
+        revision: wire.revision, chain: wire.chain, requiredLevel: level, sources: try readSources(wire.sources, field + ".sources"),
+        warnings: try readWarnings(wire.warnings, field + ".warnings"))
     guard let roster else { throw .outOfRange(field: field + ".last_id", value: UInt64(wire.lastID)) }
     return roster
 }

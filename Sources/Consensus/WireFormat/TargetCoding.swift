@@ -72,6 +72,8 @@ func wireTargetReport(_ report: TargetReport) -> WireTargetReport {
     if let reasons = wireReasons(report.exceptions.lazy.map { Optional($0.problem) }) { wire.reasons = reasons }
     wire.slow = report.exceptions.filter(\.isSlow).map(\.target.rawValue)
     wire.silenceTenths = report.exceptions.map(\.silenceTenths)
+    if let opinions = report.opinions { wire.opinions = wireOpinions(opinions) }
+    wire.overloaded = report.isOverloaded
     if let timing = report.timing {
         func milliseconds(_ duration: Duration) -> UInt32 { UInt32(clamping: duration.wholeNanoseconds / 1_000_000) }
         wire.timing.intervalMilliseconds = milliseconds(timing.interval)
@@ -109,6 +111,8 @@ func readTargetReport(_ wire: WireTargetReport, _ field: String) throws(WireForm
         observer: NodeID(wire.observer), isFit: wire.fit, knownThrough: TargetID(wire.knownThrough), exceptions: exceptions,
         isProvisional: wire.provisional)
     report.timing = wire.hasTiming ? try readTiming(wire.timing, field + ".timing") : nil
+    report.opinions = wire.hasOpinions ? try readOpinions(wire.opinions, field + ".opinions") : nil
+    report.isOverloaded = wire.overloaded
     return report
 }
 

@@ -1,6 +1,6 @@
 public import ClusterHealth
 
-/// One prober's latest probe of a target. It is only shown, and never stored.
+/// One prober's latest probes of a target. It is only shown, and never stored.
 public struct TargetMeasurement: Equatable, Sendable {
     /// Nil when there is no result.
     public var isSuccess: Bool?
@@ -11,6 +11,20 @@ public struct TargetMeasurement: Equatable, Sendable {
     public var latencyMicroseconds: UInt64?
     public var phases: [Phase] = []
     public var certificateExpiry: WallTime?
+    public var recent: RecentProbes = RecentProbes()
+    public var lastFailure: Failure?
+
+    public struct Failure: Equatable, Sendable {
+        public var reason: String
+        public var detail: String
+        public var ageMicroseconds: UInt64
+
+        public init(reason: String, detail: String, ageMicroseconds: UInt64) {
+            self.reason = reason
+            self.detail = detail
+            self.ageMicroseconds = ageMicroseconds
+        }
+    }
 
     public struct Phase: Equatable, Sendable {
         public var name: String
@@ -45,6 +59,12 @@ func wireMeasurement(_ measurement: TargetMeasurement, sequence: UInt64) -> Wire
         wire.phaseMicroseconds.append(phase.microseconds)
     }
     if let expiry = measurement.certificateExpiry { wire.certificateExpiryMilliseconds = expiry.milliseconds }
+    wire.recent = measurement.recent.codes
+    if let failure = measurement.lastFailure {
+        wire.lastFailure.reason = cut(failure.reason, WireLimits.textBytes)
+        wire.lastFailure.detail = cut(failure.detail, WireLimits.textBytes)
+        wire.lastFailure.ageMicroseconds = failure.ageMicroseconds
+    }
     return wire
 }
 
@@ -61,5 +81,12 @@ func readMeasurement(_ wire: WireMeasurementReply) throws(WireFormatError) -> Ta
         measurement.phases.append(TargetMeasurement.Phase(name: name, microseconds: microseconds))
     }
     if wire.hasCertificateExpiryMilliseconds { measurement.certificateExpiry = WallTime(milliseconds: wire.certificateExpiryMilliseconds) }
+    measurement.recent = RecentProbes(codes: wire.recent)
+    if wire.hasLastFailure {
+        measurement.lastFailure = TargetMeasurement.Failure(
+            reason: try checkedText(wire.lastFailure.reason, field + ".last_failure.reason", limit: WireLimits.textBytes),
+            detail: try checkedText(wire.lastFailure.detail, field + ".last_failure.detail", limit: WireLimits.textBytes),
+            ageMicroseconds: wire.lastFailure.ageMicroseconds)
+    }
     return measurement
 }

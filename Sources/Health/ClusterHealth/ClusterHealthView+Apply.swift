@@ -30,7 +30,7 @@ extension ClusterHealthView {
         rows = kept
         links = linksBetweenMembers(links)
         floors.keep { member, _ in membership.member(member) != nil }
-        roster.keepFiles(of: membership)
+        roster.keepNodes(of: membership)
     }
 
     /// Takes a round: its samples, what its reports say of who is in contact, and its decisions.
@@ -72,7 +72,7 @@ extension ClusterHealthView {
         if let part = round.roster {
             let news = roster.apply(part, voters: voters.count, at: time, wallTime: round.wallTime)
             // The round may tell of the file of a node that was removed meanwhile.
-            if let membership { roster.keepFiles(of: membership) }
+            if let membership { roster.keepNodes(of: membership) }
             outcome.events = news.events
             outcome.divergence = outcome.divergence ?? news.divergence
         }

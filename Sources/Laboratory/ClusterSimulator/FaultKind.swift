@@ -27,6 +27,8 @@ public enum FaultKind: Int, CaseIterable, Sendable {
     case serversDie, rackDiesAlone, deafPlace, serversAside, sourcePolled, noResults
     // In a settled cluster: a prober has lost its uplink together with most others; any number of disks are slow.
     case uplinkLost, slowDisks
+    // How often the faults led to a committed warning about a target.
+    case warningRaised
 
     /// Drawn for a run, and then coming and going.
     static let passing: [FaultKind] = allCases.filter { $0.rawValue < laterVersion.rawValue }
@@ -75,7 +77,7 @@ public enum FaultKind: Int, CaseIterable, Sendable {
         case .serverDead, .rackDead, .halfDeafPlace, .answersLost, .answersLate, .listChanged, .listApplied, .oldList, .deafPlace,
             .serversAside, .sourcePolled, .noResults:
             return 10
-        case .listInPartition, .serversDie: return 3
+        case .listInPartition, .serversDie, .warningRaised: return 3
         // Only in calm, where all clocks and places are right.
         case .rackDiesAlone, .uplinkLost, .slowDisks: return 1
         }

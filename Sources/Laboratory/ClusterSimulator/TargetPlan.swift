@@ -28,6 +28,13 @@ struct TargetPlan: Sendable {
     /// Between two probes of a server from one place, in nanoseconds.
     var interval: Int64 { timing.interval.wholeNanoseconds }
 
+    /// So low that the faults of one run reach them.
+    var thresholds: WarningThresholds {
+        var thresholds: WarningThresholds = WarningThresholds()
+        (thresholds.slowAbove, thresholds.partialAfter) = (timing.connectPatience / 8, timing.interval * 4)
+        return thresholds
+    }
+
     /// The kinds that come and go.
     private static let passing: [FaultKind] = [
         .serverDead, .rackDead, .halfDeafPlace, .answersLost, .answersLate, .listChanged, .listApplied, .oldList, .deafPlace, .serversAside,

@@ -146,7 +146,7 @@ struct Place {
     /// The servers behind the targets, ascending by target.
     var servers: [(target: TargetID, server: Int, timing: TargetTiming)] = []
     /// In the order in which they end, by true time.
-    var underWay: [(ends: Int64, target: TargetID, problem: TargetProblem?, hasResult: Bool)] = []
+    var underWay: [(began: Int64, ends: Int64, target: TargetID, problem: TargetProblem?, hasResult: Bool)] = []
     /// The earliest event that is on its way.
     var armedAt: Int64?
     var reportedAt: Int64
@@ -154,9 +154,9 @@ struct Place {
     /// When its turn last changed. It takes some probes until it has reached its slots.
     var turnedAt: Int64?
 
-    mutating func begin(_ target: TargetID, ends: Int64, _ problem: TargetProblem?, hasResult: Bool) {
+    mutating func begin(_ target: TargetID, at now: Int64, ends: Int64, _ problem: TargetProblem?, hasResult: Bool) {
         let position = underWay.lastIndex { $0.ends <= ends }.map { $0 + 1 } ?? 0
-        underWay.insert((ends, target, problem, hasResult), at: position)
+        underWay.insert((now, ends, target, problem, hasResult), at: position)
     }
 }
 

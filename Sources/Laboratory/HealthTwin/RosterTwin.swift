@@ -14,6 +14,8 @@ public struct RosterTwin {
     private var sources = [TargetSource?](repeating: nil, count: 8)
     private var members: [NodeID] = []
     private var isBlind = false
+    /// As the last round with warnings had them, less those of servers that have left since.
+    private var warnings: [ClusterWarnings.Item] = []
     private var events: [RosterEvent] = []
     /// The events of the last round, before any are joined.
     public private(set) var news: [RosterEvent] = []
@@ -56,6 +58,7 @@ public struct RosterTwin {
         revision += 1
         news = []
         if let change = round.change { apply(change, at: time, wall) }
+        warnings = (round.warnings?.targets ?? warnings).filter { item in servers.contains { $0.number == item.target.rawValue } }
         if let isBlind = round.isBlind, isBlind != self.isBlind {
             self.isBlind = isBlind
             happened(RosterEvent(kind: isBlind ? .blind : .sighted, count: UInt32(servers.count), clusterTime: time, wallTime: wall))
@@ -159,6 +162,7 @@ public struct RosterTwin {
             let maintenance = server.maintenance.flatMap { $0.endMilliseconds > time.milliseconds ? $0 : nil }
             if roster.maintenance(of: row.id, at: time) != maintenance { return "\(server.target.name): another maintenance" }
         }
+        if roster.warnings.targets != warnings { return "other warnings" }
         if roster.isBlind != isBlind { return "places that \(isBlind ? "can" : "cannot") judge, the twin says otherwise" }
         if roster.list != list || roster.files != files { return "another list, or another file of a node" }
         if roster.sources != sources.compactMap({ $0 }) { return "other sources" }

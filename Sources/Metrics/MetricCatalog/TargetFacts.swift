@@ -20,6 +20,10 @@ public struct TargetFacts: Equatable, Sendable {
     /// Set while an operator has put it aside.
     let maintenance: TargetsState.Maintenance?
     let certificateExpiry: WallTime?
+    /// None in maintenance.
+    fileprivate(set) var warnings: TargetWarnings = []
+    /// Nil when the name says the same.
+    fileprivate(set) var title: String?
 
     fileprivate init(
         _ target: Target, _ row: TargetRow, isBlind: Bool, isFlapping: Bool, _ maintenance: TargetsState.Maintenance?,
@@ -98,6 +102,10 @@ public struct TargetsState: Equatable, Sendable {
                     isFlapping: nextFlapping < flapping.count && flapping[nextFlapping] == row.id,
                     isMaintained ? maintained[nextMaintained] : nil,
                     certificateExpiry: hasCertificate ? certificates[nextCertificate].expiry : nil, resumedAt: resumedAt))
+            if !isMaintained, let item = roster.warnings.item(of: row.id) { targets[targets.count - 1].warnings = item.kinds }
+            if position < facts.targetTitles.count, facts.targetTitles[position] != target.name {
+                targets[targets.count - 1].title = facts.targetTitles[position]
+            }
         }
         return targets
     }

@@ -28,16 +28,33 @@ extension Catalog {
             help: "Start of the incident in which the target went down; absent while it is not down",
             .noMembers, targets: .value { $0.incident }),
         .gauge(
+            "quorum_target_warning",
+            help: "1 for each warning of a target: unreliable, slow, partial or certificate; absent in maintenance",
+            .noMembers,
+            targets: .samples(adding: "kind") { facts, labels, samples in
+                guard !facts.warnings.isEmpty else { return }
+                for kind in facts.warnings.labels { samples.append(Sample(labels.adding("kind", kind), .unsigned(1))) }
+            }),
+        .gauge(
+            "quorum_prober_warning", help: "1 while a voter that is up is no full prober: isolated, overloaded or not_ready",
+            Series(labels: ["member", "kind"]) { view in
+                view.members.compactMap { member in
+                    let trouble: ProberTrouble? = member.row.isUp == false ? nil : view.facts.view.roster.warnings.probers[member.id]
+                    return trouble.map { Sample(member.labels.adding("kind", $0.label), .unsigned(1)) }
+                }
+            }),
+        .gauge(
             "quorum_target_labels_checksum",
-            help: "Checksum of the target's labels, each repeated as label_NAME; only for down, flapping, HTTPS and module targets",
+            help: "Checksum of a target that can alert: of its labels, repeated as label_NAME, and its title, as quorum_display_name",
             .noMembers,
             targets: .samples { facts, labels, samples in
                 // Only the targets that an alert can be about.
                 let mayHaveCertificate = facts.target.address.hasPrefix("https://") || !facts.target.module.isEmpty
-                guard facts.problem != nil || facts.isFlapping || mayHaveCertificate else { return }
+                guard facts.problem != nil || facts.isFlapping || mayHaveCertificate || !facts.warnings.isEmpty else { return }
+                let title: [(String, String)] = facts.title.map { [("quorum_display_name", $0)] } ?? []
                 // The prefix keeps the labels apart from those that Prometheus gives to the node.
-                let prefixed = Labels(facts.target.labels.map { ("label_" + $0.name, $0.value) })
-                samples.append(Sample(labels.adding(prefixed), .unsigned(facts.target.labelsChecksum)))
+                let prefixed = Labels(facts.target.labels.map { ("label_" + $0.name, $0.value) } + title)
+                samples.append(Sample(labels.adding(prefixed), .unsigned(facts.labelsChecksum)))
             }),
     ]
 }
@@ -47,14 +64,15 @@ extension ScrapedView {
     fileprivate var hasTargetSet: Bool { list != nil || !facts.view.roster.sources.isEmpty }
 }
 
-extension Target {
+extension TargetFacts {
     /// 32 bits, which a sample holds exactly.
     fileprivate var labelsChecksum: UInt64 {
         var checksum = WordChecksum(purpose: 0x6c61_6265_6c73)
-        for label in labels {
+        for label in target.labels {
             checksum.add(Array(label.name.utf8))
             checksum.add(Array(label.value.utf8))
         }
+        if let title { checksum.add(Array(title.utf8)) }
         return checksum.value >> 32
     }
 }

@@ -12,6 +12,8 @@ public struct ViewFacts: Sendable {
     public var tracking: LeaderTracking
     /// The leader's latest report from each place that probes targets.
     public var targetReports: [TargetReport] = []
+    /// What people call the targets, at their positions; empty for their names.
+    public var targetTitles: [String] = []
     /// Of targets that are probed by HTTPS.
     public var targetCertificates: [TargetCertificate] = []
 

@@ -29,20 +29,21 @@ public struct Prober: Sendable {
     public private(set) var overruns: UInt64 = 0
 
     /// Ascending.
-    private var ids: [TargetID] = []
+    private(set) var ids: [TargetID] = []
     /// At the same positions as their numbers.
-    private var targets: [Probed] = []
+    private(set) var targets: [Probed] = []
+    private(set) var qualities: [TargetQuality] = []
     /// Those that are not being probed right now.
     private var queue = DueQueue()
-    private var knownThrough = TargetID(0)
-    private var settings: ProberTiming?
+    private(set) var knownThrough = TargetID(0)
+    private(set) var settings: ProberTiming?
     private var underWay = 0
     /// The wall clock minus the monotonic one, in nanoseconds.
     private var wallOffset: Int64 = 0
 
     /// When the last disturbance ended, and how many there were.
     private var anewSince: MonotonicInstant
-    private var disturbances: UInt32 = 0
+    private(set) var disturbances: UInt32 = 0
     /// Targets that were not probed since then.
     private var owed = 0
     /// When the prober stops waiting for those; nil once it has.
@@ -53,7 +54,10 @@ public struct Prober: Sendable {
     private var isBlind = false
     /// The last disturbance was only the end of a blindness, so the report goes on.
     private var isRecovering = false
-    private var lastShortage: MonotonicInstant?
+    private(set) var lastShortage: MonotonicInstant?
+    /// The last time at which `isIsolated` held.
+    private var isolatedUntil: MonotonicInstant?
+    private(set) var overload: OverloadWatch
 
     /// Every target of the longest list, because a silent one is nearly always in flight when its timeout exceeds its interval.
     public static let standardMaximumAtOnce = TargetList.maximumTargets
@@ -62,7 +66,7 @@ public struct Prober: Sendable {
     /// With fewer targets, a place that reaches none of them can still judge.
     static let fewTargets = 10
 
-    private struct Probed: Sendable {
+    struct Probed: Sendable {
         var rhythm: ProbeRhythm
         var history = TargetHistory()
         /// When the last probe of the normal rhythm began.
@@ -92,6 +96,7 @@ public struct Prober: Sendable {
         self.maximumAtOnce = max(1, maximumAtOnce)
         interval = timing.interval.wholeNanoseconds
         anewSince = startedAt
+        overload = OverloadWatch(timing: timing)
     }
 
     /// The default interval, in nanoseconds.
@@ -107,14 +112,14 @@ public struct Prober: Sendable {
     /// - Parameters:
     ///   - wanted: ascending.
     ///   - timings: at the same positions; nil when all targets are plain ones.
+    ///   - thresholds: at the same positions; nil for the defaults.
     ///   - settings: what the timings follow from, for the leader.
     ///   - knownThrough: the greatest number of a target that this list takes into account.
     ///   - turn: the position of this place among the `places` that probe, from 0.
     /// - Complexity: O(n log n)
     public mutating func watch(
-        _ wanted: [TargetID], timings: [TargetTiming]? = nil, settings: ProberTiming? = nil, knownThrough: TargetID, turn: Int,
-        of places: Int,
-        at now: MonotonicInstant, wall: WallTime
+        _ wanted: [TargetID], timings: [TargetTiming]? = nil, thresholds: [WarningThresholds]? = nil, settings: ProberTiming? = nil,
+        knownThrough: TargetID, turn: Int, of places: Int, at now: MonotonicInstant, wall: WallTime
     ) {
         setWall(wall, at: now)
         let rhythms = ProbeRhythm.spread(timings ?? Array(repeating: timing.ofPlainTarget, count: wanted.count), turn: turn, of: places)
@@ -142,6 +147,11 @@ public struct Prober: Sendable {
                 queue.add(position, at: soon)
             }
         }
+        qualities = wanted.indices.map { position in
+            var quality: TargetQuality = ids.position(of: wanted[position]).map { qualities[$0] } ?? TargetQuality()
+            quality.thresholds = thresholds?[position] ?? WarningThresholds()
+            return quality
+        }
         (ids, targets) = (wanted, kept)
         underWay = targets.count { $0.isUnderWay }
         owed = targets.count { $0.disturbance != disturbances }
@@ -167,6 +177,7 @@ public struct Prober: Sendable {
         setWall(wall, at: now)
         guard !isLate(at: now) else {
             overruns += 1
+            overload.noteSign(at: now)
             beginAnew(at: now)
             spreadAnew(at: now)
             return []
@@ -191,25 +202,43 @@ public struct Prober: Sendable {
 
     /// A probe has ended, with a problem or with an answer.
     ///
-    /// - Complexity: O(log n)
-    public mutating func ended(_ target: TargetID, _ problem: TargetProblem?, at now: MonotonicInstant) {
-        guard let position = endProbe(of: target) else { return }
+    /// - Parameter facts: nil when nothing was measured but the time since `takeDue`.
+    /// - Returns: whether it counts as a regular probe.
+    /// - Complexity: O(log n), and O(n) when the prober finds itself isolated.
+    @discardableResult
+    public mutating func ended(_ target: TargetID, _ problem: TargetProblem?, facts: ProbeFacts? = nil, at now: MonotonicInstant) -> Bool {
+        guard let position = endProbe(of: target) else { return false }
+        defer { schedule(position, at: now) }
         let began = targets[position].began
         // A lookup, a first address and the other addresses may each take a timeout.
         let longest = max(interval, 3 * targets[position].rhythm.timeout + interval / 2)
         if began >= anewSince, now.nanoseconds - began.nanoseconds > longest { beginAnew(at: now) }
         // The process stood still while this probe was under way. So it was perhaps not the target that was silent.
-        if problem == nil || began >= anewSince { record(problem, at: position, now) }
-        schedule(position, at: now)
+        guard problem == nil || began >= anewSince else { return false }
+        let wasIsolated: Bool = isIsolated
+        record(problem, at: position, now)
+        if isIsolated, !wasIsolated { for other in qualities.indices { qualities[other].excuseLatestFailures() } }
+        if isIsolated || wasIsolated { isolatedUntil = now }
+        let isRegular: Bool = !targets[position].confirms
+        qualities[position].record(
+            facts ?? ProbeFacts(duration: now - began), isSuccess: problem == nil, isRegular: isRegular,
+            isExcused: isolatedUntil.map { began <= $0 } ?? false, isLost: targets[position].history.stage == .lost, at: now)
+        return isRegular
     }
 
     /// A probe has ended without a result, because of trouble at the prober. The prober has no opinion of this one target until the next.
     ///
-    /// - Parameter isShortage: the machine lacks descriptors or the like. The report is then provisional for a while, because a leader of
-    ///   an earlier version cannot mark single targets unknown, and would keep their last state.
-    public mutating func endedWithoutResult(_ target: TargetID, isShortage: Bool = false, at now: MonotonicInstant) {
+    /// - Parameters:
+    ///   - isShortage: the machine lacks descriptors or the like. The report is then provisional for a while, because a leader of an
+    ///     earlier version cannot mark single targets unknown, and would keep their last state.
+    ///   - isOverload: the prober had no time for it.
+    public mutating func endedWithoutResult(
+        _ target: TargetID, isShortage: Bool = false, isOverload: Bool = false, at now: MonotonicInstant
+    ) {
         if isShortage { lastShortage = now }
+        if isShortage || isOverload { overload.noteSign(at: now) }
         guard let position = endProbe(of: target) else { return }
+        qualities[position].recordWithoutResult(isRegular: !targets[position].confirms)
         let former = statement(at: position)
         beginHistory(at: position)
         targets[position].noResultSince = targets[position].noResultSince ?? now
@@ -258,13 +287,13 @@ public struct Prober: Sendable {
     public var isIsolated: Bool { ProberReach.isIsolated(reached: seen, missed: withResult - seen) }
 
     /// Whether the place can judge, as long as it meets its deadlines.
-    private var isFit: Bool { isWarm && !isBlind }
+    var isFit: Bool { isWarm && !isBlind }
     /// Whether the report has results.
-    private var isReady: Bool { isWarm || isRecovering }
+    var isReady: Bool { isWarm || isRecovering }
     private var isWarm: Bool { owed == 0 || readyBy == nil }
 
     /// Whether a probe is overdue by half an interval: the process stood still, or has too much to do.
-    private func isLate(at now: MonotonicInstant) -> Bool {
+    func isLate(at now: MonotonicInstant) -> Bool {
         guard let first = queue.first?.at else { return false }
         return now.nanoseconds - first.nanoseconds > interval / 2
     }
@@ -327,45 +356,5 @@ public struct Prober: Sendable {
 
     private mutating func setWall(_ wall: WallTime, at now: MonotonicInstant) {
         wallOffset = wall.milliseconds.multipliedReportingOverflow(by: 1_000_000).partialValue &- now.nanoseconds
-    }
-
-    // MARK: The report
-
-    /// What the place says of all targets now. A place that cannot judge names none of them: after its start, that would be all.
-    ///
-    /// - Complexity: O(n), with a small factor.
-    public func report(observer: NodeID, at now: MonotonicInstant) -> TargetReport {
-        var report = TargetReport(observer: observer, isFit: isFit && !isLate(at: now), knownThrough: knownThrough)
-        guard isReady, !isLate(at: now) else { return report }
-        if let lastShortage, now < lastShortage + timing.interval * 2 { report.isFit = false }
-        report.isProvisional = !report.isFit
-        for position in targets.indices {
-            guard let stage = stage(at: position) else { continue }
-            let since = stage == .unprobed ? targets[position].noResultSince ?? now : targets[position].silentSince
-            let silence = (now.nanoseconds - since.nanoseconds) / 100_000_000
-            var exception = TargetException(
-                target: ids[position], stage: stage, problem: targets[position].history.problem, silenceTenths: UInt32(clamping: silence))
-            exception.isSlow = stage != .unprobed && targets[position].failedSlowly
-            report.exceptions.append(exception)
-        }
-        if !report.exceptions.isEmpty { report.timing = settings }
-        return report
-    }
-
-    /// Nil for a target that is reached.
-    private func stage(at position: Int) -> TargetException.Stage? {
-        guard targets[position].disturbance == disturbances, targets[position].noResultSince == nil else { return .unprobed }
-        switch targets[position].history.stage {
-        case .reached: return nil
-        case .unprobed: return .unprobed
-        case .failing: return .failing
-        case .wavering: return .wavering
-        case .lost: return .lost
-        }
-    }
-
-    /// All that one probe can change in the report, apart from times. The problem is nil while the report has no results.
-    private func statement(at position: Int) -> (isFit: Bool, TargetException.Stage?, TargetProblem?) {
-        isReady ? (isFit, stage(at: position), targets[position].history.problem) : (false, nil, nil)
     }
 }

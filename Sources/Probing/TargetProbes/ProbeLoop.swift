@@ -21,6 +21,7 @@ public final class ProbeLoop: Sendable {
         public var observer: NodeID
         public var timing: RosterTiming
         public var probes: ProbeSettings
+        public var thresholds: @Sendable (Target) -> WarningThresholds = { _ in WarningThresholds() }
 
         public init(
             observer: NodeID, timing: RosterTiming = .standard, userAgent: String = "quorum-exporter", authorities: String? = nil,

@@ -1,8 +1,8 @@
 public import ClusterHealth
 public import ProbeRuntime
-import RaftCore
+public import RaftCore
 
-/// The latest probe of each target.
+/// The latest probes of each target.
 public struct ProbeMeasurements: Sendable {
     /// Ascending.
     public private(set) var ids: [TargetID] = []
@@ -16,8 +16,25 @@ public struct ProbeMeasurements: Sendable {
         init(_ result: ProbeResult) { self.result = result }
     }
 
+    /// What is kept of a probe that failed.
+    public final class Failure: Sendable {
+        public let problem: TargetProblem
+        public let detail: String
+        public let ended: MonotonicInstant
+
+        fileprivate init(_ problem: TargetProblem, _ result: ProbeResult) {
+            self.problem = problem
+            detail = result.detail
+            ended = result.ended
+        }
+    }
+
     private struct Entry {
+        var recent: RecentProbes = RecentProbes()
+        var lastFailure: Failure?
         var latest: Latest?
+        /// The latest one that had a result.
+        var conclusive: Latest?
         var timing: TargetTiming
         var certificate: (expiry: Int64, shownAt: MonotonicInstant)?
     }
@@ -25,6 +42,18 @@ public struct ProbeMeasurements: Sendable {
     /// Nil until its first probe has ended.
     /// - Complexity: O(log n)
     public func result(of target: TargetID) -> ProbeResult? { ids.position(of: target).flatMap { entries[$0].latest?.result } }
+
+    /// - Complexity: O(log n)
+    public func recent(of target: TargetID) -> RecentProbes { ids.position(of: target).map { entries[$0].recent } ?? RecentProbes() }
+
+    /// - Complexity: O(log n)
+    public func lastFailure(of target: TargetID) -> Failure? { ids.position(of: target).flatMap { entries[$0].lastFailure } }
+
+    /// Of the latest probe that succeeded or failed.
+    /// - Complexity: O(log n)
+    public func conclusiveResult(of target: TargetID) -> ProbeResult? {
+        ids.position(of: target).flatMap { entries[$0].conclusive?.result }
+    }
 
     /// With the timeout of its module on this node.
     /// - Complexity: O(log n)
@@ -37,15 +66,18 @@ public struct ProbeMeasurements: Sendable {
     /// Takes another list. Targets that stay keep their results.
     mutating func keep(_ wanted: [TargetID], timings: [TargetTiming]) {
         entries = zip(wanted, timings).map { id, timing in
-            let known = ids.position(of: id).map { entries[$0] }
-            return Entry(latest: known?.latest, timing: timing, certificate: known?.certificate)
+            var entry: Entry = ids.position(of: id).map { entries[$0] } ?? Entry(timing: timing)
+            entry.timing = timing
+            return entry
         }
         ids = wanted
     }
 
-    mutating func record(_ latest: Latest, of target: TargetID) {
+    mutating func record(_ latest: Latest, recent: RecentProbes, of target: TargetID) {
         guard let position = ids.position(of: target) else { return }
-        entries[position].latest = latest
+        (entries[position].latest, entries[position].recent) = (latest, recent)
+        if latest.result.obstacle == nil { entries[position].conclusive = latest }
+        if let problem = latest.result.problem { entries[position].lastFailure = Failure(problem, latest.result) }
         let now = latest.result.ended
         if let expiry = latest.result.certificateExpiry {
             entries[position].certificate = (expiry, now)

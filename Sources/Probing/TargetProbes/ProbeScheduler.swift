@@ -67,7 +67,8 @@ final class ProbeScheduler {
             if case .success(let module) = modules.module(for: target) { module.timeout } else { nil }
         }
         prober.watch(
-            ids, timings: timings, settings: settings, knownThrough: new.knownThrough, turn: new.turn, of: new.places, at: now, wall: wall)
+            ids, timings: timings, thresholds: new.targets.map { owner.settings.thresholds($0.1) }, settings: settings,
+            knownThrough: new.knownThrough, turn: new.turn, of: new.places, at: now, wall: wall)
         tick()
     }
 
@@ -83,7 +84,7 @@ final class ProbeScheduler {
             results.statistics.overloaded += prober.overruns - formerOverruns
             for (target, latest) in ended {
                 results.statistics.count(latest.result)
-                results.measurements.record(latest, of: target)
+                results.measurements.record(latest, recent: prober.recent(of: target), of: target)
             }
         }
         if loop.now >= nextReport {
@@ -95,10 +96,14 @@ final class ProbeScheduler {
     }
 
     private func judge(_ result: ProbeResult, of target: TargetID) {
-        guard let obstacle = result.obstacle else { return prober.ended(target, result.problem, at: now) }
+        guard let obstacle = result.obstacle else {
+            let left: Duration? = result.certificateExpiry.map { .seconds($0 - result.endedAt.milliseconds / 1_000) }
+            prober.ended(target, result.problem, facts: ProbeFacts(duration: result.duration, certificateLeft: left), at: now)
+            return
+        }
         if let notice = ProbeNotice(obstacle), notices.admits(notice, at: now) { owner.notice(notice) }
         let isShortage = if case .shortage = obstacle { true } else { false }
-        prober.endedWithoutResult(target, isShortage: isShortage, at: now)
+        prober.endedWithoutResult(target, isShortage: isShortage, isOverload: obstacle == .overloaded, at: now)
     }
 
     /// - Returns: how many it has started.

@@ -54,7 +54,9 @@ struct GroupSettings {
             if PublishedLabels.plainName(written) != written {
                 notes.warn(value.place, "the label \(written.quoted) is called \(name) in the metrics")
             }
-            labels.append(Target.Label(name: name, value: value.text))
+            let label: Target.Label = Target.Label(name: name, value: value.text)
+            if let complaint = WarningSetting.complaint(about: label) { notes.warn(value.place, complaint) }
+            labels.append(label)
         }
         labels.sort { $0.name < $1.name }
     }

@@ -32,7 +32,7 @@ extension Target {
     public func name(qualifiedBy module: String) -> String { "\(name)#\(module)" + (hostname.isEmpty ? "" : "#\(hostname)") }
 
     /// The module that probes it, as people call it.
-    var probedModule: String {
+    public var probedModule: String {
         guard module.isEmpty else {
             return module.hasPrefix(Target.builtInPrefix) ? "\(module.dropFirst(Target.builtInPrefix.count))" : module
         }

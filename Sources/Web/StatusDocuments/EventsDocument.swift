@@ -24,6 +24,8 @@ public struct TargetEventDocument: Codable, Equatable, Sendable {
     public var count: Int
     /// The first of them.
     public var names: [String]
+    /// One for each name; absent when they say the same.
+    public var titles: [String]?
     /// The labels that all of them have in common.
     public var labels: LabelsDocument
     /// Why the first one is down.
@@ -31,7 +33,7 @@ public struct TargetEventDocument: Codable, Equatable, Sendable {
     public var at: Timestamp
 
     /// The keys as written.
-    enum CodingKeys: String, CodingKey { case event, count, names, labels, reason, at }
+    enum CodingKeys: String, CodingKey { case event, count, names, titles, labels, reason, at }
 
     public init(
         event: String, count: Int, names: [String] = [], labels: LabelsDocument = LabelsDocument([]), reason: String? = nil, at: Timestamp

@@ -176,10 +176,11 @@ private struct Headline {
         }
     }
 
-    /// How many voters may still fail. Every node counts by the view; the leader also knows which voters are in contact right now.
+    /// How many voters may still fail, as voters and as probers. Every node counts by the view; the leader also knows which voters are in contact right now.
     private var spare: Int {
-        let able = voters.count { $0.isUp ?? true && Trouble(of: $0, viewIndex: view.index) != .behind }
-        let counted = max(0, able - (voters.count / 2 + 1))
+        let able = voters.count { $0.isUp ?? true && !Trouble.isBehind($0, viewIndex: view.index) }
+        let probing: Int = voters.count { $0.isUp ?? true && $0.proberTrouble == nil }
+        let counted = max(0, min(able - (voters.count / 2 + 1), probing - 2))
         return min(counted, status.failureTolerance ?? counted)
     }
 }

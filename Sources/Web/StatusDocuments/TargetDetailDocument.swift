@@ -41,9 +41,42 @@ public struct ProberDocument: Codable, Equatable, Sendable {
     public var latencySeconds: Double?
     public var phases: [PhaseDocument] = []
     public var certificateExpires: Timestamp?
+    /// The last 60 regular probes, oldest first.
+    public var recent: [Probe]?
+    /// Since the prober's start.
+    public var lastFailure: Failure?
+
+    public struct Probe: Codable, Equatable, Sendable {
+        /// `success`, `failure` or `no_result`.
+        public var result: String
+        public var seconds: Double?
+
+        public init(result: String, seconds: Double?) {
+            self.result = result
+            self.seconds = seconds
+        }
+    }
+
+    public struct Failure: Codable, Equatable, Sendable {
+        public var reason: String
+        public var detail: String?
+        public var ageSeconds: Double
+
+        enum CodingKeys: String, CodingKey {
+            case reason, detail
+            case ageSeconds = "age_seconds"
+        }
+
+        public init(reason: String, detail: String?, ageSeconds: Double) {
+            self.reason = reason
+            self.detail = detail
+            self.ageSeconds = ageSeconds
+        }
+    }
 
     enum CodingKeys: String, CodingKey {
-        case name, result, reason, detail, phases
+        case name, result, reason, detail, phases, recent
+        case lastFailure = "last_failure"
         case ageSeconds = "age_seconds"
         case latencySeconds = "latency_seconds"
         case certificateExpires = "certificate_expires"

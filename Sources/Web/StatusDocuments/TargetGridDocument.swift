@@ -18,6 +18,10 @@ public struct TargetGridDocument: Encodable, Equatable, Sendable {
         public var names: [String]
         /// A letter for each name: `u` up, `d` down, `f` flapping, `m` maintenance, `n` unknown.
         public var states: String
+        /// One for each name; absent when they say the same.
+        public var titles: [String]?
+        /// The positions of the names with a warning; absent when there are none.
+        public var warned: [Int]?
 
         public init(value: String, names: [String], states: String) {
             self.value = value

@@ -107,6 +107,6 @@ public struct LabelsDocument: Codable, Equatable, Sendable {
         init?(intValue: Int) { return nil }
     }
 
-    /// Such as `rack=r7 job=web`.
-    public var text: String { labels.map { "\($0.name)=\($0.value)" }.joined(separator: " ") }
+    /// Such as `rack=r7 job=web`, without the settings that start with `quorum_`.
+    public var text: String { labels.filter { !$0.name.hasPrefix("quorum_") }.map { "\($0.name)=\($0.value)" }.joined(separator: " ") }
 }

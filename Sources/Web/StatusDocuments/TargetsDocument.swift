@@ -12,6 +12,9 @@ public struct TargetsDocument: Codable, Equatable, Sendable {
     public var groups: [TargetGroupDocument]?
     public var targets: [TargetDocument]
 
+    /// What a question may give as `state`.
+    public static let stateFilters: [String] = ["down", "unknown", "flapping", "warning", "maintenance", "up"]
+
     /// The keys as written.
     enum CodingKeys: String, CodingKey {
         case total, groups, targets
@@ -37,6 +40,8 @@ public struct TargetsDocument: Codable, Equatable, Sendable {
 public struct TargetDocument: Codable, Equatable, Sendable {
     /// As in the metric label `member`.
     public var name: String
+    /// What people call it; absent when that is its name.
+    public var title: String?
     public var address: String
     /// The kind of probe, such as `tcp` or `dns`; `unknown` when the asked node lacks the module.
     public var probe: String
@@ -55,6 +60,8 @@ public struct TargetDocument: Codable, Equatable, Sendable {
     /// Why it is down, such as `refused` or `status 503`.
     public var reason: String?
     public var isFlapping: Bool
+    /// Of `unreliable`, `slow`, `partial` and `certificate`; absent when it has none.
+    public var warnings: [String]?
     /// How often it went up and down.
     public var transitions: [TransitionCountDocument]
     /// Present while an operator has put it aside.
@@ -62,7 +69,7 @@ public struct TargetDocument: Codable, Equatable, Sendable {
 
     /// The keys as written.
     enum CodingKeys: String, CodingKey {
-        case name, address, probe, module, detail, phases, labels, state, since, reason, transitions, maintenance
+        case name, title, address, probe, module, detail, phases, labels, state, since, reason, warnings, transitions, maintenance
         case isUp = "up"
         case isFlapping = "flapping"
     }
@@ -96,9 +103,11 @@ public struct TargetCountsDocument: Codable, Equatable, Sendable {
     public var maintenance: Int
     /// Of those that are up: how many keep going up and down.
     public var flapping: Int
+    /// In any state: how many have a warning. Only in the summary, and absent for none.
+    public var warning: Int?
 
     /// The keys as written.
-    enum CodingKeys: String, CodingKey { case total, up, down, unknown, maintenance, flapping }
+    enum CodingKeys: String, CodingKey { case total, up, down, unknown, maintenance, flapping, warning }
 
     public init(up: Int = 0, down: Int = 0, unknown: Int = 0, maintenance: Int = 0, flapping: Int = 0) {
         total = up + down + unknown + maintenance
@@ -157,6 +166,10 @@ public struct TargetsSummaryDocument: Codable, Equatable, Sendable {
     public var obstacle: String?
     /// The first ones that are down.
     public var down: [String]
+    /// One for each of those; absent when they say the same.
+    public var downTitles: [String]?
+    /// One for each kind that a target has.
+    public var warnings: [WarningDocument]?
     /// What those that are down have in common, such as a rack; worst first.
     public var groups: [TargetGroupDocument]
     public var list: TargetListMarkDocument?
@@ -165,7 +178,8 @@ public struct TargetsSummaryDocument: Codable, Equatable, Sendable {
 
     /// The keys as written.
     enum CodingKeys: String, CodingKey {
-        case counts, obstacle, down, groups, list, revision
+        case counts, obstacle, down, warnings, groups, list, revision
+        case downTitles = "down_titles"
         case isBlind = "blind"
     }
 

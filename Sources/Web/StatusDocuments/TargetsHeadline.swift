@@ -7,9 +7,10 @@ struct TargetsHeadline {
 
     /// Nil when no server is watched.
     var document: HeadlineDocument? {
-        guard var headline, let obstacle = targets.obstacle else { return headline }
-        headline.detail = Words.sentence(obstacle)
-        headline.runbook = headline.runbook ?? "QuorumServersNotProbed"
+        guard var headline else { return nil }
+        let parts: [String] = [targets.obstacle.map(Words.sentence)].compactMap { $0 } + (targets.warnings ?? []).map(\.sentence)
+        if !parts.isEmpty { headline.detail = parts.joined(separator: " ") }
+        if targets.obstacle != nil { headline.runbook = headline.runbook ?? "QuorumServersNotProbed" }
         return headline
     }
 
@@ -29,6 +30,11 @@ struct TargetsHeadline {
         }
         if counts.unknown > 0, counts.unknown == counts.total - counts.maintenance {
             return HeadlineDocument(level: "unknown", title: "The \(Words.number(counts.total)) \(servers) have no data.")
+        }
+        if let warned = counts.warning, warned > 0 {
+            let unknown: String = counts.unknown > 0 ? ", and \(Words.number(counts.unknown)) no data" : ""
+            let title: String = part(warned, "has a warning", "have warnings", unknown)
+            return HeadlineDocument(level: "warning", title: title, runbook: targets.warnings?.first?.runbook)
         }
         if counts.unknown > 0 {
             return HeadlineDocument(level: "notice", title: part(counts.unknown, "has no data", "have no data"))
@@ -64,7 +70,9 @@ struct TargetsHeadline {
         return ", \(share) of them in \(first.label) \(Words.list(groups.map(\.value)))"
     }
 
-    private var names: String { counts.down > targets.down.count ? "" : ": \(targets.down.joined(separator: ", "))" }
+    private var names: String {
+        counts.down > targets.down.count ? "" : ": \((targets.downTitles ?? targets.down).joined(separator: ", "))"
+    }
 }
 
 extension HeadlineDocument {

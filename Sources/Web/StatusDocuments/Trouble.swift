@@ -4,6 +4,8 @@ enum Trouble: Int, CaseIterable {
     case unknown
     case suspect
     case flapping
+    /// It is up, and no full prober.
+    case isolated, overloaded, notReady
     case degraded
     /// It is up and lacks much of the log, so it could not take over.
     case behind
@@ -18,12 +20,14 @@ enum Trouble: Int, CaseIterable {
         switch member.state {
         case "down": self = .down
         case "suspect": self = .suspect
+        case "up" where member.proberTrouble != nil, "degraded" where member.proberTrouble != nil:
+            self = member.proberTrouble == "isolated" ? .isolated : member.proberTrouble == "overloaded" ? .overloaded : .notReady
         case "degraded": self = .degraded
         case "maintenance": self = .maintenance
         case "up":
             if member.isFlapping {
                 self = .flapping
-            } else if let raft = member.sample?.raft, index > raft.appliedIndex, index - raft.appliedIndex > Trouble.entriesBehind {
+            } else if Trouble.isBehind(member, viewIndex: index) {
                 self = .behind
             } else {
                 return nil
@@ -32,10 +36,15 @@ enum Trouble: Int, CaseIterable {
         }
     }
 
+    static func isBehind(_ member: MemberStateDocument, viewIndex index: UInt64) -> Bool {
+        guard member.state == "up", let raft = member.sample?.raft else { return false }
+        return index > raft.appliedIndex && index - raft.appliedIndex > entriesBehind
+    }
+
     var level: String {
         switch self {
         case .down: "critical"
-        case .unknown, .suspect, .flapping, .degraded, .behind: "warning"
+        case .unknown, .suspect, .flapping, .isolated, .overloaded, .notReady, .degraded, .behind: "warning"
         case .maintenance: "notice"
         }
     }
@@ -46,6 +55,7 @@ enum Trouble: Int, CaseIterable {
         case .down: "QuorumNodeDown"
         case .unknown: "QuorumMemberStatusUnknown"
         case .flapping: "QuorumMemberFlapping"
+        case .isolated, .overloaded, .notReady: "QuorumProberImpaired"
         case .behind: "QuorumMemberBehind"
         case .degraded: "QuorumMemberDegraded"
         case .suspect, .maintenance: nil
@@ -60,6 +70,9 @@ enum Trouble: Int, CaseIterable {
         case .unknown: "\(be) in an unknown state"
         case .suspect: "may be down"
         case .flapping: isPlural ? "are flapping" : "is flapping"
+        case .isolated: "\(be) isolated from the targets"
+        case .overloaded: "\(be) overloaded"
+        case .notReady: "\(be) not probing"
         case .degraded: "\(be) degraded"
         case .behind: isPlural ? "lack recent data" : "lacks recent data"
         case .maintenance: "\(be) in maintenance"
@@ -73,6 +86,9 @@ enum Trouble: Int, CaseIterable {
         case .unknown: "It has not reported yet."
         case .suspect: "Only \(member.observersReaching) of \(others) other members reach it."
         case .flapping: "It has gone up and down too often to be trusted yet."
+        case .isolated: "It reaches almost no targets, so the others decide without it."
+        case .overloaded: "It lacks the CPU or the file descriptors for its probes."
+        case .notReady: "It reports no results of its probes. Its log says why."
         case .degraded: Trouble.explanation(ofDegradation: member.sample?.degradedReasons ?? [])
         case .behind: "It is still fetching older log entries, or it has stopped doing so."
         case .maintenance: member.isUp == false ? "It is down. \(Trouble.explanation(ofReason: member.downReason))" : ""

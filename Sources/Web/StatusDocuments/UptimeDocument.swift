@@ -6,6 +6,8 @@ public struct UptimeDocument: Codable, Equatable, Sendable {
     public var isBlind = false
     /// Such as `30d`.
     public var window: String
+    /// How far back the longest history goes; present only when that is less than the window.
+    public var coveredSeconds: Double?
     /// How many targets match. The lists may be shorter.
     public var total: Int
     /// Of all of those together.
@@ -24,6 +26,15 @@ public struct UptimeDocument: Codable, Equatable, Sendable {
         /// How many a group has.
         public var targets: Int?
         public var uptime: UptimeTotalsDocument
+        /// As in `TargetDocument`.
+        public var title: String?
+        /// The median of the asked node's last successful probes of a target.
+        public var latencySeconds: Double?
+
+        enum CodingKeys: String, CodingKey {
+            case name, targets, uptime, title
+            case latencySeconds = "latency_seconds"
+        }
 
         public init(name: String, targets: Int? = nil, uptime: UptimeTotalsDocument) {
             self.name = name
@@ -34,6 +45,7 @@ public struct UptimeDocument: Codable, Equatable, Sendable {
 
     enum CodingKeys: String, CodingKey {
         case window, total, uptime, targets, group, groups, nodes
+        case coveredSeconds = "covered_seconds"
         case ageSeconds = "age_seconds"
         case isStale = "stale"
         case isBlind = "blind"

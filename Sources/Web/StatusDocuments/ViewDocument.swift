@@ -71,11 +71,14 @@ public struct MemberStateDocument: Codable, Equatable, Sendable {
     public var matchIndex: UInt64?
     /// Present while an operator has put it aside.
     public var maintenance: MaintenanceDocument?
+    /// `isolated`, `overloaded` or `not_ready`, while it is up and no full prober.
+    public var proberTrouble: String?
 
     /// The keys as written.
     enum CodingKeys: String, CodingKey {
         case member, id, role, address, state, since, transitions, sample, maintenance
         case matchIndex = "match_index"
+        case proberTrouble = "prober_warning"
         case webURL = "web_url"
         case isUp = "up"
         case downReason = "reason"

@@ -12,6 +12,11 @@ public enum Words {
         return names.prefix(limit).joined(separator: ", ") + " and \(names.count - limit) more"
     }
 
+    /// A value of the label `reason`, as the page says it.
+    public static func reason(_ label: String) -> String {
+        label == "silent" ? "timed out" : label == "name server silent" ? "DNS timed out" : label
+    }
+
     /// A phrase with a capital letter and a full stop.
     static func sentence(_ phrase: String) -> String { phrase.prefix(1).uppercased() + phrase.dropFirst() + "." }
 

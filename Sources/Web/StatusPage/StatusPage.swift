@@ -37,7 +37,8 @@ public struct StatusPage: Sendable {
         ("tools.js", PackageResources.tools_js), ("history.js", PackageResources.history_js), ("members.js", PackageResources.members_js),
         ("details.js", PackageResources.details_js), ("feed.js", PackageResources.feed_js), ("arrows.js", PackageResources.arrows_js),
         ("targets.js", PackageResources.targets_js), ("filters.js", PackageResources.filters_js), ("grid.js", PackageResources.grid_js),
-        ("uptime.js", PackageResources.uptime_js), ("target.js", PackageResources.target_js), ("page.js", PackageResources.page_js),
+        ("uptime.js", PackageResources.uptime_js), ("list.js", PackageResources.list_js), ("target.js", PackageResources.target_js),
+        ("page.js", PackageResources.page_js),
     ]
 
     /// Stands for the nonce; no text of the page contains it.

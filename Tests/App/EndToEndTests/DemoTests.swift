@@ -19,6 +19,7 @@ extension EndToEnd {
                     let seconds = scrape.text.firstMatch(of: /latency_seconds\{member="slow-search"\} (\S+)/).flatMap { Double($0.1) }
                     return (seconds ?? 0) > 0.4 ? () : nil
                 }
+                try await terminal.shows("flaky-shop is unreliable; slow-search is slow")
                 let hint = try await terminal.shows(/see who takes over: +kill -9 (\d+)/)
                 let leader = try #require(pid_t(hint))
                 #expect(kill(leader, SIGKILL) == 0)

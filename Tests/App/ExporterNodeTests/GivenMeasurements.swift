@@ -12,7 +12,7 @@ extension ProbeMeasurements {
         for (id, expiry) in zip(ids, certificateExpiries) {
             var result = ProbeResult(outcome: .success)
             result.certificateExpiry = expiry
-            record(Latest(result), of: id)
+            record(Latest(result), recent: RecentProbes(), of: id)
         }
     }
 }

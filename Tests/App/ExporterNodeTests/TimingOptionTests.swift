@@ -22,13 +22,17 @@ import Testing
     @Test func everyTimeArrivesWhereItBelongs() throws {
         let options = TimingOptionTests.options
         let poll = "watch.prometheus-interval"
+        let thresholds = [("watch.slow-above", "19s"), ("watch.partial-after", "23s"), ("watch.certificate-within", "off")]
         #expect(
-            options.map(\.name) + [poll] == OptionTable.all.filter { $0.placeholder == "DURATION" }.map(\.key),
+            options.map(\.name) + thresholds.map(\.0) + [poll] == OptionTable.all.filter { $0.placeholder == "DURATION" }.map(\.key),
             "say where the new one belongs")
         let configuration = try NodeConfiguration.load(
-            arguments: options.map { "--\($0.name)=\($0.value)" } + ["--watch.prometheus=http://127.0.0.1:9090", "--\(poll)=17s"],
+            arguments: options.map { "--\($0.name)=\($0.value)" } + ["--watch.prometheus=http://127.0.0.1:9090", "--\(poll)=17s"]
+                + thresholds.map { "--\($0)=\($1)" },
             environment: [:], hostName: "box")
         #expect(configuration.prometheus.interval == .seconds(17))
+        let read = configuration.watch.thresholds
+        #expect([read.slowAbove, read.partialAfter, read.certificateWithin] == [.seconds(19), .seconds(23), nil])
         let replica = try Exporter.replicaConfiguration(configuration)
         for (name, value, place) in options { #expect(place(replica) == DurationText.parse(value), "\(name)") }
     }

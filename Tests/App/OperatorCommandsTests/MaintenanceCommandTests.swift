@@ -32,7 +32,9 @@ import Testing
         let one = try #require(try MaintenanceCommand.parseAsRoot(["off", "c"]) as? MaintenanceCommand.Off)
         #expect(try one.chosen.query().map { "\($0)=\($1 ?? "")" } == ["member=c"])
         for wrong in [["on"], ["on", "c", "--label", "rack=r7"], ["on", "--label", "r7"]] {
-            #expect(throws: (any Error).self) { try MaintenanceCommand.parseAsRoot(wrong + more) }
+            #expect(throws: (any Error).self) {
+                try (MaintenanceCommand.parseAsRoot(wrong + more) as? MaintenanceCommand.On)?.chosen.query()
+            }
         }
     }
 

@@ -37,8 +37,8 @@ import Testing
             lines.prefix(5) == [
                 "", "10,000 targets: 139 down, 9,861 up",
                 "TARGET   STATE                        NOTE",
-                "rack r7  39 of 40 down for 1 min 5 s  silent",
-                "web1     down for 1 min               silent, web1:80 rack=r1",
+                "rack r7  39 of 40 down for 1 min 5 s  timed out",
+                "web1     down for 1 min               timed out, web1:80 rack=r1",
             ])
         #expect(lines.contains("and 81 more: quorum-exporter watch list"))
         #expect(lines.count < 30)
@@ -51,7 +51,7 @@ import Testing
         let found = TargetsDocument(total: 21, groups: [aside], targets: [target("web1")])
         #expect(
             summary(TargetCountsDocument(up: 79, down: 1, maintenance: 20), found)[3...4] == [
-                "web1     down for 1 min         silent, web1:80 rack=r1",
+                "web1     down for 1 min         timed out, web1:80 rack=r1",
                 "rack r2  maintenance of all 20  Until 1970-01-01T00:00:00.000Z: new switch.",
             ])
         #expect(!summary(TargetCountsDocument(up: 79, down: 1, maintenance: 20), found).contains { $0.contains(" more: ") })
@@ -82,7 +82,7 @@ import Testing
             total: 7, targets: [target("web1", reason: "status 503"), target("db\u{1B}", "up", reason: nil, isFlapping: true)])
         #expect(
             text.list(found) == [
-                #"SERVER    STATE     SINCE                     ADDRESS      REASON      LABELS"#,
+                #"TARGET    STATE     SINCE                     ADDRESS      REASON      LABELS"#,
                 #"web1      down      1970-01-01T00:00:05.000Z  web1:80      status-503  rack=r1"#,
                 #"db\u001b  flapping  1970-01-01T00:00:05.000Z  db\u001b:80  -           rack=r1"#, "",
                 "2 of 7 targets; --limit shows more",
@@ -171,10 +171,10 @@ import Testing
         let lines = TargetsText(colour: TextColour(isOn: true), nowMilliseconds: 65_000).summary(counts, found)
         #expect(
             lines.dropFirst(2) == [
-                "\u{1B}[31mweb1    down for 1 min  silent, web1:80 rack=r1\u{1B}[0m",
+                "\u{1B}[31mweb1    down for 1 min  timed out, web1:80 rack=r1\u{1B}[0m",
                 "\u{1B}[33mweb2    flapping        web2:80 rack=r1\u{1B}[0m",
-                "\u{1B}[34mweb3    maintenance     Until 1970-01-01T00:00:00.000Z: new disk. Down: silent, web3:80 rack=r1\u{1B}[0m",
-                "\u{1B}[33mweb4    unknown\u{1B}[0m", "\u{1B}[31mweb5    down for 1 min  silent, web5:80 rack=r1\u{1B}[0m",
+                "\u{1B}[34mweb3    maintenance     Until 1970-01-01T00:00:00.000Z: new disk. Down: timed out, web3:80 rack=r1\u{1B}[0m",
+                "\u{1B}[33mweb4    unknown\u{1B}[0m", "\u{1B}[31mweb5    down for 1 min  timed out, web5:80 rack=r1\u{1B}[0m",
             ])
     }
 

@@ -21,7 +21,8 @@ import Testing
         world.run(seconds: 50)
         #expect((9_999...10_001).contains(world.begun.count))
         #expect(tenths(world, from: 0, to: 50).allSatisfy { (990...1_010).contains($0) })
-        #expect(world.report == TargetReport(observer: ProbedWorld.observer, isFit: true, knownThrough: TargetID(1_000)))
+        #expect(world.report.isFit && world.report.exceptions.isEmpty && world.report.knownThrough == TargetID(1_000))
+        #expect(world.report.opinions?.runs.count == 1, "the report is short")
     }
 
     @Test func placesAskEachTargetOneAfterAnother() {

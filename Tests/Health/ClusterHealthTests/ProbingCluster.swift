@@ -10,6 +10,10 @@ struct ProbingCluster {
     /// Probers without an uplink.
     var cutOff: Set<Int> = []
     var stopped: Set<Int> = []
+    /// How a target that is alive responds to a prober, and after how many milliseconds.
+    var response: (_ target: Int, _ prober: Int) -> (TargetProblem?, after: Int64) = { _, _ in (nil, 1) }
+    /// How many rounds have had warnings.
+    private(set) var warningRounds = 0
     /// Targets whose probes end without a result.
     var withoutResult: Set<Int> = []
     /// Whether the leader drops what 5d63a4d does not know of a report.
@@ -55,16 +59,17 @@ struct ProbingCluster {
         for _ in 0..<Int(seconds * 4) {
             leader.pass(seconds: 0.25)
             for number in probers.indices { probe(from: number) }
-            guard let round = leader.planner.plan(leader.view.roster, voters: leader.voters, at: leader.now) else { continue }
+            guard let round = leader.plan() else { continue }
             leader.apply(round)
+            if round.warnings != nil { warningRounds += 1 }
             everDown.formUnion(targets(.down))
             wasBlind = wasBlind || leader.view.roster.isBlind
         }
     }
 
     private mutating func probe(from number: Int) {
-        probers[number].answer = { [dead, cutOff, failure, timings = probers[number].timings] target, _ in
-            guard cutOff.contains(number) || dead.contains(Int(target.rawValue)) else { return (nil, 1) }
+        probers[number].answer = { [dead, cutOff, failure, response, timings = probers[number].timings] target, _ in
+            guard cutOff.contains(number) || dead.contains(Int(target.rawValue)) else { return response(Int(target.rawValue), number) }
             let timeout = timings?[Int(target.rawValue) - 1].timeout ?? .zero
             return (failure, failure == .silent ? timeout.wholeNanoseconds / 1_000_000 : 1)
         }

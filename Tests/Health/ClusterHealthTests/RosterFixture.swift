@@ -70,12 +70,14 @@ struct RosterFixture {
     /// All places find the same.
     mutating func reportAll(_ exceptions: [TargetException] = []) { for place in voters.indices { report(place, exceptions) } }
 
+    mutating func plan() -> RosterRound? { planner.plan(view, time: ClusterTime(milliseconds: milliseconds), at: now) }
+
     /// Commits the verdicts that are due.
     ///
     /// - Returns: the names of the targets whose state has changed.
     @discardableResult
     mutating func decide() -> [String] {
-        guard let part = planner.plan(view.roster, voters: voters, at: now) else { return [] }
+        guard let part = plan() else { return [] }
         apply(part)
         return part.verdicts.map { name($0.target) }
     }

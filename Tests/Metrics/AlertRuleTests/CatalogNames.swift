@@ -41,7 +41,7 @@ struct Query {
     }
 
     private var names: [String] {
-        let plain = withoutStrings.replacing(#/\[[^\]]*\]/#, with: "").replacing(#/\{[^}]*\}/#, with: "")
+        let plain = withoutStrings.replacing(#/\[[^\]]*\]/#, with: "").replacing(#/\{[^}]*\}|group_left \([^)]*\)/#, with: "")
         return plain.matches(of: #/[a-zA-Z_:][a-zA-Z0-9_:]*/#).map { String($0.0) }
     }
 

@@ -15,6 +15,8 @@ class Phase:
     down: range = range(0)
     unknown: range = range(0)
     maintenance: range = range(0)
+    slow: range = range(0)
+    isolated: str = ""
     members: str = "abc"  # One letter per instance.
     dead: str = ""
     leader: str = "a"
@@ -100,7 +102,10 @@ class Phase:
                 yield "quorum_member_maintenance_info", own | {"reason": "new disk"}, 1
             else:
                 yield "quorum_member_state_since_timestamp_seconds", own, since
+            if number in self.slow:
+                yield "quorum_target_warning", own | {"kind": "slow"}, 1
             if number in self.down:
                 yield "quorum_member_down_info", own | rack | {"reason": "silent", "address": f"db{number}:5432"}, 1
         yield from (("quorum_targets", {"state": state}, count) for state, count in counts.items())
+        yield from (("quorum_prober_warning", {"member": member, "kind": "isolated"}, 1) for member in self.isolated)
         yield "quorum_targets_blind", {}, counts["unknown"] == self.targets

@@ -8,7 +8,7 @@ from pytest import approx
 from backfill import FLAGS, backfill
 from history import Phase
 from programs import Prometheus
-from screen import GREY, NO_DATA, TARGETS, Screen
+from screen import DASHBOARD, GREY, NO_DATA, TARGETS, Screen
 
 BEFORE = Phase(65)
 HISTORIES = {
@@ -21,6 +21,7 @@ HISTORIES = {
     "never known": [Phase(65, unknown=range(48))],
     "maintenance": [BEFORE, Phase(30, down=range(1), maintenance=range(1)), Phase(10, down=range(1))],
     "nodes in a rack": [Phase(65, down=range(24), node_labels={"rack": "r1"})],
+    "unwell": [BEFORE, Phase(6, slow=range(23, 25), isolated="c")],
     "no targets": [Phase(65, targets=0)],
 }
 UP, DOWN, NO_TARGETS, UNKNOWN = ("● up", "green"), ("▼ down", "red"), ("no targets", GREY), ("some unknown", "orange")
@@ -32,7 +33,7 @@ def show(stack, tmp_path_factory):
     end = int(time.time()) // 60 * 60
     for cluster, phases in HISTORIES.items():
         backfill(prometheus, cluster, phases, end)
-    return lambda cluster, **filters: Screen(prometheus, end, dashboard=TARGETS, cluster=cluster, **filters)
+    return lambda cluster, dashboard=TARGETS, **filters: Screen(prometheus, end, dashboard=dashboard, cluster=cluster, **filters)
 
 
 @pytest.mark.parametrize("cluster, filters, down, up, unknown, listed", [
@@ -95,3 +96,11 @@ def test_certificates_that_expire_first_come_first(show):
     assert [(name, round(cell.value), cell.colour) for name, cell in days.items()][::20] == [
         ("db0", 0, "red"), ("db20", 20, "orange"), ("db40", 40, "blue"),
     ]
+
+
+@pytest.mark.parametrize("cluster, filters, names", [
+    ("unwell", {"dashboard": DASHBOARD}, ["db23", "db24", "prober c"]), ("unwell", {"value": "r1"}, ["db24", "prober c"]),
+    ("healthy", {}, ["none"]), ("quorum lost", {}, ["no data"]),
+])
+def test_warnings_are_listed(show, cluster, filters, names):
+    assert sorted(row["Name"] for row in show(cluster, **filters)["Warnings"]) == names

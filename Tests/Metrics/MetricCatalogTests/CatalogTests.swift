@@ -31,7 +31,9 @@ import Testing
                 let ofTarget = definition.labels.prefix(1) + ["role"] + definition.labels.dropFirst() + definition.targetLabels.dropFirst()
                 #expect(labels.starts(with: ofTarget), "\(family.name)")
                 let listed = labels.dropFirst(ofTarget.count).filter { !$0.hasPrefix("label_") }
-                #expect(listed.allSatisfy { ["address", "job", "rack", "reason"].contains($0) }, "the list's labels are last")
+                #expect(
+                    listed.allSatisfy { ["address", "job", "rack", "reason", "quorum_display_name"].contains($0) },
+                    "the list's labels are last")
             }
         }
     }

@@ -12,6 +12,7 @@ extension ExampleFacts {
             TargetReport(observer: alpha, isFit: true, knownThrough: TargetID(9), exceptions: [lost(2), lost(3)]),
             TargetReport(observer: beta, isFit: true, knownThrough: TargetID(9), exceptions: [lost(3)]),
         ]
+        facts.targetTitles = facts.view.roster.targets.map { $0.name == "shop" ? "Web shop" : $0.name }
         facts.targetCertificates = [
             ViewFacts.TargetCertificate(target: TargetID(4), expiry: WallTime(milliseconds: 1_774_000_000_000))
         ]
@@ -63,11 +64,17 @@ extension ExampleFacts {
                 target: TargetID(3), maintenance: Membership.Maintenance(endMilliseconds: 605_000, reason: "new \"disk\"")),
             RosterChange.Maintained(target: TargetID(4), maintenance: Membership.Maintenance(endMilliseconds: 5_000, reason: "over")),
         ]
+        // The third is in maintenance.
+        var warnings = ClusterWarnings()
+        warnings.targets = [3, 4].map {
+            ClusterWarnings.Item(target: TargetID($0), kinds: [.slow, .certificate], raisedAt: ClusterTime(milliseconds: 0))
+        }
+        warnings.probers[alpha] = .overloaded
         let mark = RosterChange.ListMark(
             digest: 0xABC, source: "alpha", isByHand: false, wallTime: WallTime(milliseconds: 1_772_361_000_000))
         let roster = Roster(
             rows: targets.map(\.1), targets: targets.map(\.0), lastID: TargetID(7), list: mark, files: NodeMap(), maintained: maintained,
-            isBlind: isBlind, events: [], revision: 12, chain: 34)
+            isBlind: isBlind, events: [], revision: 12, chain: 34, warnings: warnings)
         return roster ?? Roster()
     }
 

@@ -71,8 +71,8 @@ def test_every_node_serves_the_verdict_until_its_copy_is_stale(start_cluster, tm
     cluster = start_cluster("--web.enable-probe", "--watch.file=targets.json", "--watch.interval=500ms",
                             launcher=lambda name: ["env", f"QUORUM_PROBE_CONFIG_FILE={name}.yml"])
     for name in "bca":
-        expect(cluster, up, name=name, success=1, from_verdict=1, code=None if name == "a" else 200)
-        expect(cluster, down, name=name, success=0, from_verdict=1, code=None if name == "a" else 500)
+        expect(cluster, up, name=name, success=1, from_verdict=1, code=500 if name == "a" else 200)
+        expect(cluster, down, name=name, success=0, from_verdict=1, code=200 if name == "a" else 500)
     expect(cluster, named, hostname="web.test", success=1, from_verdict=1, code=200)
     expect(cluster, named, success=1, from_verdict=0, code=200)
     expect(cluster, down, module="other", success=1, from_verdict=0, code=200)
@@ -83,7 +83,7 @@ def test_every_node_serves_the_verdict_until_its_copy_is_stale(start_cluster, tm
         assert result.returncode == 0, result.stderr
     eventually(start_maintenance)
     cluster.wait_for({up: "up", down: "maintenance", named: "up"})
-    expect(cluster, down, success=0, from_verdict=1, code=None)
+    expect(cluster, down, success=0, from_verdict=1, code=200)
 
     cluster.kill("b")
     cluster.kill("c")

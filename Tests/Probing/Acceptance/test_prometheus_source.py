@@ -115,17 +115,17 @@ def test_a_stale_server_shows_its_latest_error_and_logs_each_once(cleanup, start
     eventually(is_logged_once)
 
 
-def test_commands_suggest_the_full_name_of_an_imported_target(cleanup, start_cluster):
+def test_commands_take_the_address_of_an_imported_target(cleanup, start_cluster):
     site = source(cleanup, []).url
     urls = [f"{site}/", f"{site}/bad"]
     cluster = start_cluster(*FAST, "--watch.prometheus", source(cleanup, urls).url, names="a")
     cluster.wait_for(up(*urls))
     for command in [("watch", "show"), ("maintenance", "on", "--for=1h", "--reason=test")]:
         for given, meant in [(urls[0], urls[0]), (site, urls[0]), (urls[1].removeprefix("http://"), urls[1]), (f"{site}/b", None)]:
-            def suggests(words=(*command, given), meant=meant):
-                error = cluster.run(*words).stderr
-                assert "no target" in error and (f'did you mean "{meant}#http_2xx"?' in error if meant else "did you mean" not in error)
-            eventually(suggests)
+            def finds(words=(*command, given), meant=meant):
+                result = cluster.run(*words)
+                assert result.stdout.startswith(f"{meant} is ") if meant else "no target" in result.stderr
+            eventually(finds)
 
 
 def test_credentials_are_sent_over_tls_read_again_and_never_shown(cleanup, start_cluster, tmp_path):

@@ -89,8 +89,8 @@ def test_a_rule_fires_for_a_dead_target_and_no_longer_for_one_lost_route(network
     cut = time.time()
     wait_for(theirs, FIRING, JOBS)
     wait_for(theirs, DISAGREEMENT, JOBS)
-    # The node leaves out its measurements once they contradict the verdict. By two intervals it has confirmed its failures.
-    wait_for(ours, f"timestamp(probe_success) > {cut + 6} unless probe_ip_protocol", JOBS)
+    # The node's own result contradicts the verdict. By two intervals it has confirmed its failures.
+    wait_for(ours, f"timestamp(probe_success) > {cut + 6} and quorum_probe_local_success == 0", JOBS)
     for query in (FIRING, "probe_success == 0"):
         assert ours.ask("query_range", query=query, start=cut, end=time.time(), step=0.25) == []
 

@@ -7,7 +7,8 @@ extension Documents {
     /// - Parameter measurements: of the voters that have responded; nil when none was asked.
     func detail(ofTargetAt position: Int, _ view: ClusterHealthView, _ measurements: NodeMap<TargetMeasurement>?) -> TargetDetailDocument {
         let overview = RosterOverview(view.roster, at: view.clusterTime ?? ClusterTime(milliseconds: 0))
-        var detail = TargetDetailDocument(kind: "target", target: document(at: position, overview, view, view.targetsResumedAt))
+        var detail = TargetDetailDocument(
+            kind: "target", target: document(at: position, overview, view, view.targetsResumedAt, titleCache.titles(of: view.roster)))
         detail.module = detail.target.module
         detail.history = history(of: UInt64(view.roster.rows[position].id.rawValue), in: view.uptime?.targets, wall: view.wallTime)
         guard let measurements else { return detail }
@@ -42,5 +43,14 @@ extension ProberDocument {
         latencySeconds = measurement.latencyMicroseconds.map(seconds)
         phases = measurement.phases.map { PhaseDocument(name: $0.name, seconds: seconds($0.microseconds)) }
         certificateExpires = measurement.certificateExpiry.map { Timestamp(milliseconds: $0.milliseconds) }
+        let probes: [Probe] = measurement.recent.codes.map { code in
+            Probe(
+                result: code > 0 ? "success" : code < 0 ? "failure" : "no_result",
+                seconds: code == 0 ? nil : seconds(UInt64(code.magnitude)))
+        }
+        recent = probes.isEmpty ? nil : probes
+        lastFailure = measurement.lastFailure.map {
+            Failure(reason: $0.reason, detail: $0.detail.isEmpty ? nil : $0.detail, ageSeconds: seconds($0.ageMicroseconds))
+        }
     }
 }

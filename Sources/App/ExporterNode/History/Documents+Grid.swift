@@ -8,12 +8,17 @@ extension Documents {
         let (targets, overview) = (view.roster.targets, RosterOverview(view.roster, at: time))
         let positions = overview.positions(matching: question.filter).sorted { targets[$0].name < targets[$1].name }
         let groups = Dictionary(grouping: positions) { question.group.map(targets[$0].value(ofLabel:)) ?? "" }
+        let titles: TargetTitles = titleCache.titles(of: view.roster)
         document.revision = view.roster.revision
         document.total = positions.count
         document.labels = Set(targets.lazy.flatMap(\.labels).map(\.name)).sorted()
         document.groups = groups.sorted { !$0.key.isEmpty && ($1.key.isEmpty || $0.key < $1.key) }.map { value, members in
-            TargetGridDocument.Group(
+            var group: TargetGridDocument.Group = TargetGridDocument.Group(
                 value: value, names: members.map { targets[$0].name }, states: String(members.map { overview.states[$0].letter }))
+            if members.contains(where: { titles.title(at: $0) != nil }) { group.titles = members.map { titles.all[$0] } }
+            let warned: [Int] = members.indices.filter { !overview.warnings[members[$0]].isEmpty }
+            if !warned.isEmpty { group.warned = warned }
+            return group
         }
         return document
     }

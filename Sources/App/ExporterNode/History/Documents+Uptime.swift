@@ -1,23 +1,40 @@
 import ClusterHealth
 import RaftCore
 import StatusDocuments
+import TargetProbes
 
 extension Documents {
     /// Nil while the view has no history.
-    func uptime(_ view: ClusterHealthView, _ question: TargetsQuestion, window: UptimeWindow) -> UptimeDocument? {
+    func uptime(_ view: ClusterHealthView, _ question: TargetsQuestion, window: UptimeWindow, order: UptimeOrder = UptimeOrder())
+        -> UptimeDocument?
+    {
         guard let history = view.uptime, let time = view.clusterTime else { return nil }
         let roster = view.roster
         let positions = RosterOverview(roster, at: time).positions(matching: question.filter)
+        let titles: TargetTitles = titleCache.titles(of: roster)
+        let measurements: ProbeMeasurements? = explainer?.watcher.measurements
         var all = UptimeTotals()
+        var covered: Int64 = 0
         var sums: [String: Sum] = [:]
         for position in positions {
-            let totals = history.targets.totals(of: UInt64(roster.rows[position].id.rawValue), last: window.milliseconds)
-            let name = question.group.map(roster.targets[position].value(ofLabel:)) ?? roster.targets[position].name
+            let id: TargetID = roster.rows[position].id
+            let totals = history.targets.totals(of: UInt64(id.rawValue), last: window.milliseconds)
             all += totals
-            sums[name, default: Sum(name: name)].add(totals)
+            covered = max(covered, totals.up + totals.down + totals.maintenance + totals.noData)
+            if let label = question.group {
+                let value: String = roster.targets[position].value(ofLabel: label)
+                sums[value, default: Sum(name: value)].add(totals)
+            } else {
+                let name: String = roster.targets[position].name
+                sums[name] = Sum(
+                    name: name, totals: totals, title: titles.title(at: position), latency: measurements?.recent(of: id).latency)
+            }
         }
         var document = UptimeDocument(window: window.rawValue, total: positions.count, uptime: UptimeTotalsDocument(all))
-        let worst = sums.values.sorted().prefix(question.limit).map { $0.row(isGroup: question.group != nil) }
+        // History is kept in steps, so a whole period may lack a little.
+        if !positions.isEmpty, covered * 100 < Int64(window.milliseconds) * 95 { document.coveredSeconds = seconds(covered) }
+        let worst = sums.values.sorted { order.isReversed ? $1.precedes($0, by: order.key) : $0.precedes($1, by: order.key) }
+            .prefix(question.limit).map { $0.row(isGroup: question.group != nil) }
         if question.group == nil { document.targets = worst } else { (document.group, document.groups) = (question.group, worst) }
         let nodes = view.rows.map { Sum(name: $1.name, totals: history.nodes.totals(of: $0.rawValue, last: window.milliseconds)) }
         document.nodes = nodes.sorted().map { $0.row(isGroup: false) }
@@ -38,11 +55,22 @@ extension Documents {
     }
 }
 
+/// How the rows of `/api/v1/uptime` are sorted.
+struct UptimeOrder {
+    var key: Key = .uptime
+    var isReversed: Bool = false
+
+    /// Names ascend. Otherwise the worst is first.
+    enum Key: String, CaseIterable { case uptime, name, latency }
+}
+
 /// Sorts worst first. One without a ratio comes before those that were always up.
 private struct Sum: Comparable {
     let name: String
     var totals = UptimeTotals()
     var count = 0
+    var title: String?
+    var latency: Duration?
 
     mutating func add(_ more: UptimeTotals) {
         totals += more
@@ -50,7 +78,17 @@ private struct Sum: Comparable {
     }
 
     func row(isGroup: Bool) -> UptimeDocument.Row {
-        UptimeDocument.Row(name: name, targets: isGroup ? count : nil, uptime: UptimeTotalsDocument(totals))
+        var row: UptimeDocument.Row = UptimeDocument.Row(name: name, targets: isGroup ? count : nil, uptime: UptimeTotalsDocument(totals))
+        (row.title, row.latencySeconds) = (title, latency.map { $0 / .seconds(1) })
+        return row
+    }
+
+    func precedes(_ other: Sum, by key: UptimeOrder.Key) -> Bool {
+        switch key {
+        case .uptime: self < other
+        case .name: (title ?? name, name) < (other.title ?? other.name, other.name)
+        case .latency: (other.latency ?? .zero, name) < (latency ?? .zero, other.name)
+        }
     }
 
     private var rank: Double { totals.ratio ?? 1.0.nextDown }

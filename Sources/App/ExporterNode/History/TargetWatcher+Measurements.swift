@@ -1,5 +1,6 @@
 import ClusterHealth
 import MetricCatalog
+import NodeReplica
 package import ProbeRuntime
 import RaftCore
 import TargetProbes
@@ -9,7 +10,14 @@ extension TargetWatcher {
     /// This node's latest probe of a target.
     func measurement(of target: TargetID) -> TargetMeasurement {
         guard let measurements, let result = measurements.result(of: target) else { return TargetMeasurement(detail: "not probed yet") }
-        return TargetMeasurement(result, isFresh: measurements.timing(of: target)?.isFresh(result) ?? false)
+        var measurement: TargetMeasurement = TargetMeasurement(result, isFresh: measurements.timing(of: target)?.isFresh(result) ?? false)
+        measurement.recent = measurements.recent(of: target)
+        measurement.lastFailure = measurements.lastFailure(of: target).map { failure in
+            let age: Duration = SystemClock.moment().monotonic - failure.ended
+            return TargetMeasurement.Failure(
+                reason: failure.problem.label, detail: failure.detail, ageMicroseconds: UInt64(clamping: age.wholeNanoseconds / 1_000))
+        }
+        return measurement
     }
 
     /// Of the targets whose latest probe has succeeded and is fresh.

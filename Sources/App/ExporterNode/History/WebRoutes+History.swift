@@ -21,14 +21,16 @@ extension WebRoutes {
         let snapshot = driver.snapshot
         let (view, freshness) = (snapshot.view, freshness(of: snapshot))
         var document: TargetDetailDocument
-        if let position = view.roster.targets.firstIndex(where: { $0.name == name }) {
+        let titles: TargetTitles = documents.titleCache.titles(of: view.roster)
+        let meant: [Int] = view.rows.contains { $1.name == name } ? [] : titles.positions(meantBy: name)
+        if meant.count == 1, let position = meant.first {
             let (id, asksProbers) = (view.roster.rows[position].id, request.queryValue("probers") != "false")
             let measurements = asksProbers ? await driver.measurements(of: id, within: WebRoutes.measurementTimeout) : nil
             document = documents.detail(ofTargetAt: position, view, measurements)
         } else if let (id, row) = view.rows.first(where: { $1.name == name }) {
             document = documents.detail(ofNode: id, row, view)
         } else {
-            let message = "no target or node is called \"\(name)\"" + view.roster.suggestion(for: name)
+            let message = titles.ambiguity(of: name, meant) ?? "no target or node is called \"\(name)\""
             return try json(ErrorDocument(error: "not_found", message: message), status: 404)
         }
         (document.ageSeconds, document.isStale, document.isBlind) = freshness
@@ -40,8 +42,16 @@ extension WebRoutes {
         guard let window = UptimeWindow(rawValue: text) else {
             return try badRequest("for is \"\(text)\"; allowed are \(Words.list(UptimeWindow.allCases.map(\.rawValue)))")
         }
+        if let period = ["from", "to", "month"].first(where: { request.queryValue($0) != nil }) {
+            return try badRequest("\(period) is not supported; a period ends now, and for gives its length")
+        }
+        let sort: String = request.queryValue("sort") ?? UptimeOrder.Key.uptime.rawValue
+        guard let key = UptimeOrder.Key(rawValue: sort) else {
+            return try badRequest("sort is \"\(sort)\"; allowed are \(Words.list(UptimeOrder.Key.allCases.map(\.rawValue)))")
+        }
+        let order: UptimeOrder = UptimeOrder(key: key, isReversed: request.queryValue("reverse") == "true")
         let snapshot = driver.snapshot
-        guard var document = documents.uptime(snapshot.view, question, window: window) else {
+        guard var document = documents.uptime(snapshot.view, question, window: window, order: order) else {
             let message = "there is no uptime history yet: it starts once all members run a version that supports it"
             return try json(ErrorDocument(error: "no_history", message: message), status: 503)
         }

@@ -22,8 +22,13 @@ struct ProbeResponse {
     }
 
     private var families: [MetricFamily] {
-        let agreeing = result.flatMap { $0.obstacle == nil && $0.isSuccess == isUp ? $0 : nil }
-        var samples = agreeing?.samples.filter { $0.name != "probe_success" } ?? []
+        let own: ProbeResult? = result?.obstacle == nil ? result : nil
+        var samples = own?.samples.filter { $0.name != "probe_success" } ?? []
+        if let own {
+            samples.append(
+                ProbeSample("quorum_probe_local_success", help: "Whether this node's latest probe succeeded.", value: own.isSuccess ? 1 : 0)
+            )
+        }
         samples.append(ProbeSample("probe_success", help: "Whether the target is up.", value: isUp ? 1 : 0))
         samples.append(
             ProbeSample(

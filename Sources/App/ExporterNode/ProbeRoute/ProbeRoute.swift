@@ -78,6 +78,11 @@ struct ProbeRoute: Service {
         guard !documents.isStale(documents.age(of: snapshot, at: SystemClock.moment()), serveLimit: snapshot.serveLimit),
             let (id, isUp) = index.verdict(on: target, in: snapshot.view.roster)
         else { return nil }
-        return ProbeResponse(isUp: isUp, isVerdict: true, result: watcher.measurements?.result(of: id))
+        let measurements: ProbeMeasurements? = watcher.measurements
+        // A single probe without a result leaves no gap.
+        let fresh: ProbeResult? = measurements?.conclusiveResult(of: id).flatMap {
+            measurements?.timing(of: id)?.isFresh($0) == true ? $0 : nil
+        }
+        return ProbeResponse(isUp: isUp, isVerdict: true, result: fresh ?? measurements?.result(of: id))
     }
 }

@@ -1710,7 +1710,35 @@ nonisolated struct WireMeasurementReply: Sendable {
   /// Clears the value of `certificateExpiryMilliseconds`. Subsequent reads from it will return its default value.
   mutating func clearCertificateExpiryMilliseconds() {self._certificateExpiryMilliseconds = nil}
 
+  /// The last regular probes, oldest first: the microseconds of a success, the same negated for a failure, 0 without a result.
+  var recent: [Int32] = []
+
+  var lastFailure: WireMeasurementReply.Failure {
+    get {_lastFailure ?? WireMeasurementReply.Failure()}
+    set {_lastFailure = newValue}
+  }
+  /// Returns true if `lastFailure` has been explicitly set.
+  var hasLastFailure: Bool {self._lastFailure != nil}
+  /// Clears the value of `lastFailure`. Subsequent reads from it will return its default value.
+  mutating func clearLastFailure() {self._lastFailure = nil}
+
   var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  nonisolated struct Failure: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    var reason: String = String()
+
+    var detail: String = String()
+
+    var ageMicroseconds: UInt64 = 0
+
+    var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    init() {}
+  }
 
   init() {}
 
@@ -1718,6 +1746,7 @@ nonisolated struct WireMeasurementReply: Sendable {
   fileprivate var _ageMicroseconds: UInt64? = nil
   fileprivate var _latencyMicroseconds: UInt64? = nil
   fileprivate var _certificateExpiryMilliseconds: Int64? = nil
+  fileprivate var _lastFailure: WireMeasurementReply.Failure? = nil
 }
 
 nonisolated struct WireEntry: Sendable {
@@ -2164,6 +2193,16 @@ nonisolated struct WireRosterRound: Sendable {
   /// Clears the value of `reasons`. Subsequent reads from it will return its default value.
   mutating func clearReasons() {self._reasons = nil}
 
+  /// All warnings from now on. Absent: they stay.
+  var warnings: WireWarnings {
+    get {_warnings ?? WireWarnings()}
+    set {_warnings = newValue}
+  }
+  /// Returns true if `warnings` has been explicitly set.
+  var hasWarnings: Bool {self._warnings != nil}
+  /// Clears the value of `warnings`. Subsequent reads from it will return its default value.
+  mutating func clearWarnings() {self._warnings = nil}
+
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
   init() {}
@@ -2171,6 +2210,31 @@ nonisolated struct WireRosterRound: Sendable {
   fileprivate var _change: WireRosterChange? = nil
   fileprivate var _blind: Bool? = nil
   fileprivate var _reasons: WireReasons? = nil
+  fileprivate var _warnings: WireWarnings? = nil
+}
+
+/// No digest includes them, because version 0.1.0 drops them.
+nonisolated struct WireWarnings: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  /// Ascending. The next two have one item for each.
+  var targets: [UInt32] = []
+
+  /// Bits: 1 unreliable, 2 slow, 4 partial, 8 certificate.
+  var kinds: Data = Data()
+
+  var raisedMilliseconds: [UInt64] = []
+
+  /// Ascending. The next one has a byte for each: 1 isolated, 2 overloaded, 3 not ready.
+  var probers: [UInt64] = []
+
+  var troubles: Data = Data()
+
+  var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  init() {}
 }
 
 nonisolated struct WireRosterChange: @unchecked Sendable {
@@ -2496,6 +2560,16 @@ nonisolated struct WireRoster: @unchecked Sendable {
     set {_uniqueStorage()._listings = newValue}
   }
 
+  /// Absent when there are none.
+  var warnings: WireWarnings {
+    get {_storage._warnings ?? WireWarnings()}
+    set {_uniqueStorage()._warnings = newValue}
+  }
+  /// Returns true if `warnings` has been explicitly set.
+  var hasWarnings: Bool {_storage._warnings != nil}
+  /// Clears the value of `warnings`. Subsequent reads from it will return its default value.
+  mutating func clearWarnings() {_uniqueStorage()._warnings = nil}
+
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
   nonisolated enum EventKind: SwiftProtobuf.Enum, Swift.CaseIterable {
@@ -2581,54 +2655,113 @@ nonisolated struct WireRoster: @unchecked Sendable {
 }
 
 /// One place's word about all targets that it probes.
-nonisolated struct WireTargetReport: Sendable {
+nonisolated struct WireTargetReport: @unchecked Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
-  var observer: UInt64 = 0
+  var observer: UInt64 {
+    get {_storage._observer}
+    set {_uniqueStorage()._observer = newValue}
+  }
 
-  var fit: Bool = false
+  var fit: Bool {
+    get {_storage._fit}
+    set {_uniqueStorage()._fit = newValue}
+  }
 
-  var knownThrough: UInt32 = 0
+  var knownThrough: UInt32 {
+    get {_storage._knownThrough}
+    set {_uniqueStorage()._knownThrough = newValue}
+  }
 
   /// The targets that did not answer, ascending. Each list below has one item for each.
-  var targets: [UInt32] = []
+  var targets: [UInt32] {
+    get {_storage._targets}
+    set {_uniqueStorage()._targets = newValue}
+  }
 
   /// 0 not probed yet, 1 failing, 2 wavering, 3 lost.
-  var stages: Data = Data()
+  var stages: Data {
+    get {_storage._stages}
+    set {_uniqueStorage()._stages = newValue}
+  }
 
-  var problems: [UInt32] = []
+  var problems: [UInt32] {
+    get {_storage._problems}
+    set {_uniqueStorage()._problems = newValue}
+  }
 
-  var silenceTenths: [UInt32] = []
+  var silenceTenths: [UInt32] {
+    get {_storage._silenceTenths}
+    set {_uniqueStorage()._silenceTenths = newValue}
+  }
 
   /// The prober is not fit only because it has lately reached almost no target, or lacked a resource. Its results are valid, and count
   /// unless another prober reaches clearly more. A leader that does not know this field ignores the report.
-  var provisional: Bool = false
+  var provisional: Bool {
+    get {_storage._provisional}
+    set {_uniqueStorage()._provisional = newValue}
+  }
 
   var reasons: WireReasons {
-    get {_reasons ?? WireReasons()}
-    set {_reasons = newValue}
+    get {_storage._reasons ?? WireReasons()}
+    set {_uniqueStorage()._reasons = newValue}
   }
   /// Returns true if `reasons` has been explicitly set.
-  var hasReasons: Bool {self._reasons != nil}
+  var hasReasons: Bool {_storage._reasons != nil}
   /// Clears the value of `reasons`. Subsequent reads from it will return its default value.
-  mutating func clearReasons() {self._reasons = nil}
+  mutating func clearReasons() {_uniqueStorage()._reasons = nil}
 
   /// The targets whose exception is marked as slow, ascending.
-  var slow: [UInt32] = []
+  var slow: [UInt32] {
+    get {_storage._slow}
+    set {_uniqueStorage()._slow = newValue}
+  }
 
   /// The prober's default interval and timeout, and the timeouts of the modules in use. Absent without exceptions.
   var timing: WireTargetReport.Timing {
-    get {_timing ?? WireTargetReport.Timing()}
-    set {_timing = newValue}
+    get {_storage._timing ?? WireTargetReport.Timing()}
+    set {_uniqueStorage()._timing = newValue}
   }
   /// Returns true if `timing` has been explicitly set.
-  var hasTiming: Bool {self._timing != nil}
+  var hasTiming: Bool {_storage._timing != nil}
   /// Clears the value of `timing`. Subsequent reads from it will return its default value.
-  mutating func clearTiming() {self._timing = nil}
+  mutating func clearTiming() {_uniqueStorage()._timing = nil}
+
+  var opinions: WireTargetReport.Opinions {
+    get {_storage._opinions ?? WireTargetReport.Opinions()}
+    set {_uniqueStorage()._opinions = newValue}
+  }
+  /// Returns true if `opinions` has been explicitly set.
+  var hasOpinions: Bool {_storage._opinions != nil}
+  /// Clears the value of `opinions`. Subsequent reads from it will return its default value.
+  mutating func clearOpinions() {_uniqueStorage()._opinions = nil}
+
+  var overloaded: Bool {
+    get {_storage._overloaded}
+    set {_uniqueStorage()._overloaded = newValue}
+  }
 
   var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  /// Of the targets' warnings, in runs.
+  nonisolated struct Opinions: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    /// The first target of each run, ascending. The next two have a byte for each, as Warnings.kinds.
+    var targets: [UInt32] = []
+
+    var raises: Data = Data()
+
+    var clears: Data = Data()
+
+    var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    init() {}
+  }
 
   nonisolated struct Timing: Sendable {
     // SwiftProtobuf.Message conformance is added in an extension below. See the
@@ -2652,8 +2785,7 @@ nonisolated struct WireTargetReport: Sendable {
 
   init() {}
 
-  fileprivate var _reasons: WireReasons? = nil
-  fileprivate var _timing: WireTargetReport.Timing? = nil
+  fileprivate var _storage = unsafe _StorageClass.defaultInstance
 }
 
 /// Time during which no view existed, by the clocks of the leaders before and after it.
@@ -5716,7 +5848,7 @@ nonisolated extension WireMeasurementRequest: SwiftProtobuf.Message, SwiftProtob
 
 nonisolated extension WireMeasurementReply: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".MeasurementReply"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}sequence\0\u{1}success\0\u{1}reason\0\u{1}detail\0\u{3}age_microseconds\0\u{3}latency_microseconds\0\u{3}phase_names\0\u{3}phase_microseconds\0\u{3}certificate_expiry_milliseconds\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}sequence\0\u{1}success\0\u{1}reason\0\u{1}detail\0\u{3}age_microseconds\0\u{3}latency_microseconds\0\u{3}phase_names\0\u{3}phase_microseconds\0\u{3}certificate_expiry_milliseconds\0\u{1}recent\0\u{3}last_failure\0")
 
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -5733,6 +5865,8 @@ nonisolated extension WireMeasurementReply: SwiftProtobuf.Message, SwiftProtobuf
       case 7: try { try decoder.decodeRepeatedStringField(value: &self.phaseNames) }()
       case 8: try { try decoder.decodeRepeatedUInt64Field(value: &self.phaseMicroseconds) }()
       case 9: try { try decoder.decodeSingularSInt64Field(value: &self._certificateExpiryMilliseconds) }()
+      case 10: try { try decoder.decodeRepeatedSInt32Field(value: &self.recent) }()
+      case 11: try { try decoder.decodeSingularMessageField(value: &self._lastFailure) }()
       default: break
       }
     }
@@ -5770,6 +5904,12 @@ nonisolated extension WireMeasurementReply: SwiftProtobuf.Message, SwiftProtobuf
     try { if let v = self._certificateExpiryMilliseconds {
       try visitor.visitSingularSInt64Field(value: v, fieldNumber: 9)
     } }()
+    if !self.recent.isEmpty {
+      try visitor.visitPackedSInt32Field(value: self.recent, fieldNumber: 10)
+    }
+    try { if let v = self._lastFailure {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 11)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -5783,6 +5923,48 @@ nonisolated extension WireMeasurementReply: SwiftProtobuf.Message, SwiftProtobuf
     if lhs.phaseNames != rhs.phaseNames {return false}
     if lhs.phaseMicroseconds != rhs.phaseMicroseconds {return false}
     if lhs._certificateExpiryMilliseconds != rhs._certificateExpiryMilliseconds {return false}
+    if lhs.recent != rhs.recent {return false}
+    if lhs._lastFailure != rhs._lastFailure {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension WireMeasurementReply.Failure: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  static let protoMessageName: String = WireMeasurementReply.protoMessageName + ".Failure"
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}reason\0\u{1}detail\0\u{3}age_microseconds\0")
+
+  mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self.reason) }()
+      case 2: try { try decoder.decodeSingularStringField(value: &self.detail) }()
+      case 3: try { try decoder.decodeSingularUInt64Field(value: &self.ageMicroseconds) }()
+      default: break
+      }
+    }
+  }
+
+  func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.reason.isEmpty {
+      try visitor.visitSingularStringField(value: self.reason, fieldNumber: 1)
+    }
+    if !self.detail.isEmpty {
+      try visitor.visitSingularStringField(value: self.detail, fieldNumber: 2)
+    }
+    if self.ageMicroseconds != 0 {
+      try visitor.visitSingularUInt64Field(value: self.ageMicroseconds, fieldNumber: 3)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  static func ==(lhs: WireMeasurementReply.Failure, rhs: WireMeasurementReply.Failure) -> Bool {
+    if lhs.reason != rhs.reason {return false}
+    if lhs.detail != rhs.detail {return false}
+    if lhs.ageMicroseconds != rhs.ageMicroseconds {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -6536,7 +6718,7 @@ nonisolated extension WireHealthRound.Decision: SwiftProtobuf.Message, SwiftProt
 
 nonisolated extension WireRosterRound: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".RosterRound"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}change\0\u{1}blind\0\u{1}fit\0\u{1}targets\0\u{1}problems\0\u{1}places\0\u{3}data_lost\0\u{3}data_regained\0\u{3}required_level\0\u{1}reasons\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}change\0\u{1}blind\0\u{1}fit\0\u{1}targets\0\u{1}problems\0\u{1}places\0\u{3}data_lost\0\u{3}data_regained\0\u{3}required_level\0\u{1}reasons\0\u{1}warnings\0")
 
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -6554,6 +6736,7 @@ nonisolated extension WireRosterRound: SwiftProtobuf.Message, SwiftProtobuf._Mes
       case 8: try { try decoder.decodeRepeatedUInt32Field(value: &self.dataRegained) }()
       case 9: try { try decoder.decodeSingularUInt32Field(value: &self.requiredLevel) }()
       case 10: try { try decoder.decodeSingularMessageField(value: &self._reasons) }()
+      case 11: try { try decoder.decodeSingularMessageField(value: &self._warnings) }()
       default: break
       }
     }
@@ -6594,6 +6777,9 @@ nonisolated extension WireRosterRound: SwiftProtobuf.Message, SwiftProtobuf._Mes
     try { if let v = self._reasons {
       try visitor.visitSingularMessageField(value: v, fieldNumber: 10)
     } }()
+    try { if let v = self._warnings {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 11)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -6608,6 +6794,57 @@ nonisolated extension WireRosterRound: SwiftProtobuf.Message, SwiftProtobuf._Mes
     if lhs.dataRegained != rhs.dataRegained {return false}
     if lhs.requiredLevel != rhs.requiredLevel {return false}
     if lhs._reasons != rhs._reasons {return false}
+    if lhs._warnings != rhs._warnings {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension WireWarnings: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  static let protoMessageName: String = _protobuf_package + ".Warnings"
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}targets\0\u{1}kinds\0\u{3}raised_milliseconds\0\u{1}probers\0\u{1}troubles\0")
+
+  mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeRepeatedUInt32Field(value: &self.targets) }()
+      case 2: try { try decoder.decodeSingularBytesField(value: &self.kinds) }()
+      case 3: try { try decoder.decodeRepeatedUInt64Field(value: &self.raisedMilliseconds) }()
+      case 4: try { try decoder.decodeRepeatedFixed64Field(value: &self.probers) }()
+      case 5: try { try decoder.decodeSingularBytesField(value: &self.troubles) }()
+      default: break
+      }
+    }
+  }
+
+  func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.targets.isEmpty {
+      try visitor.visitPackedUInt32Field(value: self.targets, fieldNumber: 1)
+    }
+    if !self.kinds.isEmpty {
+      try visitor.visitSingularBytesField(value: self.kinds, fieldNumber: 2)
+    }
+    if !self.raisedMilliseconds.isEmpty {
+      try visitor.visitPackedUInt64Field(value: self.raisedMilliseconds, fieldNumber: 3)
+    }
+    if !self.probers.isEmpty {
+      try visitor.visitPackedFixed64Field(value: self.probers, fieldNumber: 4)
+    }
+    if !self.troubles.isEmpty {
+      try visitor.visitSingularBytesField(value: self.troubles, fieldNumber: 5)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  static func ==(lhs: WireWarnings, rhs: WireWarnings) -> Bool {
+    if lhs.targets != rhs.targets {return false}
+    if lhs.kinds != rhs.kinds {return false}
+    if lhs.raisedMilliseconds != rhs.raisedMilliseconds {return false}
+    if lhs.probers != rhs.probers {return false}
+    if lhs.troubles != rhs.troubles {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -6916,7 +7153,7 @@ nonisolated extension WireRosterChange.Maintained: SwiftProtobuf.Message, SwiftP
 
 nonisolated extension WireRoster: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".Roster"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}ids\0\u{1}targets\0\u{1}states\0\u{1}problems\0\u{3}since_milliseconds\0\u{3}since_wall_milliseconds\0\u{3}times_up\0\u{3}times_down\0\u{3}change_weights\0\u{3}changed_milliseconds\0\u{3}last_id\0\u{1}list\0\u{1}files\0\u{1}maintained\0\u{1}blind\0\u{1}events\0\u{1}revision\0\u{1}chain\0\u{3}incident_offsets_milliseconds\0\u{3}without_data\0\u{3}required_level\0\u{1}table\0\u{1}reasons\0\u{1}sources\0\u{1}listings\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}ids\0\u{1}targets\0\u{1}states\0\u{1}problems\0\u{3}since_milliseconds\0\u{3}since_wall_milliseconds\0\u{3}times_up\0\u{3}times_down\0\u{3}change_weights\0\u{3}changed_milliseconds\0\u{3}last_id\0\u{1}list\0\u{1}files\0\u{1}maintained\0\u{1}blind\0\u{1}events\0\u{1}revision\0\u{1}chain\0\u{3}incident_offsets_milliseconds\0\u{3}without_data\0\u{3}required_level\0\u{1}table\0\u{1}reasons\0\u{1}sources\0\u{1}listings\0\u{1}warnings\0")
 
   fileprivate class _StorageClass {
     var _ids: [UInt32] = []
@@ -6944,6 +7181,7 @@ nonisolated extension WireRoster: SwiftProtobuf.Message, SwiftProtobuf._MessageI
     var _reasons: WireReasons? = nil
     var _sources: [WireTargetSource] = []
     var _listings: [WireTargetListing] = []
+    var _warnings: WireWarnings? = nil
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -6979,6 +7217,7 @@ nonisolated extension WireRoster: SwiftProtobuf.Message, SwiftProtobuf._MessageI
       _reasons = source._reasons
       _sources = source._sources
       _listings = source._listings
+      _warnings = source._warnings
     }
   }
 
@@ -7022,6 +7261,7 @@ nonisolated extension WireRoster: SwiftProtobuf.Message, SwiftProtobuf._MessageI
         case 23: try { try decoder.decodeSingularMessageField(value: &_storage._reasons) }()
         case 24: try { try decoder.decodeRepeatedMessageField(value: &_storage._sources) }()
         case 25: try { try decoder.decodeRepeatedMessageField(value: &_storage._listings) }()
+        case 26: try { try decoder.decodeSingularMessageField(value: &_storage._warnings) }()
         default: break
         }
       }
@@ -7109,6 +7349,9 @@ nonisolated extension WireRoster: SwiftProtobuf.Message, SwiftProtobuf._MessageI
       if !_storage._listings.isEmpty {
         try visitor.visitRepeatedMessageField(value: _storage._listings, fieldNumber: 25)
       }
+      try { if let v = _storage._warnings {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 26)
+      } }()
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -7143,6 +7386,7 @@ nonisolated extension WireRoster: SwiftProtobuf.Message, SwiftProtobuf._MessageI
         if _storage._reasons != rhs_storage._reasons {return false}
         if _storage._sources != rhs_storage._sources {return false}
         if _storage._listings != rhs_storage._listings {return false}
+        if _storage._warnings != rhs_storage._warnings {return false}
         return true
       }
       if !storagesAreEqual {return false}
@@ -7223,7 +7467,161 @@ nonisolated extension WireRoster.Event: SwiftProtobuf.Message, SwiftProtobuf._Me
 
 nonisolated extension WireTargetReport: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".TargetReport"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}observer\0\u{1}fit\0\u{3}known_through\0\u{1}targets\0\u{1}stages\0\u{1}problems\0\u{3}silence_tenths\0\u{1}provisional\0\u{1}reasons\0\u{1}slow\0\u{1}timing\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}observer\0\u{1}fit\0\u{3}known_through\0\u{1}targets\0\u{1}stages\0\u{1}problems\0\u{3}silence_tenths\0\u{1}provisional\0\u{1}reasons\0\u{1}slow\0\u{1}timing\0\u{1}opinions\0\u{1}overloaded\0")
+
+  fileprivate class _StorageClass {
+    var _observer: UInt64 = 0
+    var _fit: Bool = false
+    var _knownThrough: UInt32 = 0
+    var _targets: [UInt32] = []
+    var _stages: Data = Data()
+    var _problems: [UInt32] = []
+    var _silenceTenths: [UInt32] = []
+    var _provisional: Bool = false
+    var _reasons: WireReasons? = nil
+    var _slow: [UInt32] = []
+    var _timing: WireTargetReport.Timing? = nil
+    var _opinions: WireTargetReport.Opinions? = nil
+    var _overloaded: Bool = false
+
+      // This property is used as the initial default value for new instances of the type.
+      // The type itself is protecting the reference to its storage via CoW semantics.
+      // This will force a copy to be made of this reference when the first mutation occurs;
+      // hence, it is safe to mark this as `nonisolated(unsafe)`.
+      static nonisolated(unsafe) let defaultInstance = _StorageClass()
+
+    private init() {}
+
+    init(copying source: _StorageClass) {
+      _observer = source._observer
+      _fit = source._fit
+      _knownThrough = source._knownThrough
+      _targets = source._targets
+      _stages = source._stages
+      _problems = source._problems
+      _silenceTenths = source._silenceTenths
+      _provisional = source._provisional
+      _reasons = source._reasons
+      _slow = source._slow
+      _timing = source._timing
+      _opinions = source._opinions
+      _overloaded = source._overloaded
+    }
+  }
+
+  fileprivate mutating func _uniqueStorage() -> _StorageClass {
+    if !isKnownUniquelyReferenced(&_storage) {
+      _storage = _StorageClass(copying: _storage)
+    }
+    return _storage
+  }
+
+  mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    _ = _uniqueStorage()
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      while let fieldNumber = try decoder.nextFieldNumber() {
+        // The use of inline closures is to circumvent an issue where the compiler
+        // allocates stack space for every case branch when no optimizations are
+        // enabled. https://github.com/apple/swift-protobuf/issues/1034
+        switch fieldNumber {
+        case 1: try { try decoder.decodeSingularFixed64Field(value: &_storage._observer) }()
+        case 2: try { try decoder.decodeSingularBoolField(value: &_storage._fit) }()
+        case 3: try { try decoder.decodeSingularUInt32Field(value: &_storage._knownThrough) }()
+        case 4: try { try decoder.decodeRepeatedUInt32Field(value: &_storage._targets) }()
+        case 5: try { try decoder.decodeSingularBytesField(value: &_storage._stages) }()
+        case 6: try { try decoder.decodeRepeatedUInt32Field(value: &_storage._problems) }()
+        case 7: try { try decoder.decodeRepeatedUInt32Field(value: &_storage._silenceTenths) }()
+        case 8: try { try decoder.decodeSingularBoolField(value: &_storage._provisional) }()
+        case 9: try { try decoder.decodeSingularMessageField(value: &_storage._reasons) }()
+        case 10: try { try decoder.decodeRepeatedUInt32Field(value: &_storage._slow) }()
+        case 11: try { try decoder.decodeSingularMessageField(value: &_storage._timing) }()
+        case 12: try { try decoder.decodeSingularMessageField(value: &_storage._opinions) }()
+        case 13: try { try decoder.decodeSingularBoolField(value: &_storage._overloaded) }()
+        default: break
+        }
+      }
+    }
+  }
+
+  func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every if/case branch local when no optimizations
+      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+      // https://github.com/apple/swift-protobuf/issues/1182
+      if _storage._observer != 0 {
+        try visitor.visitSingularFixed64Field(value: _storage._observer, fieldNumber: 1)
+      }
+      if _storage._fit != false {
+        try visitor.visitSingularBoolField(value: _storage._fit, fieldNumber: 2)
+      }
+      if _storage._knownThrough != 0 {
+        try visitor.visitSingularUInt32Field(value: _storage._knownThrough, fieldNumber: 3)
+      }
+      if !_storage._targets.isEmpty {
+        try visitor.visitPackedUInt32Field(value: _storage._targets, fieldNumber: 4)
+      }
+      if !_storage._stages.isEmpty {
+        try visitor.visitSingularBytesField(value: _storage._stages, fieldNumber: 5)
+      }
+      if !_storage._problems.isEmpty {
+        try visitor.visitPackedUInt32Field(value: _storage._problems, fieldNumber: 6)
+      }
+      if !_storage._silenceTenths.isEmpty {
+        try visitor.visitPackedUInt32Field(value: _storage._silenceTenths, fieldNumber: 7)
+      }
+      if _storage._provisional != false {
+        try visitor.visitSingularBoolField(value: _storage._provisional, fieldNumber: 8)
+      }
+      try { if let v = _storage._reasons {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 9)
+      } }()
+      if !_storage._slow.isEmpty {
+        try visitor.visitPackedUInt32Field(value: _storage._slow, fieldNumber: 10)
+      }
+      try { if let v = _storage._timing {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 11)
+      } }()
+      try { if let v = _storage._opinions {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 12)
+      } }()
+      if _storage._overloaded != false {
+        try visitor.visitSingularBoolField(value: _storage._overloaded, fieldNumber: 13)
+      }
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  static func ==(lhs: WireTargetReport, rhs: WireTargetReport) -> Bool {
+    if lhs._storage !== rhs._storage {
+      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
+        let _storage = _args.0
+        let rhs_storage = _args.1
+        if _storage._observer != rhs_storage._observer {return false}
+        if _storage._fit != rhs_storage._fit {return false}
+        if _storage._knownThrough != rhs_storage._knownThrough {return false}
+        if _storage._targets != rhs_storage._targets {return false}
+        if _storage._stages != rhs_storage._stages {return false}
+        if _storage._problems != rhs_storage._problems {return false}
+        if _storage._silenceTenths != rhs_storage._silenceTenths {return false}
+        if _storage._provisional != rhs_storage._provisional {return false}
+        if _storage._reasons != rhs_storage._reasons {return false}
+        if _storage._slow != rhs_storage._slow {return false}
+        if _storage._timing != rhs_storage._timing {return false}
+        if _storage._opinions != rhs_storage._opinions {return false}
+        if _storage._overloaded != rhs_storage._overloaded {return false}
+        return true
+      }
+      if !storagesAreEqual {return false}
+    }
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension WireTargetReport.Opinions: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  static let protoMessageName: String = WireTargetReport.protoMessageName + ".Opinions"
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}targets\0\u{1}raises\0\u{1}clears\0")
 
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -7231,75 +7629,31 @@ nonisolated extension WireTargetReport: SwiftProtobuf.Message, SwiftProtobuf._Me
       // allocates stack space for every case branch when no optimizations are
       // enabled. https://github.com/apple/swift-protobuf/issues/1034
       switch fieldNumber {
-      case 1: try { try decoder.decodeSingularFixed64Field(value: &self.observer) }()
-      case 2: try { try decoder.decodeSingularBoolField(value: &self.fit) }()
-      case 3: try { try decoder.decodeSingularUInt32Field(value: &self.knownThrough) }()
-      case 4: try { try decoder.decodeRepeatedUInt32Field(value: &self.targets) }()
-      case 5: try { try decoder.decodeSingularBytesField(value: &self.stages) }()
-      case 6: try { try decoder.decodeRepeatedUInt32Field(value: &self.problems) }()
-      case 7: try { try decoder.decodeRepeatedUInt32Field(value: &self.silenceTenths) }()
-      case 8: try { try decoder.decodeSingularBoolField(value: &self.provisional) }()
-      case 9: try { try decoder.decodeSingularMessageField(value: &self._reasons) }()
-      case 10: try { try decoder.decodeRepeatedUInt32Field(value: &self.slow) }()
-      case 11: try { try decoder.decodeSingularMessageField(value: &self._timing) }()
+      case 1: try { try decoder.decodeRepeatedUInt32Field(value: &self.targets) }()
+      case 2: try { try decoder.decodeSingularBytesField(value: &self.raises) }()
+      case 3: try { try decoder.decodeSingularBytesField(value: &self.clears) }()
       default: break
       }
     }
   }
 
   func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
-    // The use of inline closures is to circumvent an issue where the compiler
-    // allocates stack space for every if/case branch local when no optimizations
-    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
-    // https://github.com/apple/swift-protobuf/issues/1182
-    if self.observer != 0 {
-      try visitor.visitSingularFixed64Field(value: self.observer, fieldNumber: 1)
-    }
-    if self.fit != false {
-      try visitor.visitSingularBoolField(value: self.fit, fieldNumber: 2)
-    }
-    if self.knownThrough != 0 {
-      try visitor.visitSingularUInt32Field(value: self.knownThrough, fieldNumber: 3)
-    }
     if !self.targets.isEmpty {
-      try visitor.visitPackedUInt32Field(value: self.targets, fieldNumber: 4)
+      try visitor.visitPackedUInt32Field(value: self.targets, fieldNumber: 1)
     }
-    if !self.stages.isEmpty {
-      try visitor.visitSingularBytesField(value: self.stages, fieldNumber: 5)
+    if !self.raises.isEmpty {
+      try visitor.visitSingularBytesField(value: self.raises, fieldNumber: 2)
     }
-    if !self.problems.isEmpty {
-      try visitor.visitPackedUInt32Field(value: self.problems, fieldNumber: 6)
+    if !self.clears.isEmpty {
+      try visitor.visitSingularBytesField(value: self.clears, fieldNumber: 3)
     }
-    if !self.silenceTenths.isEmpty {
-      try visitor.visitPackedUInt32Field(value: self.silenceTenths, fieldNumber: 7)
-    }
-    if self.provisional != false {
-      try visitor.visitSingularBoolField(value: self.provisional, fieldNumber: 8)
-    }
-    try { if let v = self._reasons {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 9)
-    } }()
-    if !self.slow.isEmpty {
-      try visitor.visitPackedUInt32Field(value: self.slow, fieldNumber: 10)
-    }
-    try { if let v = self._timing {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 11)
-    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
-  static func ==(lhs: WireTargetReport, rhs: WireTargetReport) -> Bool {
-    if lhs.observer != rhs.observer {return false}
-    if lhs.fit != rhs.fit {return false}
-    if lhs.knownThrough != rhs.knownThrough {return false}
+  static func ==(lhs: WireTargetReport.Opinions, rhs: WireTargetReport.Opinions) -> Bool {
     if lhs.targets != rhs.targets {return false}
-    if lhs.stages != rhs.stages {return false}
-    if lhs.problems != rhs.problems {return false}
-    if lhs.silenceTenths != rhs.silenceTenths {return false}
-    if lhs.provisional != rhs.provisional {return false}
-    if lhs._reasons != rhs._reasons {return false}
-    if lhs.slow != rhs.slow {return false}
-    if lhs._timing != rhs._timing {return false}
+    if lhs.raises != rhs.raises {return false}
+    if lhs.clears != rhs.clears {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

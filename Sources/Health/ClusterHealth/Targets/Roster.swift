@@ -20,6 +20,8 @@ public struct Roster: Equatable, Sendable {
     public private(set) var maintained: [RosterChange.Maintained] = []
     /// Too few places can judge, so that no state is known.
     public private(set) var isBlind = false
+    /// Also those that maintenance hides.
+    public private(set) var warnings: ClusterWarnings = ClusterWarnings()
     /// Oldest first, at most `maximumEvents`.
     public private(set) var events: [RosterEvent] = []
     /// Rises with every change.
@@ -41,7 +43,8 @@ public struct Roster: Equatable, Sendable {
     public init?(
         rows: [TargetRow], targets: [Target], lastID: TargetID, list: RosterChange.ListMark?, files: NodeMap<UInt64>,
         maintained: [RosterChange.Maintained], isBlind: Bool, events: [RosterEvent], revision: UInt64, chain: UInt64,
-        requiredLevel: UInt32 = FeatureLevel.watchedServers, sources: [TargetSource] = []
+        requiredLevel: UInt32 = FeatureLevel.watchedServers, sources: [TargetSource] = [],
+        warnings: ClusterWarnings = ClusterWarnings()
     ) {
         guard rows.count == targets.count, zip(rows, rows.dropFirst()).allSatisfy({ $0.id < $1.id }), rows.last?.id ?? lastID <= lastID
         else {
@@ -53,6 +56,7 @@ public struct Roster: Equatable, Sendable {
         self.list = list
         self.files = files
         self.sources = sources
+        self.warnings = warnings
         self.maintained = maintained
         self.isBlind = isBlind
         self.events = Array(events.suffix(Roster.maximumEvents))
@@ -108,9 +112,14 @@ public struct Roster: Equatable, Sendable {
             "the verdict about \($0.target) does not follow from its evidence"
         }
         outcome.events += apply(round.verdicts, at: time, wallTime: wallTime, &checksum)
-        // The chain leaves out these marks and the incidents, because earlier versions ignore them and must reach the same digest.
+        // The chain leaves out these marks, warnings and incidents, because earlier versions ignore them and must reach the same digest.
         for position in round.dataLost.compactMap(position(of:)) { rows[position].hasNoData = true }
         for position in round.dataRegained.compactMap(position(of:)) { rows[position].hasNoData = false }
+        if round.warnings != nil || round.change != nil {
+            var kept: ClusterWarnings = rows.isEmpty ? ClusterWarnings() : round.warnings ?? warnings
+            kept.targets.removeAll { position(of: $0.target) == nil }
+            warnings = kept
+        }
         chain = checksum.value
         for event in outcome.events { remember(event) }
         events.removeFirst(max(0, events.count - Roster.maximumEvents))
@@ -126,8 +135,11 @@ public struct Roster: Equatable, Sendable {
         }
     }
 
-    /// Forgets the files of nodes that are no members any more.
-    mutating func keepFiles(of membership: Membership) { files.keep { node, _ in membership.member(node) != nil } }
+    /// Forgets the files of nodes that are no members any more, and the trouble of those that no longer probe.
+    mutating func keepNodes(of membership: Membership) {
+        files.keep { node, _ in membership.member(node) != nil }
+        warnings.probers.keep { node, _ in membership.member(node)?.role == .voter }
+    }
 
     private mutating func apply(
         _ verdicts: [TargetVerdict], at time: ClusterTime, wallTime: WallTime, _ checksum: inout WordChecksum

@@ -7,6 +7,8 @@ public struct RosterOverview: Sendable {
     public let roster: Roster
     /// The state of each target, at the position of its row.
     public let states: [TargetState]
+    /// The warnings that people see, at the same positions.
+    public let warnings: [TargetWarnings]
     private let counts: [Int]
 
     /// - Complexity: O(targets), with a small constant.
@@ -24,7 +26,12 @@ public struct RosterOverview: Sendable {
             states.append(state)
             counts[Int(state.rawValue)] += 1
         }
+        var warnings: [TargetWarnings] = Array(repeating: [], count: states.count)
+        for item in roster.warnings.targets {
+            if let position = roster.position(of: item.target), states[position] != .maintenance { warnings[position] = item.kinds }
+        }
         self.states = states
+        self.warnings = warnings
         self.counts = counts
     }
 
@@ -33,9 +40,11 @@ public struct RosterOverview: Sendable {
     /// The positions of targets, worst first, then those first whose state has lasted longest.
     public func positions(matching filter: TargetFilter) -> [Int] {
         var found: [(order: UInt64, position: Int)] = []
-        for position in states.indices where filter.matches(roster.targets[position], states[position]) {
+        for position in states.indices where filter.matches(roster.targets[position], states[position], warnings[position]) {
             // A time in milliseconds needs far fewer than 56 bits.
-            let order = UInt64(states[position].rawValue) << 56 | min(roster.rows[position].since.milliseconds, 1 << 56 - 1)
+            let isWarned: Bool = states[position] == .up && !warnings[position].isEmpty
+            let rank: UInt8 = isWarned ? 2 * TargetState.flapping.rawValue + 1 : 2 * states[position].rawValue
+            let order = UInt64(rank) << 56 | min(roster.rows[position].since.milliseconds, 1 << 56 - 1)
             found.append((order, position))
         }
         return found.sorted { $0 < $1 }.map(\.position)
@@ -64,8 +73,10 @@ public enum TargetState: UInt8, Equatable, Sendable, CaseIterable {
 
 /// The targets that an operator looks for.
 public struct TargetFilter: Equatable, Sendable {
-    /// Empty for any state.
+    /// Empty for any state, unless `takesWarnings` is set.
     public var states: [TargetState]
+    /// A target with a warning matches in any state.
+    public var takesWarnings: Bool = false
     /// All of them must be there.
     public var labels: [Target.Label]
     /// In lower case.
@@ -78,8 +89,8 @@ public struct TargetFilter: Equatable, Sendable {
         words = text.split(separator: " ").map { $0.utf8.map(lowercase) }
     }
 
-    func matches(_ target: Target, _ state: TargetState) -> Bool {
-        guard states.isEmpty || states.contains(state) else { return false }
+    func matches(_ target: Target, _ state: TargetState, _ warnings: TargetWarnings) -> Bool {
+        guard (takesWarnings ? !warnings.isEmpty : states.isEmpty) || states.contains(state) else { return false }
         guard labels.allSatisfy(target.labels.contains) else { return false }
         return words.allSatisfy { word in
             target.name.contains(lowercase: word) || target.address.contains(lowercase: word)

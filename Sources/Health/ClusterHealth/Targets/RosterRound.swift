@@ -14,6 +14,8 @@ public struct RosterRound: Equatable, Sendable {
     public var dataLost: [TargetID] = []
     /// Targets whose last known state is confirmed again, ascending.
     public var dataRegained: [TargetID] = []
+    /// All warnings from now on; nil when they stay.
+    public var warnings: ClusterWarnings?
     /// The least `FeatureLevel` that can apply this round.
     public var requiredLevel = FeatureLevel.watchedServers
 

@@ -49,6 +49,9 @@ public struct Target: Equatable, Sendable {
         public var name: String
         public var value: String
 
+        /// Whether it configures the target, as `quorum_title` does, and so says nothing about what it has in common with others.
+        public var isSetting: Bool { name.hasPrefix("quorum_") }
+
         public init(name: String, value: String) {
             self.name = name
             self.value = value

@@ -65,7 +65,7 @@ extension RosterOverview {
         let affected = states.indices.filter { states[$0] == state }
         var names: [String] = []
         for position in affected {
-            for label in roster.targets[position].labels where !names.contains(label.name) { names.append(label.name) }
+            for label in roster.targets[position].labels where !label.isSetting && !names.contains(label.name) { names.append(label.name) }
         }
         var best: (weight: Double, groups: [TargetGroup]) = (0, [])
         for name in names.sorted() {

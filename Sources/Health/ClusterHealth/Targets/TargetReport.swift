@@ -17,6 +17,10 @@ public struct TargetReport: Equatable, Sendable {
     public var exceptions: [TargetException]
     /// Nil in a report without exceptions, and from earlier versions. The leader then assumes its own flags and default timeouts.
     public var timing: ProberTiming?
+    /// Nil unless `isReady`, and from version 0.1.0.
+    public var opinions: WarningOpinions?
+    /// For some time now, probes have had no result because the prober lacks CPU or descriptors.
+    public var isOverloaded: Bool = false
 
     /// Whether the report has results.
     public var isReady: Bool { isFit || isProvisional }

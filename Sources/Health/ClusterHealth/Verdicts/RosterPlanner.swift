@@ -9,6 +9,7 @@ public struct RosterPlanner: Equatable, Sendable {
     private let leadingSince: MonotonicInstant
     private var reports = NodeMap<ProberPanel.Arrival>()
     private var panel: ProberPanel
+    private var warner: WarningPlanner
     /// Since when too few places can judge; nil while enough can.
     private var blindSince: MonotonicInstant?
     /// When a round last had only targets that came back. A thousand that return within seconds need no round each.
@@ -19,6 +20,7 @@ public struct RosterPlanner: Equatable, Sendable {
     /// - Parameter lastView: when this node last applied a round of an earlier leader.
     public init(timing: RosterTiming = .standard, leadingSince: MonotonicInstant, lastView: MonotonicInstant? = nil) {
         panel = ProberPanel(timing: timing, lastView: lastView)
+        warner = WarningPlanner(timing: timing)
         self.timing = timing
         self.leadingSince = leadingSince
         lookAgain = leadingSince
@@ -41,10 +43,13 @@ public struct RosterPlanner: Equatable, Sendable {
         reports.filter { now < $0.value.at + timing.reportFreshness }.map(\.value.report)
     }
 
-    /// The verdicts that a round must hold now; nil when there are none.
+    /// The verdicts and warnings that a round must hold now; nil when there are none.
     ///
-    /// - Parameter roster: with everything applied that is in the log.
-    public mutating func plan(_ roster: Roster, voters: [NodeID], at now: MonotonicInstant) -> RosterRound? {
+    /// - Parameters:
+    ///   - view: with everything applied that is in the log.
+    ///   - time: of the round.
+    public mutating func plan(_ view: ClusterHealthView, time: ClusterTime, at now: MonotonicInstant) -> RosterRound? {
+        let (roster, voters): (Roster, [NodeID]) = (view.roster, view.membership?.voters ?? [])
         guard now >= lookAgain else { return nil }
         lookAgain = .never
         guard !roster.rows.isEmpty else { return nil }
@@ -62,6 +67,16 @@ public struct RosterPlanner: Equatable, Sendable {
             return blindness(roster, at: now)
         }
         let places = panel.voting(fresh.map(\.value), of: voters, roster, at: now)
+        var round: RosterRound = verdicts(roster, places, voters: voters, at: now) ?? RosterRound()
+        round.warnings = warner.plan(
+            roster, reports: fresh.map(\.value.report), voting: places.map(\.report), voters: voters,
+            down: voters.filter { view.rows[$0]?.isUp == false }, time: time, at: now)
+        return round == RosterRound() ? nil : round
+    }
+
+    private mutating func verdicts(_ roster: Roster, _ places: [RosterRule.Place], voters: [NodeID], at now: MonotonicInstant)
+        -> RosterRound?
+    {
         guard places.count >= RosterRule.needed(fit: places.count, voters: voters.count) else { return blindness(roster, at: now) }
         blindSince = nil
         let finding = RosterRule.judge(roster, places: places, voters: voters.count, timing: timing)

@@ -19,7 +19,13 @@ enum OverviewTruth {
             }
         }
         let listed = overview.positions(matching: TargetFilter())
-        let isWorstFirst = zip(listed, listed.dropFirst()).allSatisfy { states[$0].rawValue <= states[$1].rawValue }
+        let warnings: [TargetWarnings] = roster.rows.map { roster.warnings(of: $0.id, at: time) }
+        guard overview.warnings == warnings else { throw Violation("overview", "warnings \(overview.warnings), they are \(warnings)") }
+        // Those that are up with a warning follow those that flap.
+        let ranks: [Double] = zip(states, warnings).map {
+            $0 == .up && !$1.isEmpty ? Double(TargetState.flapping.rawValue) + 0.5 : Double($0.rawValue)
+        }
+        let isWorstFirst = zip(listed, listed.dropFirst()).allSatisfy { ranks[$0] <= ranks[$1] }
         guard isWorstFirst, listed.sorted() == Array(states.indices) else { throw Violation("overview", "lists \(listed) of \(states)") }
     }
 

@@ -5,6 +5,7 @@ import RaftCore
 /// The checkers of watched servers.
 struct TargetCheckers {
     var honesty = TargetHonesty()
+    var opinions: WarningHonesty = WarningHonesty()
     var evidence = TargetEvidence()
     var lists = TargetLists()
     var imports = ImportedTargets()
@@ -19,5 +20,8 @@ struct TargetCheckers {
         if let change = part.change { lists.proposed(change, in: entry) }
         try imports.proposed(part, at: round.clusterTime, roster)
         try evidence.proposed(part, in: entry, by: id, roster, voters: voters, local: local)
+        guard let warnings = part.warnings else { return }
+        let fresh: [TargetReport] = evidence.reports(at: id, in: entry.term, of: voters, local: local)
+        try WarningEvidence.check(warnings, at: round.clusterTime, roster, fresh, voters: voters.count, minute: evidence.freshness * 20)
     }
 }

@@ -67,12 +67,11 @@ struct TargetEvidence {
     func proposed(
         _ part: RosterRound, in entry: LogEntry, by id: NodeID, _ roster: Roster, voters: [NodeID], local: MonotonicInstant
     ) throws(Violation) {
-        let hasMarks = !part.verdicts.isEmpty || !part.dataLost.isEmpty || !part.dataRegained.isEmpty
+        let hasMarks = !part.verdicts.isEmpty || !part.dataLost.isEmpty || !part.dataRegained.isEmpty || part.warnings != nil
         let isNews = part.change.map { $0 != RosterChange() } ?? (part.isBlind.map { $0 != roster.isBlind } ?? hasMarks)
         guard isNews else { throw Violation("log-growth", "entry \(entry.index) of \(id) changes nothing about watched servers") }
         guard part.change == nil else { return }
-        let newest = leaders[id]?.term == entry.term ? leaders[id]?.newest ?? [:] : [:]
-        let fresh = voters.compactMap { newest[$0] }.filter { local - $0.at < freshness }.map(\.report)
+        let fresh = reports(at: id, in: entry.term, of: voters, local: local)
         let fit = fresh.filter { mustVote($0, among: fresh, voters, roster) }
         // Without the reports of a majority, no state is known.
         let isHeard = fresh.count >= Quorum.majority(of: voters.count)
@@ -95,6 +94,12 @@ struct TargetEvidence {
             throw fail(id, entry, "counts the votes of \(voting.map(\.observer))")
         }
         for verdict in part.verdicts { try check(verdict, voting, roster, voters, id, entry) }
+    }
+
+    /// The fresh ones that have reached a leader.
+    func reports(at id: NodeID, in term: Term, of voters: [NodeID], local: MonotonicInstant) -> [TargetReport] {
+        let newest = leaders[id]?.term == term ? leaders[id]?.newest ?? [:] : [:]
+        return voters.compactMap { newest[$0] }.filter { local - $0.at < freshness }.map(\.report)
     }
 
     /// A prober that reaches almost nothing abstains while another one reaches clearly more.

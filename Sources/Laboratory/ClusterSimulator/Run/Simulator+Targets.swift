@@ -41,6 +41,8 @@ extension Simulator {
             let prober = Prober(timing: targets.plan.timing, startedAt: moment.monotonic)
             targets.places[slot] = Place(boot: boot, prober: prober, reportedAt: now)
             checkers.targets.honesty.started(slot)
+            checkers.targets.opinions.started(slot)
+            checkers.targets.opinions.thresholds = targets.plan.thresholds
         } else {
             targets.places[slot]?.turnedAt = now
         }
@@ -49,12 +51,15 @@ extension Simulator {
         // A node that has lost its vote may get it back before these end. Its prober no longer knows them then.
         if ids.isEmpty { targets.places[slot]?.underWay = [] }
         let settings = ProberTiming(targets.plan.timing, for: order.roster.targets) { targets.plan.timeout(of: $0.module, on: slot) }
+        let thresholds: [WarningThresholds] = Array(repeating: targets.plan.thresholds, count: ids.count)
         let timings = order.roster.targets.map { targets.plan.timing(of: $0, on: slot) }
         targets.places[slot]?.servers = ids.indices.map { (ids[$0], TargetWorld.server(named: order.roster.targets[$0].name), timings[$0]) }
         targets.places[slot]?.prober.watch(
-            ids, timings: timings, settings: settings, knownThrough: order.roster.lastID, turn: order.turn, of: order.places,
+            ids, timings: timings, thresholds: thresholds, settings: settings, knownThrough: order.roster.lastID, turn: order.turn,
+            of: order.places,
             at: moment.monotonic,
             wall: moment.wall)
+        checkers.targets.opinions.watches(ids, from: slot)
         checkers.targets.honesty.watches(ids, timings: timings, from: slot, at: moment.monotonic)
         armPlace(slot)
     }
@@ -80,7 +85,11 @@ extension Simulator {
             }
             checkers.targets.honesty.ended(
                 first.target, isAnswered: first.problem == nil, isSeen: targets.sees(first.problem), from: slot, at: moment.monotonic)
-            targets.places[slot]?.prober.ended(first.target, first.problem, at: moment.monotonic)
+            let took: Duration = .nanoseconds(first.ends - first.began)
+            let isRegular: Bool? = targets.places[slot]?.prober.ended(
+                first.target, first.problem, facts: ProbeFacts(duration: took), at: moment.monotonic)
+            checkers.targets.opinions.ended(
+                first.target, latency: first.problem == nil ? took : nil, isRegular: isRegular == true, from: slot, at: moment.monotonic)
         }
         for target in targets.places[slot]?.prober.takeDue(at: moment.monotonic, wall: moment.wall) ?? [] {
             guard let (_, server, timing) = targets.places[slot]?.servers.first(where: { $0.target == target }) else { continue }
@@ -88,7 +97,7 @@ extension Simulator {
             let (problem, wait) = targets.outcome(of: server, timing, from: slot, latency: latency)
             let hasResult = !targets.isObstructed(server, from: slot)
             checkers.targets.honesty.began(target, from: slot, at: moment.monotonic)
-            targets.places[slot]?.begin(target, ends: now + (hasResult ? wait : latency), problem, hasResult: hasResult)
+            targets.places[slot]?.begin(target, at: now, ends: now + (hasResult ? wait : latency), problem, hasResult: hasResult)
         }
         var report: TargetReport?
         if let place = targets.places[slot], place.prober.revision > 0, now >= reportDue(place) {
@@ -99,6 +108,7 @@ extension Simulator {
         armPlace(slot)
         guard let report else { return }
         try checkers.targets.honesty.said(report, from: slot, machines[slot].identity.id, at: moment.monotonic)
+        try checkers.targets.opinions.said(report, of: targets.places[slot]?.servers.map(\.target) ?? [], from: slot, at: moment.monotonic)
         try feed(.targetsObserved(report), to: slot)
     }
 
@@ -220,6 +230,8 @@ extension Simulator {
         guard roster.revision != targets.shown.revision else { return }
         let former = targets.shown
         targets.shown = roster
+        let raised: Int = roster.warnings.targets.count { !(former.warnings.item(of: $0.target)?.kinds ?? []).isSuperset(of: $0.kinds) }
+        report.faults.count(.warningRaised, raised)
         try checkers.targets.lists.shows(roster, at: index.rawValue)
         if let time = checkers.stateMachineSafety.view(at: index)?.clusterTime { try OverviewTruth.check(roster, at: time) }
         for (row, target) in zip(roster.rows, roster.targets) {

@@ -14,7 +14,7 @@ struct Portrait {
     }
 
     /// Parts that say nothing to a reader: checksums, packed bytes, and the made-up measurements of a machine.
-    private static let unseen: Set = ["digest", "chain", "files", "resources", "clusterID", "extra", "uptime"]
+    private static let unseen: Set = ["digest", "chain", "files", "resources", "clusterID", "extra", "uptime", "opinions"]
 
     private mutating func add(_ path: String, _ text: String) { lines.append(PortraitLine(path: path, text: text)) }
 

@@ -16,9 +16,9 @@ function eventText(names, { from, to, reason }) {
 }
 
 /** A rack that died is one line. */
-function targetEventText({ event, count, names, labels, reason }) {
-  const who = count <= 3 ? names.join(", ") : `${number(count)} targets`;
-  const where = count > 1 && count <= 3 ? "" : Object.entries(labels).slice(0, 3).map(([name, value]) => `${name} ${value}`).join(", ");
+function targetEventText({ event, count, names, titles = names, labels, reason }) {
+  const who = count <= 3 ? titles.join(", ") : `${number(count)} targets`;
+  const where = count > 1 && count <= 3 ? "" : shownLabels({ labels }).slice(0, 3).map(([name, value]) => `${name} ${value}`).join(", ");
   const place = count > 1 && where ? ` (${where})` : "";
   switch (event) {
     case "up": return `${who}${place} ${count > 1 ? "are" : "is"} up`;

@@ -45,7 +45,7 @@ function showFilters(counts) {
     const button = filterButton(state, () => setFilters({ state: filters.state === state ? "" : state }));
     button.dataset.mark = state;
     button.setAttribute("aria-pressed", filters.state === state);
-    say(button, `${number(counts[state])} ${targetStates[state].word}`);
+    say(button, `${number(counts[state] ?? 0)} ${targetStates[state].word}`);
     return button;
   });
   const labels = filters.labels.map(label => {

@@ -3,7 +3,7 @@
 /* global $, el, say, arrange, number, plural, targetAddress, targetStates, latest, filters, isFiltered, filterQuery, Feed, followArrows */
 /* exported requestGrid */
 
-const gridStates = { d: "down", n: "unknown", f: "flapping", m: "maintenance", u: "up" };
+const gridStates = { d: "down", n: "unknown", f: "flapping", w: "warning", m: "maintenance", u: "up" };
 const usualLabels = ["rack", "team", "group", "service", "job", "env"];
 /** Up to so many targets, cells show their names. */
 const mostNamed = { all: 60, filtered: 500 };
@@ -20,7 +20,7 @@ function requestGrid() {
   const labels = (gridFeed.response || labelFeed.response)?.labels;
   // Every response has all label names, and this one is usually the shortest.
   if (!labels && filters.group === null) return labelFeed.request("api/v1/grid?state=flapping");
-  const group = filters.group ?? usualLabels.find(name => labels.includes(name)) ?? labels[0];
+  const group = filters.group ?? usualLabels.find(name => labels.includes(name)) ?? labels.find(name => !name.startsWith("quorum_"));
   return gridFeed.request(`api/v1/grid?${filterQuery({ group: group || null })}`, latest.version);
 }
 
@@ -34,7 +34,8 @@ function drawGrid() {
   say($("matches"), !isFiltered() ? "" : total === 0 ? "No target matches." : `${plural(total, "target matches", "targets match")}.`);
   const isNamed = total <= (isFiltered() ? mostNamed.filtered : mostNamed.all);
   $("grid").classList.toggle("named", isNamed);
-  const ranked = groups.map(group => ({ ...group, rank: Object.keys(gridStates).findIndex(letter => group.states.includes(letter)) }))
+  const ranked = groups.map(withWarnings)
+    .map(group => ({ ...group, rank: Object.keys(gridStates).findIndex(letter => group.states.includes(letter)) }))
     .sort((one, other) => one.rank - other.rank || !one.value - !other.value || naturally(one.value, other.value));
   // Whole tens fill the rows of a card on a laptop.
   const share = total <= gridStep.cells ? total : 10 * Math.ceil(gridStep.cells / Math.min(groups.length, gridStep.cards) / 10);
@@ -50,8 +51,15 @@ function drawGrid() {
   say($("more-cards"), groups.length > cardLimit ? plural(groups.length - cardLimit, "more group") : "");
 }
 
+/** Gives the targets that are up and have a warning a letter of their own. */
+function withWarnings(group) {
+  const letters = [...group.states];
+  for (const at of group.warned || []) if (letters[at] === "u") letters[at] = "w";
+  return { ...group, states: letters.join("") };
+}
+
 function drawChoices(labels, chosen) {
-  const values = [...new Set(["", ...labels, chosen])];
+  const values = [...new Set(["", ...labels.filter(name => !name.startsWith("quorum_")), chosen])];
   const options = [...$("group").options];
   arrange($("group"), values.map(value => options.find(option => option.value === value) || new Option(value || "nothing", value)));
   if ($("group").value !== chosen) $("group").value = chosen;
@@ -84,18 +92,20 @@ function drawCard(card, label, group) {
 }
 
 function drawCells(card) {
-  const { names, states } = card.group;
+  const { names, states, titles = names } = card.group;
   const limit = card.share + card.extra;
   say(card.more, names.length > limit ? `${number(names.length - limit)} more` : "");
   const shown = Object.entries(gridStates)
-    .flatMap(([letter, state]) => names.filter((_, at) => states[at] === letter).sort(naturally).map(name => [name, state]))
+    .flatMap(([letter, state]) => names.flatMap((name, at) => states[at] === letter ? [[name, state, titles[at]]] : [])
+      .sort((one, other) => naturally(one[2], other[2])))
     .slice(0, limit);
-  card.cells = new Map(shown.map(([name, state]) => {
-    const cell = card.cells.get(name)
-      || Object.assign(el("a", "", card.isNamed ? name : null), { href: targetAddress(name), tabIndex: -1 });
-    if (cell.dataset.mark !== state) {
+  card.cells = new Map(shown.map(([name, state, title]) => {
+    const cell = card.cells.get(name) || Object.assign(el("a"), { href: targetAddress(name), tabIndex: -1 });
+    const label = `${title}: ${targetStates[state].word}`;
+    if (cell.ariaLabel !== label) {
       cell.dataset.mark = state;
-      cell.setAttribute("aria-label", `${name}: ${targetStates[state].word}`);
+      cell.setAttribute("aria-label", label);
+      if (card.isNamed) cell.replaceChildren(Object.assign(el("span", "", title), { title }));
     }
     return [name, cell];
   }));

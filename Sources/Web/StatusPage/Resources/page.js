@@ -96,8 +96,8 @@ function icon(level, ground, ink) {
 function source(status, view, age) {
   const { node, leader, cluster } = status;
   const own = leader?.id === node.id;
-  const parts = [`${cluster.name}, seen from ${node.member}`];
-  if (view.round_at) parts.push(` ${span(Math.max(1000, age))} ago`);
+  const parts = [`${cluster.name}, seen from node ${node.member}`];
+  if (view.round_at) parts.push(`; its view is ${span(Math.max(1000, age))} old`);
   parts.push(". ", leader ? "Leader: " : "No leader known.");
   if (leader) parts.push(own ? "this node" : link(leader.member || leader.id, leader.web_url), ".");
   const text = parts.map(part => part.textContent ?? part).join("");

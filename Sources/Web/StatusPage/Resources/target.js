@@ -1,7 +1,7 @@
 "use strict";
 // The page of one target or node, at `?target=NAME`. Its banner says why it is down, since when, from where and how often.
 /* global $, el, say, patch, span, ago, moment, plural, milliseconds, sentence, reasonText, phaseText, maintenance, targetStates, stateOf */
-/* global Feed, answer, clusterNow, banner, signs, silence, patience, drawHistory */
+/* global titleOf, warningText, shownLabels, Feed, answer, clusterNow, banner, signs, silence, patience, drawHistory */
 /* exported subject, requestSubject */
 
 const subject = new URLSearchParams(location.search).get("target");
@@ -28,7 +28,8 @@ function drawSubject() {
   if ($("subject").hidden) return;
   $("subject").classList.toggle("old", hasFailed || response.stale);
   $("seen").hidden = response.probers.length === 0;
-  const slowest = Math.max(...response.probers.map(prober => prober.latency_seconds || 0));
+  const successes = response.probers.flatMap(prober => (prober.recent || []).filter(probe => probe.result === "success"));
+  const slowest = Math.max(0, ...successes.map(probe => probe.seconds));
   patch($("probers"), response.probers.map(prober => proberCard(prober, slowest)));
   drawHistory(response.history, now);
   patch($("facts"), facts(response, now).flatMap(([name, value]) => value ? [el("dt", "quiet", name), el("dd", "", value)] : []));
@@ -39,15 +40,17 @@ function verdict({ target, stale, blind, kind, probers, history }, now) {
   const absence = answer.view.stale ? "This node has no current data." : "It may have been removed.";
   if (!target) return ["unknown", `No target is named ${subject}.`, absence];
   const { word, level } = targetStates[stateOf(target)] || { word: target.state, level: "warning" };
-  if (stale) return ["unknown", `No current data on ${subject}.`, `Its last known state is ${word}.`, whence(probers)];
+  const title = titleOf(target);
+  if (stale) return ["unknown", `No current data on ${title}.`, `Its last known state is ${word}.`, whence(probers)];
   const since = target.since && `${moment(target.since, now)} (${span(now - Date.parse(target.since))}).`;
   // A target's `since` ignores maintenance and flapping.
   const lead = kind === "node" ? "Since" : target.up ? "Up since" : "Down since";
   const cause = blind && kind === "target" ? "too few probers are ready" : reasonText(target.reason) || target.detail;
+  const predicate = stateOf(target) === "warning" ? `up, ${word}` : word;
   const outages = history?.windows.map(({ uptime }) => uptime.outages);
   return [
-    level, target.state === "unknown" ? `The state of ${subject} is unknown.` : `${subject} is ${word}.`, maintenance(target),
-    cause && sentence(cause), since && `${lead} ${since}`, whence(probers),
+    level, target.state === "unknown" ? `The state of ${title} is unknown.` : `${title} is ${predicate}.`, maintenance(target),
+    cause && sentence(cause), warningText(target), since && `${lead} ${since}`, whence(probers),
     outages && `${plural(outages[0], "outage")} in 24 hours, ${outages[3]} in 90 days.`,
   ];
 }
@@ -64,22 +67,45 @@ function proberCard(prober, slowest) {
   const name = el("h3", "", prober.name);
   name.dataset.mark = mark;
   const isTimed = prober.latency_seconds !== undefined;
-  const bar = el("span");
-  bar.style.width = `${100 * prober.latency_seconds / slowest || 0}%`;
   const cause = prober.detail || reasonText(prober.reason);
   const when = prober.age_seconds === undefined ? "" : ` ${ago(1000 * prober.age_seconds)}`;
   return el("li", "card",
     el("header", "", name, el("span", "quiet", word + when), el("span", "state", isTimed ? milliseconds(prober.latency_seconds) : "")),
-    isTimed ? el("div", "latency", bar) : null, cause ? el("p", "cause", cause) : null,
-    prober.phases.length > 0 ? el("p", "quiet", phaseText(prober.phases)) : null);
+    cause ? el("p", "cause", cause) : null,
+    prober.phases.length > 0 ? el("p", "quiet", phaseText(prober.phases)) : null,
+    ...prober.recent ? recentProbes(prober.recent, slowest) : [], prober.last_failure ? lastFailure(prober.last_failure) : null);
 }
+
+/** A latency chart above a strip of the results, the newest on the right. All probers' charts end at `slowest`. */
+function recentProbes(recent, slowest) {
+  const chart = el("div", "chart", ...recent.map(({ result, seconds }) => {
+    const bar = el("span");
+    bar.style.height = result === "success" ? `max(1px, ${100 * seconds / slowest}%)` : "0";
+    bar.title = milliseconds(seconds);
+    return bar;
+  }));
+  const strip = el("div", "probes", ...recent.map(({ result }) => {
+    const cell = el("span");
+    cell.dataset.probe = result;
+    return cell;
+  }));
+  const failed = `${recent.filter(probe => probe.result === "failure").length} of the last ${plural(recent.length, "probe")} failed`;
+  for (const [picture, label] of [[chart, "Latency of the last probes"], [strip, failed]]) {
+    picture.setAttribute("role", "img");
+    picture.setAttribute("aria-label", label);
+  }
+  return [slowest > 0 ? el("p", "quiet", `Latency, 0 to ${milliseconds(slowest)}`) : null, slowest > 0 ? chart : null, strip, el("p", "quiet", failed)];
+}
+
+const lastFailure = ({ reason, detail, age_seconds: age }) =>
+  el("p", "quiet failure", `Last failure ${ago(1000 * age)}: ${detail || reasonText(reason)}`);
 
 function facts({ target, module, certificate_expires: expires }, now) {
   const left = Date.parse(expires) - now;
-  const labels = Object.entries(target.labels).map(([name, value]) =>
+  const labels = shownLabels(target).map(([name, value]) =>
     Object.assign(el("a", "", `${name} ${value}`), { href: `?${new URLSearchParams({ label: `${name}:${value}` })}` }));
   return [
-    ["Address", target.address], ["Module", module], ["Labels", labels.length > 0 && el("span", "labels", ...labels)],
+    ["Name", target.title && target.name], ["Address", target.address], ["Module", module], ["Labels", labels.length > 0 && el("span", "labels", ...labels)],
     ["Certificate", expires && `${left > 0 ? `Expires in ${span(left)}` : `Expired ${ago(-left)}`} (${moment(expires, now)})`],
     ["Maintenance", maintenance(target) || "None"],
   ];

@@ -7,7 +7,12 @@ const firstRows = 6;
 
 const targetStates = {
   down: { word: "down", level: "critical" }, unknown: { word: "unknown", level: "warning" },
-  flapping: { word: "flapping", level: "warning" }, maintenance: { word: "in maintenance", level: "notice" }, up: { word: "up", level: "ok" },
+  flapping: { word: "flapping", level: "warning" }, warning: { word: "with a warning", level: "warning" },
+  maintenance: { word: "in maintenance", level: "notice" }, up: { word: "up", level: "ok" },
+};
+const warningTexts = {
+  unreliable: "Unreliable: many of its probes fail.", slow: "Slow: most of its responses take too long.",
+  partial: "Partial: some probers have lost it.", certificate: "Its certificate expires soon, or has expired.",
 };
 const targetReasons = {
   ...reasons, closed: "connection closed", unreachable: "host unreachable", "name server silent": "the DNS lookup timed out",
@@ -26,10 +31,11 @@ function showTargets({ status, view }) {
   const summary = status.targets;
   const hasTargets = summary?.counts.total > 0;
   $("servers").hidden = $("nodes-title").hidden = !hasTargets;
+  if (!hasTargets) $("ranking").hidden = true;
   $("nodes").classList.toggle("compact", hasTargets);
   // A node in trouble is a problem too, and must not be below thousands of targets.
   const isTrouble = hasTargets && (view.stale || status.headline.concerns.length > 0);
-  const successor = $(isTrouble ? "all" : "recent");
+  const successor = $(isTrouble ? "all" : "ranking");
   if ($("nodes").nextElementSibling !== successor) successor.before($("nodes"));
   latest = hasTargets ? { summary, isStale: view.stale, version: JSON.stringify([summary.revision, summary.counts, view.stale]) } : null;
   refreshTargets();
@@ -44,13 +50,14 @@ function refreshTargets() {
   $("states").classList.toggle("old", Boolean(latest.isStale));
   problemFeed.request(problemPath(latest.summary), latest.version);
   requestGrid();
+  requestList();
   arrangeTargets();
 }
 
 /** The matching targets that are not simply up. */
 function problemPath({ blind }) {
   // While no state is known, there is no worst one.
-  const troubles = blind ? "maintenance" : "down,unknown,flapping,maintenance";
+  const troubles = blind ? "maintenance" : "down,unknown,flapping,warning,maintenance";
   const state = filters.state === "up" ? "flapping" : filters.state || troubles;
   const fold = !filters.search && filters.labels.length === 0;
   return `api/v1/targets?${filterQuery({ state, group: null })}&fold=${fold}&limit=${mostRows}`;
@@ -105,16 +112,16 @@ function targetRow() {
 function showTarget(row, target, now) {
   const state = stateOf(target);
   row.item.dataset.level = targetStates[state]?.level || "unknown";
-  say(row.name, target.name);
+  say(row.name, titleOf(target));
   row.name.href = targetAddress(target.name);
-  say(row.tags, Object.entries(target.labels).map(([name, value]) => `${name} ${value}`).join(" · "));
-  say(row.state, targetStates[state]?.word || state);
-  say(row.since, target.since && state !== "maintenance" ? `for ${span(now - Date.parse(target.since))}` : "");
+  say(row.tags, shownLabels(target).map(([name, value]) => `${name} ${value}`).join(" · "));
+  say(row.state, state === "warning" ? target.warnings.join(", ") : targetStates[state]?.word || state);
+  say(row.since, target.since && state !== "maintenance" && state !== "warning" ? `for ${span(now - Date.parse(target.since))}` : "");
   say(row.note, [
     maintenance(target), state === "flapping" && "It goes up and down again and again.",
-    state === "maintenance" && target.reason && "It is down.", causeText(target),
+    state === "maintenance" && target.reason && "It is down.", causeText(target), warningText(target),
   ].filter(Boolean).join(" "));
-  say(row.numbers, [target.address !== target.name && target.address, phaseText(target.phases || [])].filter(Boolean).join(" · "));
+  say(row.numbers, [target.address !== titleOf(target) && target.address, phaseText(target.phases || [])].filter(Boolean).join(" · "));
   return row.item;
 }
 
@@ -125,7 +132,11 @@ function causeText({ reason, detail }) {
   return sentence(detail.toLowerCase().startsWith(text.toLowerCase()) ? detail : `${text}: ${detail}`);
 }
 
-const stateOf = target => target.state === "up" && target.flapping ? "flapping" : target.state;
+const stateOf = ({ state, flapping, warnings }) => state !== "up" ? state : flapping ? "flapping" : warnings ? "warning" : state;
+const titleOf = target => target.title ?? target.name;
+const warningText = ({ warnings = [] }) => warnings.map(kind => warningTexts[kind] || sentence(kind)).join(" ");
+/** Those that start with `quorum_` are settings. */
+const shownLabels = target => Object.entries(target.labels).filter(([name]) => !name.startsWith("quorum_"));
 const phaseText = phases => phases.map(phase => `${phase.name} ${milliseconds(phase.seconds)}`.replaceAll(" ", "\u00a0")).join(" · ");
 const reasonText = reason => targetReasons[reason] || reason;
 const sentence = phrase => `${phrase[0].toUpperCase()}${phrase.slice(1)}.`;

@@ -35,6 +35,8 @@ struct SubjectNode {
         "cluster.initial-members": "the founders have it", "cluster.tls-certificate": "MembersWithCertificates",
         "cluster.tls-key": "MembersWithCertificates", "cluster.tls-authority": "MembersWithCertificates",
         "web.config.file": "SecuredWeb", "watch.latency-metrics": "test_uptime.py",
+        "watch.unreliable-failures": "test_warnings.py", "watch.slow-above": "test_warnings.py", "watch.partial-after": "test_warnings.py",
+        "watch.certificate-within": "test_warnings.py",
         "probe.config-file": "test_module_files.py", "watch.timeout": "test_module_files.py",
     ]
 

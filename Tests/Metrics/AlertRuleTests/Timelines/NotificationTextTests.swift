@@ -193,6 +193,7 @@ struct NotificationTextTests {
                 if alert == "QuorumServerDown" { checks.append("              external_labels: ''") }
                 if alert == "QuorumServerDown", let member = one.labels.firstMatch(of: /member: ([^,]+)/) {
                     checks.append("              page_url: http://a:10310/?target=\(member.1)")
+                    checks.append("              title: \(member.1)")
                 }
                 if alert == "QuorumMostServersDown" { checks.append("              page_url: http://a:10310/?state=down") }
                 checks.append("              summary: '\(one.summary)'")

@@ -14,7 +14,10 @@ struct TargetLabelTests {
                 world.servers.labels["r2-2"] = ["severity": "info"]
                 (world.servers.certificates, world.servers.flapping) = (["r2-1": 86_400], ["r2-2"])
                 world.servers.incidents["r1-1"] = 10
+                world.servers.warnings = ["r2-1": ["slow"], "r2-2": ["unreliable"]]
+                world.servers.titles = ["r1-1": "Orders", "r2-1": "Shop", "r2-2": "Search"]
             }
+            $0.at(400) { $0.servers.titles["r1-1"] = "Order database" }
             $0.at(20) { $0.servers.set(.down, ["r1-1"]) }
             $0.at(300) { $0.elect("b", term: 2) }
             $0.at(720) { $0.servers.labels["r1-1"] = ["team": "web"] }
@@ -22,6 +25,8 @@ struct TargetLabelTests {
         let others = [
             #"alertname="QuorumServerCertificateEnds",member="r2-1",rack="r2",row="3",severity="warning""#,
             #"alertname="QuorumServerFlapping",member="r2-2",rack="r2",severity="info""#,
+            #"alertname="QuorumServerSlow",member="r2-1",rack="r2",row="3",severity="warning""#,
+            #"alertname="QuorumServerUnreliable",member="r2-2",rack="r2",severity="info""#,
         ]
         let target = down("r1-1", since: 20, incident: 10)
         try expect(

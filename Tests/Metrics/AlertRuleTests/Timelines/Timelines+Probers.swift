@@ -25,6 +25,21 @@ extension Timeline {
             }
             timeline.fires(Alert("QuorumProberOverloaded", node: "c"))
         },
+        Timeline("warnings", "Three targets and a prober have warnings, across a change of leader.", probing) {
+            let targets = [("Unreliable", "r1-1"), ("Slow", "r1-2"), ("Partial", "r1-3")]
+            let alerts = targets.map { Alert("QuorumServer\($0)", member: $1) } + [Alert("QuorumProberImpaired", member: "c")]
+            $0.at(100) { world in
+                for (kind, name) in targets { world.servers.warnings[name] = [kind.lowercased()] }
+                world.servers.warnings["r1-2"]?.append("certificate")
+                world.servers.probers["c"] = "isolated"
+            }
+            $0.at(500) { $0.loseLeader() }
+            $0.at(515) { $0.elect("b", term: 2) }
+            $0.at(600) { $0.servers.probers["c"] = "overloaded" }
+            $0.at(900) { ($0.servers.warnings, $0.servers.probers) = ([:], [:]) }
+            for alert in alerts { $0.fires(alert) }
+            $0.moments += [(360, alerts), (840, alerts), (1_020, [])]
+        },
         Timeline("module-file-refused", "One node refuses its new file, so its modules differ.", probing) {
             $0.worlds[0].change { node in
                 node.further["quorum_modules_differ"] = 1

@@ -5,6 +5,11 @@ extension World {
         /// Too few places can judge them.
         var isBlind = false
         var flapping: Set<String> = []
+        /// The kinds of warning, and the titles, by target.
+        var warnings: [String: [String]] = [:]
+        var titles: [String: String] = [:]
+        /// The trouble of probers, by member.
+        var probers: [String: String] = [:]
         /// When certificates end, in seconds since 1970.
         var certificates: [String: Int] = [:]
         /// Labels of the list besides `rack`, by target.
@@ -29,6 +34,7 @@ extension World {
         func exposition(_ target: String, nodeLabels: [String]) -> [String: Int] {
             guard !states.isEmpty else { return [:] }
             var series = ["quorum_targets_blind{\(target)}": isBlind ? 1 : 0]
+            for (name, kind) in probers { series["quorum_prober_warning{\(target),member=\"\(name)\",kind=\"\(kind)\"}"] = 1 }
             var counts = ["up": 0, "down": 0, "unknown": 0, "maintenance": 0]
             for (name, standing) in standings {
                 let own = target + ",member=\"" + name + "\",role=\"target\""
@@ -47,8 +53,10 @@ extension World {
                 series["quorum_member_certificate_expiry_timestamp_seconds{\(own)}"] = hasSeenCertificates ? certificates[name] : nil
                 if hasOlderLeader { continue }
                 if up == 0 { series["quorum_target_incident_timestamp_seconds{\(own)}"] = incidents[name] ?? standing.since }
-                if up == 0 || flapping.contains(name) || certificates[name] != nil {
-                    let prefixed = pairs.map { ",label_\($0)=\"\($1)\"" }.joined()
+                for kind in warnings[name] ?? [] { series["quorum_target_warning{\(own),kind=\"\(kind)\"}"] = 1 }
+                if up == 0 || flapping.contains(name) || certificates[name] != nil || warnings[name] != nil {
+                    let title = titles[name].map { ",quorum_display_name=\"\($0)\"" } ?? ""
+                    let prefixed = pairs.map { ",label_\($0)=\"\($1)\"" }.joined() + title
                     series["quorum_target_labels_checksum{\(own)\(prefixed)}"] = prefixed.utf8.reduce(0) { $0 + Int($1) }
                 }
             }

@@ -1,0 +1,34 @@
+import ClusterHealth
+import WatchList
+
+extension OptionTable {
+    /// The thresholds of the warnings. Each label overrides its flag.
+    static let warnings: [(setting: WarningSetting, option: ConfigurationOption<String>)] = [
+        warning(.unreliableFailures, "watch.unreliable-failures", "NUMBER", "6", "Failures among 60 probes that make a target unreliable"),
+        warning(.slowAbove, "watch.slow-above", "DURATION", "2s", "Median latency above which a target is slow"),
+        warning(
+            .partialAfter, "watch.partial-after", "DURATION", "5m", "How long a minority of probers may lose a target without a warning"),
+        warning(
+            .certificateWithin, "watch.certificate-within", "DURATION", "14d", "How long before a certificate expires its target warns"),
+    ]
+
+    private static func warning(
+        _ setting: WarningSetting, _ key: String, _ placeholder: String, _ standard: String, _ help: String
+    ) -> (WarningSetting, ConfigurationOption<String>) {
+        let option: ConfigurationOption<String> = ConfigurationOption(
+            key, placeholder, default: standard, help: "\(help), or `off`. The label `\(setting.rawValue)` overrides it.",
+            parse: { (text: String) throws(ValueProblem) -> String in
+                guard setting.accepts(text) else { throw ValueProblem(found: "is not valid", allowed: setting.allowed) }
+                return text
+            })
+        return (setting, option)
+    }
+}
+
+extension WarningThresholds {
+    static func read(_ reader: inout SettingsReader) -> WarningThresholds {
+        OptionTable.warnings.reduce(WarningThresholds()) { thresholds, warning in
+            reader.value(of: warning.option).flatMap { warning.setting.applying($0.value, to: thresholds) } ?? thresholds
+        }
+    }
+}

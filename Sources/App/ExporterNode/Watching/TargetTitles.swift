@@ -1,0 +1,108 @@
+import ClusterHealth
+import ProbeKinds
+import Redaction
+import Synchronization
+import WatchList
+
+/// What people call the targets: the label `quorum_title`, else the name that the user chose, else the masked address.
+struct TargetTitles: Sendable {
+    /// At the positions of the targets.
+    private(set) var all: [String]
+    fileprivate var targets: [Target]
+    /// Of those whose title differs from their name.
+    private var byName: [String: String] = [:]
+
+    private static let maximumSuggestions: Int = 5
+
+    /// - Complexity: O(targets)
+    init(_ targets: [Target]) {
+        self.targets = targets
+        all = targets.map { $0.chosenTitle ?? $0.plainName }
+        let plain: [String] = all
+        for twins in Dictionary(grouping: plain.indices, by: { plain[$0] }).values where twins.count > 1 {
+            let qualifiers: [(Target) -> String] = [\.probedModule, { $0.hostname.isEmpty ? $0.probedModule : $0.hostname }, \.plainName]
+            let telling: ((Target) -> String)? = qualifiers.first { qualifier in
+                Set(twins.map { qualifier(targets[$0]) }).count == twins.count
+            }
+            for position in twins {
+                let target: Target = targets[position]
+                let name: String = Redaction.text(target.name)
+                let qualifier: String? = telling?(target) ?? target.chosenTitle.map { _ in name }
+                all[position] = qualifier.map { "\(plain[position]) (\($0))" } ?? name
+            }
+        }
+        for (target, title) in zip(targets, all) where title != target.name { byName[target.name] = title }
+    }
+
+    /// The name itself for a target that has left.
+    func title(of name: String) -> String { byName[name] ?? name }
+
+    /// Nil when the name says the same.
+    func title(at position: Int) -> String? { all[position] == targets[position].name ? nil : all[position] }
+
+    /// The targets that a text may mean: by name, else by title, else by a name or an address without its suffix or scheme.
+    func positions(meantBy text: String) -> [Int] {
+        if let exact = targets.firstIndex(where: { $0.name == text }) { return [exact] }
+        let titled: [Int] = all.indices.filter { all[$0] == text || targets[$0].chosenTitle == text }
+        guard titled.isEmpty else { return titled }
+        // Only masked texts are compared, because a match with an address would confirm a guess at its token.
+        let wanted: Substring = Self.bare(Redaction.text(text))
+        let prefixes: [String] = ["#", "/#", "@"].map { String(wanted) + $0 }
+        return targets.indices.filter { position in
+            let name: Substring = Self.bare(targets[position].name)
+            return name == wanted || prefixes.contains { name.hasPrefix($0) }
+                || Self.bare(Redaction.text(targets[position].address)) == wanted
+        }
+    }
+
+    /// Why a text that fits these targets is refused; nil for fewer than two.
+    func ambiguity(of text: String, _ positions: [Int]) -> String? {
+        guard positions.count > 1 else { return nil }
+        let shown: [String] = positions.map { all[$0] }.sorted().prefix(Self.maximumSuggestions).map { "\"\($0)\"" }
+        let more: [String] = positions.count > shown.count ? ["\(positions.count - shown.count) more"] : []
+        return "\"\(Redaction.text(text))\" fits \(positions.count) targets; did you mean \((shown + more).joined(separator: " or "))?"
+    }
+
+    private static func bare(_ text: String) -> Substring {
+        let rest: Substring = text.dropFirst(["http://", "https://"].first { text.hasPrefix($0) }?.count ?? 0)
+        return rest.dropLast(rest.hasSuffix("/") ? 1 : 0)
+    }
+}
+
+/// Keeps the titles until the target set changes.
+final class TitleCache: Sendable {
+    private let latest: Mutex<TargetTitles> = Mutex(TargetTitles([]))
+
+    func titles(of roster: Roster) -> TargetTitles {
+        latest.withLock { titles in
+            // Arrays that share their storage compare in constant time.
+            if titles.targets != roster.targets { titles = TargetTitles(roster.targets) }
+            titles.targets = roster.targets
+            return titles
+        }
+    }
+}
+
+extension Target {
+    fileprivate var chosenTitle: String? {
+        labels.first { $0.name == "quorum_title" && !$0.value.allSatisfy(\.isWhitespace) }.map { Redaction.text($0.value) }
+    }
+
+    /// The masked name, without what `ADDRESS#HASH#MODULE#HOSTNAME@JOB` adds to keep names apart.
+    fileprivate var plainName: String {
+        var rest: Substring = name[...]
+        for (mark, part) in [("@", source), ("#", hostname)] where !part.isEmpty && rest.hasSuffix(mark + part) {
+            rest = rest.dropLast(part.count + 1)
+        }
+        if let mark = rest.lastIndex(of: "#") {
+            let suffix: String = String(rest[mark...].dropFirst())
+            if suffix == module || (builtInModule != nil && BuiltInModule(named: suffix) != nil) { rest = rest[..<mark] }
+        }
+        if isImportedWithSecret, let mark = rest.lastIndex(of: "#"), rest[mark...].dropFirst().allSatisfy(\.isHexDigit) {
+            rest = rest[..<mark]
+        }
+        return Redaction.text(rest.isEmpty ? name : String(rest))
+    }
+
+    private var isImportedWithSecret: Bool { !source.isEmpty && Redaction.text(address) != address }
+}

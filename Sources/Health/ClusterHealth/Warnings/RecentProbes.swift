@@ -1,0 +1,37 @@
+import RaftCore
+
+/// One prober's last regular probes of a target. They stay in its memory.
+public struct RecentProbes: Equatable, Sendable {
+    /// Oldest first: the microseconds of a success, the same negated for a failure, and 0 for a probe without a result.
+    public private(set) var codes: [Int32]
+
+    public static let maximumCount: Int = 60
+    /// The latency is the median of so many successes.
+    public static let latencyCount: Int = 15
+
+    public init(codes: [Int32] = []) { self.codes = Array(codes.suffix(RecentProbes.maximumCount)) }
+
+    /// - Parameter isSuccess: nil for a probe without a result.
+    public mutating func append(isSuccess: Bool?, duration: Duration) {
+        let microseconds: Int32 = max(1, Int32(clamping: duration.wholeNanoseconds / 1_000))
+        if codes.count == RecentProbes.maximumCount { codes.removeFirst() }
+        codes.append(isSuccess.map { $0 ? microseconds : -microseconds } ?? 0)
+    }
+
+    /// How many of the last `latencyCount` successes took longer than a limit, and how many did not.
+    public func successes(above limit: Duration) -> (slower: Int, others: Int) {
+        let microseconds: Int64 = limit.wholeNanoseconds / 1_000
+        var (slower, others): (Int, Int) = (0, 0)
+        for code in codes.reversed() where code > 0 {
+            if code > microseconds { slower += 1 } else { others += 1 }
+            if slower + others == RecentProbes.latencyCount { break }
+        }
+        return (slower, others)
+    }
+
+    /// Nil without a success.
+    public var latency: Duration? {
+        let sorted: [Int32] = codes.filter { $0 > 0 }.suffix(RecentProbes.latencyCount).sorted()
+        return sorted.isEmpty ? nil : .microseconds(sorted[sorted.count / 2])
+    }
+}

@@ -1,0 +1,140 @@
+import RaftCore
+
+/// A leader's helper: decides the warnings from the probers' reports.
+///
+/// - A majority of all voters raises a warning, and a majority clears it. Absent ones count, so that a restart cannot turn the vote.
+/// - One prober raises `partial` while another reaches the target, and all clear it.
+/// - A warning lasts at least a minute. While its target is not up, or in maintenance, only `certificate` changes.
+/// - After ten minutes down, only `certificate` stays.
+/// - A prober's trouble must last before it is committed, and so must its end.
+struct WarningPlanner: Equatable, Sendable {
+    private let timing: RosterTiming
+    private var nextLook: MonotonicInstant?
+    /// A round has all warnings, so changes of many wait for each other.
+    private var nextChange: MonotonicInstant?
+    /// Each voter's trouble at the last look, and since when it has been so.
+    private var seen: NodeMap<Finding> = NodeMap()
+    /// Since when some voter has not voted.
+    private var incompleteSince: MonotonicInstant?
+    /// Probers of a version that drops warnings. Once one is upgraded, it needs all of them again.
+    private var outdated: NodeMap<Bool> = NodeMap()
+
+    private struct Finding: Equatable, Sendable {
+        let trouble: ProberTrouble?
+        let since: MonotonicInstant
+    }
+
+    init(timing: RosterTiming) { self.timing = timing }
+
+    /// The warnings that a round must hold now; nil when the committed ones stay.
+    ///
+    /// - Parameters:
+    ///   - reports: all fresh ones.
+    ///   - voting: those among them that `ProberPanel` lets vote.
+    ///   - down: the voters whose nodes are down.
+    /// - Complexity: O(targets × probers), at most once a second.
+    mutating func plan(
+        _ roster: Roster, reports: [TargetReport], voting: [TargetReport], voters: [NodeID], down: [NodeID], time: ClusterTime,
+        at now: MonotonicInstant
+    ) -> ClusterWarnings? {
+        guard now >= nextLook ?? now else { return nil }
+        incompleteSince = voting.count == voters.count ? nil : incompleteSince ?? now
+        var warnings: ClusterWarnings = ClusterWarnings()
+        seen.keep { node, _ in voters.contains(node) }
+        for voter in voters {
+            let report: TargetReport? = reports.first { $0.observer == voter }
+            let found: ProberTrouble? = down.contains(voter) ? nil : trouble(report, votes: voting.contains { $0.observer == voter })
+            warnings.probers[voter] = settle(found, of: voter, committed: roster.warnings.probers[voter], at: now)
+        }
+        let awaitsProber: Bool = incompleteSince.map { now < $0 + timing.restartGrace } ?? false
+        warnings.targets = roster.warnings.targets
+        if now >= nextChange ?? now {
+            warnings.targets = judge(roster, voting, majority: Quorum.majority(of: voters.count), awaitsProber: awaitsProber, time: time)
+            if warnings.targets != roster.warnings.targets { nextChange = now + timing.second * (2 + warnings.targets.count / 500) }
+        }
+        let isNews: Bool = noteVersions(of: reports) || warnings != roster.warnings
+        nextLook = now + timing.second
+        return isNews ? warnings : nil
+    }
+
+    private func trouble(_ report: TargetReport?, votes: Bool) -> ProberTrouble? {
+        guard let report else { return .notReady }
+        return report.isOverloaded ? .overloaded : !report.isReady ? .notReady : votes ? nil : .isolated
+    }
+
+    private mutating func settle(_ found: ProberTrouble?, of voter: NodeID, committed: ProberTrouble?, at now: MonotonicInstant)
+        -> ProberTrouble?
+    {
+        let finding: Finding = seen[voter].flatMap { $0.trouble == found ? $0 : nil } ?? Finding(trouble: found, since: now)
+        seen[voter] = finding
+        // A start takes some seconds, and so do all probers to notice the same change. An overload has lasted before it is reported.
+        let wait: Duration = found == .overloaded ? .zero : timing.second * (found == .notReady ? 20 : 8)
+        return now >= finding.since + wait ? found : committed
+    }
+
+    private func judge(
+        _ roster: Roster, _ voting: [TargetReport], majority: Int, awaitsProber: Bool, time: ClusterTime
+    ) -> [ClusterWarnings.Item] {
+        let minute: UInt64 = UInt64((timing.second * 60).wholeNanoseconds / 1_000_000)
+        var cursors: [Int] = voting.map { _ in 0 }
+        var opinions: [WarningOpinion] = voting.map { _ in WarningOpinion() }
+        var items: [ClusterWarnings.Item] = []
+        for row in roster.rows {
+            var raisedByAny: TargetWarnings = []
+            for position in voting.indices {
+                opinions[position] = voting[position].opinion(of: row.id, from: &cursors[position])
+                raisedByAny.formUnion(opinions[position].raises)
+            }
+            let former: ClusterWarnings.Item? = roster.warnings.item(of: row.id)
+            if former == nil, raisedByAny.isEmpty { continue }
+            // A target that its source has dropped was probably switched off on purpose.
+            let isJudged: Bool =
+                row.isUp == true && !row.hasNoData && !roster.isBlind && !row.isMissing && roster.maintenance(of: row.id, at: time) == nil
+            let age: UInt64 = time.millisecondsSince(row.since)
+            let mayClear: Bool = former.map { time.millisecondsSince($0.raisedAt) >= minute } ?? false
+            var kinds: TargetWarnings = former?.kinds ?? []
+            if row.isUp == false, age >= 10 * minute { kinds.formIntersection(.certificate) }
+            var raisedAt: ClusterTime = former?.raisedAt ?? time
+            for (kind, _) in TargetWarnings.kinds where isJudged || kind == .certificate {
+                let (raising, clearing): (Int, Int) = (
+                    opinions.count { $0.raises.contains(kind) }, opinions.count { $0.clears.contains(kind) }
+                )
+                if kinds.contains(kind) {
+                    let isClear: Bool = clearing >= majority && (kind != .partial || (clearing == voting.count && !awaitsProber))
+                    if isClear, mayClear { kinds.remove(kind) }
+                    continue
+                }
+                // After an outage, the probers find the target one after another. An unreliable one is lost now here, now there.
+                let isPartial: Bool = raising > 0 && clearing > 0 && age >= minute && !kinds.contains(.unreliable)
+                guard kind == .partial ? isPartial : raising >= majority else { continue }
+                kinds.insert(kind)
+                raisedAt = time
+            }
+            if !kinds.isEmpty { items.append(ClusterWarnings.Item(target: row.id, kinds: kinds, raisedAt: raisedAt)) }
+        }
+        return items
+    }
+
+    /// - Returns: whether a prober has been upgraded.
+    private mutating func noteVersions(of reports: [TargetReport]) -> Bool {
+        let known: NodeMap<Finding> = seen
+        outdated.keep { node, _ in known.contains(node) }
+        var isUpgraded: Bool = false
+        for report in reports where report.isReady {
+            isUpgraded = isUpgraded || (report.opinions != nil && outdated.contains(report.observer))
+            outdated[report.observer] = report.opinions == nil ? true : nil
+        }
+        return isUpgraded
+    }
+}
+
+extension TargetReport {
+    /// For a caller that asks in ascending order. Of a prober of version 0.1.0 it is only known whether it reaches the target.
+    ///
+    /// - Parameter next: where the search goes on; 0 at first.
+    fileprivate func opinion(of target: TargetID, from next: inout Int) -> WarningOpinion {
+        guard target <= knownThrough else { return WarningOpinion() }
+        return opinions?.opinion(of: target, from: &next)
+            ?? WarningOpinion(clears: exception(for: target, from: &next) == nil ? .partial : [])
+    }
+}

@@ -1,0 +1,48 @@
+import ClusterHealth
+import RaftCore
+
+/// Every change of a warning follows from the reports that reached the leader, and no warning ends within a minute.
+enum WarningEvidence {
+    /// - Parameters:
+    ///   - roster: of the view that the round was drawn from.
+    ///   - fresh: the voters' reports that count.
+    static func check(
+        _ warnings: ClusterWarnings, at time: ClusterTime, _ roster: Roster, _ fresh: [TargetReport], voters: Int, minute: Duration
+    ) throws(Violation) {
+        guard warnings != roster.warnings else { throw Violation("log-growth", "a round repeats the warnings") }
+        for row in roster.rows {
+            let (former, new): (ClusterWarnings.Item?, TargetWarnings) = (
+                roster.warnings.item(of: row.id), warnings.item(of: row.id)?.kinds ?? []
+            )
+            let opinions: [WarningOpinion] = fresh.compactMap { report in
+                var next: Int = 0
+                return row.id <= report.knownThrough ? report.opinions?.opinion(of: row.id, from: &next) : nil
+            }
+            for (kind, label) in TargetWarnings.kinds where new.contains(kind) != (former?.kinds.contains(kind) ?? false) {
+                let isRaised: Bool = new.contains(kind)
+                if !isRaised, row.isUp == false, .milliseconds(time.millisecondsSince(row.since) + 10) >= minute * 10 { continue }
+                let agreeing: Int = opinions.count { (isRaised ? $0.raises : $0.clears).contains(kind) }
+                guard isRaised && kind == .partial ? agreeing > 0 : 2 * agreeing > voters else {
+                    throw Violation("warning-evidence", "\(label) of \(row.id) changes by \(agreeing) of \(voters) voters")
+                }
+                guard kind == .certificate || (row.isUp == true && roster.maintenance(of: row.id, at: time) == nil) else {
+                    throw Violation("warning-evidence", "\(label) of \(row.id) changes while it is not up, or in maintenance")
+                }
+                if !isRaised, let former, .milliseconds(time.millisecondsSince(former.raisedAt) + 1) < minute {
+                    throw Violation(
+                        "warning-flap", "\(label) of \(row.id) ends \(time.millisecondsSince(former.raisedAt)) ms after a raise")
+                }
+            }
+        }
+        for (prober, trouble) in warnings.probers where trouble != roster.warnings.probers[prober] {
+            let report: TargetReport? = fresh.first { $0.observer == prober }
+            let isShown: Bool =
+                switch trouble {
+                case .isolated: report?.exceptions.count { $0.stage != .unprobed && !$0.problem.isAnswer } ?? 0 > 2
+                case .overloaded: report?.isOverloaded == true
+                case .notReady: report?.isReady != true
+                }
+            guard isShown else { throw Violation("warning-evidence", "\(prober) is called \(trouble.label) against its report") }
+        }
+    }
+}

@@ -1,0 +1,50 @@
+public import ClusterHealth
+public import RaftCore
+
+extension Prober {
+    /// What the place says of all targets now. A place that cannot judge names none of them: after its start, that would be all.
+    ///
+    /// - Complexity: O(n), with a small factor.
+    public func report(observer: NodeID, at now: MonotonicInstant) -> TargetReport {
+        var report = TargetReport(observer: observer, isFit: isFit && !isLate(at: now), knownThrough: knownThrough)
+        report.isOverloaded = overload.isOverloaded(at: now)
+        guard isReady, !isLate(at: now) else { return report }
+        if let lastShortage, now < lastShortage + timing.interval * 2 { report.isFit = false }
+        report.isProvisional = !report.isFit
+        var opinions: WarningOpinions = WarningOpinions()
+        for position in targets.indices {
+            let stage: TargetException.Stage? = stage(at: position)
+            opinions.append(qualities[position].opinion(stage: stage, at: now), of: ids[position])
+            guard let stage else { continue }
+            let since = stage == .unprobed ? targets[position].noResultSince ?? now : targets[position].silentSince
+            let silence = (now.nanoseconds - since.nanoseconds) / 100_000_000
+            var exception = TargetException(
+                target: ids[position], stage: stage, problem: targets[position].history.problem, silenceTenths: UInt32(clamping: silence))
+            exception.isSlow = stage != .unprobed && targets[position].failedSlowly
+            report.exceptions.append(exception)
+        }
+        report.opinions = opinions
+        if !report.exceptions.isEmpty { report.timing = settings }
+        return report
+    }
+
+    /// Empty for a target that is not on the list.
+    public func recent(of target: TargetID) -> RecentProbes { ids.position(of: target).map { qualities[$0].recent } ?? RecentProbes() }
+
+    /// Nil for a target that is reached.
+    private func stage(at position: Int) -> TargetException.Stage? {
+        guard targets[position].disturbance == disturbances, targets[position].noResultSince == nil else { return .unprobed }
+        switch targets[position].history.stage {
+        case .reached: return nil
+        case .unprobed: return .unprobed
+        case .failing: return .failing
+        case .wavering: return .wavering
+        case .lost: return .lost
+        }
+    }
+
+    /// All that one probe can change in the report, apart from times. The problem is nil while the report has no results.
+    func statement(at position: Int) -> (isFit: Bool, TargetException.Stage?, TargetProblem?) {
+        isReady ? (isFit, stage(at: position), targets[position].history.problem) : (false, nil, nil)
+    }
+}

@@ -1,0 +1,98 @@
+import ClusterHealth
+import RaftCore
+
+/// Turns one target's probes into this prober's opinion of its warnings. docs/warnings.md has the rules.
+///
+/// Only regular probes count for `unreliable` and `slow`, because those that confirm a failure would count it twice.
+struct TargetQuality: Sendable {
+    var thresholds: WarningThresholds = WarningThresholds()
+    private(set) var recent: RecentProbes = RecentProbes()
+    /// Of all kinds but `partial`, which changes between probes.
+    private var settled: WarningOpinion = WarningOpinion()
+    /// A bit for each of the last regular probes, the newest lowest: whether the target failed it.
+    private var failures: UInt64 = 0
+    /// How many of those bits are evidence for the target.
+    private var counted: Int = 0
+    private var lostSince: MonotonicInstant?
+    private var hasFailedLast: Bool = false
+    private var expiringSeenAt: MonotonicInstant?
+
+    private static let window: UInt64 = 1 << UInt64(RecentProbes.maximumCount) - 1
+    /// A restart of the target is one run of failures, or two.
+    private static let fewestRuns: Int = 3
+    /// The median is above the limit with more than half. The gap to clearing keeps a target near the limit from flapping.
+    private static let mostSlowWhenClear: Int = 3
+    /// Servers behind one address may show different certificates in turn.
+    private static let certificateMemory: Duration = .seconds(60)
+
+    /// - Parameters:
+    ///   - isExcused: the prober's own network may be the cause of a failure.
+    ///   - isLost: by `TargetHistory`, after this probe.
+    mutating func record(_ probe: ProbeFacts, isSuccess: Bool, isRegular: Bool, isExcused: Bool, isLost: Bool, at now: MonotonicInstant) {
+        hasFailedLast = !isSuccess
+        lostSince = isLost && !isExcused ? lostSince ?? now : nil
+        judgeCertificate(probe.certificateLeft, isSuccess: isSuccess, at: now)
+        guard isRegular else { return }
+        recent.append(isSuccess: isSuccess, duration: probe.duration)
+        failures = (failures << 1 | (isSuccess || isExcused ? 0 : 1)) & TargetQuality.window
+        counted = isExcused && !isSuccess ? 0 : min(counted + 1, RecentProbes.maximumCount)
+        judgeFailures()
+        if isSuccess { judgeLatency() }
+    }
+
+    mutating func recordWithoutResult(isRegular: Bool) {
+        lostSince = nil
+        if isRegular { recent.append(isSuccess: nil, duration: .zero) }
+    }
+
+    /// The prober has just found itself isolated, so the present run of failures is its own.
+    mutating func excuseLatestFailures() {
+        guard failures & 1 == 1 else { return }
+        (failures, counted, lostSince) = (failures & (failures + 1), 0, nil)
+        judgeFailures()
+    }
+
+    /// - Parameter stage: as in the report; nil for a target that is reached.
+    func opinion(stage: TargetException.Stage?, at now: MonotonicInstant) -> WarningOpinion {
+        var opinion: WarningOpinion = settled
+        var isPartial: Bool = false
+        if stage == .lost, hasFailedLast, let lostSince, let limit = thresholds.partialAfter { isPartial = now - lostSince >= limit }
+        opinion.set(.partial, raises: isPartial, clears: stage == nil || thresholds.partialAfter == nil)
+        return opinion
+    }
+
+    private mutating func judgeFailures() {
+        guard let limit = thresholds.unreliableFailures else { return settled.set(.unreliable, raises: false, clears: true) }
+        let (count, runs): (Int, Int) = (failures.nonzeroBitCount, (failures & ~(failures << 1)).nonzeroBitCount)
+        settled.set(
+            .unreliable, raises: count >= limit && runs >= TargetQuality.fewestRuns,
+            clears: count * 3 < limit && counted == RecentProbes.maximumCount)
+    }
+
+    private mutating func judgeLatency() {
+        guard let limit = thresholds.slowAbove else { return settled.set(.slow, raises: false, clears: true) }
+        let (slower, others): (Int, Int) = recent.successes(above: limit)
+        settled.set(
+            .slow, raises: 2 * slower > RecentProbes.latencyCount,
+            clears: others >= RecentProbes.latencyCount - TargetQuality.mostSlowWhenClear)
+    }
+
+    private mutating func judgeCertificate(_ left: Duration?, isSuccess: Bool, at now: MonotonicInstant) {
+        guard left != nil || isSuccess || thresholds.certificateWithin == nil else { return }
+        if let left, let limit = thresholds.certificateWithin, left < limit { expiringSeenAt = now }
+        let isExpiring: Bool = expiringSeenAt.map { now - $0 < TargetQuality.certificateMemory } ?? false
+        settled.set(.certificate, raises: isExpiring, clears: !isExpiring)
+    }
+}
+
+/// What a probe has measured, beside its outcome.
+public struct ProbeFacts: Sendable {
+    let duration: Duration
+    /// Until its certificate expires; negative afterwards, and nil when it saw none.
+    let certificateLeft: Duration?
+
+    public init(duration: Duration, certificateLeft: Duration? = nil) {
+        self.duration = duration
+        self.certificateLeft = certificateLeft
+    }
+}

@@ -1,0 +1,52 @@
+public import ClusterHealth
+import DocumentFiles
+
+/// A threshold of a warning, as a flag or a target's label gives it.
+public enum WarningSetting: String, CaseIterable, Sendable {
+    case unreliableFailures = "quorum_unreliable_failures"
+    case slowAbove = "quorum_slow_above"
+    case partialAfter = "quorum_partial_after"
+    case certificateWithin = "quorum_certificate_within"
+
+    private static let failures: ClosedRange<Int> = 3...RecentProbes.maximumCount
+
+    /// What a value may be, in words.
+    public var allowed: String {
+        self == .unreliableFailures
+            ? "a whole number from \(Self.failures.lowerBound) to \(Self.failures.upperBound), or off"
+            : "a duration such as 1500ms, 5m or 14d, up to 365d, or off"
+    }
+
+    public func accepts(_ text: String) -> Bool { applying(text, to: WarningThresholds()) != nil }
+
+    /// Nil for a value that is not allowed.
+    public func applying(_ text: String, to thresholds: WarningThresholds) -> WarningThresholds? {
+        let duration: Duration? = DurationText.parse(text).flatMap { $0 > .zero && $0 <= .seconds(365 * 86_400) ? $0 : nil }
+        let count: Int? = Int(text).flatMap { Self.failures.contains($0) ? $0 : nil }
+        guard text == "off" || (self == .unreliableFailures ? count != nil : duration != nil) else { return nil }
+        var changed: WarningThresholds = thresholds
+        switch self {
+        case .unreliableFailures: changed.unreliableFailures = count
+        case .slowAbove: changed.slowAbove = duration
+        case .partialAfter: changed.partialAfter = duration
+        case .certificateWithin: changed.certificateWithin = duration
+        }
+        return changed
+    }
+
+    /// The warning about a label that names a threshold and has no valid value; nil for any other label.
+    public static func complaint(about label: Target.Label) -> String? {
+        guard let setting = WarningSetting(rawValue: label.name), !setting.accepts(label.value) else { return nil }
+        return "the label \(label.name) is ignored, because it is \(label.value.quoted); allowed: \(setting.allowed)"
+    }
+}
+
+extension WarningThresholds {
+    /// With the valid ones among a target's labels.
+    public func overridden(by labels: [Target.Label]) -> WarningThresholds {
+        labels.reduce(self) { thresholds, label in
+            guard label.isSetting else { return thresholds }
+            return WarningSetting(rawValue: label.name)?.applying(label.value, to: thresholds) ?? thresholds
+        }
+    }
+}

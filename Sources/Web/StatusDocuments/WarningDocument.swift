@@ -1,0 +1,40 @@
+/// The targets that have one kind of warning.
+public struct WarningDocument: Codable, Equatable, Sendable {
+    /// `unreliable`, `slow`, `partial` or `certificate`.
+    public var kind: String
+    public var count: Int
+    /// Of the first few.
+    public var titles: [String]
+
+    public init(kind: String, count: Int, titles: [String]) {
+        self.kind = kind
+        self.count = count
+        self.titles = titles
+    }
+
+    /// A kind in words, which follow a target's title.
+    public static func words(_ kind: String) -> String {
+        switch kind {
+        case "partial": "lost by some probers"
+        case "certificate": "certificate expiring"
+        default: kind
+        }
+    }
+
+    /// Such as `Slow: shop, api and 4 more.` Long titles lose their middle, so that all kinds fit on a phone.
+    var sentence: String {
+        let shown: [String] = titles.prefix(3).map { $0.count > 40 ? "\($0.prefix(27))…\($0.suffix(12))" : $0 }
+        let more: String = count > shown.count ? " and \(Words.number(count - shown.count)) more" : ""
+        return Words.sentence("\(WarningDocument.words(kind)): \(shown.joined(separator: ", "))\(more)")
+    }
+
+    var runbook: String? {
+        switch kind {
+        case "unreliable": "QuorumServerUnreliable"
+        case "slow": "QuorumServerSlow"
+        case "partial": "QuorumServerPartial"
+        case "certificate": "QuorumServerCertificateEnds"
+        default: nil
+        }
+    }
+}

@@ -1,0 +1,35 @@
+import ClusterHealth
+import Testing
+
+@testable import ExporterNode
+
+@Suite struct TargetTitleTests {
+    private static func target(_ name: String, _ address: String, module: String = "", job: String = "", title: String? = nil) -> Target {
+        var target = Target(name: name, address: address, labels: title.map { [Target.Label(name: "quorum_title", value: $0)] } ?? [])
+        (target.module, target.source) = (module, job)
+        return target
+    }
+
+    private let titles = TargetTitles([
+        target("db05.example:5432#tcp_connect", "db05.example:5432", job: "db"),
+        target("https://shop.example/#web@blackbox", "https://shop.example/", module: "web", job: "blackbox"),
+        target("h1#icmp", "h1", module: "icmp"), target("h1", "h1", module: "ssh"),
+        target("orders", "10.0.0.7:5432"), target("10.0.0.8:80", "10.0.0.8:80", title: "Web shop"),
+        target("http://a/?token=xxxxx#1f2e#web", "http://a/?token=secret", module: "web", job: "blackbox"),
+        target("http://b/#top", "http://b/#top", module: "web"),
+    ])
+
+    @Test func `a title has a module only where it tells two targets apart`() {
+        #expect(
+            titles.all == [
+                "db05.example:5432", "https://shop.example/", "h1 (icmp)", "h1 (ssh)", "orders", "Web shop", "http://a/?token=xxxxx",
+                "http://b/#top",
+            ])
+    }
+
+    @Test(arguments: [
+        ("https://shop.example/", [1]), ("shop.example", [1]), ("h1", [3]), ("h1 (icmp)", [2]), ("10.0.0.7:5432", [4]), ("Web shop", [5]),
+        ("http://a/?token=guess", [6]), ("http://a/?token=secret", [6]), ("db05", []),
+    ])
+    func `any unambiguous name finds its target`(text: String, positions: [Int]) { #expect(titles.positions(meantBy: text) == positions) }
+}
