@@ -238,6 +238,7 @@ bench: lab
 	$(LAB) bench .build-release/release/quorum-exporter $(BENCH_OPTIONS)
 	$(LAB) bench-commits
 	$(LAB) bench-scrapes
+	$(LAB) bench-warnings
 
 bench-slow-disks: $(if $(BINARY),,build)
 	@$(call require,python3 strace etcd-server)

@@ -7,7 +7,7 @@ struct QuorumLab: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "quorum-lab", abstract: "Benchmarks, soak test and upgrade test of quorum-exporter.",
         subcommands: [
-            BenchCommand.self, BenchCommitsCommand.self, BenchScrapesCommand.self, BenchWatchCommand.self,
+            BenchCommand.self, BenchCommitsCommand.self, BenchScrapesCommand.self, BenchWatchCommand.self, BenchWarningsCommand.self,
             SoakCommand.self, UpgradeCommand.self, CommitFollowerCommand.self, WatchInsideCommand.self, WatchListenerCommand.self,
         ])
 

@@ -41,6 +41,15 @@ enum Network {
     /// From now on all servers are well.
     static func heal() throws { try filter(Fault.allCases.map { "flush set ip bench \($0.rawValue)" } + ["flush chain ip bench out"]) }
 
+    /// From now on every connection to a server takes a second, because its first packet is lost.
+    static func slowDown() throws {
+        let syn: String = "add rule ip bench out ip daddr 127.1.0.0/16 tcp flags syn"
+        try filter([
+            "add set ip bench tried { type ipv4_addr . inet_service; flags dynamic, timeout; timeout 2s; size 200000; }",
+            "\(syn) ip daddr . tcp sport @tried accept", "\(syn) add @tried { ip daddr . tcp sport } drop",
+        ])
+    }
+
     /// From now on half of the servers get nothing from one node.
     static func deafen(_ node: String) throws {
         try filter([

@@ -14,7 +14,7 @@ struct WatchOptions: ParsableArguments {
 
     /// Each can be measured alone.
     enum Part: String, CaseIterable, ExpressibleByArgument {
-        case cpu, channels, overload, cost, death, hanging, churn, history, quick, rack, lossy, restart, scrape
+        case cpu, channels, overload, cost, death, hanging, slow, churn, history, quick, rack, lossy, restart, scrape
 
         var summary: String {
             switch self {
@@ -24,6 +24,7 @@ struct WatchOptions: ParsableArguments {
             case .cost: "CPU time and memory with 10,000 targets"
             case .death: "seconds until a dead target is shown down"
             case .hanging: "the same, and memory, beside 1,000 targets that hang"
+            case .slow: "the same, and elections, while all targets turn slow"
             case .churn: "the same, and replicated bytes, while targets from Prometheus change"
             case .history: "memory, scrapes, the status page and snapshots with 90 days of outages"
             case .quick: "deaths among 1,000 targets that are probed every second"
@@ -42,6 +43,7 @@ struct WatchOptions: ParsableArguments {
             case .cost: try await Cost.measure(on: stage)
             case .death: try await Deaths.measure(on: stage)
             case .hanging: try await Deaths.measureBesideHanging(on: stage)
+            case .slow: try await AllSlow.measure(on: stage)
             case .churn: try await Churn.measure(on: stage)
             case .history: try await LongHistory.measure(on: stage)
             case .quick: try await Deaths.measureQuick(on: stage)
