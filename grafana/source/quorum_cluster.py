@@ -20,7 +20,7 @@ def build() -> Board:
         .lines(
             line(4, (31, 4, targets.down()), (30, 4, targets.up()), (2, 4, members.down()), (1, 4, members.up()),
                  (4, 4, nodes.failure_tolerance()), (6, 4, alerts.count())),
-            line(8, (37, 12, targets.down_list()), (40, 7, targets.warnings()), (35, 5, targets.down_by_label())),
+            line(8, (37, 12, targets.down_list()), (60, 7, targets.warnings()), (35, 5, targets.down_by_label())),
             line(3, (32, 5, targets.uptime()), (38, 5, targets.gap()), (33, 4, targets.probers()), (3, 4, nodes.leader()),
                  (5, 6, nodes.gap())),
             line(7, (7, 12, members.states()), (9, 12, alerts.table())),

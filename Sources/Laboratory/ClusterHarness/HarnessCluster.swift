@@ -59,7 +59,7 @@ public final class HarnessCluster: Sendable {
                 name: names[at], binary: settings.binary, host: network?.webHost(names[at]) ?? "127.0.0.1",
                 clusterHost: network?.clusterHost(names[at]), webPort: ports[2 * at], clusterPort: ports[2 * at + 1],
                 storagePath: "\(folder)/\(names[at])", flags: flags,
-                launcher: (network?.launcher(names[at]) ?? []) + (settings.launchers[names[at]] ?? []), watchdog: watchdog)
+                launcher: network?.launcher(names[at]) ?? settings.launchers[names[at]] ?? [], watchdog: watchdog)
         }
         if let network { watchdog.afterwards(network.removal) }
     }

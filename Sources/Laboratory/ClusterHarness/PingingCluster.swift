@@ -16,8 +16,6 @@ public struct PingingCluster: Sendable {
         defer { network.remove() }
         var settings = try HarnessCluster.Settings(count: 3, binary: programs[0])
         settings.flags += ["--cluster.allow-plaintext", "--watch.interval=2s"]
-        // A prober that waits half a timeout for the CPU rightly has no result, so these do not wait behind other tests.
-        for name in network.names { settings.launchers[name] = ["/usr/bin/nice", "--adjustment=-10"] }
         let cluster = try HarnessCluster(settings, network: network)
         defer { cluster.tearDown() }
         try await network.build()
@@ -36,9 +34,10 @@ public struct PingingCluster: Sendable {
         }
     }
 
-    public func watch(_ hosts: [String]) async throws {
+    public func watch(_ hosts: [String], labels: [String: String] = [:]) async throws {
         let path = cluster.folder + "/targets.json"
-        try JSONSerialization.data(withJSONObject: [["targets": hosts, "labels": ["module": "icmp"]]]).write(to: URL(filePath: path))
+        try JSONSerialization.data(withJSONObject: [["targets": hosts, "labels": labels.merging(["module": "icmp"]) { $1 }]]).write(
+            to: URL(filePath: path))
         let result = try await cluster.leader().command(["watch", "apply", path], within: .seconds(60))
         guard result.status == 0 else { throw HarnessError("watch apply: \(result.text)") }
     }

@@ -31,7 +31,9 @@ extension EndToEnd {
             }
         }
 
-        private static let overview = ["status", "view?proven=false", "targets?state=down,unknown,flapping,maintenance&fold=true&limit=20"]
+        private static let overview = [
+            "status", "view?proven=false", "targets?state=down,unknown,flapping,maintenance&fold=true&limit=20&state=warning",
+        ]
 
         /// Commands, each with all paths that it asks for.
         private static let questions = [

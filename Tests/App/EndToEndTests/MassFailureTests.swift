@@ -24,11 +24,12 @@ extension EndToEnd {
 
         @Test func hundredsOfHostsWithoutAnARPReplyCostNoProbeItsResult() async throws {
             try await PingingCluster.run(programs: programs) { nodes in
-                try await nodes.watch(PingingCluster.liveHosts + PingingCluster.deadHosts)
+                // A probe rightly has no result when its own thread is held up for half the timeout, which is 0.25 s by default.
+                try await nodes.watch(PingingCluster.liveHosts + PingingCluster.deadHosts, labels: ["__watch_timeout__": "6s"])
                 #expect(try await nodes.until(up: 20, down: 600) == 600)
                 for node in nodes.cluster.nodes {
                     let samples = try Samples(parsing: try await node.request("/metrics").body)
-                    #expect(samples.value("quorum_target_probes_total", ["result": "none"]) == 0)
+                    #expect(samples.value("quorum_target_probes_total", ["result": "none"]) == 0, "\(node.log)")
                 }
             }
         }

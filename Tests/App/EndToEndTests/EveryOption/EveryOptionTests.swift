@@ -197,7 +197,7 @@ extension EndToEnd {
             "quorum_tls_certificate_expiry_timestamp_seconds", "quorum_web_certificate_expiry_timestamp_seconds",
             "quorum_replica_diverged_timestamp_seconds", "quorum_member_maintenance_info",
             "quorum_member_maintenance_end_timestamp_seconds", "quorum_member_certificate_expiry_timestamp_seconds",
-            "quorum_target_incident_timestamp_seconds", "quorum_target_labels_checksum",
+            "quorum_target_incident_timestamp_seconds", "quorum_target_labels_checksum", "quorum_target_warning", "quorum_prober_warning",
         ]
 
         /// Every metric of the catalogue is there, on the leader or on a founder that measures its machine.
