@@ -69,7 +69,8 @@ extension Simulator {
             try checkers.liveness.expired(levels: levels, at: now, describeCluster())
             if report.events >= plan.eventBudget || plan.isCalm {
                 isOver = true
-            } else if random.number(below: plan.calmEvery) == 0 {
+            } else if random.number(below: plan.calmEvery) == 0 || (targets.plan.isOn && targets.random.number(below: 2) == 0) {
+                // Runs with targets need more calm, because trials of uplinks and of racks share it.
                 beginPhase(.calm(isSettled: false))
             } else {
                 // Now and then the one that is hit leads a cluster that is whole.
