@@ -247,7 +247,9 @@ extension EndToEnd {
 
         @Test func aTransferWhoseLeaderIsLostIsNotDoneByAnother() async throws {
             try await withCluster(of: 4) { cluster in
-                try await cluster.startAll()
+                // The command must arrive before the follower gives its leader up, also when a busy machine is slow to start it.
+                for node in cluster.nodes { try node.start(["--raft.election-timeout=6s", "--health.down-after=20s"]) }
+                try await cluster.settled()
                 let leader = try await cluster.leader()
                 let (asked, learner) = (cluster.nodes(except: leader)[0], cluster.nodes(except: leader)[1])
                 // Without a vote it cannot lead.
