@@ -57,8 +57,15 @@ extension RaftNode {
         if mayCampaign, !isStorageStalled, !isHeldBack { startElection(transfer: true) }
     }
 
-    /// Counts this node's own vote once it is durable.
-    mutating func countOwnVote() {
+    /// The other voters' disks may be as slow as this node's, so the election gets as much time again as the vote took to write.
+    mutating func noteDurable(_ vote: VoteWrite) {
+        voteWrite = nil
+        voteSettlesAt = now + min(now - vote.castAt, configuration.electionTimeout * RaftNode.longestLead)
+        countOwnVote()
+        electionDeadline = max(electionDeadline, voteSettlesAt)
+    }
+
+    private mutating func countOwnVote() {
         guard case .candidate(var state) = role else { return }
         state.votes[id] = true
         role = .candidate(state)
@@ -81,7 +88,7 @@ extension RaftNode {
             refusal = .logBehind
         } else if isStorageStalled {
             refusal = .storageStalled
-        } else if voteWrite != nil {
+        } else if voteWrite != nil || now < voteSettlesAt {
             // The election that this vote is for may still succeed. On slow disks, each new one would undo the one before.
             refusal = .alreadyVoted
         } else {

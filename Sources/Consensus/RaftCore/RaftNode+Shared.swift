@@ -44,7 +44,7 @@ extension RaftNode {
         invariant(term >= hardState.term, "term falls from \(hardState.term) to \(term)")
         hardState = HardState(term: term, votedFor: votedFor)
         pendingWrite.hardState = true
-        voteWrite = votedFor == nil ? nil : nextWriteNumber
+        voteWrite = votedFor == nil ? nil : VoteWrite(number: nextWriteNumber, castAt: now)
     }
 
     /// Appends entries and takes note of what they change: configuration, and what must be written.

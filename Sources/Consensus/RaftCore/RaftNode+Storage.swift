@@ -3,7 +3,7 @@
 
 extension RaftNode {
     /// The others may take this many election timeouts less than the leader, if they are slow too.
-    private static let longestLead = 4
+    static let longestLead = 4
 
     /// Whether a write has taken an election timeout, and none has taken less than half of one since.
     public var hasSlowDisk: Bool { isDiskSlow }

@@ -41,7 +41,9 @@ public struct RaftNode: Sendable {
     var isWriteLate = false
     var isDiskSlow = false
     /// The write with this node's vote in the current term, until it is durable.
-    var voteWrite: WriteNumber?
+    var voteWrite: VoteWrite?
+    /// Until then the election in which this node's durable vote was cast may still succeed.
+    var voteSettlesAt: MonotonicInstant
     var lastWriteNumber = WriteNumber(0)
 
     /// It does not know yet whether its store is complete, so it neither votes nor campaigns.
@@ -89,6 +91,11 @@ public struct RaftNode: Sendable {
         var since: MonotonicInstant
     }
 
+    struct VoteWrite: Equatable, Sendable {
+        var number: WriteNumber
+        var castAt: MonotonicInstant
+    }
+
     /// What is told of a snapshot once it is durable.
     struct StoredSnapshot: Equatable, Sendable {
         var index: LogIndex
@@ -110,6 +117,7 @@ public struct RaftNode: Sendable {
         log = ReplicatedLog(baseIndex: recovered.start.index, baseTerm: recovered.start.term, entries: recovered.entries)
         durableIndex = log.lastIndex
         electionDeadline = .never
+        voteSettlesAt = now
         quickRetryUntil = now + configuration.electionTimeout * 4
         restore(recovered)
         invariant(term >= log.lastTerm, "recovered term \(term) is below the log's last term \(log.lastTerm)")
@@ -285,10 +293,7 @@ public struct RaftNode: Sendable {
         }
         if !writesInFlight.isEmpty { writesInFlight[0].since = now }
         noteStorageDelay()
-        if let write = voteWrite, write <= number {
-            voteWrite = nil
-            countOwnVote()
-        }
+        if let write = voteWrite, write.number <= number { noteDurable(write) }
         commitIfPossible()
         checkInvariants()
     }

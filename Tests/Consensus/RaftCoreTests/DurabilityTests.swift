@@ -16,6 +16,22 @@ import Testing
         #expect(bench.writes.first?.messages.bodies == [.voteReply(VoteReply())])
     }
 
+    /// Seed 99 of the simulator: the candidate began a new term while the deciding vote was still being written.
+    @Test(arguments: [(3, 3), (60, 4)]) func aSlowVoteLeavesItsElectionTimeToSucceed(write: Int, wait: Int) {
+        var bench = Bench(voters: 5)
+        let request = VoteRequest(lastLogIndex: index(1), lastLogTerm: term(1))
+        bench.receive(.voteRequest(request), term: 2, from: 2)
+        bench.pass(electionTimeout * write)
+        bench.confirm()
+        bench.sent = []
+        bench.pass(electionTimeout * wait - .milliseconds(1))
+        bench.receive(.preVoteRequest(request), term: 3, from: 2)
+        #expect(bench.takeSent().bodies == [.preVoteReply(VoteReply(refusal: .alreadyVoted))], "nor does it campaign itself")
+        bench.pass(.milliseconds(1))
+        bench.receive(.preVoteRequest(request), term: 3, from: 2)
+        #expect(bench.sent.bodies.last == .preVoteReply(VoteReply()))
+    }
+
     @Test func anAcknowledgementLeavesOnlyWithTheWriteOfItsEntriesAndInOrder() {
         var bench = Bench()
         bench.receive(append((1, 1), [command(2, 1)]), term: 1, from: 2)
