@@ -252,10 +252,10 @@ soak: lab
 	@$(call require,iproute2 nftables)
 	$(LAB) soak .build-release/release/quorum-exporter --minutes $(SOAK_MINUTES) --seed $(SOAK_SEED) $(SOAK_OPTIONS)
 
-# Runs `swift build` with these arguments. It prints warnings and errors, and on a terminal one line of progress.
+# Runs a QUICK `swift build` with these arguments. It prints warnings and errors, and on a terminal one line of progress.
 define build
 { echo "Building. The first build takes several minutes."; set -o pipefail; \
-swift build $(1) 2>&1 | while IFS= read -r line; do case $$line in \
+SWIFT_EXEC=$$($(CURDIR)/Tests/Support/optimising-toolchain .build-quick/toolchain) swift build $(1) 2>&1 | while IFS= read -r line; do case $$line in \
 	\[[0-9]*/[0-9]*\]*) [ ! -t 1 ] || printf '%s\r' "$${line%% *}" ;; \
 	'' | remark:* | Fetch* | Comput* | 'Creating working'* | 'Working copy'* | 'Building for'* | 'Planning build' | Updat*) ;; \
 	*) echo "$$line" ;; \

@@ -103,9 +103,9 @@ let otherTargets: [Target] = [
         name: "ClusterTransport",
         dependencies: [
             "Certificates", "NodeReplica", "RaftCore", "WireFormat", logging, nioConcurrencyHelpers, nioCore, nioPosix, nioSSL, x509,
-        ], path: "Sources/Consensus/ClusterTransport", swiftSettings: strict),
+        ], path: "Sources/Consensus/ClusterTransport", swiftSettings: hot),
     .target(
-        name: "LogStorage", dependencies: ["RaftCore", "WireFormat", grdb], path: "Sources/Consensus/LogStorage", swiftSettings: strict),
+        name: "LogStorage", dependencies: ["RaftCore", "WireFormat", grdb], path: "Sources/Consensus/LogStorage", swiftSettings: hot),
     .target(
         name: "NodeReplica", dependencies: ["ClusterHealth", "RaftCore", "WireFormat"], path: "Sources/Consensus/NodeReplica",
         swiftSettings: hot),
@@ -150,14 +150,14 @@ let otherTargets: [Target] = [
         name: "ProbeHTTP",
         dependencies: [
             "Addresses", "ClusterHealth", "NameResolution", "ProbeOptions", "ProbeRuntime", "Zlib", nioCore, nioEmbedded, nioHTTP2,
-        ], path: "Sources/Probing/ProbeHTTP", swiftSettings: strict),
+        ], path: "Sources/Probing/ProbeHTTP", swiftSettings: hot),
     .target(
         name: "ProbeKinds",
         dependencies: [
             "Addresses", "ClusterHealth", "DNSMessages", "DocumentFiles", "NameResolution", "ProbeHTTP", "ProbeOptions", "ProbeRuntime",
             "RaftCore", "RegularExpressions", "Zlib", nioCore, swiftProtobuf,
         ], path: "Sources/Probing/ProbeKinds", swiftSettings: strict),
-    .target(name: "ProbeLoops", dependencies: ["CEpoll"], path: "Sources/Probing/ProbeLoops", swiftSettings: strict),
+    .target(name: "ProbeLoops", dependencies: ["CEpoll"], path: "Sources/Probing/ProbeLoops", swiftSettings: hot),
     .target(
         name: "ProbeOptions", dependencies: ["DocumentFiles", "Redaction", "RegularExpressions"], path: "Sources/Probing/ProbeOptions",
         swiftSettings: strict),
@@ -166,7 +166,7 @@ let otherTargets: [Target] = [
         dependencies: [
             "Addresses", "CProbeTLS", "ClusterHealth", "NameResolution", "ProbeLoops", "ProbeOptions", "RaftCore", "Redaction", asn1,
             nioCore, x509,
-        ], path: "Sources/Probing/ProbeRuntime", swiftSettings: strict),
+        ], path: "Sources/Probing/ProbeRuntime", swiftSettings: hot),
     .target(
         name: "PrometheusTargets",
         dependencies: ["Addresses", "ClusterHealth", "DocumentFiles", "RaftCore", "Redaction", "RegularExpressions", "WatchList"],
@@ -174,7 +174,7 @@ let otherTargets: [Target] = [
     .target(
         name: "TargetProbes",
         dependencies: ["ClusterHealth", "NameResolution", "ProbeKinds", "ProbeLoops", "ProbeRuntime", "ProbeScheduling", "RaftCore"],
-        path: "Sources/Probing/TargetProbes", swiftSettings: strict),
+        path: "Sources/Probing/TargetProbes", swiftSettings: hot),
     .target(
         name: "WatchList", dependencies: ["Addresses", "ClusterHealth", "DocumentFiles", "Redaction"], path: "Sources/Probing/WatchList",
         swiftSettings: strict),
@@ -206,7 +206,7 @@ let otherTargets: [Target] = [
     .target(
         name: "MetricsServer",
         dependencies: ["Exposition", "WebSecurity", logging, nioConcurrencyHelpers, nioCore, nioHTTP1, nioPosix, serviceLifecycle] + pinned,
-        path: "Sources/Web/MetricsServer", swiftSettings: strict),
+        path: "Sources/Web/MetricsServer", swiftSettings: hot),
     .target(
         name: "StatusPage", path: "Sources/Web/StatusPage",
         resources: [
