@@ -9,7 +9,7 @@ extension Demo {
             try noteEnds()
             let next = DemoPoll.picture(plan, table, withServers: servers != nil) { StopSignals.count > 0 }
             if StopSignals.count > 0 { return }
-            pending += DemoEvents.changes(from: picture, to: next).map(timed)
+            pending += events.changes(to: next).map(timed)
             noteServers(next)
             noteAgreement(next)
             try strike(next)

@@ -8,6 +8,7 @@ struct Demo {
     let began = SystemCalls.monotonicSeconds()
     var table: ProcessTable
     var picture: DemoPicture?
+    var events = DemoEvents()
     var chaos = ChaosPlan()
     var random = SystemRandomNumberGenerator()
     var block = TerminalBlock()

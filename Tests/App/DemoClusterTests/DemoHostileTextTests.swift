@@ -14,6 +14,8 @@ import Testing
         }
         let screen = DemoScreen(colour: TextColour(isOn: false), takesEnter: true)
         let lines = screen.lines(shown, nowMilliseconds: 0) + [screen.plainLine(shown)]
-        #expect(isText(lines + DemoEvents.changes(from: picture(), to: shown)), "\(lines)")
+        var events = DemoEvents()
+        let told = events.changes(to: picture()) + events.changes(to: shown)
+        #expect(isText(lines + told), "\(lines)")
     }
 }

@@ -161,29 +161,37 @@ import Testing
         #expect(frozen.isAgreed && !frozen.isWell)
     }
 
+    /// What is told about the last of the pictures.
+    private func told(_ pictures: DemoPicture...) -> [String] {
+        var events = DemoEvents()
+        return pictures.map { events.changes(to: $0) }.last ?? []
+    }
+
     @Test func `changes are told once`() {
         let well = picture("")
-        #expect(DemoEvents.changes(from: nil, to: well) == ["b leads"])
-        #expect(DemoEvents.changes(from: well, to: well) == [])
+        #expect(told(well) == ["b leads"])
+        #expect(told(well, well) == [])
         let down = picture("") { $0.view?.members[0] = member("a", state: "down", reason: "silent") }
-        #expect(DemoEvents.changes(from: well, to: down) == ["a is down (silent)"])
-        #expect(DemoEvents.changes(from: down, to: well) == ["a is up"])
+        #expect(told(well, down) == ["a is down (silent)"])
+        #expect(told(down, well) == ["a is up"])
         let none = picture("") { $0.view = nil }
         let unknown = picture("") { $0.view?.members[0].state = "unknown" }
-        #expect(DemoEvents.changes(from: none, to: unknown) == ["b leads"])
-        #expect(DemoEvents.changes(from: unknown, to: well) == [])
-        #expect(DemoEvents.changes(from: well, to: none) == ["b no longer leads"])
-        #expect(DemoEvents.changes(from: none, to: down) == ["b leads", "a is down (silent)"])
+        #expect(told(none, unknown) == ["b leads"])
+        #expect(told(unknown, well) == [])
+        #expect(told(well, none) == ["b no longer leads"])
+        #expect(told(none, down) == ["b leads", "a is down (silent)"])
+        #expect(told(down, none, well) == ["b leads", "a is up"] && told(down, unknown, well) == ["a is up"])
+        #expect(told(down, none, down) == ["b leads"])
         let both = picture("") { $0.view = view(leader: "c", [member("a", state: "down"), member("b", state: "suspect"), member("c")]) }
-        #expect(DemoEvents.changes(from: well, to: both) == ["c leads", "a is down", "b is suspect"])
-        #expect(DemoEvents.changes(from: both, to: both) == [])
-        #expect(DemoEvents.changes(from: both, to: well) == ["b leads", "a is up", "b is up"])
-        #expect(DemoEvents.changes(from: well, to: unknown) == ["a is unknown"])
-        #expect(DemoEvents.changes(from: unknown, to: down) == ["a is down (silent)"])
-        #expect(DemoEvents.changes(from: none, to: none) == [] && DemoEvents.changes(from: nil, to: none) == [])
+        #expect(told(well, both) == ["c leads", "a is down", "b is suspect"])
+        #expect(told(both, both) == [])
+        #expect(told(both, well) == ["b leads", "a is up", "b is up"])
+        #expect(told(well, unknown) == ["a is unknown"])
+        #expect(told(unknown, down) == ["a is down (silent)"])
+        #expect(told(none, none) == [] && told(none) == [])
         let degraded = picture("") { $0.view?.members[2].state = "degraded" }
-        #expect(DemoEvents.changes(from: nil, to: degraded) == ["b leads", "c is degraded"])
-        #expect(DemoEvents.changes(from: down, to: degraded) == ["a is up", "c is degraded"])
+        #expect(told(degraded) == ["b leads", "c is degraded"])
+        #expect(told(down, degraded) == ["a is up", "c is degraded"])
     }
 
     @Test func `how a process ended`() {
