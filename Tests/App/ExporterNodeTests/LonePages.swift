@@ -67,7 +67,7 @@ func withLonePages(
                 startedAt: SystemClock.wall()), member: testedNode.name, isStopping: isStopping, watcher: watcher,
             ownList: OwnListFiles(patterns: []), divergedAt: nil)
         let documents = Documents(
-            own: testedNode, clusterName: "test", startedAt: SystemClock.moment(), staleAfter: .seconds(30), startPatience: .seconds(10))
+            own: testedNode, clusterName: "test", startedAt: SystemClock.moment(), staleAfter: .seconds(30), startPatience: .seconds(3_600))
         let pages = WebRoutes(
             driver: driver, facts: facts, renderer: ScrapeRenderer(), documents: documents, telemetry: telemetry,
             telemetryPath: "/metrics", proofBudget: LonePages.proofBudget)
