@@ -159,7 +159,8 @@ extension NodeDriver {
         case .down:
             // The others may be down for other reasons.
             let first = event.count > 1 ? ", the first one" : ""
-            logger.warning("\(event.subject) down\(event.details)\(first): \(event.problem?.label ?? "the reason is unknown")")
+            logger.warning(
+                "\(event.subject) down\(event.details)\(first): \(Words.reason(event.problem?.label ?? "the reason is unknown"))")
         case .up: logger.info("\(event.subject) up\(event.details)")
         case .blind: logger.error("the state of all targets is unknown: too few probers are ready")
         case .sighted: logger.info("enough probers are ready again")

@@ -94,7 +94,7 @@ import Testing
         let many = (1...1_000).map { "s\($0)" }
         let seven = Array(many.prefix(7))
         let table: [(event: RosterEvent, line: String?)] = [
-            (event(.down, ["s1"], ["rack"], .silent), "warning s1 is down: silent"), (event(.up, ["s1"]), "info s1 is up"),
+            (event(.down, ["s1"], ["rack"], .silent), "warning s1 is down: timed out"), (event(.up, ["s1"]), "info s1 is up"),
             (
                 event(.down, seven, ["rack", "row"], .refused),
                 "warning 7 targets are down (s1, s2, s3, s4, s5 and 2 more; rack=1, row=1), the first one: refused"
@@ -104,7 +104,7 @@ import Testing
             (event(.up, Array(seven.prefix(6))), "info 6 targets are up (s1, s2, s3, s4, s5 and 1 more)"),
             (
                 event(.down, many, [], .silent),
-                "warning 1000 targets are down (s1, s2, s3, s4, s5 and 995 more), the first one: silent"
+                "warning 1000 targets are down (s1, s2, s3, s4, s5 and 995 more), the first one: timed out"
             ),
             (event(.down, ["s1", "s2"]), "warning 2 targets are down (s1, s2), the first one: the reason is unknown"),
             (event(.blind, []), "error the state of all targets is unknown"),

@@ -32,4 +32,10 @@ import Testing
         ("http://a/?token=guess", [6]), ("http://a/?token=secret", [6]), ("db05", []),
     ])
     func `any unambiguous name finds its target`(text: String, positions: [Int]) { #expect(titles.positions(meantBy: text) == positions) }
+
+    @Test func `an ambiguous name gets the titles that it fits`() {
+        let twins = TargetTitles(["icmp", "ssh"].map { Self.target("h1#\($0)", "h1", module: $0) })
+        let text = twins.ambiguity(of: "h1", twins.positions(meantBy: "h1"))
+        #expect(text == #""h1" fits 2 targets; did you mean "h1 (icmp)" or "h1 (ssh)"?"#)
+    }
 }

@@ -76,6 +76,13 @@ import Testing
         #expect(lines.contains("web1:80  down for 1 min  refused"), "\(lines)")
     }
 
+    @Test func `targets that are unknown for one cause are one line`() {
+        var unknown = (1...21).map { target("web\($0)", "unknown", reason: nil) }
+        for position in unknown.indices { unknown[position].detail = "the module is missing" }
+        let lines = summary(TargetCountsDocument(up: 1, unknown: 21), TargetsDocument(total: 21, targets: unknown))
+        #expect(lines.filter { $0.contains("missing") } == ["web1 and 19 more  unknown  the module is missing"])
+    }
+
     @Test func `the list has a word in each column that programs read`() {
         let text = TargetsText(colour: TextColour(isOn: false), nowMilliseconds: 65_000)
         let found = TargetsDocument(

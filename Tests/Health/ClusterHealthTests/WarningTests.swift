@@ -99,6 +99,16 @@ import Testing
         #expect(cluster.leader.view.roster.warnings == ClusterWarnings() && cluster.warningRounds == 2)
     }
 
+    @Test func `a prober that stops reporting is named within 30 s`() {
+        var cluster = ProbingCluster(targets: 3)
+        cluster.stopped = [1]
+        cluster.run(seconds: 30)
+        #expect(cluster.leader.view.roster.warnings.probers[cluster.leader.voters[1]] == .notReady)
+        cluster.start(1)
+        cluster.run(seconds: 30)
+        #expect(cluster.leader.view.roster.warnings == ClusterWarnings())
+    }
+
     @Test func `no prober is named when all targets are dead`() {
         var cluster = ProbingCluster(targets: 20)
         for dead in [Set(1...20), []] {

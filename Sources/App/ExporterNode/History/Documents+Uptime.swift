@@ -15,7 +15,8 @@ extension Documents {
         let measurements: ProbeMeasurements? = explainer?.watcher.measurements
         var all = UptimeTotals()
         var covered: Int64 = 0
-        var sums: [String: Sum] = [:]
+        var groups: [String: Sum] = [:]
+        var targets: [Sum] = []
         for position in positions {
             let id: TargetID = roster.rows[position].id
             let totals = history.targets.totals(of: UInt64(id.rawValue), last: window.milliseconds)
@@ -23,17 +24,17 @@ extension Documents {
             covered = max(covered, totals.up + totals.down + totals.maintenance + totals.noData)
             if let label = question.group {
                 let value: String = roster.targets[position].value(ofLabel: label)
-                sums[value, default: Sum(name: value)].add(totals)
+                groups[value, default: Sum(name: value)].add(totals)
             } else {
                 let name: String = roster.targets[position].name
-                sums[name] = Sum(
-                    name: name, totals: totals, title: titles.title(at: position), latency: measurements?.recent(of: id).latency)
+                targets.append(
+                    Sum(name: name, totals: totals, title: titles.title(at: position), latency: measurements?.recent(of: id).latency))
             }
         }
         var document = UptimeDocument(window: window.rawValue, total: positions.count, uptime: UptimeTotalsDocument(all))
         // History is kept in steps, so a whole period may lack a little.
         if !positions.isEmpty, covered * 100 < Int64(window.milliseconds) * 95 { document.coveredSeconds = seconds(covered) }
-        let worst = sums.values.sorted { order.isReversed ? $1.precedes($0, by: order.key) : $0.precedes($1, by: order.key) }
+        let worst = (targets + groups.values).sorted { order.isReversed ? $1.precedes($0, by: order.key) : $0.precedes($1, by: order.key) }
             .prefix(question.limit).map { $0.row(isGroup: question.group != nil) }
         if question.group == nil { document.targets = worst } else { (document.group, document.groups) = (question.group, worst) }
         let nodes = view.rows.map { Sum(name: $1.name, totals: history.nodes.totals(of: $0.rawValue, last: window.milliseconds)) }
