@@ -61,8 +61,8 @@ extension RaftNode {
     mutating func noteDurable(_ vote: VoteWrite) {
         voteWrite = nil
         voteSettlesAt = now + min(now - vote.castAt, configuration.electionTimeout * RaftNode.longestLead)
-        countOwnVote()
         electionDeadline = max(electionDeadline, voteSettlesAt)
+        countOwnVote()
     }
 
     private mutating func countOwnVote() {
