@@ -109,9 +109,13 @@ test-c-ares: .build-c-ares/usr test-bundle $(PYTHON_READY)
 .build-c-ares/usr:
 	Tests/Support/unpack-debian-packages.sh $(@D) trixie libcares2 libc6
 
-# Ten minutes: from a death to the notification, with the rules as they are, at three scrape intervals; then the same for targets.
-test-notifications: test-bundle
+# Half an hour: from a death to the notification, with rules and routes as they are. First the cluster posts, to Debian's Alertmanager and
+# to the newest one. Then Prometheus does, about targets, and about nodes at three scrape intervals.
+test-notifications: test-bundle .build-prometheus3/usr/bin/promtool $(PYTHON_READY)
 	@$(call require,$(TEST_PACKAGES))
+	$(PYTHON) -B Tests/Metrics/Notifications/bench_direct.py $(DEBUG)/quorum-exporter
+	$(PYTHON) -B Tests/Metrics/Notifications/bench_direct.py $(DEBUG)/quorum-exporter \
+		--alertmanager $(abspath .build-prometheus3/usr/bin/prometheus-alertmanager)
 	Tests/Metrics/Notifications/watched-servers --interval 30
 	QUORUM_MEASURE_NOTIFICATIONS=1 $(RUN_TESTS) aNotificationArrivesWithin90Seconds
 

@@ -40,14 +40,16 @@ let coreTargets: [Target] = [
     // Consensus
     .target(name: "RaftCore", path: "Sources/Consensus/RaftCore", swiftSettings: hot),
     .testTarget(
-        name: "RaftCoreTests", dependencies: ["RaftCore", "ScenarioFiles"], path: "Tests/Consensus/RaftCoreTests", exclude: ["Scenarios"],
-        swiftSettings: strict),
+        name: "RaftCoreTests", dependencies: ["RaftCore", "ScenarioFiles"], path: "Tests/Consensus/RaftCoreTests", exclude: ["Scenarios"]),
 
     // Health
     .target(name: "ClusterHealth", dependencies: ["RaftCore"], path: "Sources/Health/ClusterHealth", swiftSettings: hot),
+    .target(
+        name: "Alerting", dependencies: ["ClusterHealth", "RaftCore", "Redaction", "StatusDocuments"], path: "Sources/Health/Alerting",
+        swiftSettings: hot),
     .testTarget(
         name: "ClusterHealthTests", dependencies: ["ClusterHealth", "HealthTwin", "ProbeScheduling", "RaftCore"],
-        path: "Tests/Health/ClusterHealthTests", swiftSettings: strict),
+        path: "Tests/Health/ClusterHealthTests"),
 
     // Probing
     .target(
@@ -63,42 +65,41 @@ let coreTargets: [Target] = [
         name: "ScrapeRendering", dependencies: ["ClusterHealth", "Exposition", "MetricCatalog", "RaftCore", "Zlib"],
         path: "Sources/Metrics/ScrapeRendering", swiftSettings: hot),
     .testTarget(
-        name: "AlertRuleTests", dependencies: ["Exposition", "MetricCatalog", "TestSupport"], path: "Tests/Metrics/AlertRuleTests",
-        swiftSettings: strict),
+        name: "AlertRuleTests", dependencies: ["Alerting", "ClusterHealth", "Exposition", "MetricCatalog", "RaftCore", "TestSupport"],
+        path: "Tests/Metrics/AlertRuleTests"),
     .testTarget(
-        name: "ExpositionTests", dependencies: ["Exposition", "TestSupport"], path: "Tests/Metrics/ExpositionTests", swiftSettings: strict),
+        name: "ExpositionTests", dependencies: ["Exposition", "TestSupport"], path: "Tests/Metrics/ExpositionTests"),
     .testTarget(
         name: "MetricCatalogTests", dependencies: ["ClusterHealth", "Exposition", "MetricCatalog", "RaftCore", "TestSupport"],
-        path: "Tests/Metrics/MetricCatalogTests", exclude: ["Golden"], swiftSettings: strict),
+        path: "Tests/Metrics/MetricCatalogTests", exclude: ["Golden"]),
     .testTarget(
         name: "ScrapeRenderingTests",
         dependencies: ["ClusterHealth", "Exposition", "MetricCatalog", "RaftCore", "ScrapeRendering", "Zlib"],
-        path: "Tests/Metrics/ScrapeRenderingTests", swiftSettings: strict),
+        path: "Tests/Metrics/ScrapeRenderingTests"),
 
     // Web
-    .target(name: "StatusDocuments", path: "Sources/Web/StatusDocuments", swiftSettings: strict),
+    .target(name: "StatusDocuments", path: "Sources/Web/StatusDocuments"),
     .testTarget(
-        name: "StatusDocumentsTests", dependencies: ["StatusDocuments"], path: "Tests/Web/StatusDocumentsTests", swiftSettings: strict),
+        name: "StatusDocumentsTests", dependencies: ["StatusDocuments"], path: "Tests/Web/StatusDocumentsTests"),
 
     // Support
     .systemLibrary(name: "CZlib", path: "Sources/Support/CZlib", pkgConfig: "zlib", providers: [.apt(["zlib1g-dev"])]),
-    .target(name: "Redaction", path: "Sources/Support/Redaction", swiftSettings: strict),
-    .target(name: "Zlib", dependencies: ["CZlib"], path: "Sources/Support/Zlib", swiftSettings: strict),
-    .testTarget(name: "RedactionTests", dependencies: ["Redaction"], path: "Tests/Support/RedactionTests", swiftSettings: strict),
-    .testTarget(name: "TidyTests", dependencies: ["TestSupport"], path: "Tests/Support/TidyTests", swiftSettings: strict),
-    .testTarget(name: "ZlibTests", dependencies: ["TestSupport", "Zlib"], path: "Tests/Support/ZlibTests", swiftSettings: strict),
+    .target(name: "Redaction", path: "Sources/Support/Redaction"),
+    .target(name: "Zlib", dependencies: ["CZlib"], path: "Sources/Support/Zlib"),
+    .testTarget(name: "RedactionTests", dependencies: ["Redaction"], path: "Tests/Support/RedactionTests"),
+    .testTarget(name: "TidyTests", dependencies: ["TestSupport"], path: "Tests/Support/TidyTests"),
+    .testTarget(name: "ZlibTests", dependencies: ["TestSupport", "Zlib"], path: "Tests/Support/ZlibTests"),
 
     // Laboratory
     .target(name: "HealthTwin", dependencies: ["ClusterHealth", "RaftCore"], path: "Sources/Laboratory/HealthTwin", swiftSettings: hot),
-    .target(name: "ScenarioFiles", path: "Sources/Laboratory/ScenarioFiles", swiftSettings: strict),
-    .target(name: "TestSupport", path: "Sources/Laboratory/TestSupport", swiftSettings: strict),
+    .target(name: "ScenarioFiles", path: "Sources/Laboratory/ScenarioFiles"),
+    .target(name: "TestSupport", path: "Sources/Laboratory/TestSupport"),
 ]
 
 let otherTargets: [Target] = [
     // Consensus
     .target(
-        name: "ClusterRecovery", dependencies: ["ClusterHealth", "RaftCore", "WireFormat"], path: "Sources/Consensus/ClusterRecovery",
-        swiftSettings: strict),
+        name: "ClusterRecovery", dependencies: ["ClusterHealth", "RaftCore", "WireFormat"], path: "Sources/Consensus/ClusterRecovery"),
     .target(
         name: "ClusterTransport",
         dependencies: [
@@ -114,38 +115,37 @@ let otherTargets: [Target] = [
         exclude: ["Protocol"], swiftSettings: hot),
     .testTarget(
         name: "ClusterRecoveryTests", dependencies: ["ClusterHealth", "ClusterRecovery", "RaftCore", "TestSupport", "WireFormat"],
-        path: "Tests/Consensus/ClusterRecoveryTests", swiftSettings: strict),
+        path: "Tests/Consensus/ClusterRecoveryTests"),
     .testTarget(
         name: "ClusterTransportTests",
         dependencies: [
             "Certificates", "ClusterHarness", "ClusterTransport", "NodeReplica", "RaftCore", "TestSupport", "TestTraits", "WireFormat",
             logging, nioConcurrencyHelpers, nioCore, nioPosix, nioSSL,
-        ], path: "Tests/Consensus/ClusterTransportTests", swiftSettings: strict),
+        ], path: "Tests/Consensus/ClusterTransportTests"),
     .testTarget(
         name: "LogStorageTests", dependencies: ["ClusterHealth", "FaultyFileSystem", "LogStorage", "RaftCore", "WireFormat", "Zlib", grdb],
-        path: "Tests/Consensus/LogStorageTests", exclude: ["Fixtures"], swiftSettings: strict),
+        path: "Tests/Consensus/LogStorageTests", exclude: ["Fixtures"]),
     .testTarget(
         name: "NodeReplicaTests", dependencies: ["ClusterHealth", "NodeReplica", "RaftCore", "WireFormat"],
-        path: "Tests/Consensus/NodeReplicaTests", swiftSettings: strict),
+        path: "Tests/Consensus/NodeReplicaTests"),
     .testTarget(
         name: "WireFormatTests", dependencies: ["ClusterHealth", "RaftCore", "WireFormat"], path: "Tests/Consensus/WireFormatTests",
-        exclude: ["Fixtures"], swiftSettings: strict),
+        exclude: ["Fixtures"]),
 
     // Health
-    .target(name: "HealthProbes", dependencies: ["ClusterHealth"], path: "Sources/Health/HostCollectors", swiftSettings: strict),
+    .target(name: "HealthProbes", dependencies: ["ClusterHealth"], path: "Sources/Health/HostCollectors"),
     .testTarget(
-        name: "HealthProbesTests", dependencies: ["ClusterHealth", "HealthProbes", "TestSupport"], path: "Tests/Health/HostCollectorsTests",
-        swiftSettings: strict),
+        name: "HealthProbesTests", dependencies: ["ClusterHealth", "HealthProbes", "TestSupport"], path: "Tests/Health/HostCollectorsTests"),
 
     // Probing
     .target(name: "CDNSMessages", path: "Sources/Probing/CDNSMessages", linkerSettings: [.linkedLibrary("resolv")]),
     .target(name: "CEpoll", path: "Sources/Probing/CEpoll"),
     .target(name: "CProbeTLS", dependencies: [nioSSL], path: "Sources/Probing/CProbeTLS"),
     .target(name: "CResolver", path: "Sources/Probing/CResolver", linkerSettings: [.linkedLibrary("cares"), .linkedLibrary("resolv")]),
-    .target(name: "DNSMessages", dependencies: ["CDNSMessages"], path: "Sources/Probing/DNSMessages", swiftSettings: strict),
+    .target(name: "DNSMessages", dependencies: ["CDNSMessages"], path: "Sources/Probing/DNSMessages"),
     .target(
         name: "NameResolution", dependencies: ["CResolver", "DNSMessages", "DocumentFiles", "ProbeLoops"],
-        path: "Sources/Probing/NameResolution", swiftSettings: strict),
+        path: "Sources/Probing/NameResolution"),
     .target(
         name: "ProbeHTTP",
         dependencies: [
@@ -156,11 +156,10 @@ let otherTargets: [Target] = [
         dependencies: [
             "Addresses", "ClusterHealth", "DNSMessages", "DocumentFiles", "NameResolution", "ProbeHTTP", "ProbeOptions", "ProbeRuntime",
             "RaftCore", "RegularExpressions", "Zlib", nioCore, swiftProtobuf,
-        ], path: "Sources/Probing/ProbeKinds", swiftSettings: strict),
+        ], path: "Sources/Probing/ProbeKinds"),
     .target(name: "ProbeLoops", dependencies: ["CEpoll"], path: "Sources/Probing/ProbeLoops", swiftSettings: hot),
     .target(
-        name: "ProbeOptions", dependencies: ["DocumentFiles", "Redaction", "RegularExpressions"], path: "Sources/Probing/ProbeOptions",
-        swiftSettings: strict),
+        name: "ProbeOptions", dependencies: ["DocumentFiles", "Redaction", "RegularExpressions"], path: "Sources/Probing/ProbeOptions"),
     .target(
         name: "ProbeRuntime",
         dependencies: [
@@ -170,37 +169,34 @@ let otherTargets: [Target] = [
     .target(
         name: "PrometheusTargets",
         dependencies: ["Addresses", "ClusterHealth", "DocumentFiles", "RaftCore", "Redaction", "RegularExpressions", "WatchList"],
-        path: "Sources/Probing/PrometheusTargets", swiftSettings: strict),
+        path: "Sources/Probing/PrometheusTargets"),
     .target(
         name: "TargetProbes",
         dependencies: ["ClusterHealth", "NameResolution", "ProbeKinds", "ProbeLoops", "ProbeRuntime", "ProbeScheduling", "RaftCore"],
         path: "Sources/Probing/TargetProbes", swiftSettings: hot),
     .target(
-        name: "WatchList", dependencies: ["Addresses", "ClusterHealth", "DocumentFiles", "Redaction"], path: "Sources/Probing/WatchList",
-        swiftSettings: strict),
+        name: "WatchList", dependencies: ["Addresses", "ClusterHealth", "DocumentFiles", "Redaction"], path: "Sources/Probing/WatchList"),
     .testTarget(
         name: "NameResolutionTests", dependencies: ["DNSMessages", "NameResolution", "ProbeLoops", "TestSupport"],
-        path: "Tests/Probing/NameResolutionTests", swiftSettings: strict),
+        path: "Tests/Probing/NameResolutionTests"),
     .testTarget(
         name: "ProbeHTTPTests", dependencies: ["Addresses", "ClusterHealth", "ProbeHTTP", "ProbeOptions", "RaftCore", "Zlib", nioCore],
-        path: "Tests/Probing/ProbeHTTPTests", swiftSettings: strict),
+        path: "Tests/Probing/ProbeHTTPTests"),
     .testTarget(
         name: "ProbeKindsTests", dependencies: ["Addresses", "ClusterHealth", "ProbeHTTP", "ProbeKinds", "ProbeOptions", "RaftCore"],
-        path: "Tests/Probing/ProbeKindsTests", swiftSettings: strict),
-    .testTarget(name: "ProbeOptionsTests", dependencies: ["ProbeOptions"], path: "Tests/Probing/ProbeOptionsTests", swiftSettings: strict),
+        path: "Tests/Probing/ProbeKindsTests"),
+    .testTarget(name: "ProbeOptionsTests", dependencies: ["ProbeOptions"], path: "Tests/Probing/ProbeOptionsTests"),
     .testTarget(
-        name: "PrometheusTargetsTests", dependencies: ["ClusterHealth", "PrometheusTargets"], path: "Tests/Probing/PrometheusTargetsTests",
-        swiftSettings: strict),
+        name: "PrometheusTargetsTests", dependencies: ["ClusterHealth", "PrometheusTargets"], path: "Tests/Probing/PrometheusTargetsTests"),
     .testTarget(
         name: "TargetProbesTests",
         dependencies: [
             "Addresses", "Certificates", "ClusterHealth", "NameResolution", "ProbeKinds", "ProbeLoops", "ProbeOptions", "ProbeRuntime",
             "RaftCore", "TargetProbes", "TestSupport", nioCore, nioHTTP1, nioHTTP2, nioPosix,
-        ], path: "Tests/Probing/TargetProbesTests", swiftSettings: strict),
+        ], path: "Tests/Probing/TargetProbesTests"),
     .testTarget(
         name: "WatchListTests", dependencies: ["Addresses", "ClusterHealth", "DocumentFiles", "WatchList"],
-        path: "Tests/Probing/WatchListTests",
-        swiftSettings: strict),
+        path: "Tests/Probing/WatchListTests"),
 
     // Web
     .target(
@@ -215,66 +211,65 @@ let otherTargets: [Target] = [
             .embedInCode("Resources/members.js"), .embedInCode("Resources/page.css"), .embedInCode("Resources/page.html"),
             .embedInCode("Resources/page.js"), .embedInCode("Resources/target.js"), .embedInCode("Resources/targets.js"),
             .embedInCode("Resources/tools.js"), .embedInCode("Resources/uptime.js"), .embedInCode("Resources/list.js"),
-        ], swiftSettings: strict),
+        ]),
     .target(
         name: "WebSecurity",
         dependencies: [
             "Certificates", "CCrypt", "ExporterConfiguration", nioConcurrencyHelpers, nioCore, nioPosix, nioSSL, nioTLS, asn1, x509,
-        ], path: "Sources/Web/WebSecurity", swiftSettings: strict),
+        ], path: "Sources/Web/WebSecurity"),
     .testTarget(
         name: "MetricsServerTests",
         dependencies: [
             "Exposition", "MetricsServer", "TestSupport", "Zlib", logging, nioConcurrencyHelpers, nioCore, nioPosix, serviceLifecycle,
-        ], path: "Tests/Web/MetricsServerTests", swiftSettings: strict),
+        ], path: "Tests/Web/MetricsServerTests"),
     .testTarget(
         name: "StatusPageTests", dependencies: ["ClusterHarness", "StatusDocuments", "StatusPage", "TestSupport"],
-        path: "Tests/Web/StatusPageTests", swiftSettings: strict),
+        path: "Tests/Web/StatusPageTests"),
     .testTarget(
-        name: "WebSecurityTests", dependencies: ["ExporterConfiguration", "WebSecurity"], path: "Tests/Web/WebSecurityTests",
-        swiftSettings: strict),
+        name: "WebSecurityTests", dependencies: ["ExporterConfiguration", "WebSecurity"], path: "Tests/Web/WebSecurityTests"),
 
     // App
     .target(
         name: "DemoCluster", dependencies: ["CSpawn", "ExporterConfiguration", "OperatorCommands", "StatusDocuments", argumentParser],
-        path: "Sources/App/DemoCluster", swiftSettings: strict),
+        path: "Sources/App/DemoCluster"),
     .target(
-        name: "ExporterConfiguration", dependencies: ["ClusterHealth", "DocumentFiles", "Redaction", "WatchList"],
-        path: "Sources/App/ExporterConfiguration", swiftSettings: strict),
+        name: "ExporterConfiguration", dependencies: ["Alerting", "ClusterHealth", "DocumentFiles", "Redaction", "WatchList"],
+        path: "Sources/App/ExporterConfiguration"),
     .target(
         name: "ExporterNode",
         dependencies: [
-            "Addresses", "CCommit", "Certificates", "ClusterHealth", "ClusterRecovery", "ClusterTransport", "DocumentFiles",
+            "Addresses", "Alerting", "CCommit", "Certificates", "ClusterHealth", "ClusterRecovery", "ClusterTransport", "DocumentFiles",
             "ExporterConfiguration", "Exposition", "HealthProbes", "LogStorage", "MetricCatalog", "MetricsServer", "NameResolution",
             "NodeReplica", "ProbeHTTP", "ProbeKinds", "ProbeOptions", "ProbeRuntime", "PrometheusTargets", "RaftCore", "Redaction",
             "ScrapeRendering", "StatusDocuments", "StatusPage", "TargetProbes", "WatchList", "WebSecurity", "WireFormat", logging,
             nioConcurrencyHelpers, nioCore, nioPosix, serviceLifecycle, unixSignals,
-        ], path: "Sources/App/ExporterNode", resources: [.embedInCode("Resources/runbooks.md")], swiftSettings: strict),
+        ], path: "Sources/App/ExporterNode", resources: [.embedInCode("Resources/runbooks.md")]),
     .target(
         name: "OperatorCommands",
         dependencies: [
             "Addresses", "Certificates", "ClusterHealth", "ClusterRecovery", "DocumentFiles", "ExporterConfiguration", "LogStorage",
             "NameResolution", "ProbeHTTP", "ProbeOptions", "ProbeRuntime", "RaftCore", "StatusDocuments", "WatchList", argumentParser,
-        ], path: "Sources/App/OperatorCommands", swiftSettings: strict),
+        ], path: "Sources/App/OperatorCommands"),
     .executableTarget(
         name: "quorum-exporter",
         dependencies: [
             "Addresses", "CProcessStart", "ClusterHealth", "DemoCluster", "DocumentFiles", "ExporterConfiguration", "ExporterNode",
             "NameResolution", "OperatorCommands", "ProbeKinds", "ProbeOptions", "ProbeRuntime", "Redaction", "StatusDocuments",
             "TargetProbes", "WatchList", "WireFormat", argumentParser,
-        ], path: "Sources/App/quorum-exporter", swiftSettings: strict),
+        ], path: "Sources/App/quorum-exporter"),
     .testTarget(
         name: "DemoClusterTests",
         dependencies: ["CommandFixtures", "DemoCluster", "ExporterConfiguration", "OperatorCommands", "StatusDocuments", argumentParser],
-        path: "Tests/App/DemoClusterTests", swiftSettings: strict),
+        path: "Tests/App/DemoClusterTests"),
     .testTarget(
         name: "EndToEndTests",
         dependencies: [
             "ClusterHarness", "ExporterConfiguration", "FlippedStores", "LogStorage", "MetricCatalog", "NodeReplica", "RaftCore",
             "ScrapeHistory", "StatusDocuments", "TestSupport", "TestTraits", "WireFormat", "Zlib",
-        ], path: "Tests/App/EndToEndTests", exclude: ["Compatibility"], swiftSettings: strict),
+        ], path: "Tests/App/EndToEndTests", exclude: ["Compatibility"]),
     .testTarget(
         name: "ExporterConfigurationTests", dependencies: ["DocumentFiles", "ExporterConfiguration", "TestSupport"],
-        path: "Tests/App/ExporterConfigurationTests", swiftSettings: strict),
+        path: "Tests/App/ExporterConfigurationTests"),
     .testTarget(
         name: "ExporterNodeTests",
         dependencies: [
@@ -282,18 +277,18 @@ let otherTargets: [Target] = [
             "HealthProbes", "LogStorage", "MetricCatalog", "MetricsServer", "NodeReplica", "ProbeRuntime", "RaftCore", "ScrapeRendering",
             "StatusDocuments", "TargetProbes", "TestSupport", "WatchList", "WebSecurity", "WireFormat", logging, nioConcurrencyHelpers,
             nioCore, nioHTTP1, nioPosix, serviceLifecycle, unixSignals,
-        ], path: "Tests/App/ExporterNodeTests", swiftSettings: strict),
+        ], path: "Tests/App/ExporterNodeTests"),
     .testTarget(
         name: "OperatorCommandsTests",
         dependencies: [
             "Addresses", "Certificates", "CommandFixtures", "OperatorCommands", "ProbeHTTP", "ProbeRuntime", "StatusDocuments",
             argumentParser,
-        ], path: "Tests/App/OperatorCommandsTests", swiftSettings: strict),
+        ], path: "Tests/App/OperatorCommandsTests"),
 
     // Support
-    .target(name: "Addresses", path: "Sources/Support/Addresses", swiftSettings: strict),
+    .target(name: "Addresses", path: "Sources/Support/Addresses"),
     .testTarget(
-        name: "AddressesTests", dependencies: ["Addresses", "RaftCore"], path: "Tests/Support/AddressesTests", swiftSettings: strict),
+        name: "AddressesTests", dependencies: ["Addresses", "RaftCore"], path: "Tests/Support/AddressesTests"),
     // Signs with the BoringSSL inside NIOSSL, which also reads the keys that swift-certificates refuses.
     .target(name: "CCertificates", dependencies: [nioSSL], path: "Sources/Support/CCertificates"),
     .target(name: "CCommit", path: "Sources/Support/CCommit", cSettings: [.define("QUORUM_COMMIT", to: "\"\(commit)\"")]),
@@ -302,12 +297,11 @@ let otherTargets: [Target] = [
     .target(name: "CRE2", path: "Sources/Support/CRE2", linkerSettings: [.linkedLibrary("re2")]),
     .target(name: "CSpawn", path: "Sources/Support/CSpawn"),
     .target(
-        name: "Certificates", dependencies: ["CCertificates", asn1, x509], path: "Sources/Support/Certificates", swiftSettings: strict),
-    .target(name: "DocumentFiles", dependencies: ["Redaction", yams], path: "Sources/Support/DocumentFiles", swiftSettings: strict),
-    .target(name: "RegularExpressions", dependencies: ["CRE2"], path: "Sources/Support/RegularExpressions", swiftSettings: strict),
+        name: "Certificates", dependencies: ["CCertificates", asn1, x509], path: "Sources/Support/Certificates"),
+    .target(name: "DocumentFiles", dependencies: ["Redaction", yams], path: "Sources/Support/DocumentFiles"),
+    .target(name: "RegularExpressions", dependencies: ["CRE2"], path: "Sources/Support/RegularExpressions"),
     .testTarget(
-        name: "RegularExpressionsTests", dependencies: ["RegularExpressions"], path: "Tests/Support/RegularExpressionsTests",
-        swiftSettings: strict),
+        name: "RegularExpressionsTests", dependencies: ["RegularExpressions"], path: "Tests/Support/RegularExpressionsTests"),
 
     // Laboratory
     .target(name: "CFaultyFileSystem", path: "Sources/Laboratory/CFaultyFileSystem", linkerSettings: [.linkedLibrary("sqlite3")]),
@@ -320,42 +314,40 @@ let otherTargets: [Target] = [
         ], path: "Sources/Laboratory/ClusterSimulator", swiftSettings: hot),
     .target(
         name: "CommandFixtures", dependencies: ["NameResolution", "OperatorCommands", "StatusDocuments"],
-        path: "Sources/Laboratory/CommandFixtures", swiftSettings: strict),
+        path: "Sources/Laboratory/CommandFixtures"),
     .target(
         name: "FaultyFileSystem", dependencies: ["CFaultyFileSystem", "LogStorage", "RaftCore"],
         path: "Sources/Laboratory/FaultyFileSystem", swiftSettings: hot),
     .target(
-        name: "FlippedStores", dependencies: ["ClusterHarness", "ScrapeHistory", grdb], path: "Sources/Laboratory/FlippedStores",
-        swiftSettings: strict),
+        name: "FlippedStores", dependencies: ["ClusterHarness", "ScrapeHistory", grdb], path: "Sources/Laboratory/FlippedStores"),
     // Apart from the simulator, so that it needs no SQLite.
     .target(
         name: "RealStoreSimulation", dependencies: ["ClusterSimulator", "FaultyFileSystem", "LogStorage", "NodeReplica", "RaftCore"],
-        path: "Sources/Laboratory/RealStoreSimulation", swiftSettings: strict),
+        path: "Sources/Laboratory/RealStoreSimulation"),
     .target(name: "ScrapeHistory", path: "Sources/Laboratory/ScrapeHistory", swiftSettings: hot),
     // Apart from the harness, so that programs need no testing library.
-    .target(name: "TestTraits", dependencies: ["ClusterHarness"], path: "Sources/Laboratory/TestTraits", swiftSettings: strict),
+    .target(name: "TestTraits", dependencies: ["ClusterHarness"], path: "Sources/Laboratory/TestTraits"),
     .executableTarget(
         name: "quorum-lab",
         dependencies: [
             "ClusterHarness", "ClusterHealth", "ClusterTransport", "Exposition", "FlippedStores", "LogStorage", "MetricCatalog",
             "NodeReplica", "ProbeScheduling", "RaftCore", "ScrapeHistory", "ScrapeRendering", "StatusDocuments", "WireFormat",
             argumentParser, logging, nioCore, nioHTTP1, nioPosix, nioSSL,
-        ], path: "Sources/Laboratory/quorum-lab", swiftSettings: strict),
+        ], path: "Sources/Laboratory/quorum-lab"),
     .executableTarget(
         name: "quorum-simulator", dependencies: ["ClusterSimulator", "NodeReplica", "RaftCore", "RealStoreSimulation", "ScenarioFiles"],
-        path: "Sources/Laboratory/quorum-simulator", swiftSettings: strict),
+        path: "Sources/Laboratory/quorum-simulator"),
     .testTarget(
         name: "ClusterSimulatorTests",
         dependencies: ["ClusterHealth", "ClusterSimulator", "NodeReplica", "RaftCore", "ScenarioFiles", "WireFormat", "quorum-simulator"],
-        path: "Tests/Laboratory/ClusterSimulatorTests", exclude: ["Stories"], swiftSettings: strict),
+        path: "Tests/Laboratory/ClusterSimulatorTests", exclude: ["Stories"]),
     .testTarget(
-        name: "FaultyFileSystemTests", dependencies: ["FaultyFileSystem", "RaftCore", grdb], path: "Tests/Laboratory/FaultyFileSystemTests",
-        swiftSettings: strict),
+        name: "FaultyFileSystemTests", dependencies: ["FaultyFileSystem", "RaftCore", grdb], path: "Tests/Laboratory/FaultyFileSystemTests"),
     .testTarget(
         name: "RealStoreSimulationTests", dependencies: ["ClusterSimulator", "RaftCore", "RealStoreSimulation"],
-        path: "Tests/Laboratory/RealStoreSimulationTests", swiftSettings: strict),
+        path: "Tests/Laboratory/RealStoreSimulationTests"),
     .testTarget(
-        name: "ScrapeHistoryTests", dependencies: ["ScrapeHistory"], path: "Tests/Laboratory/ScrapeHistoryTests", swiftSettings: strict),
+        name: "ScrapeHistoryTests", dependencies: ["ScrapeHistory"], path: "Tests/Laboratory/ScrapeHistoryTests"),
 ]
 
 let package = Package(
@@ -393,6 +385,11 @@ let package = Package(
     ],
     targets: coreTargets + otherTargets
 )
+
+// The C targets, such as CZlib, have no Swift settings.
+for target in package.targets where !(target.name.hasPrefix("C") && target.name.dropFirst().first?.isUppercase == true) {
+    target.swiftSettings = target.swiftSettings ?? strict
+}
 
 // `make test-core` builds only the core, which takes a fraction of the time.
 if Context.environment["QUORUM_PURE"] == "1" {

@@ -17,7 +17,8 @@ route:
     # names the labels that all of them share.
     - matchers: [alertname=~"QuorumServerDown|QuorumMostServersDown"]
       receiver: pager
-      group_by: [cluster, job, incident]
+      # Only the alerts that a cluster posts itself have its ID. It keeps them apart from those of Prometheus and of other clusters.
+      group_by: [cluster, job, quorum_cluster_id, incident]
       # Not a multiple of the rules' 5 s, so that an update does not leave while only some alerts of an evaluation have arrived.
       group_wait: 7s
       group_interval: 1m
@@ -37,7 +38,7 @@ route:
       receiver: pager
       # With every name in here, a lost quorum or a second dead member is a notification of its own. In a group with an older problem it
       # would wait for group_interval, and some pagers would not ring again.
-      group_by: [cluster, job, alertname, member]
+      group_by: [cluster, job, quorum_cluster_id, alertname, member]
       group_wait: 5s
       group_interval: 1m
       repeat_interval: 4h
@@ -46,6 +47,13 @@ route:
       receiver: watchdog
       group_wait: 0s
       # Once a minute: Alertmanager repeats at the first group_interval after repeat_interval has passed.
+      group_interval: 30s
+      repeat_interval: 45s
+    # The same for a cluster that runs with --alert.alertmanager. It needs a dead man's switch of its own.
+    - matchers: [alertname="QuorumLeaderAlive"]
+      receiver: heartbeat
+      group_by: [quorum_cluster_id]
+      group_wait: 0s
       group_interval: 30s
       repeat_interval: 45s
 
@@ -62,6 +70,8 @@ receivers:
     #     title_link: '{{ template "quorum.link" . }}'
     #     text: '{{ template "quorum.text" . }}'
   - name: watchdog
+  - name: heartbeat
+    # webhook_configs: [{url: "https://switch.example/quorum", send_resolved: false}]
   - name: nobody
 
 # The rules keep quiet about mere consequences. These cover warnings that began before their cause was known.

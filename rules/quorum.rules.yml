@@ -12,6 +12,9 @@
 # TARGETS are what the cluster probes. Their series have the label `role="target"`, and their rules have `server` in their names. If your
 # scrape configuration gives the nodes labels of their own, see the rule server:quorum_server_labels:checksum.
 #
+# ALERTS FROM THE CLUSTER. With --alert.alertmanager, the nodes post QuorumNoLeader, QuorumNodeDown, QuorumServerDown and
+# QuorumMostServersDown themselves. While they deliver, these rules start none of those, and end none early.
+#
 # MISSING DATA RESOLVES NOTHING. Only the leader serves the view, so its `instance` changes, and at times there is none. The records drop
 # `instance`, and a record that reads itself holds its last value while the data is missing.
 #
@@ -72,6 +75,17 @@ groups:
             max by (cluster, job) (quorum_view_term)
           )
 
+      # --- 1 while the cluster posts its own alerts to Alertmanager: the leader, or without one any node. Held while no node responds.
+      - record: job:quorum_alerts:delivering
+        expr: |
+          max by (cluster, job) (
+            quorum_alerts_delivering and on (cluster, job, instance) instance:quorum_view:newest
+            or on (cluster, job) 0 * instance:quorum_view:newest
+            or on (cluster, job) quorum_alerts_delivering
+          )
+          or
+          (job:quorum_alerts:delivering and job:quorum_job:recent unless on (cluster, job) up == 1)
+
       # --- The members, by the node that has applied most: a cut-off or removed node still names former ones. While no node responds, the
       # last list stays.
       - record: member:quorum_member_info:newest
@@ -119,7 +133,9 @@ groups:
             "metric", "$1", "__name__", "(.*)")
           * on (cluster, job, instance) group_left (member) quorum_node_info
           or
-          label_replace({__name__=~"quorum_(module_file_refused|modules_differ|resolver_failing)"}, "metric", "$1", "__name__", "(.*)")
+          label_replace(
+            {__name__=~"quorum_(module_file_refused|modules_differ|resolver_failing|alert_settings_differ)"},
+            "metric", "$1", "__name__", "(.*)")
           * on (cluster, job, instance) group_left (member) quorum_node_info
           or
           label_replace(
@@ -321,6 +337,7 @@ groups:
           max_over_time(job:quorum_log:standstill[2m]) == 1
           and on (cluster, job)
           job:quorum_raft_has_leader:max == 0
+          unless on (cluster, job) (job:quorum_alerts:delivering == 1 unless on (cluster, job) ALERTS{alertname="QuorumNoLeader"})
         labels:
           severity: critical
         annotations:
@@ -505,7 +522,14 @@ groups:
         # leader's clock is behind the former one's, and proves nothing.
         expr: |
           member:quorum_member_down:seconds
-          unless (member:quorum_member_down:seconds >= 0 < 30 unless on (cluster, job, member) ALERTS{alertname="QuorumNodeDown"})
+          unless
+          (
+            (
+              member:quorum_member_down:seconds >= 0 < 30
+              or member:quorum_member_down:seconds and on (cluster, job) job:quorum_alerts:delivering == 1
+            )
+            unless on (cluster, job, member) ALERTS{alertname="QuorumNodeDown"}
+          )
         labels:
           severity: critical
         annotations:
@@ -936,6 +960,38 @@ groups:
             {{- end }}
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumnodenotscraped{{ end }}'
 
+      # --- Alerts from the cluster.
+      - alert: QuorumAlertmanagerFailing
+        expr: min by (cluster, job, alertmanager) (last_over_time(quorum_alertmanager_up[2m])) == 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Alertmanager {{ $labels.alertmanager }} accepts no alerts from cluster {{ or $labels.cluster $labels.job }}
+          description: |-
+            At least one node cannot use it. `quorum-exporter alerts test` on each node says why.
+            While the leader reaches no Alertmanager, pages depend on Prometheus.
+          runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumalertmanagerfailing{{ end }}'
+
+      - alert: QuorumAlertSettingsDiffer
+        # A node without --alert.alertmanager lacks the metric.
+        expr: |
+          group by (cluster, job) (
+            instance:quorum_node_metric:last{metric="quorum_alert_settings_differ"} == 1
+            or
+            instance:quorum_node_metric:last{metric="quorum_node_ready"}
+            and on (cluster, job) instance:quorum_node_metric:last{metric="quorum_alert_settings_differ"}
+            unless on (cluster, job, instance) instance:quorum_node_metric:last{metric="quorum_alert_settings_differ"}
+          )
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: The nodes of cluster {{ or $labels.cluster $labels.job }} have different alert settings
+          description: |-
+            A leader change can then repeat a page, or send it elsewhere. All nodes need the same `--alert` flags.
+          runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumalertsettingsdiffer{{ end }}'
+
       - alert: QuorumWatchdog
         # Always fires, to prove that the way to the receiver works. Send it to a service that notifies you when it stops coming.
         expr: vector(1)
@@ -958,6 +1014,17 @@ groups:
           group by (cluster, job, instance) (
             quorum_view_term == on (cluster, job) group_left () max by (cluster, job) (quorum_view_term)
           )
+
+      # --- Like job:quorum_alerts:delivering, which may not exist yet when this group first runs.
+      - record: job:quorum_servers:delivering
+        expr: |
+          max by (cluster, job) (
+            quorum_alerts_delivering and on (cluster, job, instance) instance:quorum_servers:view
+            or on (cluster, job) 0 * instance:quorum_servers:view
+            or on (cluster, job) quorum_alerts_delivering
+          )
+          or
+          (job:quorum_servers:delivering and job:quorum_job:recent unless on (cluster, job) up == 1)
 
       # --- Whether too few probers are ready for a verdict. Held while no node serves the view.
       - record: job:quorum_servers:blind
@@ -1190,6 +1257,7 @@ groups:
           and on (cluster, job)
           (
             max by (cluster, job) (server:quorum_server_down:lasting) >= job:quorum_servers:most_down_incident
+            unless job:quorum_servers:delivering == 1
             or ALERTS{alertname="QuorumMostServersDown"}
           )
         labels:
@@ -1220,6 +1288,11 @@ groups:
         expr: |
           label_replace(0 * server:quorum_server_down:lasting, "exported_incident", "$1", "incident", "(.+)")
           + on (cluster, job, member) group_left (incident, since) server:quorum_server_down:held
+          unless on (cluster, job, member)
+          (
+            server:quorum_server_down:held and on (cluster, job) job:quorum_servers:delivering == 1
+            unless on (cluster, job, member) ALERTS{alertname="QuorumServerDown"}
+          )
         labels:
           severity: '{{ or $labels.severity "critical" }}'
           since: '{{ (or $labels.since $value | toTime).Format "2006-01-02 15:04:05 UTC" }}'

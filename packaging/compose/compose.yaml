@@ -17,6 +17,9 @@ x-node: &node
     - --cluster.allow-plaintext
     - --probe.config-file=/etc/quorum-exporter/blackbox.yml
     - --watch.file=/etc/quorum-exporter/targets.yml
+    - --alert.alertmanager=http://alertmanager:9093
+    # As in prometheus.yml.
+    - --alert.label=job=quorum,cluster=compose
   sysctls:
     # ICMP probes without a capability.
     net.ipv4.ping_group_range: 65532 65532

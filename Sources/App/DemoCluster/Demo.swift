@@ -105,8 +105,13 @@ struct Demo {
 
     private mutating func startAll(in folder: String) throws(DemoError) {
         let watching = settings.hasServers ? try startServers(in: folder) : []
+        let home = PrometheusPlan.home(among: PrometheusPlan.searchedFolders(executable: settings.executable))
+        let alertmanagerPort: UInt16? =
+            servers == nil || settings.prometheusPort == nil ? nil : try startAlertmanager(in: folder, home: home)
+        let alerting: [String] =
+            alertmanagerPort.map { ["--alert.alertmanager=http://127.0.0.1:\($0)", "--alert.label=job=quorum,cluster=demo"] } ?? []
         for member in plan.members {
-            let flags = plan.flags(for: member, dataFolder: "\(folder)/\(member.name)") + watching
+            let flags = plan.flags(for: member, dataFolder: "\(folder)/\(member.name)") + watching + alerting
             try table.start(
                 name: member.name, executable: settings.executable, arguments: settings.leadingArguments + ["demo-node"] + flags,
                 logPath: "\(folder)/\(member.name).log")
@@ -117,19 +122,21 @@ struct Demo {
             say("They probe \(servers.listed.count) \(kinds). The list is \(folder)/servers.json.")
             if !servers.hasRacks { say("One is slow: \(plan.members[0].url)?target=\(DemoServers.slowService)") }
         }
-        if let port = settings.prometheusPort { try startPrometheus(in: folder, port: port) }
+        if let port = settings.prometheusPort {
+            try startPrometheus(in: folder, port: port, home: home, alertmanagerPort: alertmanagerPort)
+        }
     }
 
-    private mutating func startPrometheus(in folder: String, port: UInt16) throws(DemoError) {
-        let home = PrometheusPlan.home(among: PrometheusPlan.searchedFolders(executable: settings.executable))
-        let alertmanagerPort = servers == nil ? nil : try startAlertmanager(in: folder, home: home)
+    private mutating func startPrometheus(in folder: String, port: UInt16, home: String?, alertmanagerPort: UInt16?) throws(DemoError) {
         let prometheus = try PrometheusPlan(
             plan: plan, folder: folder, port: port, path: settings.environment["PATH"] ?? "", home: home,
             alertmanagerPort: alertmanagerPort)
         try table.start(
             name: "prometheus", executable: prometheus.executable, arguments: prometheus.arguments, logPath: "\(folder)/prometheus.log")
         say("Prometheus: http://127.0.0.1:\(port)/alerts, \(prometheus.note)")
-        if let alertmanagerPort { say("Alertmanager: http://127.0.0.1:\(alertmanagerPort)/. Its notifications appear here.") }
+        if let alertmanagerPort {
+            say("Alertmanager: http://127.0.0.1:\(alertmanagerPort)/. The leader posts to it, and its notifications appear here.")
+        }
         say("Grafana: import grafana/quorum-cluster.json and quorum-targets.json with this Prometheus as their data source")
     }
 

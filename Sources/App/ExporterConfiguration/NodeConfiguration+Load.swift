@@ -74,11 +74,12 @@ extension NodeConfiguration {
         let health = Health.read(&reader, raft: raft)
         let watch = Watch.read(&reader)
         let prometheus = Prometheus.read(&reader)
+        let alerts: Alerts? = Alerts.read(&reader)
         moduleFile = reader.value(of: OptionTable.probeConfigFile)?.value
         let log = Log.read(&reader)
         let recordingPath = storagePath.flatMap { Self.readRecordingPath(&reader, files, storagePath: $0) }
         guard reader.mistakes.isEmpty, let web, let cluster, let storagePath, let socketPath, let raft, let health, let watch, let log,
-            let prometheus
+            let prometheus, let alerts
         else {
             throw ConfigurationMistakes(lines: reader.mistakes.isEmpty ? ["the configuration is incomplete"] : reader.mistakes)
         }
@@ -90,6 +91,7 @@ extension NodeConfiguration {
         self.health = health
         self.watch = watch
         self.prometheus = prometheus
+        self.alerts = alerts
         self.log = log
         self.recordingPath = recordingPath
         warnings = reader.warnings + (web.file?.warnings ?? []) + [web.file?.clientWarning].compactMap(\.self)

@@ -10,19 +10,8 @@ extension NodeConfiguration {
         /// Between two polls of a server.
         public let interval: Duration
 
-        static let maximumServers = 8
-        static let maximumURLBytes = 256
-
         static func read(_ reader: inout SettingsReader) -> Prometheus? {
-            var servers: [String] = []
-            for server in reader.values(of: OptionTable.prometheus) ?? [] where !servers.contains(server.value) {
-                guard servers.count < maximumServers, server.value.utf8.count <= maximumURLBytes else {
-                    let allowed = "\(maximumServers) URLs of at most \(maximumURLBytes) bytes"
-                    reader.note(server.place, server.value, "exceeds a limit", allowed: allowed)
-                    break
-                }
-                servers.append(server.value)
-            }
+            let servers: [String] = reader.servers(of: OptionTable.prometheus)
             let (jobs, file) = (reader.value(of: OptionTable.prometheusJob), reader.value(of: OptionTable.prometheusConfigFile))
             for case let given? in [jobs, file] where !reader.isGiven(OptionTable.prometheus) {
                 reader.note(given.place, given.value, "has no effect", allowed: "only with --watch.prometheus")

@@ -14,6 +14,7 @@ public struct NodeConfiguration: Equatable, Sendable {
     public let health: Health
     public let watch: Watch
     public let prometheus: Prometheus
+    public let alerts: Alerts
     /// The path of the file with probe modules; nil when only the built-in probes are used.
     public let moduleFile: String?
     public let log: Log

@@ -17,6 +17,7 @@ public enum OptionTable {
             prometheus.description,
             prometheusJob.description,
             prometheusConfigFile.description, prometheusInterval.description, probeConfigFile.description,
+        ] + alerts + [
             logLevel.description, logFormat.description,
             debugRecord.description, configFile.description,
         ]

@@ -58,3 +58,22 @@ struct SettingsReader {
         }
     }
 }
+
+extension SettingsReader {
+    private static let maximumServers: Int = 8
+    private static let maximumURLBytes: Int = 256
+
+    /// The URLs of an option, each once.
+    mutating func servers(of option: ConfigurationOption<String>) -> [String] {
+        var servers: [String] = []
+        for server in values(of: option) ?? [] where !servers.contains(server.value) {
+            guard servers.count < Self.maximumServers, server.value.utf8.count <= Self.maximumURLBytes else {
+                let allowed: String = "\(Self.maximumServers) URLs of at most \(Self.maximumURLBytes) bytes"
+                note(server.place, server.value, "exceeds a limit", allowed: allowed)
+                break
+            }
+            servers.append(server.value)
+        }
+        return servers
+    }
+}

@@ -21,6 +21,7 @@ struct AdminRoutes: Sendable {
     var modules = ActiveModules()
     /// The values of `--watch.prometheus`.
     var polledSources: [String] = []
+    var alerts: AlertService?
 
     /// The most a request waits, whatever its client would.
     static let maximumBudget = Duration.seconds(60)
@@ -36,6 +37,7 @@ struct AdminRoutes: Sendable {
             Route(.delete, "/api/v1/members/maintenance", handler: endMaintenance),
             Route(.post, "/api/v1/leadership", handler: transfer),
             Route(.get, "/api/v1/backup", handler: backup),
+            Route(.post, "/api/v1/alerts/test", handler: testAlerts),
         ] + targetRoutes
     }
 

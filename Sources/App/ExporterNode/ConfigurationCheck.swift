@@ -95,7 +95,7 @@ extension Exporter {
     private static var checksOfEachStart: [(NodeConfiguration) throws -> Void] {
         [
             checkAddresses, checkWeb, checkConsensus, checkTransport, { _ = try $0.prometheus.jobPattern() },
-            { _ = try $0.prometheus.client() },
+            { _ = try $0.prometheus.client() }, { _ = try $0.alerts.client() },
         ]
     }
 

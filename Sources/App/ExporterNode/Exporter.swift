@@ -269,15 +269,16 @@ public enum Exporter {
         let board = ProbeBoard()
         let isStopping = StopFlag()
         let security = try configuration.web.file.map { try WebSecurity($0) }
-        let facts = NodeFactsSource(
-            clusterName: configuration.cluster.name, webURL: own.webURL, store: store, transport: transport, security: security,
-            telemetry: telemetry, probes: board, log: log.output, reloader: reload.reloader, member: own.name, isStopping: isStopping,
-            watcher: watcher, ownList: ownList, divergedAt: DivergenceMark.found(in: configuration.storagePath, logger: logger)?.at,
-            modules: modules, servesProbeRoute: configuration.web.allowsProbe)
         let documents = Documents(
             own: own, clusterName: configuration.cluster.name, startedAt: startedAt, staleAfter: configuration.health.downAfter,
             startPatience: max(.seconds(10), configuration.raft.electionTimeout * 4),
             explainer: TargetExplainer(modules: modules, watcher: watcher))
+        let alerts: AlertService? = AlertService(configuration.alerts, driver: driver, documents: documents, logger: logger)
+        let facts = NodeFactsSource(
+            clusterName: configuration.cluster.name, webURL: own.webURL, store: store, transport: transport, security: security,
+            telemetry: telemetry, probes: board, log: log.output, reloader: reload.reloader, member: own.name, isStopping: isStopping,
+            watcher: watcher, ownList: ownList, divergedAt: DivergenceMark.found(in: configuration.storagePath, logger: logger)?.at,
+            modules: modules, servesProbeRoute: configuration.web.allowsProbe, deliveries: alerts?.board)
         let routes = WebRoutes(
             driver: driver, facts: facts, renderer: ScrapeRenderer(), documents: documents, telemetry: telemetry,
             telemetryPath: configuration.web.telemetryPath, proofBudget: configuration.raft.electionTimeout,
@@ -325,7 +326,7 @@ public enum Exporter {
                 + AdminRoutes(
                     driver: driver, clusterName: configuration.cluster.name, listensForMembers: listensForMembers,
                     provesNames: configuration.cluster.tls != nil,
-                    modules: modules, polledSources: configuration.prometheus.servers
+                    modules: modules, polledSources: configuration.prometheus.servers, alerts: alerts
                 ).routes
                 + [reload.reloader.route(isAllowed: true)], limits: AdminRoutes.limits, logger: logger,
             onListening: {
@@ -352,6 +353,7 @@ public enum Exporter {
         }
         all += followed.map { FileFollower(files: $0, logger: logger) }
         all += probe
+        if let alerts { all.append(alerts) }
         all.append(HandoverService(driver: driver, isStopping: isStopping, logger: logger))
         var group = ServiceGroupConfiguration(
             services: all.map {

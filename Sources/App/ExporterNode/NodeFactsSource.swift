@@ -32,6 +32,7 @@ struct NodeFactsSource: Sendable {
     let divergedAt: WallTime?
     var modules = ActiveModules()
     var servesProbeRoute: Bool = false
+    var deliveries: DeliveryBoard?
 
     /// Whether the node has caught up with the cluster and goes on: what `/-/ready` answers, and every document and metric that says so.
     func isReady(_ snapshot: ReplicaSnapshot) -> Bool { snapshot.caughtUp && !isStopping.isSet }
@@ -69,6 +70,7 @@ struct NodeFactsSource: Sendable {
             isModuleFileRefused: !modules.errors.isEmpty, modulesDiffer: !modules.differingVoters(in: snapshot.view, own: member).isEmpty,
             isResolverFailing: watcher.resolverHealth?.isFailing, overloaded: watcher.statistics?.overloaded)
         facts.proberHealth.servesProbeRoute = servesProbeRoute
+        facts.alerting = deliveries?.facts
         facts.targetListDiffers = ownList.differ(from: snapshot.view.roster.list?.digest)
         return facts
     }

@@ -20,7 +20,7 @@ struct Administration {
 
     /// The parameters that have a value, with a question mark before them; empty without any.
     static func query(_ parameters: [(name: String, value: String?)]) -> String {
-        let given = parameters.compactMap { name, value in value.map { "\(name)=\(escaped($0))" } }
+        let given = parameters.compactMap { name, value in value.map { "\(name)=\(Words.percentEncoded($0))" } }
         return given.isEmpty ? "" : "?" + given.joined(separator: "&")
     }
 
@@ -68,17 +68,6 @@ struct Administration {
             // Somebody else's document: to the reader it says nothing.
             return nil
         }
-    }
-
-    /// Percent-encoding of everything but letters, digits and `-._`.
-    static func escaped(_ text: String) -> String {
-        let digits = Array("0123456789ABCDEF")
-        return text.utf8.map { byte in
-            switch byte {
-            case 0x30...0x39, 0x41...0x5A, 0x61...0x7A, 0x2D, 0x2E, 0x5F: String(UnicodeScalar(byte))
-            default: "%\(digits[Int(byte >> 4)])\(digits[Int(byte & 15)])"
-            }
-        }.joined()
     }
 }
 

@@ -12,7 +12,8 @@ struct QuorumExporter: ParsableCommand {
         version: BuildInfo.version,
         subcommands: [
             Serve.self, DemoCommand.self, StatusCommand.self, MembersCommand.self, WatchCommand.self, MaintenanceCommand.self,
-            TransferLeadershipCommand.self, BackupCommand.self, RecoverCommand.self, CertificatesCommand.self, CheckConfig.self,
+            AlertsCommand.self, TransferLeadershipCommand.self, BackupCommand.self, RecoverCommand.self, CertificatesCommand.self,
+            CheckConfig.self,
             Probe.self, DemoNode.self, DemoServersCommand.self,
         ])
 }

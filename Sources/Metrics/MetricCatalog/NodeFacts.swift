@@ -55,6 +55,7 @@ public struct NodeFacts: Sendable {
     /// Whether this node's own list of targets is refused because of an error; nil for a node without a list of its own.
     public var targetListRefused: Bool?
     public var proberHealth = ProberHealthFacts()
+    public var alerting: AlertingFacts?
     /// This node's probes of targets; nil while it probes none.
     public var targetProbes: TargetProbeFacts?
     /// No target twice.

@@ -5,6 +5,8 @@ import Zlib
 /// A complete response of any status.
 public struct FetchedResponse: Sendable {
     public let status: Int
+    /// The header `Date`.
+    public let date: String?
     /// Decompressed.
     public var body: [UInt8] { content.bytes }
     /// It counts against the budget while the caller reads it.
@@ -18,16 +20,25 @@ public struct FetchError: Error, CustomStringConvertible {
     public var isShortOfMemory = false
 }
 
-/// Gets a URL on a thread of its own, with gzip if the server has it.
+/// Requests a URL on a thread of its own, with gzip if the server has it.
 ///
-/// - Parameter limit: bytes of the decompressed body.
-public func fetch(_ url: String, options: HTTPClientOptions, limit: Int, timeout: Duration) async throws(FetchError) -> FetchedResponse {
+/// - Parameters:
+///   - json: the body of a POST; nil for a GET.
+///   - limit: bytes of the decompressed body.
+public func fetch(
+    _ url: String, posting json: [UInt8]? = nil, options: HTTPClientOptions, limit: Int, timeout: Duration
+) async throws(FetchError) -> FetchedResponse {
     guard let parsed = HTTPURL(url) else { throw FetchError(description: "the address is no valid http or https URL") }
     var client = HTTPClient(options)
     client.leavesLookupToProxy = true
     guard client.hasValidProxies else { throw FetchError(description: "the proxy is no valid http, https or socks5 URL") }
+    var request: HTTPRequest = HTTPRequest(parsed)
+    if let json {
+        (request.method, request.body) = ("POST", json)
+        request.headers["Content-Type"] = "application/json"
+    }
     let probes = OneOffProbes()
-    let result = await probes.run(client.download(HTTPRequest(parsed), limit: limit, timeout: timeout))
+    let result = await probes.run(client.download(request, limit: limit, timeout: timeout))
     await onOwnThread(probes.stop)
     guard let response = result.metrics as? FetchedResponse else {
         throw FetchError(description: result.detail, isShortOfMemory: result.obstacle == Download.shortage)
@@ -66,7 +77,7 @@ private struct Download: ResponseHandler {
         if let failure { return transfer.run.fail(failure) }
         guard !transfer.body.exceedsLimit else { return transfer.run.fail(.bodyTooLarge(limit: limit)) }
         guard let content = transfer.body.content else { return transfer.run.giveUp(Download.shortage) }
-        transfer.run.metrics = FetchedResponse(status: head.status, content: content)
+        transfer.run.metrics = FetchedResponse(status: head.status, date: head.headers["Date"], content: content)
         transfer.run.succeed()
     }
 }

@@ -43,10 +43,12 @@ public struct StatusDocument: Codable, Equatable, Sendable {
     public var moduleFileErrors: [String]?
     /// The voters whose probe modules differ from this node's; absent when there is none.
     public var modulesDifferFrom: [String]?
+    /// Absent without `--alert.alertmanager`.
+    public var alerting: AlertingDocument?
 
     /// The keys as written.
     enum CodingKeys: String, CodingKey {
-        case headline, node, cluster, version, role, term, leader, peers, members, targets
+        case headline, node, cluster, version, role, term, leader, peers, members, targets, alerting
         case startedAt = "started_at"
         case commitIndex = "commit_index"
         case appliedIndex = "applied_index"

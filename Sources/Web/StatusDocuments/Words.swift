@@ -1,5 +1,17 @@
 /// Lists and times as people read them.
 public enum Words {
+    /// For a query: everything but letters, digits and `-._` is escaped.
+    public static func percentEncoded(_ text: String) -> String {
+        var encoded: String = ""
+        for byte in text.utf8 {
+            switch byte {
+            case 0x30...0x39, 0x41...0x5A, 0x61...0x7A, 0x2D, 0x2E, 0x5F: encoded.unicodeScalars.append(Unicode.Scalar(byte))
+            default: encoded += (byte < 16 ? "%0" : "%") + String(byte, radix: 16, uppercase: true)
+            }
+        }
+        return encoded
+    }
+
     /// `a`, `a and b`, `a, b and c`.
     public static func list(_ names: [String]) -> String {
         guard let last = names.last, names.count > 1 else { return names.first ?? "" }

@@ -57,5 +57,6 @@ def test_the_missing_grafana_raises_an_alert_in_alertmanager(services, stack, ne
 
     def check():
         alerts = json.loads(fetch(f"http://{hosts['alertmanager'].address}:9093/api/v2/alerts"))
-        assert ("QuorumServerDown", grafana) in [(alert["labels"]["alertname"], alert["labels"].get("member")) for alert in alerts]
+        down = [alert["labels"] for alert in alerts if alert["labels"]["alertname"] == "QuorumServerDown"]
+        assert [labels.get("sender") for labels in down if labels["member"] == grafana] == ["cluster"]
     eventually(check, seconds=180)

@@ -76,9 +76,9 @@ import Testing
     }
 
     @Test func `names are escaped in the query`() {
-        for same in ["a-b_c.9", "azAZ09"] { #expect(Administration.escaped(same) == same) }
-        #expect(Administration.escaped("@[`{/:~+%") == "%40%5B%60%7B%2F%3A%7E%2B%25")
-        #expect(Administration.escaped("a b&c=ä") == "a%20b%26c%3D%C3%A4")
+        for same in ["a-b_c.9", "azAZ09"] { #expect(Words.percentEncoded(same) == same) }
+        #expect(Words.percentEncoded("@[`{/:~+%") == "%40%5B%60%7B%2F%3A%7E%2B%25")
+        #expect(Words.percentEncoded("a b&c=ä") == "a%20b%26c%3D%C3%A4")
     }
 
     @Test func `the socket is the one of the flag, of the folder, of the environment, or of the default folder`() {

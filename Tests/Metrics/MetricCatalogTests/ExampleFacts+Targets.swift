@@ -28,6 +28,9 @@ extension ExampleFacts {
         facts.targetLatencies = [TargetLatency(target: "db1:5432", duration: .nanoseconds(1_234_567))]
         facts.proberHealth = ProberHealthFacts(isModuleFileRefused: true, modulesDiffer: false, isResolverFailing: true, overloaded: 3)
         facts.proberHealth.servesProbeRoute = true
+        var failing = AlertingFacts.Alertmanager(url: "http://b:9093")
+        (failing.isUp, failing.errors, failing.sent, failing.queued) = (false, 4, 20, 2)
+        facts.alerting = AlertingFacts(alertmanagers: [AlertingFacts.Alertmanager(url: "http://a:9093"), failing], settingsDiffer: false)
         var durations = Histogram()
         for nanoseconds: UInt64 in [400_000, 2_100_000, 1_250_000_000] { durations.observe(nanoseconds: nanoseconds) }
         facts.targetProbes = NodeFacts.TargetProbeFacts(

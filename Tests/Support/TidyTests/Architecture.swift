@@ -2,7 +2,8 @@
 enum Architecture {
     /// No clock, no randomness, no disk, no network, no log: values in, values out.
     static let pure: Set = [
-        "RaftCore", "ClusterHealth", "ProbeScheduling", "NodeReplica", "Exposition", "MetricCatalog", "StatusDocuments", "Redaction",
+        "RaftCore", "ClusterHealth", "Alerting", "ProbeScheduling", "NodeReplica", "Exposition", "MetricCatalog", "StatusDocuments",
+        "Redaction",
     ]
 
     /// Who may write log lines.

@@ -116,5 +116,5 @@ extension Timeline {
         },
     ]
 
-    static var all: [Timeline] { ofLeaders + ofQuorums + ofMembers + ofTargets + ofServers + ofProbers + ofMissingData }
+    static var all: [Timeline] { ofLeaders + ofQuorums + ofMembers + ofTargets + ofServers + ofProbers + ofDelivery + ofMissingData }
 }

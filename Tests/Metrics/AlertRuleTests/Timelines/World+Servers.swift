@@ -20,7 +20,7 @@ extension World {
         var hasSeenCertificates = true
         /// Whether the leader runs a version that exports neither incidents nor checksums.
         var hasOlderLeader = false
-        private var standings: [String: Standing] = [:]
+        private(set) var standings: [String: Standing] = [:]
 
         mutating func set(_ state: State, _ names: [String]) { for name in names { states[name] = state } }
 

@@ -1,0 +1,66 @@
+import Alerting
+public import ClusterHealth
+
+extension NodeConfiguration {
+    /// The Alertmanagers to which the cluster posts, and what it posts.
+    public struct Alerts: Equatable, Sendable {
+        /// URLs without credentials or a final slash, all different. Empty when this node sends nothing.
+        public let alertmanagers: [String]
+        /// The path of a file in Prometheus's HTTP client format.
+        public let clientFile: String?
+        public let hold: Duration
+        /// No name twice.
+        public let labels: [Target.Label]
+
+        static func read(_ reader: inout SettingsReader) -> Alerts? {
+            let alertmanagers: [String] = reader.servers(of: OptionTable.alertmanager)
+            let file: String? = reader.value(of: OptionTable.alertmanagerConfigFile).map { given in
+                if !reader.isGiven(OptionTable.alertmanager) {
+                    reader.note(given.place, given.value, "has no effect", allowed: "only with --alert.alertmanager")
+                }
+                return given.value
+            }
+            var labels: [Target.Label] = []
+            for given in reader.values(of: OptionTable.alertLabel) ?? [] {
+                if labels.contains(where: { $0.name == given.value.name }) {
+                    reader.note(given.place, given.value.name, "is given twice", allowed: "one value for each label")
+                }
+                labels.append(given.value)
+            }
+            guard let hold = reader.value(of: OptionTable.alertFor) else { return nil }
+            return Alerts(alertmanagers: alertmanagers, clientFile: file, hold: hold.value, labels: labels)
+        }
+    }
+}
+
+extension OptionTable {
+    static let alerts: [OptionDescription] = [
+        alertmanager.description, alertmanagerConfigFile.description, alertFor.description, alertLabel.description,
+    ]
+
+    fileprivate static let alertmanager: ConfigurationOption<String> = ConfigurationOption(
+        "alert.alertmanager", "URL", .repeatable, help: "Alertmanager to which the cluster posts its alerts. List every peer.",
+        parse: ValueParsers.url)
+    fileprivate static let alertmanagerConfigFile: ConfigurationOption<String> = ConfigurationOption(
+        "alert.alertmanager-config-file", "FILE",
+        help: "File with TLS and authentication for the Alertmanagers, in Prometheus's HTTP client format.", parse: ValueParsers.path)
+    fileprivate static let alertFor: ConfigurationOption<Duration> = ConfigurationOption(
+        "alert.for", "DURATION", default: "30s", help: "How long a target or a member is down before the cluster posts its alert.",
+        parse: ValueParsers.duration(.zero, .seconds(86_400)))
+    fileprivate static let alertLabel: ConfigurationOption<Target.Label> = ConfigurationOption(
+        "alert.label", "NAME=VALUE", .repeatable,
+        help: "Label of all alerts, such as the `job` and `cluster` that Prometheus gives the nodes.",
+        parse: label)
+
+    private static func label(_ text: String) throws(ValueProblem) -> Target.Label {
+        guard text.utf8.count <= 256, let match = text.wholeMatch(of: /([a-zA-Z_][a-zA-Z0-9_]*)=(.+)/) else {
+            throw ValueProblem(found: "is not a label", allowed: "NAME=VALUE of at most 256 bytes, such as job=quorum")
+        }
+        guard !AlertSender.reservedLabels.contains(String(match.1)) else {
+            throw ValueProblem(
+                found: "is a label that the alerts have themselves",
+                allowed: "any name but " + AlertSender.reservedLabels.joined(separator: ", "))
+        }
+        return Target.Label(name: String(match.1), value: String(match.2))
+    }
+}

@@ -1,0 +1,116 @@
+public import ClusterHealth
+import RaftCore
+import StatusDocuments
+
+/// Who sends alerts, and what all of them have in common. Only annotations depend on the node, so every leader makes the same labels.
+public struct AlertSender: Equatable, Sendable {
+    /// How long a target or a member is down before it alerts.
+    public var hold: Duration = .seconds(30)
+    /// The operator's fixed labels. None has a name of `reservedLabels`.
+    public var labels: [Target.Label] = []
+    public var alertmanagers: [String] = []
+    let clusterName: String
+    let clusterID: String
+    let member: String
+    /// Of this node's page, without a final slash.
+    let url: String
+
+    /// The labels that the alerts have themselves.
+    public static let reservedLabels: [String] = [
+        "alertname", "member", "address", "reason", "since", "incident", "severity", "sender", clusterIDLabel,
+    ]
+    private static let clusterIDLabel: String = "quorum_cluster_id"
+
+    public init(clusterName: String, clusterID: String, member: String, url: String) {
+        self.clusterName = clusterName
+        self.clusterID = clusterID
+        self.member = member
+        self.url = url.hasSuffix("/") ? String(url.dropLast()) : url
+    }
+
+    /// Matchers that select this cluster's own alerts in Alertmanager's API.
+    public var matchers: [String] { [#"sender="cluster""#, #"\#(Self.clusterIDLabel)="\#(clusterID)""#] }
+
+    /// Whether the leader that has sent a heartbeat has the same settings.
+    public func hasSettings(of heartbeat: Alert) -> Bool { heartbeat.annotations.value(of: "settings") == checksum }
+
+    private var checksum: String {
+        var sum: WordChecksum = WordChecksum(purpose: 0x61_6c65_7274)
+        let pairs: [String] = labels.map { "\($0.name)=\($0.value)" }
+        for text in ["\(hold.wholeNanoseconds)"] + pairs.sorted() + alertmanagers.sorted() { sum.add(Array(text.utf8)) }
+        return String(sum.value, radix: 16)
+    }
+
+    /// The cluster as the rules call it.
+    var title: String { labels.value(of: "cluster") ?? labels.value(of: "job") ?? clusterName }
+
+    /// - Parameter listed: a target's labels. They win over the fixed ones, except for those that Prometheus would rename.
+    func alert(
+        _ name: Alert.Name, _ own: KeyValuePairs<String, String?>, listed: [Target.Label] = [], texts: KeyValuePairs<String, String?>
+    ) -> Alert {
+        let taken: [String] = Self.reservedLabels + ["cluster", "job", "instance"]
+        var all: [Target.Label] = [Target.Label](own)
+        all += [Target.Label](["alertname": name.rawValue, "sender": "cluster", Self.clusterIDLabel: clusterID])
+        for var label in listed where label.name != "severity" {
+            if taken.contains(label.name) {
+                repeat { label.name = "exported_" + label.name } while listed.value(of: label.name) != nil
+            }
+            all.append(label)
+        }
+        let fixed: [Target.Label] = labels.filter { all.value(of: $0.name) == nil }
+        let common: [Target.Label] = [Target.Label]([
+            "runbook_url": name == .test ? nil : "\(url)/runbooks#\(name.rawValue.lowercased())",
+            // alertmanager.tmpl leaves these out of titles.
+            "external_labels": name == .serverDown ? (fixed.map(\.name) + ["sender "]).joined(separator: " ") : nil,
+        ])
+        return Alert(labels: all + fixed, annotations: [Target.Label](texts) + common)
+    }
+}
+
+// MARK: Alerts that do not come from the view
+
+extension AlertSender {
+    public var heartbeat: Alert {
+        alert(
+            .heartbeat, ["severity": "none"],
+            texts: [
+                "summary": "Cluster \(title) has a leader that delivers alerts", "settings": checksum,
+                "description": "This alert always fires. If it stops arriving, the cluster or its Alertmanagers are down.",
+            ])
+    }
+
+    /// Each survivor makes the same labels, so that they page once.
+    public func noLeader(unreached: [String]) -> Alert {
+        let found: String =
+            unreached.isEmpty
+            ? "\(member) reaches all members, but nothing is committed: see their logs and disks."
+            : "\(member) does not reach \(Words.list(unreached))."
+        return alert(
+            .noLeader, ["severity": "critical"],
+            texts: [
+                "summary": "Cluster \(title) has no leader: \(member) reaches no majority", "page_url": url + "/",
+                "description": """
+                \(found) No leader posts to its Alertmanagers, so no new outage is reported.
+                Start the missing nodes, or restore the network. Do not empty a storage path.
+                """,
+            ])
+    }
+
+    /// The time makes each test a new alert, which notifies again.
+    public func test(at time: WallTime) -> Alert {
+        alert(
+            .test, ["severity": "critical", "member": member, "since": time.alertLabel],
+            texts: [
+                "summary": "Test alert from \(member) of cluster \(title)", "page_url": url + "/",
+                "description": "Nothing is wrong. Somebody has run `quorum-exporter alerts test`.",
+            ])
+    }
+}
+
+extension WallTime {
+    /// Such as `2026-03-01 12:30:05 UTC`. Later times sort later.
+    var alertLabel: String {
+        let text: String = Timestamp(milliseconds: milliseconds).description
+        return "\(text.prefix(10)) \(text.dropFirst(11).prefix(8)) UTC"
+    }
+}

@@ -1,0 +1,105 @@
+import ClusterHealth
+import StatusDocuments
+
+// The labels and texts of the alerts about the view, in the words of `rules/quorum.rules.yml`.
+extension AlertSender {
+    /// The labels that stay as they were when the alert of a target started.
+    struct Outage {
+        let address: String
+        let reason: String
+        let since: String
+        let incident: String
+    }
+
+    func serverDown(_ target: Target, _ title: String, _ outage: Outage) -> Alert {
+        let isAddress: Bool = title.contains("://") || title == outage.address || title.hasPrefix(outage.address + " (")
+        let (cause, advice): (String, String) = Self.words(for: outage.reason)
+        let severity: String = target.labels.value(of: "severity") ?? ""
+        return alert(
+            .serverDown,
+            [
+                "member": target.name, "address": outage.address, "reason": outage.reason, "since": outage.since,
+                "incident": outage.incident, "severity": severity.isEmpty ? "critical" : severity,
+            ], listed: target.labels,
+            texts: [
+                "title": title, "summary": "\(isAddress ? title : "\(title) at \(outage.address)") is down: \(cause)",
+                "description": advice, "page_url": "\(url)/?target=\(Words.percentEncoded(target.name))",
+            ])
+    }
+
+    /// - Parameter alerts: of the single targets.
+    func mostServersDown(_ alerts: [Alert], down: Int, of all: Int, incident: String) -> Alert {
+        var counts: [(reason: String, count: Int)] = []
+        for reason in alerts.compactMap({ $0.labels.value(of: "reason") }) {
+            if let known = counts.firstIndex(where: { $0.reason == reason }) {
+                counts[known].count += 1
+            } else {
+                counts.append((reason, 1))
+            }
+        }
+        let reasons: [String] = counts.sorted { $0.count > $1.count }.prefix(3).map { "\(Words.reason($0.reason)) (\($0.count))" }
+        let some: [String] = alerts.prefix(5).compactMap { $0.annotations.value(of: "title") }.sorted()
+        let pages: Bool = alerts.contains { !["warning", "info", "none"].contains($0.labels.value(of: "severity")) }
+        return alert(
+            .mostServersDown, ["incident": incident, "severity": pages ? "critical" : "warning"],
+            texts: [
+                "summary": "\(down == all ? "All" : "\(down) of") \(all) targets of cluster \(title) are down",
+                "description": """
+                A common cause is likely: a shared uplink of the probers, power, or DNS.
+                Reasons: \(reasons.joined(separator: ", ")). Some of them: \(some.joined(separator: ", ")).
+                """, "page_url": url + "/?state=down",
+            ])
+    }
+
+    func nodeDown(_ row: MemberRow, tolerance: Int) -> Alert {
+        let cause: String =
+            switch row.downReason {
+            case .refused: ": connection refused"
+            case .silent: ": heartbeats timed out"
+            case .closed: ": its connections closed"
+            case .stopped: ": it was shut down"
+            case nil: ""
+            }
+        let risk: String =
+            tolerance == 0
+            ? "The failure tolerance is 0: if one more voter fails, the quorum is lost."
+            : "\(tolerance) more \(tolerance == 1 ? "voter" : "voters") may fail before the quorum is lost."
+        return alert(
+            .nodeDown, ["member": row.name, "severity": "critical"],
+            texts: [
+                "summary": "Member \(row.name) of cluster \(title) is down\(cause)",
+                "description": """
+                Its address is \(row.address).
+                \(risk)
+                If its machine runs, `journalctl -u quorum-exporter` there says why the process exited.
+                `systemctl restart quorum-exporter` starts it, also when it hangs. It catches up unless its disk was replaced.
+                """,
+            ])
+    }
+
+    private static func words(for reason: String) -> (cause: String, advice: String) {
+        let log: String = "The log of the service says why."
+        return switch reason {
+        case "silent": ("the probe timed out", "Check the machine and the network, including a shared uplink of the probers.")
+        case "refused": ("connection refused", "Start the service.")
+        case "closed": ("connection closed without a response", log)
+        case "unreachable": ("no route to host", "Check the routes and the network, including a shared uplink of the probers.")
+        case "name not found": ("its DNS name does not exist", "Check the name in the list, and then DNS.")
+        case "name server silent": ("the DNS lookup failed", "Check the DNS resolvers of the nodes.")
+        case "certificate":
+            (
+                "its certificate is not valid",
+                "Renew it, correct the address in the list, or install its CA on the nodes.\n`curl` on a node says which."
+            )
+        case "no HTTP": ("its response is not HTTP", "Check the address in the list.")
+        default: (reason.hasPrefix("status ") ? "it responds with \(reason)" : reason, log)
+        }
+    }
+}
+
+extension AlertSender.Outage {
+    init(of alert: Alert) {
+        func label(_ name: String) -> String { alert.labels.value(of: name) ?? "" }
+        self.init(address: label("address"), reason: label("reason"), since: label("since"), incident: label("incident"))
+    }
+}

@@ -1,0 +1,49 @@
+import Exposition
+
+/// How a node's alerts reach Alertmanager.
+public struct AlertingFacts: Equatable, Sendable {
+    let alertmanagers: [Alertmanager]
+    let settingsDiffer: Bool
+
+    public struct Alertmanager: Equatable, Sendable {
+        let url: String
+        public var isUp: Bool = true
+        public var errors: UInt64 = 0
+        public var sent: UInt64 = 0
+        public var queued: UInt64 = 0
+
+        public init(url: String) { self.url = url }
+    }
+
+    public init(alertmanagers: [Alertmanager], settingsDiffer: Bool) {
+        self.alertmanagers = alertmanagers
+        self.settingsDiffer = settingsDiffer
+    }
+}
+
+extension Catalog {
+    /// No series without `--alert.alertmanager`.
+    static let alerting: [Metric<NodeFacts>] = [
+        .gauge(
+            "quorum_alerts_delivering", help: "Whether any Alertmanager is up for this node; the bundled rules then leave paging to it",
+            .value { $0.alerting?.alertmanagers.contains(where: \.isUp) }),
+        .gauge(
+            "quorum_alert_settings_differ", help: "Whether the leader's heartbeat in Alertmanager shows other settings, or is missing",
+            .value { $0.alerting?.settingsDiffer }),
+        .gauge(
+            "quorum_alertmanager_up", help: "0 once this node's requests to the Alertmanager have failed for 15 seconds, otherwise 1",
+            byAlertmanager { $0.isUp }),
+        .counter("quorum_alertmanager_errors_total", help: "Failed requests to the Alertmanager", byAlertmanager { $0.errors }),
+        .counter(
+            "quorum_alertmanager_alerts_sent_total",
+            help: "Alerts, renewals and resolves that the Alertmanager accepted, without heartbeats",
+            byAlertmanager { $0.sent }),
+        .gauge(
+            "quorum_alertmanager_alerts_queued", help: "Alerts and resolves that the Alertmanager has yet to accept",
+            byAlertmanager { $0.queued }),
+    ]
+
+    private static func byAlertmanager(_ read: @escaping @Sendable (AlertingFacts.Alertmanager) -> some SampleValue) -> Series<NodeFacts> {
+        .by("alertmanager") { ($0.alerting?.alertmanagers ?? []).map { ([$0.url], read($0)) } }
+    }
+}

@@ -1,0 +1,117 @@
+"""The cluster posts to real Alertmanagers."""
+
+import email.utils
+import http.server
+import json
+import socket
+import subprocess
+import time
+from datetime import datetime
+
+from alertmanagers import Alertmanager, Target, ThreeMachines, Webhook, watch
+from programs import HOST, eventually, fetch, serve
+
+QUICK = ["--alert.for=0s", "--watch.interval=1s"]
+# Of the password "secret".
+HASH = "$2b$04$60gPexTYOwBICT6WCAVJmOzSMwB04YdY4zvQZAcfPzcHksF0YxhM6"
+
+
+def test_each_machine_in_turn_dies_with_a_target(cleanup, tmp_path, binary):
+    gossip = ["--cluster.peer-timeout=1s", "--cluster.settle-timeout=1s"]
+    site = ThreeMachines(cleanup, tmp_path, binary, *QUICK, alertmanager_flags=gossip)
+    for name in "abc":
+        site.lose_and_restore(name)
+    assert site.webhook.about("QuorumNoLeader") == []
+
+
+def test_one_page_and_one_resolve_across_leader_changes_and_restarts(cleanup, tmp_path, start_cluster):
+    webhook, target = Webhook(cleanup), Target(cleanup)
+    alertmanager = Alertmanager(cleanup, tmp_path / "alertmanager", webhook)
+    cluster = start_cluster(*QUICK, watch(tmp_path, {"db": target}), f"--alert.alertmanager={alertmanager.url}", "--alert.label=team=ops")
+    cluster.wait_for({"db": "up"})
+    target.kill()
+    webhook.wait_for("firing", "QuorumServerDown", "db")
+    [alert] = alertmanager.alerts("QuorumServerDown")
+    assert (alert["labels"]["team"], alert["annotations"]["summary"]) == ("db", f"db at {target.address} is down: connection refused")
+    theirs = {"labels": alert["labels"] | {"quorum_cluster_id": "other", "member": "theirs"}}
+    fetch(f"{alertmanager.url}/api/v2/alerts", json.dumps([theirs]).encode(), {"Content-Type": "application/json"})
+
+    def is_sent_by(name):
+        assert {(one["labels"]["member"], cluster.web[name] in one["annotations"].get("page_url", ""))
+                for one in alertmanager.alerts("QuorumServerDown")} == {("db", True), ("theirs", False)}
+
+    def hand_over():
+        assert cluster.run("transfer-leadership").returncode == 0
+        return cluster.leader()
+    leader = eventually(hand_over)
+    eventually(lambda: is_sent_by(leader))
+
+    alertmanager.stop()
+    alertmanager.start()
+
+    def is_restored():
+        assert [one["labels"] for one in alertmanager.alerts("QuorumServerDown")] == [alert["labels"]]
+    eventually(is_restored, seconds=45)
+    # It recovers while nobody can be told, and the new process never had the alert.
+    alertmanager.stop()
+    target.start()
+    cluster.wait_for({"db": "up"})
+    alertmanager.start()
+    webhook.wait_for("resolved", "QuorumServerDown", "db")
+    assert webhook.statuses("QuorumServerDown", "db") == ["firing", "resolved"]
+
+
+def test_an_alertmanager_that_hangs_is_named_and_the_other_one_pages(cleanup, tmp_path, start_cluster):
+    subprocess.run("openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout key.pem -out cert.pem -subj /CN=am "
+                   f"-addext subjectAltName=IP:{HOST}".split(), cwd=tmp_path, check=True, capture_output=True)
+    (tmp_path / "web.yml").write_text(json.dumps(
+        {"tls_server_config": {"cert_file": "cert.pem", "key_file": "key.pem"}, "basic_auth_users": {"quorum": HASH}}))
+    (tmp_path / "client.yml").write_text("{tls_config: {ca_file: cert.pem}, basic_auth: {username: quorum, password: secret}}")
+    webhook, target = Webhook(cleanup), Target(cleanup)
+    flags = ["--cluster.listen-address=", f"--web.config.file={tmp_path}/web.yml"]
+    good = "https://" + Alertmanager(cleanup, tmp_path / "alertmanager", webhook, flags=flags).address
+    hanging = "http://{}:{}".format(*cleanup.enter_context(socket.create_server((HOST, 0))).getsockname())
+    cluster = start_cluster(*QUICK, watch(tmp_path, {"db": target}), f"--alert.alertmanager={hanging},{good}",
+                            "--alert.alertmanager-config-file=client.yml", names="a")
+    cluster.wait_for({"db": "up"})
+    target.kill()
+    webhook.wait_for("firing", "QuorumServerDown", "db")
+
+    def is_named():
+        metrics = cluster.metrics()
+        states = [metrics[f'quorum_alertmanager_{name}{{alertmanager="{url}"}}'] for url in [hanging, good] for name in ["up", "alerts_queued"]]
+        assert (states, metrics["quorum_alerts_delivering"]) == ([0, 1, 1, 0], 1)
+        assert f"1 of 2 Alertmanagers accepts no alerts from a. {hanging}: " in json.loads(cluster.get("/api/v1/status"))["headline"]["detail"]
+        assert f"the Alertmanager {hanging} accepts no alerts" in cluster.log()
+    eventually(is_named)
+    result = cluster.run("alerts", "test")
+    rows = [line.split(None, 3) for line in result.stdout.splitlines()[1:]]
+    assert (result.returncode, rows[0][:3], rows[1]) == (1, [hanging, "-", "-"], [good, "pager", "heartbeat", "accepted"])
+    webhook.wait_for("firing", "QuorumTest", "a")
+
+
+def test_alerts_have_the_time_of_their_alertmanager(cleanup, start_cluster):
+    posted, offset = [], 3600
+
+    class Ahead(Webhook.Handler):
+        def date_time_string(self, timestamp=None):
+            return email.utils.formatdate(time.time() + offset, usegmt=True)
+
+        def do_GET(self):
+            self.send_response(200)
+            self.end_headers()
+            self.wfile.write(b"[]")
+
+        def do_POST(self):
+            posted.extend(json.loads(self.rfile.read(int(self.headers["Content-Length"]))))
+            self.send_response(422)
+            self.end_headers()
+
+    server, began = serve(cleanup, http.server.ThreadingHTTPServer((HOST, 0), Ahead)), time.time()
+    cluster = start_cluster("--alert.alertmanager=http://{}:{}".format(*server.server_address), names="a")
+
+    def gives_up():
+        assert cluster.metrics()["quorum_alerts_delivering"] == 0
+    eventually(gives_up)
+    assert json.loads(cluster.get("/api/v1/status"))["headline"]["title"] == "No Alertmanager accepts alerts from a."
+    assert began + offset - 1 < datetime.fromisoformat(posted[0]["endsAt"]).timestamp() - 20 < time.time() + offset + 1

@@ -1,0 +1,110 @@
+import Alerting
+import ClusterHealth
+import Foundation
+import TestSupport
+import Testing
+
+/// The cluster's own alerts against the rules, on the same timelines.
+struct BothPathsTests {
+    private static let names: [Alert.Name] = [.serverDown, .mostServersDown, .nodeDown]
+
+    /// The alerts at every fifth second. Each leader starts with nothing but what the former one has left in Alertmanager.
+    private func alerts(in timeline: Timeline) throws -> [Int: [Alert]] {
+        var (world, steps) = (timeline.worlds[0], timeline.steps.sorted { $0.seconds < $1.seconds }[...])
+        var sender = AlertSender(clusterName: "c", clusterID: "1f", member: "a", url: "http://a:10310")
+        sender.labels = [Target.Label(name: "cluster", value: "demo"), Target.Label(name: "job", value: "quorum")]
+        var (rules, leader, firing) = (AlertRules(sender), String?.none, [Int: [Alert]]())
+        for seconds in stride(from: 0, through: timeline.minutes * 60, by: Timeline.grid) {
+            while let step = steps.first, step.seconds <= seconds {
+                world.advance(to: step.seconds)
+                step.change(&world)
+                world.advance(to: step.seconds)
+                steps.removeFirst()
+            }
+            world.advance(to: seconds)
+            if let (view, titles) = try world.view(at: seconds) {
+                if case let name = world.nodes.first(where: \.servesView)?.name, name != leader {
+                    let left = rules.firing
+                    (rules, leader) = (AlertRules(sender), name)
+                    rules.adopt(left)
+                }
+                rules.evaluate(view, titles: titles)
+            }
+            firing[seconds] = rules.firing
+        }
+        return firing
+    }
+
+    /// `TimelineTests` holds the rules to the same expectations.
+    @Test(
+        arguments: (Timeline.ofServers + Timeline.ofMembers + Timeline.ofProbers + Timeline.ofQuorums + Timeline.ofMissingData).filter {
+            $0.worlds.count == 1
+        }.map(\.name))
+    func theClusterRaisesWhatTheTimelineExpectsOfTheRules(name: String) throws {
+        let timeline = try #require(Timeline.all.first { $0.name == name })
+        let firing = try alerts(in: timeline)
+        func words(_ alert: Alert) -> String { "\(alert.name?.rawValue ?? "") \(alert.labels.first { $0.name == "member" }?.value ?? "")" }
+        func words(_ alerts: [Timeline.Alert]) -> [String] {
+            alerts.filter { Self.names.map(\.rawValue).contains($0.name) }.map { "\($0.name) \($0.member ?? "")" }.sorted()
+        }
+        let starts = firing.flatMap { seconds, alerts in
+            alerts.filter { alert in firing[seconds - Timeline.grid]?.contains { $0.labels == alert.labels } != true }.map(words)
+        }
+        #expect(starts.sorted() == words(timeline.starts.flatMap { Array(repeating: $0.key, count: $0.value) }))
+        for (seconds, expected) in timeline.moments + timeline.notifications.map({ ($0.event + 35, $0.alerts) }) {
+            #expect(firing[seconds - seconds % Timeline.grid]?.map(words).sorted() == words(expected), "at \(seconds) s")
+        }
+    }
+
+    @Test(.needs("promtool")) func bothHaveTheSameLabelsAndTexts() throws {
+        let reasons = ["silent", "closed", "unreachable", "name not found", "name server silent", "certificate", "no HTTP", "status 503"]
+        let racks = ["r1", "r2", "r3", "r4", "r5"]
+        var world = World(voters: ["a", "b", "c"])
+        world.servers.set(.up, racks.flatMap(World.rack))
+        world.servers.labels = ["r1-1": ["team": "db", "severity": "warning"], "r1-2": ["incident": "own", "quorum_title": "Shop"]]
+        world.servers.titles = ["r1-2": "Shop", "r1-3": "r1-3:22 (ssh)"]
+        let timeline = Timeline("both", "Targets fail for all reasons, then most do.", minutes: 6, world) {
+            $0.at(20) { world in
+                for (name, reason) in zip(racks.flatMap(World.rack), reasons) {
+                    world.servers.set(World.State(name: "down", up: 0, reason: reason), [name])
+                }
+                world.kill("c")
+                world.set(.down, "c")
+            }
+            $0.at(140) { world in
+                world.servers.set(.down, World.rack("r4"))
+                world.servers.incidents = ["r4-1": 130, "r4-2": 130, "r4-3": 130]
+                world.servers.labels["r1-1"] = ["team": "web"]
+            }
+        }
+        let firing = try alerts(in: timeline)
+        #expect(firing[120]?.count == 9 && firing[300]?.count == 13)
+        func values(_ labels: [Target.Label], without: [String]) -> [String: String] {
+            Dictionary(uniqueKeysWithValues: labels.filter { !without.contains($0.name) }.map { ($0.name, $0.value) })
+        }
+        var tests: [[String: Any]] = []
+        for seconds in [120, 300] {
+            for name in Self.names {
+                let expected = (firing[seconds] ?? []).filter { $0.name == name }.map { alert in
+                    var texts = values(alert.annotations, without: name == .mostServersDown ? ["description"] : [])
+                    if name == .serverDown { texts["external_labels"] = "" }
+                    return [
+                        "exp_labels": values(alert.labels, without: ["alertname", "sender", "quorum_cluster_id"]), "exp_annotations": texts,
+                    ]
+                }
+                tests.append(["eval_time": "\(seconds)s", "alertname": name.rawValue, "exp_alerts": expected])
+            }
+        }
+        // Which of many equal reasons and targets that one names is up to Prometheus.
+        let rules = try Repository.text("rules/quorum.rules.yml")
+            .replacing(#/(?s) +description: \|-\n +A common cause is likely.*?\n(?= +runbook_url)/#, with: "")
+        let json = String(decoding: try JSONSerialization.data(withJSONObject: tests, options: .withoutEscapingSlashes), as: UTF8.self)
+        try withTemporaryFolder { folder in
+            try rules.write(to: folder.appending(path: "rules.yml"), atomically: true, encoding: .utf8)
+            let text = Timeline.text([timeline], rules: "rules.yml", every: 30, checks: ["    alert_rule_test: " + json])
+            try text.write(to: folder.appending(path: "test.yml"), atomically: true, encoding: .utf8)
+            let result = try Promtool.run(["test", "rules", "test.yml"], in: folder)
+            #expect(result.succeeded, "\(result.output)")
+        }
+    }
+}

@@ -1,0 +1,52 @@
+import ClusterHealth
+import RaftCore
+import Testing
+
+extension World {
+    /// What the leader's scrape says, as the view behind it. Nil while nobody serves one.
+    func view(at seconds: Int) throws -> (view: ClusterHealthView, titles: [String])? {
+        guard let seen = nodes.first(where: \.servesView)?.view, isCommitting else { return nil }
+        func time(_ wall: Int) -> ClusterTime { ClusterTime(milliseconds: UInt64(max(0, wall - clockAhead)) * 1_000) }
+        func wall(_ seconds: Int) -> WallTime { WallTime(milliseconds: Int64(seconds) * 1_000) }
+        let now = time(seconds + clockAhead)
+        var rows = NodeMap<MemberRow>()
+        for (number, member) in members.enumerated() {
+            guard let standing = seen.states[member.name] else { continue }
+            var row = MemberRow(
+                name: member.name, role: member.role == "voter" ? .voter : .learner, address: member.name + ":10311", webURL: "")
+            row.state = MemberState.allCases.first { $0.label == standing.state.name } ?? .unknown
+            (row.isUp, row.since) = (standing.state.up.map { $0 == 1 }, time(standing.since))
+            row.downReason = DownReason.allCases.first { $0.label == standing.state.reason }
+            rows[NodeID(UInt64(number + 1))] = row
+        }
+        let servers = seen.servers
+        let standings = servers.standings.sorted { $0.key < $1.key }
+        let targets = standings.map { name, _ in
+            let labels = (servers.labels[name] ?? [:]).merging(["rack": String(name.prefix { $0 != "-" })]) { $1 }.sorted {
+                $0.key < $1.key
+            }
+            return Target(name: name, address: name + ":22", labels: labels.map { Target.Label(name: $0, value: $1) })
+        }
+        let targetRows = standings.enumerated().map { number, item in
+            let (name, standing) = item
+            let reason = TargetProblem(.malformed, reason: standing.state.reason ?? "silent")
+            return TargetRow(
+                id: TargetID(UInt32(number + 1)), isUp: standing.state.up == 1, problem: standing.state.up == 0 ? reason : nil,
+                since: time(standing.since), sinceWall: wall(standing.since), timesUp: 0, timesDown: 0,
+                changeWeight: servers.flapping.contains(name) ? 9_000 : 0, changedAt: now, incident: servers.incidents[name].map(wall),
+                hasNoData: standing.state.up == nil)
+        }
+        let maintained = zip(targetRows, standings).filter { $1.value.state.name == "maintenance" }.map { row, _ in
+            RosterChange.Maintained(target: row.id, maintenance: Membership.Maintenance(endMilliseconds: 1 << 40, reason: ""))
+        }
+        let roster = Roster(
+            rows: targetRows, targets: targets, lastID: TargetID(UInt32(targets.count)), list: nil, files: NodeMap(),
+            maintained: maintained,
+            isBlind: servers.isBlind, events: [], revision: 0, chain: 0)
+        let view = ClusterHealthView(
+            membership: nil, rows: rows, clusterTime: now, wallTime: wall(seconds + clockAhead), transitions: [],
+            roster: try #require(roster)
+        )
+        return (view, targets.map { servers.titles[$0.name] ?? $0.name })
+    }
+}
