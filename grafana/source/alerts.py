@@ -1,19 +1,25 @@
 """Panels about alerts."""
 
 from panels import GREY, Column, Panel, link, listing, tile
-from promql import VIEW, complete, first, labelled, series, when
+from promql import MEMBER, NODE, VIEW, complete, first, labelled, series, view, when
 
 NO_RULES = -4
 _MATCHERS = 'alertname=~"Quorum.+",alertname!="QuorumWatchdog",alertstate="firing"'
 # An alert without a job says that Prometheus scrapes no cluster at all.
-FIRING = f'({series("ALERTS", _MATCHERS)} or ALERTS{{{_MATCHERS},job=""}})'
+_OF_RULES = f'{series("ALERTS", _MATCHERS)} or ALERTS{{{_MATCHERS},job=""}}'
+# Prometheus does not know the alerts that a cluster posts itself, so what is down stands in for them.
+_DOWN = view("quorum_member_state", 'state="down"')
+_POSTED = f"group by ({MEMBER}) ({_DOWN} == 1 and on ({NODE}) {series('quorum_alerts_delivering')} == 1)"
+FIRING = f"({_OF_RULES} or on ({MEMBER}) {labelled(_POSTED, 'Down: the cluster alerts', 'alertname')})"
 RULES_MISSING = when('absent(ALERTS{alertname="QuorumWatchdog"})', NO_RULES)
 NONE_FIRING = when(complete(VIEW), 0)
 
 
 def count() -> Panel:
     return tile(
-        "Alerts", "Alerts that are firing. 'No rules' means that Prometheus does not evaluate the alert QuorumWatchdog.",
+        "Alerts",
+        "Alerts that are firing, and all that is down while the cluster posts its own. "
+        "'No rules' means that Prometheus does not evaluate the alert QuorumWatchdog.",
         first(f"count{FIRING}", RULES_MISSING, NONE_FIRING), {0: "green", 1: "red"}, {NO_RULES: ("no rules", GREY)},
     )
 
