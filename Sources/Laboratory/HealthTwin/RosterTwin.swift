@@ -17,6 +17,7 @@ public struct RosterTwin {
     /// As the last round with warnings had them, less those of servers that have left since.
     private var warnings: [ClusterWarnings.Item] = []
     private var events: [RosterEvent] = []
+    private var spread: UInt64 = 0
     /// The events of the last round, before any are joined.
     public private(set) var news: [RosterEvent] = []
     /// Rises with every change.
@@ -57,6 +58,7 @@ public struct RosterTwin {
     mutating func apply(_ round: RosterRound, at time: ClusterTime, _ wall: WallTime) {
         revision += 1
         news = []
+        spread = UInt64(round.spreadMilliseconds)
         if let change = round.change { apply(change, at: time, wall) }
         warnings = (round.warnings?.targets ?? warnings).filter { item in servers.contains { $0.number == item.target.rawValue } }
         if let isBlind = round.isBlind, isBlind != self.isBlind {
@@ -137,13 +139,14 @@ public struct RosterTwin {
     }
 
     /// Servers that come back within ten seconds after others are one event with them.
+    /// So are those that go down within the round's spread after the first.
     private mutating func happened(_ event: RosterEvent) {
         news.append(event)
-        guard let last = events.last, last.kind == .up, event.kind == .up,
-            event.clusterTime.milliseconds - last.clusterTime.milliseconds < 10_000
+        guard let last = events.last, last.kind == event.kind, [.up, .down].contains(event.kind),
+            event.clusterTime.milliseconds - last.clusterTime.milliseconds < (event.kind == .up ? 10_000 : spread)
         else { return events = (events + [event]).suffix(256) }
-        var both = event
-        both.count += last.count
+        var both = event.kind == .up ? event : last
+        both.count = last.count + event.count
         both.names = Array((last.names + event.names).prefix(32))
         both.labels = event.labels.filter(last.labels.contains)
         events[events.count - 1] = both

@@ -19,6 +19,7 @@ import WireFormat
         _ = earlier.apply(round)
         round.roster?.dataLost = [ids[1]]
         round.roster?.dataRegained = [ids[0]]
+        round.roster?.spreadMilliseconds = 17_800
         #expect(try HealthRoundCoding.decode(HealthRoundCoding.encode(round)) == round)
         _ = view.apply(round)
         #expect(view.roster.rows[2].incident == view.roster.rows[0].sinceWall && view.roster.rows[1].hasNoData)

@@ -121,14 +121,13 @@ public struct Roster: Equatable, Sendable {
             warnings = kept
         }
         chain = checksum.value
-        for event in outcome.events { remember(event) }
+        for event in outcome.events { remember(event, spreadMilliseconds: round.spreadMilliseconds) }
         events.removeFirst(max(0, events.count - Roster.maximumEvents))
         return outcome
     }
 
-    /// Targets that return one after another are one event.
-    private mutating func remember(_ event: RosterEvent) {
-        if let last = events.last, let both = last.joined(with: event) {
+    private mutating func remember(_ event: RosterEvent, spreadMilliseconds: UInt32) {
+        if let last = events.last, let both = last.joined(with: event, spreadMilliseconds: spreadMilliseconds) {
             events[events.count - 1] = both
         } else {
             events.append(event)

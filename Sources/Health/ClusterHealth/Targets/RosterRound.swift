@@ -10,6 +10,8 @@ public struct RosterRound: Equatable, Sendable {
     public var fit: UInt8
     /// Ascending by target: only those whose state changes.
     public var verdicts: [TargetVerdict]
+    /// How much earlier a target that died with those that go down may have been found. 0 at intervals at which verdicts wait for that.
+    public var spreadMilliseconds: UInt32 = 0
     /// Targets for which too few probers get a result from now on, ascending.
     public var dataLost: [TargetID] = []
     /// Targets whose last known state is confirmed again, ascending.

@@ -14,7 +14,7 @@ public struct TargetTiming: Equatable, Sendable {
     /// - Parameter moduleTimeout: the `timeout` that the module file gives. Of it and the target's own, the shorter one counts.
     public init(of target: Target, moduleTimeout: Duration? = nil, defaults: RosterTiming) {
         interval = target.intervalMilliseconds == 0 ? defaults.interval : .milliseconds(target.intervalMilliseconds)
-        pace = min(interval, defaults.second * 5)
+        pace = min(interval, defaults.longestPace)
         let own: Duration? = target.timeoutMilliseconds == 0 ? nil : .milliseconds(target.timeoutMilliseconds)
         if target.module.isEmpty || target.module.hasPrefix(Target.builtInPrefix) {
             let response = own ?? defaults.timeout ?? max(defaults.second * 5, defaults.interval / 2)
@@ -26,4 +26,8 @@ public struct TargetTiming: Equatable, Sendable {
             connectTimeout = timeout
         }
     }
+}
+
+extension RosterTiming {
+    var longestPace: Duration { second * 5 }
 }

@@ -83,6 +83,7 @@ public struct RosterPlanner: Equatable, Sendable {
         if let wait = finding.waitTenths { lookAgain = min(lookAgain, now + .milliseconds(100 * Int64(wait))) }
         var round = RosterRound(isBlind: roster.isBlind ? false : nil, verdicts: finding.verdicts)
         (round.dataLost, round.dataRegained) = (finding.dataLost, finding.dataRegained)
+        round.spreadMilliseconds = finding.spreadMilliseconds
         guard round != RosterRound() else { return nil }
         if !roster.isBlind, finding.verdicts.allSatisfy(\.isUp) {
             if let last = lastRecovery, now < last + timing.second {

@@ -14,6 +14,8 @@ import RaftCore
 ///   from as many places. D is decided as a whole when W is empty. It waits no longer than until one target in D has been silent for
 ///   `TimingClasses.Limits.together`, at as many places. A target that fails now and then does not belong to W. Targets wait only for those
 ///   with the same interval, and those whose probes fail quickly never for those whose probes hang.
+/// - At an interval longer than its pace, the others may not have been probed yet. Waiting would double the detection time, so their
+///   verdicts follow, and join the event of the first.
 ///
 /// A change of leader does not extend the wait, because the silences travel in the reports.
 enum RosterRule {
@@ -29,6 +31,7 @@ enum RosterRule {
     struct Finding: Equatable, Sendable {
         /// The verdicts to commit now, ascending.
         var verdicts: [TargetVerdict] = []
+        var spreadMilliseconds: UInt32 = 0
         var dataLost: [TargetID] = []
         var dataRegained: [TargetID] = []
         /// How long those that are lost may wait for others, in tenths of a second; nil when none waits.
@@ -63,6 +66,7 @@ enum RosterRule {
                 let limit = evidence.isSlow ? evidence.togetherWhenSlow : evidence.together
                 let cohort = Cohort.position(in: &cohorts, interval: evidence.interval, isSlow: evidence.isSlow)
                 cohorts[cohort].lost.append(TargetVerdict(target: row.id, problem: evidence.problem, places: evidence.lost))
+                cohorts[cohort].limitTenths = max(cohorts[cohort].limitTenths, limit)
                 cohorts[cohort].waitTenths = min(cohorts[cohort].waitTenths, limit - min(limit, evidence.silence(sharedBy: needed)))
             } else if evidence.reaching.nonzeroBitCount >= needed {
                 if row.isUp != true { finding.verdicts.append(TargetVerdict(target: row.id, problem: nil, places: evidence.reaching)) }
@@ -76,6 +80,9 @@ enum RosterRule {
                 finding.waitTenths = min(finding.waitTenths ?? .max, cohort.waitTenths)
             } else {
                 finding.verdicts += cohort.lost
+                guard cohort.interval > timing.longestPace.tenths else { continue }
+                let spread: Int64 = min(Int64(cohort.limitTenths) * 100, Incident.longestMilliseconds)
+                finding.spreadMilliseconds = max(finding.spreadMilliseconds, UInt32(spread))
             }
         }
         finding.verdicts.sort { $0.target < $1.target }
@@ -88,6 +95,7 @@ enum RosterRule {
         let isSlow: Bool
         var lost: [TargetVerdict] = []
         var waitTenths = UInt32.max
+        var limitTenths: UInt32 = 0
         var someoneFollows = false
 
         /// Adds the cohort if it is not there.
