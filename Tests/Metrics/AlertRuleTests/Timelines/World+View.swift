@@ -19,6 +19,7 @@ extension World {
             row.downReason = DownReason.allCases.first { $0.label == standing.state.reason }
             rows[NodeID(UInt64(number + 1))] = row
         }
+        let listed = rows.map { Membership.Member(id: $0, name: $1.name, role: $1.role, address: $1.address, webURL: "") }
         let servers = seen.servers
         let standings = servers.standings.sorted { $0.key < $1.key }
         let targets = standings.map { name, _ in
@@ -44,7 +45,8 @@ extension World {
             maintained: maintained,
             isBlind: servers.isBlind, events: [], revision: 0, chain: 0)
         let view = ClusterHealthView(
-            membership: nil, rows: rows, clusterTime: now, wallTime: wall(seconds + clockAhead), transitions: [],
+            membership: Membership(clusterID: ClusterID(high: 1, low: 1), members: listed), rows: rows, clusterTime: now,
+            wallTime: wall(seconds + clockAhead), transitions: [],
             roster: try #require(roster)
         )
         return (view, targets.map { servers.titles[$0.name] ?? $0.name })
