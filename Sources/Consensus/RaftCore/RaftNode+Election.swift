@@ -61,7 +61,8 @@ extension RaftNode {
     mutating func noteDurable(_ vote: VoteWrite) {
         voteWrite = nil
         voteSettlesAt = now + min(now - vote.castAt, configuration.electionTimeout * RaftNode.longestLead)
-        electionDeadline = max(electionDeadline, voteSettlesAt)
+        // With a leader, the election is over, and the deadline is for its silence.
+        if leader == nil { electionDeadline = max(electionDeadline, voteSettlesAt) }
         countOwnVote()
     }
 

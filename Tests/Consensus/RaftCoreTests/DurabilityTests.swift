@@ -32,6 +32,16 @@ import Testing
         #expect(bench.sent.bodies.last == .preVoteReply(VoteReply()))
     }
 
+    /// Seed 312 of the simulator.
+    @Test func aSlowVoteDoesNotHideTheSilenceOfTheLeaderThatWon() {
+        var bench = Bench(voters: 5)
+        bench.receive(.voteRequest(VoteRequest(lastLogIndex: index(1), lastLogTerm: term(1))), term: 2, from: 2)
+        bench.pass(electionTimeout * 3)
+        bench.hear(2, term: 2)
+        bench.pass(electionTimeout * 2)
+        #expect(bench.node.leader == nil)
+    }
+
     @Test func anAcknowledgementLeavesOnlyWithTheWriteOfItsEntriesAndInOrder() {
         var bench = Bench()
         bench.receive(append((1, 1), [command(2, 1)]), term: 1, from: 2)
