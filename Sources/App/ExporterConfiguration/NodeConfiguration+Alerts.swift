@@ -12,16 +12,22 @@ extension NodeConfiguration {
         /// No name twice.
         public let labels: [Target.Label]
 
+        /// For `check-config` and the log; nil when this node sends nothing.
+        public var summary: String? {
+            let fixed: String = labels.isEmpty ? "no fixed labels" : labels.map { "\($0.name)=\"\($0.value)\"" }.joined(separator: " ")
+            return alertmanagers.isEmpty ? nil : "posts alerts to \(alertmanagers.joined(separator: ", ")), with \(fixed)"
+        }
+
         static func read(_ reader: inout SettingsReader) -> Alerts? {
             let alertmanagers: [String] = reader.servers(of: OptionTable.alertmanager)
+            let (isOn, needed): (Bool, String) = (reader.isGiven(OptionTable.alertmanager), "only with --alert.alertmanager")
             let file: String? = reader.value(of: OptionTable.alertmanagerConfigFile).map { given in
-                if !reader.isGiven(OptionTable.alertmanager) {
-                    reader.note(given.place, given.value, "has no effect", allowed: "only with --alert.alertmanager")
-                }
+                if !isOn { reader.note(given.place, given.value, "has no effect", allowed: needed) }
                 return given.value
             }
             var labels: [Target.Label] = []
             for given in reader.values(of: OptionTable.alertLabel) ?? [] {
+                if !isOn { reader.note(given.place, given.value.name, "has no effect", allowed: needed) }
                 if labels.contains(where: { $0.name == given.value.name }) {
                     reader.note(given.place, given.value.name, "is given twice", allowed: "one value for each label")
                 }
@@ -53,8 +59,10 @@ extension OptionTable {
         parse: label)
 
     private static func label(_ text: String) throws(ValueProblem) -> Target.Label {
-        guard text.utf8.count <= 256, let match = text.wholeMatch(of: /([a-zA-Z_][a-zA-Z0-9_]*)=(.+)/) else {
-            throw ValueProblem(found: "is not a label", allowed: "NAME=VALUE of at most 256 bytes, such as job=quorum")
+        guard text.utf8.count <= 256, let match = text.wholeMatch(of: /([a-zA-Z_][a-zA-Z0-9_]*)=(\P{Cc}+)/) else {
+            throw ValueProblem(
+                found: "is not a label",
+                allowed: "NAME=VALUE, such as job=quorum: a name of letters, digits and _, no digit first; a value; 256 bytes in all")
         }
         guard !AlertSender.reservedLabels.contains(String(match.1)) else {
             throw ValueProblem(

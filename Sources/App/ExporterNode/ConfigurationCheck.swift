@@ -50,7 +50,8 @@ extension Exporter {
             [{ store = try checkStore($0) }, { watched = try checkLists($0.watch.files, moduleFile: $0.moduleFile) }] + checksOfEachStart,
             configuration)
         let warnings = configuration.warnings + [configuration.web.certificateWarning].compactMap(\.self)
-        return start(configuration.cluster, store) + watched + warnings.map { "\nwarning: \($0)" }.joined()
+        let alerts: String = configuration.alerts.summary.map { "\nit \($0)" } ?? ""
+        return start(configuration.cluster, store) + watched + alerts + warnings.map { "\nwarning: \($0)" }.joined()
     }
 
     private static func checkLists(_ files: [String], moduleFile: String?) throws(ConfigurationMistakes) -> String {

@@ -8,6 +8,8 @@ import subprocess
 import time
 from datetime import datetime
 
+import pytest
+
 from alertmanagers import Alertmanager, Target, ThreeMachines, Webhook, watch
 from programs import HOST, eventually, fetch, serve
 
@@ -79,9 +81,11 @@ def test_an_alertmanager_that_hangs_is_named_and_the_other_one_pages(cleanup, tm
 
     def is_named():
         metrics = cluster.metrics()
-        states = [metrics[f'quorum_alertmanager_{name}{{alertmanager="{url}"}}'] for url in [hanging, good] for name in ["up", "alerts_queued"]]
+        states = [metrics[f'quorum_alertmanager_{name}{{alertmanager="{url}"}}'] for url in [hanging, good]
+                  for name in ["up", "alerts_queued"]]
         assert (states, metrics["quorum_alerts_delivering"]) == ([0, 1, 1, 0], 1)
-        assert f"1 of 2 Alertmanagers accepts no alerts from a. {hanging}: " in json.loads(cluster.get("/api/v1/status"))["headline"]["detail"]
+        headline = json.loads(cluster.get("/api/v1/status"))["headline"]
+        assert f"1 of 2 Alertmanagers accepts no alerts from a. {hanging}: " in headline["detail"]
         assert f"the Alertmanager {hanging} accepts no alerts" in cluster.log()
     eventually(is_named)
     result = cluster.run("alerts", "test")
@@ -115,3 +119,15 @@ def test_alerts_have_the_time_of_their_alertmanager(cleanup, start_cluster):
     eventually(gives_up)
     assert json.loads(cluster.get("/api/v1/status"))["headline"]["title"] == "No Alertmanager accepts alerts from a."
     assert began + offset - 1 < datetime.fromisoformat(posted[0]["endsAt"]).timestamp() - 20 < time.time() + offset + 1
+
+
+@pytest.mark.parametrize("flags, error", [
+    ("--alert.label=job=a", '"job" has no effect'),
+    (f"--alert.alertmanager=http://{HOST}:1 --alert.label=1a=b", "is not a label"),
+    (f"--alert.alertmanager=http://{HOST}:1 --alert.label=member=b", "is a label that the alerts have themselves"),
+    (f"--alert.alertmanager=http://{HOST}:1 --alert.label=job=a,job=b", '"job" is given twice'),
+    (f"--alert.alertmanager=http://{HOST}:1 --alert.alertmanager-config-file=missing.yml", "missing.yml"),
+], ids=["no Alertmanager", "bad name", "own name", "twice", "no file"])
+def test_a_wrong_flag_is_refused(binary, tmp_path, flags, error):
+    result = subprocess.run([binary, "check-config", "--storage.path=data", *flags.split()], cwd=tmp_path, capture_output=True, text=True)
+    assert (result.returncode, error in result.stderr) == (2, True), result.stderr

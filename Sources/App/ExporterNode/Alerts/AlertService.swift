@@ -27,6 +27,7 @@ struct AlertService: Service {
     }
 
     func run() async throws {
+        if let summary = settings.summary { logger.info("\(summary)") }
         await cancelWhenGracefulShutdown {
             await withDiscardingTaskGroup { group in
                 for position in settings.alertmanagers.indices {

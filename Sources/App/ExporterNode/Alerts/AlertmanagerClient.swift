@@ -96,7 +96,12 @@ struct AlertmanagerClient {
         }
         guard response.status == 200 else {
             options = nil
-            let hint: String = [401, 403].contains(response.status) ? "; check --alert.alertmanager-config-file" : ""
+            let hint: String =
+                switch response.status {
+                case 401, 403: "; check --alert.alertmanager-config-file"
+                case 404: "; the URL has to end before \(Self.path)"
+                default: ""
+                }
             throw Failure(text: "it responds with status \(response.status)" + hint)
         }
         // Without a valid header, this node's clock has to do.
