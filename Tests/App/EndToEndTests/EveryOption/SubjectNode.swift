@@ -37,6 +37,8 @@ struct SubjectNode {
         "web.config.file": "SecuredWeb", "watch.latency-metrics": "test_uptime.py",
         "watch.unreliable-failures": "test_warnings.py", "watch.slow-above": "test_warnings.py", "watch.partial-after": "test_warnings.py",
         "watch.certificate-within": "test_warnings.py",
+        "alert.alertmanager": "test_alert_delivery.py", "alert.alertmanager-config-file": "test_alert_delivery.py",
+        "alert.for": "test_alert_delivery.py", "alert.label": "test_alert_delivery.py",
         "probe.config-file": "test_module_files.py", "watch.timeout": "test_module_files.py",
     ]
 

@@ -20,6 +20,7 @@ extension Timeline {
                 $0.kill("a")
                 $0.loseLeader()
             }
+            $0.fires(Alert("QuorumAtRisk"))
         },
         Timeline("delivery-fails", "The rules take over while the leader cannot deliver, and end nothing early.", minutes: 10, delivering) {
             $0.at(60) { $0.loseRackAndNode() }
@@ -30,8 +31,8 @@ extension Timeline {
                 $0.revive("c")
                 $0.set(.up, "c")
             }
-            for alert in outage { $0.fires(alert) }
-            $0.moments += [(170, []), (230, outage), (330, outage), (420, [])]
+            for alert in outage + [Alert("QuorumAtRisk")] { $0.fires(alert) }
+            $0.moments += [(170, []), (230, outage), (330, outage + [Alert("QuorumAtRisk")]), (420, [])]
         },
         Timeline("survivor-cannot-deliver", "The quorum is lost, and the survivor reaches no Alertmanager.", minutes: 10, delivering) {
             $0.at(120) {
