@@ -24,10 +24,13 @@ import Testing
         let poll = "watch.prometheus-interval"
         let thresholds = [("watch.slow-above", "19s"), ("watch.partial-after", "23s"), ("watch.certificate-within", "off")]
         #expect(
-            options.map(\.name) + thresholds.map(\.0) + [poll, "alert.for"] == OptionTable.all.filter { $0.placeholder == "DURATION" }.map(\.key),
+            options.map(\.name) + thresholds.map(\.0) + [poll, "alert.for"]
+                == OptionTable.all.filter { $0.placeholder == "DURATION" }.map(\.key),
             "say where the new one belongs")
         let configuration = try NodeConfiguration.load(
-            arguments: options.map { "--\($0.name)=\($0.value)" } + ["--watch.prometheus=http://127.0.0.1:9090", "--\(poll)=17s", "--alert.for=29s"]
+            arguments: options.map { "--\($0.name)=\($0.value)" } + [
+                "--watch.prometheus=http://127.0.0.1:9090", "--\(poll)=17s", "--alert.for=29s",
+            ]
                 + thresholds.map { "--\($0)=\($1)" },
             environment: [:], hostName: "box")
         #expect(configuration.prometheus.interval == .seconds(17) && configuration.alerts.hold == .seconds(29))
