@@ -25,7 +25,7 @@ struct ProberPanel: Equatable, Sendable {
         var notReadySince: MonotonicInstant?
         var isolatedAt: MonotonicInstant?
         var witnessCycle: UInt32 = 0
-        /// How long after `readyAt` isolated probers wait for it. It never shrinks, because a new target shortens their silence.
+        /// How long after `readyAt` isolated probers wait for it. It does not shrink meanwhile, because a new target shortens their silence.
         var grace = Duration.zero
     }
 
@@ -67,7 +67,10 @@ struct ProberPanel: Equatable, Sendable {
             }
             seats[voter] = seat
         }
+        let isAnyIsolated: Bool = seats.contains { $0.value.isolatedAt.map { now < $0 + timing.warmUp } ?? false }
         for (voter, lastReach) in absent {
+            // A wait is for one isolation. When the next one begins, this prober has already been away.
+            if !isAnyIsolated, !ready.isEmpty { seats[voter]?.grace = .zero }
             for (_, arrival, reach, _) in ready where reach.isIsolated && lastReach.reached > reach.reached {
                 extendGrace(of: voter, by: arrival, silenceTenths: reach.silenceTenths)
             }
