@@ -11,6 +11,8 @@ struct TargetQuality: Sendable {
     private var settled: WarningOpinion = WarningOpinion()
     /// A bit for each of the last regular probes, the newest lowest: whether the target failed it.
     private var failures: UInt64 = 0
+    /// The same with the excused ones. Those are no evidence, but they do not split one outage into two runs either.
+    private var misses: UInt64 = 0
     /// How many of those bits are evidence for the target.
     private var counted: Int = 0
     private var lostSince: MonotonicInstant?
@@ -35,6 +37,7 @@ struct TargetQuality: Sendable {
         guard isRegular else { return }
         recent.append(isSuccess: isSuccess, duration: probe.duration)
         failures = (failures << 1 | (isSuccess || isExcused ? 0 : 1)) & TargetQuality.window
+        misses = (misses << 1 | (isSuccess ? 0 : 1)) & TargetQuality.window
         counted = isExcused && !isSuccess ? 0 : min(counted + 1, RecentProbes.maximumCount)
         judgeFailures()
         if isSuccess { judgeLatency() }
@@ -63,7 +66,8 @@ struct TargetQuality: Sendable {
 
     private mutating func judgeFailures() {
         guard let limit = thresholds.unreliableFailures else { return settled.set(.unreliable, raises: false, clears: true) }
-        let (count, runs): (Int, Int) = (failures.nonzeroBitCount, (failures & ~(failures << 1)).nonzeroBitCount)
+        // The sum carries one bit out of each run of misses that has a failure.
+        let (count, runs): (Int, Int) = (failures.nonzeroBitCount, ((misses + failures) & ~misses).nonzeroBitCount)
         settled.set(
             .unreliable, raises: count >= limit && runs >= TargetQuality.fewestRuns,
             clears: count * 3 < limit && counted == RecentProbes.maximumCount)

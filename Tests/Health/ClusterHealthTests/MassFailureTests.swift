@@ -108,6 +108,20 @@ import Testing
         }
     }
 
+    /// Seed 1715 of the simulator.
+    @Test func theWaitForTheGoodProberIsForOneIsolation() {
+        var cluster = ProbingCluster(targets: 20)
+        cluster.cutOff = [0, 1]
+        cluster.run(seconds: 20)
+        cluster.stopped = [2]
+        cluster.run(seconds: 10)
+        cluster.cutOff = []
+        cluster.run(seconds: 40)
+        cluster.dead = Set(1...20)
+        cluster.run(seconds: 20)
+        #expect(cluster.targets(.down).count == 20)
+    }
+
     @Test func theWaitForTheGoodProberEnds() {
         var cluster = ProbingCluster(targets: 20)
         cluster.cutOff = [0, 1]

@@ -39,6 +39,18 @@ import Testing
         #expect(cluster.warnings == [:])
     }
 
+    /// Seed 1795 of the simulator. `x` is a failure, and `e` one that the prober's isolation excuses.
+    @Test(arguments: [("xxexx.xxx", false), ("e.xxx.xxx", false), ("xxe.xx.exx", true)])
+    func `an excused failure neither splits a run nor is one`(probes: String, raises: Bool) {
+        var quality = TargetQuality()
+        let now = MonotonicInstant(nanoseconds: 0)
+        for probe in probes {
+            let facts = ProbeFacts(duration: .milliseconds(1))
+            quality.record(facts, isSuccess: probe == ".", isRegular: true, isExcused: probe == "e", isLost: false, at: now)
+        }
+        #expect(quality.opinion(stage: nil, at: now).raises.contains(.unreliable) == raises)
+    }
+
     @Test func `a warning ends after ten minutes down`() {
         var cluster = ProbingCluster(targets: 4)
         cluster.response = { target, _ in (nil, target == 1 ? 3_000 : 1) }
