@@ -52,7 +52,8 @@ struct TargetPlan: Sendable {
         let interval = max(RosterTiming.range.lowerBound.wholeNanoseconds, plan.timing.heartbeat * 25)
         timing = try RosterTiming(interval: .nanoseconds(interval), second: .nanoseconds(plan.timing.heartbeat * 10))
         faults = TargetPlan.passing.compactMap { kind in
-            guard random.number(below: 2) == 0, isOn else { return nil }
+            // Maintenance hides no other fault, so every run with targets can have it.
+            guard random.number(below: 2) == 0 || kind == .serversAside, isOn else { return nil }
             return RunPlan.FaultPlan(
                 kind: kind, meanInterval: random.logarithmic(from: interval / 2, to: interval * 8),
                 meanDuration: random.logarithmic(from: interval / 4, to: interval * 8))

@@ -19,15 +19,15 @@ extension Simulator {
 
     static let forGood = Int64.max / 4
 
-    /// A majority of the voters that stays whole, and the other machines, those that run first. Half the time the leader is the first
-    /// of them, if the others have a majority without it.
+    /// A majority of the voters that stays whole, and the other machines, those that run first. Mostly the leader is the first of
+    /// them, if the others have a majority without it.
     private mutating func drawCore() -> (core: [Int], rest: [Int])? {
         guard let voters = checkers.ledger.configurations.settled?.voters, voters.count >= 3 else { return nil }
         let running = voters.compactMap { slot(of: $0) }.filter { machines[$0].isRunning && !machines[$0].isPutBack }
         let needed = Quorum.majority(of: voters.count)
         guard running.count >= needed else { return nil }
         var order = random.shuffled(running.count).map { running[$0] }
-        if let leader = leadingSlot, let place = order.firstIndex(of: leader), order.count > needed, random.number(below: 2) == 0 {
+        if let leader = leadingSlot, let place = order.firstIndex(of: leader), order.count > needed, random.number(below: 4) > 0 {
             order.swapAt(place, needed)
         }
         let outside = machines.indices.filter { !running.contains($0) }
