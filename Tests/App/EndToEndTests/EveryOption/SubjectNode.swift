@@ -100,12 +100,9 @@ struct SubjectNode {
     func expectAgreement() async throws {
         var faults: [String] = []
         for _ in 0..<200 {
-            // Back to back on one thread, because a round takes only 100 ms.
-            let responses = try await offload { [port = process.webPort] in
-                try ["/api/v1/view", "/numbers", "/api/v1/status"].map {
-                    try HTTPClient.request(host: "127.0.0.1", port: port, path: $0, timeout: .hangLimit)
-                }
-            }
+            // At once, because a round takes only 100 ms, and a busy machine needs longer for three responses.
+            async let (first, second, third) = (request("/api/v1/view"), request("/numbers"), request("/api/v1/status"))
+            let responses = try await [first, second, third]
             try #require(responses.map(\.status) == [200, 200, 200])
             let view = try JSONDecoder().decode(ViewDocument.self, from: Data(responses[0].body))
             let status = try JSONDecoder().decode(StatusDocument.self, from: Data(responses[2].body))
