@@ -17,6 +17,8 @@ TEST_PACKAGES  += prometheus-blackbox-exporter nginx dnsmasq-base tinyproxy-bin 
 QUICK = --scratch-path .build-quick -debug-info-format none --disable-index-store $(addprefix -Xswiftc ,$(QUICK_SWIFTC) $(WARNINGS)) \
 	-Xswiftc -index-store-path -Xswiftc "$$(swift build --scratch-path .build-quick --show-bin-path)/index/store"
 QUICK_SWIFTC := -use-ld=lld -whole-module-optimization -num-threads 2 -disable-batch-mode -index-ignore-system-modules
+# Running nodes spend their CPU time in these libraries, so they are optimised, with their assertions. Optimising all doubles the build.
+HOT := NIOCore NIOPosix NIOHTTP1 NIOConcurrencyHelpers _NIODataStructures DequeModule GRDB SwiftProtobuf
 DEBUG := .build-quick/debug
 BUNDLE := $(DEBUG)/quorum-exporterPackageTests.xctest
 RUN_TESTS := $(BUNDLE) --testing-library swift-testing --filter
@@ -32,8 +34,15 @@ WARNINGS := $(if $(CI),-warnings-as-errors)
 export QUORUM_REQUIRE_PROGRAMS := 1
 
 # An optimised build without debug information. The second line lets the linker drop the libraries' unused public functions.
+# Backtraces use frame pointers, so it needs no unwind tables.
 RELEASE := -c release --scratch-path .build-release --static-swift-stdlib -debug-info-format none -Xswiftc -use-ld=lld
 RELEASE += -Xswiftc -Xfrontend -Xswiftc -internalize-at-link -Xcc -ffunction-sections -Xcc -fdata-sections
+RELEASE += -Xcc -fno-asynchronous-unwind-tables -Xcc -fno-unwind-tables
+
+# A node spends little time in these modules, so they are optimised for size.
+COLD := X509 SwiftASN1 Crypto _CryptoExtras ArgumentParser ArgumentParserToolInfo Yams NIOHTTP2 NIOHPACK AsyncAlgorithms OrderedCollections
+COLD += SystemPackage ServiceLifecycle GRDB Certificates DemoCluster ExporterConfiguration OperatorCommands ProbeOptions quorum_exporter
+BUILD_RELEASE = SWIFT_EXEC=$$(Tests/Support/optimising-toolchain .build-release/toolchain -Osize $(COLD)) swift build $(RELEASE)
 
 # Python 3.11 or later with the packages of requirements.txt. A target that uses it depends on PYTHON_READY.
 PYTHON := .build-python/bin/python
@@ -87,7 +96,7 @@ STATE ?=
 # On all cores, with progress and a rate; fails when something is broken, or when too little of a fault was injected to say that nothing is.
 simulate:
 	@$(call require,$(BUILD_PACKAGES))
-	swift build $(RELEASE) --product quorum-simulator
+	$(BUILD_RELEASE) --product quorum-simulator
 	.build-release/release/quorum-simulator --events $(EVENTS) $(if $(STATE),--state $(STATE))
 
 test-prometheus3: .build-prometheus3/usr/bin/promtool test-bundle
@@ -188,7 +197,7 @@ lint: $(PYTHON_READY)
 # The program as it is installed: optimised, with most libraries inside, and with less Unicode data than Foundation brings.
 build: .build-release/unicode.flags
 	@$(call require,$(BUILD_PACKAGES))
-	flags=$$(packaging/link-flags .build-release) && swift build $(RELEASE) --product quorum-exporter $$(cat $<) $$flags
+	flags=$$(packaging/link-flags .build-release) && $(BUILD_RELEASE) --product quorum-exporter $$(cat $<) $$flags
 
 .build-release/unicode.flags: packaging/cut-icu-data.py
 	@$(call require,binutils python3)
@@ -234,7 +243,7 @@ $(DEPLOY_TOOLS)/bin/kube-apiserver:
 		kubernetes-server=1.34 kubernetes-client=1.34 etcd kustomize docker-compose
 
 lab: build
-	swift build $(RELEASE) --product quorum-lab
+	$(BUILD_RELEASE) --product quorum-lab
 
 LAB := .build-release/release/quorum-lab
 
@@ -259,7 +268,8 @@ soak: lab
 # Runs a QUICK `swift build` with these arguments. It prints warnings and errors, and on a terminal one line of progress.
 define build
 { echo "Building. The first build takes several minutes."; set -o pipefail; \
-SWIFT_EXEC=$$($(CURDIR)/Tests/Support/optimising-toolchain .build-quick/toolchain) swift build $(1) 2>&1 | while IFS= read -r line; do case $$line in \
+SWIFT_EXEC=$$($(CURDIR)/Tests/Support/optimising-toolchain .build-quick/toolchain '-O -assert-config Debug' $(HOT)) \
+swift build $(1) 2>&1 | while IFS= read -r line; do case $$line in \
 	\[[0-9]*/[0-9]*\]*) [ ! -t 1 ] || printf '%s\r' "$${line%% *}" ;; \
 	'' | remark:* | Fetch* | Comput* | 'Creating working'* | 'Working copy'* | 'Building for'* | 'Planning build' | Updat*) ;; \
 	*) echo "$$line" ;; \
