@@ -34,7 +34,7 @@ WARNINGS := $(if $(CI),-warnings-as-errors)
 export QUORUM_REQUIRE_PROGRAMS := 1
 
 # An optimised build without debug information. The second line lets the linker drop the libraries' unused public functions.
-# Backtraces use frame pointers, so it needs no unwind tables.
+# The third leaves out the unwind tables of C code, which keeps frame pointers.
 RELEASE := -c release --scratch-path .build-release --static-swift-stdlib -debug-info-format none -Xswiftc -use-ld=lld
 RELEASE += -Xswiftc -Xfrontend -Xswiftc -internalize-at-link -Xcc -ffunction-sections -Xcc -fdata-sections
 RELEASE += -Xcc -fno-asynchronous-unwind-tables -Xcc -fno-unwind-tables
