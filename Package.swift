@@ -211,6 +211,7 @@ let otherTargets: [Target] = [
             .embedInCode("Resources/members.js"), .embedInCode("Resources/page.css"), .embedInCode("Resources/page.html"),
             .embedInCode("Resources/page.js"), .embedInCode("Resources/target.js"), .embedInCode("Resources/targets.js"),
             .embedInCode("Resources/tools.js"), .embedInCode("Resources/uptime.js"), .embedInCode("Resources/list.js"),
+            .embedInCode("Resources/report.js"),
         ]),
     .target(
         name: "WebSecurity",

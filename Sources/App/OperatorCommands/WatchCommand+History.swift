@@ -1,6 +1,7 @@
 import ArgumentParser
 import ClusterHealth
 import FoundationEssentials
+import Glibc
 import StatusDocuments
 
 extension WatchCommand {
@@ -28,30 +29,50 @@ extension WatchCommand {
             discussion: "Maintenance and time without data count as neither up nor down.")
         private static let windows = UptimeWindow.allCases.map(\.rawValue).joined(separator: ", ")
 
-        @Option(name: .customLong("for"), help: ArgumentHelp("One of \(windows).", valueName: "period"))
-        var window = UptimeWindow.month.rawValue
+        @Option(name: .customLong("for"), help: ArgumentHelp("One of \(windows), until now. The default is 30d.", valueName: "period"))
+        var window: String?
+        @Option(help: ArgumentHelp("A calendar month in UTC, such as 2026-11.", valueName: "month")) var month: String?
+        @Option(help: ArgumentHelp("The first UTC day, such as 2026-11-01.", valueName: "day")) var from: String?
+        @Option(help: ArgumentHelp("The last UTC day, which is included. The default is today.", valueName: "day")) var to: String?
         @Option(help: ArgumentHelp("Adds up the targets for each value of a label, such as team.", valueName: "label"))
         var group: String?
         @Option(help: ArgumentHelp("Only targets whose name, address or labels contain these words.", valueName: "text"))
         var search: String?
         @Option(help: ArgumentHelp("Only targets with this label. Can be repeated.", valueName: "name=value"))
         var label: [String] = []
-        @Option(help: ArgumentHelp("The most to list.", valueName: "number")) var limit = 100
+        @Option(help: ArgumentHelp("The most to list. The default is 100, and all with --csv.", valueName: "number")) var limit: Int?
+        @Flag(name: .customLong("csv"), help: "Prints CSV for a spreadsheet.") var isCSV: Bool = false
         @OptionGroup var source: DocumentSource
         @OptionGroup var output: OutputOptions
 
         func validate() throws {
             _ = try label.map(WatchCommand.label)
-            if UptimeWindow(rawValue: window) == nil {
+            if let window, UptimeWindow(rawValue: window) == nil {
                 throw ValidationError("--for: \"\(window.printable)\" is not one of \(Uptime.windows)")
             }
+            if isCSV, output.isJSON { throw ValidationError("give either --csv or --json") }
+            let days: ReportDays?
+            do {
+                days = try ReportDays(month: month, from: from, to: to, prefix: "--")
+            } catch {
+                throw ValidationError(error.text)
+            }
+            if days != nil, window != nil { throw ValidationError("--for ends now, so it excludes --month, --from and --to") }
         }
 
         func run() throws {
             let labels = try label.map { (name: "label", value: Optional(try WatchCommand.label($0))) }
-            let query = Administration.query([("for", window), ("group", group), ("search", search), ("limit", "\(limit)")] + labels)
+            let most: Int = limit ?? (isCSV ? TargetList.maximumTargets : 100)
+            let query = Administration.query(
+                [("for", window), ("month", month), ("from", from), ("to", to), ("group", group), ("search", search), ("limit", "\(most)")]
+                    + labels)
             let found = try source.get(UptimeDocument.self, "/api/v1/uptime" + query)
-            try output.write(found, or: UptimeText.lines(found))
+            // Version 0.1.0 ignores the days, and responds with the last 30.
+            guard found.from != nil || (month ?? from) == nil else {
+                throw CommandFailure(description: "the node's version knows only --for; upgrade it, or ask another node")
+            }
+            try output.write(found, or: isCSV ? UptimeCSV.lines(found) : UptimeText.lines(found))
+            if isCSV { for note in UptimeText.notes(found) { _ = SystemCalls.write(note + "\n", to: STDERR_FILENO) } }
         }
     }
 }

@@ -24,7 +24,7 @@ public struct HistoryDocument: Codable, Equatable, Sendable {
         public var uptime: UptimeTotalsDocument
 
         public init(start: Timestamp, uptime: UptimeTotalsDocument) {
-            date = String(start.description.prefix { $0 != "T" })
+            date = start.date
             self.uptime = uptime
         }
     }

@@ -4,9 +4,14 @@ public struct UptimeDocument: Codable, Equatable, Sendable {
     public var ageSeconds: Double?
     public var isStale = false
     public var isBlind = false
-    /// Such as `30d`.
+    /// Such as `30d`. For whole days, how many they are.
     public var window: String
-    /// How far back the longest history goes; present only when that is less than the window.
+    /// The first and the last UTC day, such as `2026-11-30`; absent for a period that ends now.
+    public var from: String?
+    public var to: String?
+    /// The length of the period. Absent from version 0.1.0.
+    public var periodSeconds: Double?
+    /// How much of the period the longest history covers; present only when that is not all of it.
     public var coveredSeconds: Double?
     /// How many targets match. The lists may be shorter.
     public var total: Int
@@ -44,7 +49,8 @@ public struct UptimeDocument: Codable, Equatable, Sendable {
     }
 
     enum CodingKeys: String, CodingKey {
-        case window, total, uptime, targets, group, groups, nodes
+        case window, from, to, total, uptime, targets, group, groups, nodes
+        case periodSeconds = "period_seconds"
         case coveredSeconds = "covered_seconds"
         case ageSeconds = "age_seconds"
         case isStale = "stale"

@@ -149,9 +149,9 @@ def test_a_wrong_command_is_a_usage_error(cluster, words, error):
     assert result.returncode == 2 and error in result.stderr
 
 
-def test_a_short_history_and_an_unsupported_period_say_so(cluster):
+def test_a_short_history_says_so(cluster):
     assert "there is no history for all of 30d" in cluster.run("watch", "uptime").stdout
-    assert request(f"http://{cluster.web['a']}/api/v1/uptime?from=2026-01-01")[0] == 400
+    assert "the history covers only" in cluster.run("watch", "uptime", "--from", "2020-01-01").stdout
 
 
 def test_warnings_outlast_the_leader_and_are_off_in_maintenance(cluster):

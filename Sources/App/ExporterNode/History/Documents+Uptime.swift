@@ -5,11 +5,11 @@ import TargetProbes
 
 extension Documents {
     /// Nil while the view has no history.
-    func uptime(_ view: ClusterHealthView, _ question: TargetsQuestion, window: UptimeWindow, order: UptimeOrder = UptimeOrder())
+    func uptime(_ view: ClusterHealthView, _ question: TargetsQuestion, period: UptimePeriod, order: UptimeOrder = UptimeOrder())
         -> UptimeDocument?
     {
-        guard let history = view.uptime, let time = view.clusterTime else { return nil }
-        let roster = view.roster
+        guard let history = view.uptime, let time = view.clusterTime, let wall = view.wallTime else { return nil }
+        let (roster, ages): (Roster, Range<Int64>) = (view.roster, period.ages(at: wall))
         let positions = RosterOverview(roster, at: time).positions(matching: question.filter)
         let titles: TargetTitles = titleCache.titles(of: roster)
         let measurements: ProbeMeasurements? = explainer?.watcher.measurements
@@ -19,9 +19,9 @@ extension Documents {
         var targets: [Sum] = []
         for position in positions {
             let id: TargetID = roster.rows[position].id
-            let totals = history.targets.totals(of: UInt64(id.rawValue), last: window.milliseconds)
+            let totals = history.targets.totals(of: UInt64(id.rawValue), ages: ages)
             all += totals
-            covered = max(covered, totals.up + totals.down + totals.maintenance + totals.noData)
+            covered = max(covered, totals.length)
             if let label = question.group {
                 let value: String = roster.targets[position].value(ofLabel: label)
                 groups[value, default: Sum(name: value)].add(totals)
@@ -31,13 +31,12 @@ extension Documents {
                     Sum(name: name, totals: totals, title: titles.title(at: position), latency: measurements?.recent(of: id).latency))
             }
         }
-        var document = UptimeDocument(window: window.rawValue, total: positions.count, uptime: UptimeTotalsDocument(all))
-        // History is kept in steps, so a whole period may lack a little.
-        if !positions.isEmpty, covered * 100 < Int64(window.milliseconds) * 95 { document.coveredSeconds = seconds(covered) }
+        var document = UptimeDocument(window: "", total: positions.count, uptime: UptimeTotalsDocument(all))
         let worst = (targets + groups.values).sorted { order.isReversed ? $1.precedes($0, by: order.key) : $0.precedes($1, by: order.key) }
             .prefix(question.limit).map { $0.row(isGroup: question.group != nil) }
         if question.group == nil { document.targets = worst } else { (document.group, document.groups) = (question.group, worst) }
-        let nodes = view.rows.map { Sum(name: $1.name, totals: history.nodes.totals(of: $0.rawValue, last: window.milliseconds)) }
+        let nodes = view.rows.map { Sum(name: $1.name, totals: history.nodes.totals(of: $0.rawValue, ages: ages)) }
+        period.describe(in: &document, covered: positions.isEmpty ? nodes.map(\.totals.length).max() : covered, at: wall)
         document.nodes = nodes.sorted().map { $0.row(isGroup: false) }
         return document
     }

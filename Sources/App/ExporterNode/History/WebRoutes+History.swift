@@ -38,20 +38,14 @@ extension WebRoutes {
     }
 
     private func uptime(_ request: WebRequest, _ question: TargetsQuestion) throws -> WebResponse {
-        let text = request.queryValue("for") ?? UptimeWindow.month.rawValue
-        guard let window = UptimeWindow(rawValue: text) else {
-            return try badRequest("for is \"\(text)\"; allowed are \(Words.list(UptimeWindow.allCases.map(\.rawValue)))")
-        }
-        if let period = ["from", "to", "month"].first(where: { request.queryValue($0) != nil }) {
-            return try badRequest("\(period) is not supported; a period ends now, and for gives its length")
-        }
+        let period: UptimePeriod = try UptimePeriod(query: request.queryValue)
         let sort: String = request.queryValue("sort") ?? UptimeOrder.Key.uptime.rawValue
         guard let key = UptimeOrder.Key(rawValue: sort) else {
             return try badRequest("sort is \"\(sort)\"; allowed are \(Words.list(UptimeOrder.Key.allCases.map(\.rawValue)))")
         }
         let order: UptimeOrder = UptimeOrder(key: key, isReversed: request.queryValue("reverse") == "true")
         let snapshot = driver.snapshot
-        guard var document = documents.uptime(snapshot.view, question, window: window, order: order) else {
+        guard var document = documents.uptime(snapshot.view, question, period: period, order: order) else {
             let message = "there is no uptime history yet: it starts once all members run a version that supports it"
             return try json(ErrorDocument(error: "no_history", message: message), status: 503)
         }

@@ -1,7 +1,7 @@
 "use strict";
 // All matching targets: a card for each value of a label, a cell for each target.
 /* global $, el, say, arrange, number, plural, targetAddress, targetStates, latest, filters, isFiltered, filterQuery, Feed, followArrows */
-/* exported requestGrid */
+/* exported requestGrid, gridGroup */
 
 const gridStates = { d: "down", n: "unknown", f: "flapping", w: "warning", m: "maintenance", u: "up" };
 const usualLabels = ["rack", "team", "group", "service", "job", "env"];
@@ -17,11 +17,15 @@ let cardLimit = gridStep.cards;
 let cards = new Map();
 
 function requestGrid() {
-  const labels = (gridFeed.response || labelFeed.response)?.labels;
   // Every response has all label names, and this one is usually the shortest.
-  if (!labels && filters.group === null) return labelFeed.request("api/v1/grid?state=flapping");
-  const group = filters.group ?? usualLabels.find(name => labels.includes(name)) ?? labels.find(name => !name.startsWith("quorum_"));
-  return gridFeed.request(`api/v1/grid?${filterQuery({ group: group || null })}`, latest.version);
+  if (!gridFeed.response && !labelFeed.response && filters.group === null) return labelFeed.request("api/v1/grid?state=flapping");
+  return gridFeed.request(`api/v1/grid?${filterQuery({ group: gridGroup() || null })}`, latest.version);
+}
+
+/** The label that the reader has chosen, or else the most usual one. */
+function gridGroup() {
+  const labels = (gridFeed.response || labelFeed.response)?.labels || [];
+  return filters.group ?? usualLabels.find(name => labels.includes(name)) ?? labels.find(name => !name.startsWith("quorum_"));
 }
 
 function drawGrid() {

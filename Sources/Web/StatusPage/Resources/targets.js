@@ -51,6 +51,7 @@ function refreshTargets() {
   problemFeed.request(problemPath(latest.summary), latest.version);
   requestGrid();
   requestList();
+  requestReport();
   arrangeTargets();
 }
 

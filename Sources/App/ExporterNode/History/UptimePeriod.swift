@@ -1,0 +1,71 @@
+import ClusterHealth
+import RaftCore
+import StatusDocuments
+
+/// The time that `/api/v1/uptime` adds up.
+enum UptimePeriod {
+    case last(UptimeWindow)
+    case days(ReportDays)
+
+    /// - Parameter value: of a name in the query.
+    init(query value: (String) -> String?) throws(TargetsQuestion.Mistake) {
+        let days: ReportDays?
+        do {
+            days = try ReportDays(month: value("month"), from: value("from"), to: value("to"))
+        } catch {
+            throw TargetsQuestion.Mistake(text: error.text)
+        }
+        if let days {
+            guard value("for") == nil else { throw TargetsQuestion.Mistake(text: "for ends now, so it excludes month, from and to") }
+            self = .days(days)
+            return
+        }
+        let text: String = value("for") ?? UptimeWindow.month.rawValue
+        guard let window = UptimeWindow(rawValue: text) else {
+            throw TargetsQuestion.Mistake(text: "for is \"\(text)\"; allowed are \(Words.list(UptimeWindow.allCases.map(\.rawValue)))")
+        }
+        self = .last(window)
+    }
+
+    /// The part of the period that a history can cover, in milliseconds before its last round.
+    func ages(at wall: WallTime) -> Range<Int64> {
+        switch self {
+        case .last(let window): return 0..<window.milliseconds
+        case .days(let days):
+            let (now, day): (Timestamp, Int64) = (Timestamp(milliseconds: max(0, wall.milliseconds)), ReportDays.dayMilliseconds)
+            // Only these days are exact for every target.
+            let kept: Int64 = now.milliseconds % day + UptimeWindow.quarter.milliseconds - day
+            let youngest: Int64 = now.milliseconds - days.lastDay(now: now).milliseconds - day
+            return (youngest..<now.milliseconds - days.start.milliseconds).clamped(to: 0..<kept)
+        }
+    }
+
+    /// Names the period in a document.
+    ///
+    /// - Parameter covered: milliseconds of it that the longest history has; nil when nothing matches.
+    func describe(in document: inout UptimeDocument, covered: Int64?, at wall: WallTime) {
+        let (length, whole): (Int64, Int64)
+        switch self {
+        case .last(let window):
+            // History is kept in steps, so a whole period may lack a little.
+            (document.window, length, whole) = (window.rawValue, window.milliseconds, window.milliseconds * 95 / 100)
+        case .days(let days):
+            let last: Timestamp = days.lastDay(now: Timestamp(milliseconds: wall.milliseconds))
+            length = last.milliseconds - days.start.milliseconds + ReportDays.dayMilliseconds
+            (document.window, whole) = ("\(length / ReportDays.dayMilliseconds)d", length)
+            (document.from, document.to) = (days.start.date, last.date)
+        }
+        document.periodSeconds = Double(length) / 1_000
+        if let covered, covered < whole { document.coveredSeconds = Double(covered) / 1_000 }
+    }
+}
+
+extension UptimeLedger {
+    /// - Parameter ages: milliseconds before the last round.
+    func totals(of id: UInt64, ages: Range<Int64>) -> UptimeTotals {
+        guard !ages.isEmpty else { return UptimeTotals() }
+        var sum: UptimeTotals = totals(of: id, last: ages.upperBound)
+        if ages.lowerBound > 0 { sum -= totals(of: id, last: ages.lowerBound) }
+        return sum
+    }
+}

@@ -1,0 +1,31 @@
+import StatusDocuments
+
+/// Uptime as `watch uptime --csv` prints it. Source: RFC 4180, with Unix line ends.
+enum UptimeCSV {
+    private static let header: String =
+        "kind,name,title,targets,period,uptime_percent,outages,up_seconds,down_seconds,maintenance_seconds,no_data_seconds,"
+        + "not_covered_seconds"
+
+    static func lines(_ found: UptimeDocument) -> [String] {
+        let period: String = found.from.map { "\($0)/\(found.to ?? "")" } ?? found.window
+        func line(_ kind: String, _ row: UptimeDocument.Row) -> String {
+            let uptime: UptimeTotalsDocument = row.uptime
+            let names: [String] = [kind, text(row.name), text(row.title ?? row.name), "\(row.targets ?? 1)", text(period)]
+            let result: [String] = [String(UptimeText.percent(uptime.ratio).dropLast()), "\(uptime.outages)"]
+            let times: [Double?] = [
+                uptime.upSeconds, uptime.downSeconds, uptime.maintenanceSeconds, uptime.noDataSeconds,
+                found.periodSeconds.map(row.uncoveredSeconds),
+            ]
+            return (names + result + times.map { $0.map { "\($0)" } ?? "" }).joined(separator: ",")
+        }
+        return [header] + found.targets.map { line("target", $0) } + (found.groups ?? []).map { line("group", $0) }
+            + found.nodes.map { line("node", $0) }
+    }
+
+    /// A spreadsheet evaluates a cell that starts with one of four signs, also in quotes. An apostrophe before it keeps it text.
+    private static func text(_ value: String) -> String {
+        let scalars: String.UnicodeScalarView = value.printable.unicodeScalars
+        let isFormula: Bool = scalars.first { !$0.properties.isWhitespace }.map("=+-@".unicodeScalars.contains) ?? false
+        return "\"" + (isFormula ? "'" : "") + scalars.map { $0 == "\"" ? "\"\"" : String($0) }.joined() + "\""
+    }
+}

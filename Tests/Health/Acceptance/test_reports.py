@@ -1,0 +1,71 @@
+"""Uptime reports of a real node: the table, CSV, the API and the page."""
+
+import csv
+import json
+import re
+import socketserver
+
+import pytest
+
+from browser import PHONE, Browser, each, text
+from programs import Cluster, eventually, request, serve
+
+TEAMS = ["=1+1", "+1", "-1", "@SUM(A1)", " =1", 'say "hi", <b>you</b>', "shop"]
+
+
+@pytest.fixture(scope="module")
+def cluster(stack, tmp_path_factory, binary):
+    directory = tmp_path_factory.mktemp("reports")
+    server = serve(stack, socketserver.ThreadingTCPServer(("127.0.0.1", 0), socketserver.BaseRequestHandler))
+    live = "{}:{}".format(*server.server_address)
+    groups = [{"targets": [live], "labels": {"member": f"t{at}", "team": TEAMS[at % len(TEAMS)]}} for at in range(105)]
+    groups.append({"targets": ["127.0.3.3:9"], "labels": {"member": "dead", "team": "shop", "quorum_title": "=cmd|' /c x'!A1"}})
+    (directory / "targets.json").write_text(json.dumps(groups))
+    cluster = Cluster(stack, directory, binary, "--watch.file=targets.json", names="a")
+
+    def has_history():
+        rows = json.loads(cluster.get("/api/v1/uptime?limit=200"))["targets"]
+        assert len(rows) == 106 and all("ratio" in row["uptime"] for row in rows)
+
+    eventually(has_history)
+    return cluster
+
+
+def test_csv_has_all_rows_and_no_formula(cluster):
+    result = cluster.run("watch", "uptime", "--from", "2020-01-01", "--csv")
+    rows = list(csv.DictReader(result.stdout.splitlines()))
+    assert [row["kind"] for row in rows] == ["target"] * 106 + ["node"]
+    assert [rows[0][key] for key in ["name", "title", "uptime_percent", "outages"]] == ["dead", "'=cmd|' /c x'!A1", "0.000", "1"]
+    assert rows[1]["uptime_percent"] == "100.000" and rows[1]["period"].startswith("2020-01-01/")
+    assert {round(sum(float(value) for key, value in row.items() if key.endswith("_seconds"))) % 86400 for row in rows} == {0}
+    assert "the history covers only" in result.stderr
+    groups = csv.DictReader(cluster.run("watch", "uptime", "--group", "team", "--csv").stdout.splitlines())
+    assert {row["name"] for row in groups if row["kind"] == "group"} == {"'" + team for team in TEAMS[:5]} | set(TEAMS[5:])
+
+
+def test_a_month_before_the_history_is_not_perfect(cluster):
+    shown = cluster.run("watch", "uptime", "--month", "2020-02").stdout
+    assert shown.startswith("Uptime of 106 targets from 2020-02-01 to 2020-02-29 UTC (the history covers none of it): -\n")
+    assert "NOT COVERED" in shown and "%" not in shown
+
+
+@pytest.mark.parametrize("query", ["month=11", "to=2026-01-01", "from=2026-01-02&to=2026-01-01", "month=2026-01&for=7d"])
+def test_a_wrong_period_is_refused(cluster, query):
+    assert request(f"http://{cluster.web['a']}/api/v1/uptime?{query}")[0] == 400
+    assert cluster.run("watch", "uptime", *(f"--{part}" for part in query.split("&"))).returncode == 2
+
+
+def test_the_page_has_the_table_by_group(cluster, stack, tmp_path):
+    browser = Browser(stack, tmp_path)
+    browser.open(f"http://{cluster.web['a']}/", PHONE, "dark")
+    browser.wait("$('ranking').hidden", False)
+    browser.value("$('report').open = true")
+    browser.wait(each("#report-rows td:first-child", "textContent"), ["All", "shop", *sorted(TEAMS[:-1])])
+    browser.wait(f"{each('#report-rows td:nth-child(2)')}.slice(0, 2)", ["106", "16"])
+    browser.wait(text("#report-note"), re.compile("The history covers only"))
+    assert browser.value("document.documentElement.scrollWidth") == PHONE[0]
+    browser.picture("report", 4000)
+    browser.value("$('report-period').selectedIndex = 7; $('report-period').dispatchEvent(new Event('change'))")
+    browser.wait(text("#report-note"), re.compile(r"From \d+-\d+-01 to .* covers none of this period"))
+    browser.wait(f"{each('#report-rows td:nth-child(3)')}[0]", "no data")
+    assert browser.errors == []
