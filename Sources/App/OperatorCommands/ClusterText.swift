@@ -18,7 +18,7 @@ struct ClusterText {
         let rows = members.map { [$0.member, lastingState(of: $0), role(of: $0), note(on: $0)] }
         let below = rows.isEmpty && servers.isEmpty ? [] : [""]
         return headline + table(head, rows) + servers + below + [origin, leader, guide, log, connections].compactMap { $0?.printable }
-            + sources
+            + sources + alerting
     }
 
     /// For `members list`: one word for the state, so that programs can read the columns.
@@ -28,6 +28,12 @@ struct ClusterText {
     }
 
     private var sources: [String] { (status.targetSources ?? []).map { "Targets from \($0.line)".printable } }
+
+    /// The headline has those that fail.
+    private var alerting: [String] {
+        let urls: [String] = (status.alerting?.alertmanagers ?? []).filter { $0.error == nil }.map(\.url)
+        return urls.isEmpty ? [] : ["Alerts go to \(Words.list(urls)).".printable]
+    }
 
     private var servers: [String] {
         guard let summary = status.targets, summary.counts.total > 0 else { return [] }

@@ -1,5 +1,6 @@
 """The cluster posts to real Alertmanagers."""
 
+import contextlib
 import email.utils
 import http.server
 import json
@@ -12,6 +13,7 @@ import pytest
 
 from alertmanagers import Alertmanager, Target, ThreeMachines, Webhook, watch
 from programs import HOST, eventually, fetch, serve
+from slow_disks import slow_down
 
 QUICK = ["--alert.for=0s", "--watch.interval=1s"]
 # Of the password "secret".
@@ -119,6 +121,48 @@ def test_alerts_have_the_time_of_their_alertmanager(cleanup, start_cluster):
     eventually(gives_up)
     assert json.loads(cluster.get("/api/v1/status"))["headline"]["title"] == "No Alertmanager accepts alerts from a."
     assert began + offset - 1 < datetime.fromisoformat(posted[0]["endsAt"]).timestamp() - 20 < time.time() + offset + 1
+
+
+def test_a_batch_that_is_always_refused_hands_over_to_the_rules(cleanup, tmp_path, start_cluster):
+    accepted = set()
+
+    class Picky(Webhook.Handler):
+        def do_GET(self):
+            self.send_response(200)
+            self.end_headers()
+            self.wfile.write(b"[]")
+
+        def do_POST(self):
+            members = {alert["labels"].get("member") for alert in json.loads(self.rfile.read(int(self.headers["Content-Length"])))}
+            if "t699" not in members:
+                accepted.update(members)
+            self.send_response(413 if "t699" in members else 200)
+            self.end_headers()
+
+    server, target = serve(cleanup, http.server.ThreadingHTTPServer((HOST, 0), Picky)), Target(cleanup)
+    target.kill()
+    cluster = start_cluster("--alert.for=0s", watch(tmp_path, {f"t{at}": target for at in range(100, 700)}),
+                            "--alert.alertmanager=http://{}:{}".format(*server.server_address), names="a")
+
+    def gives_up():
+        assert "t100" in accepted and cluster.metrics()["quorum_alerts_delivering"] == 0
+    eventually(gives_up)
+    assert "413" in cluster.run("status").stdout
+
+
+def test_a_leader_that_cannot_commit_pages(cleanup, tmp_path, start_cluster):
+    webhook = Webhook(cleanup)
+    alertmanager = Alertmanager(cleanup, tmp_path / "alertmanager", webhook)
+    cluster = start_cluster(f"--alert.alertmanager={alertmanager.url}")
+
+    def is_delivering():
+        assert alertmanager.alerts("QuorumLeaderAlive") and f"Alerts go to {alertmanager.url}." in cluster.run("status").stdout
+        return cluster.leader()
+    leader = eventually(is_delivering)
+    with contextlib.ExitStack() as hanging:
+        slow_down(hanging, [process for name, process in cluster.running.items() if name != leader], 600_000)
+        webhook.wait_for("firing", "QuorumNoLeader")
+    webhook.wait_for("resolved", "QuorumNoLeader")
 
 
 @pytest.mark.parametrize("flags, error", [
