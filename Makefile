@@ -4,7 +4,7 @@ SHELL := /bin/bash
 .DELETE_ON_ERROR:
 .PHONY: demo test test-bundle test-core scenarios simulate mutants bench bench-watch soak lab build package container test-package lint
 .PHONY: test-tools docs test-notifications test-upgrade screenshots protobuf dashboard bench-dashboard bench-page test-outage test-prometheus3
-.PHONY: kubernetes test-deploy test-c-ares check-release bench-slow-disks
+.PHONY: kubernetes test-deploy test-c-ares check-release bench-slow-disks bench-public-page
 
 # What the build needs, and what the tests need beside it: Debian's packages.
 BUILD_PACKAGES := git zlib1g-dev libcrypt-dev libsqlite3-dev libc-ares-dev libre2-dev
@@ -157,6 +157,10 @@ dashboard: $(PYTHON_READY)
 bench-page: lab
 	@$(call require,python3 chromium)
 	python3 -B Tests/Web/Acceptance/bench_page.py .build-release/release/quorum-exporter
+
+bench-public-page: $(if $(BINARY),,build) $(PYTHON_READY)
+	@$(call require,hey nginx)
+	$(PYTHON) -B Tests/Web/Acceptance/bench_public_page.py $(PROGRAM)
 
 bench-dashboard:
 	@$(call require,prometheus python3)

@@ -204,15 +204,14 @@ let otherTargets: [Target] = [
         dependencies: ["Exposition", "WebSecurity", logging, nioConcurrencyHelpers, nioCore, nioHTTP1, nioPosix, serviceLifecycle] + pinned,
         path: "Sources/Web/MetricsServer", swiftSettings: hot),
     .target(
+        name: "PublicPage", dependencies: ["StatusDocuments"], path: "Sources/Web/PublicPage",
+        resources: ["css", "html", "js"].map { .embedInCode("Resources/public.\($0)") }),
+    .target(
         name: "StatusPage", path: "Sources/Web/StatusPage",
         resources: [
-            .embedInCode("Resources/arrows.js"), .embedInCode("Resources/details.js"), .embedInCode("Resources/feed.js"),
-            .embedInCode("Resources/filters.js"), .embedInCode("Resources/grid.js"), .embedInCode("Resources/history.js"),
-            .embedInCode("Resources/members.js"), .embedInCode("Resources/page.css"), .embedInCode("Resources/page.html"),
-            .embedInCode("Resources/page.js"), .embedInCode("Resources/target.js"), .embedInCode("Resources/targets.js"),
-            .embedInCode("Resources/tools.js"), .embedInCode("Resources/uptime.js"), .embedInCode("Resources/list.js"),
-            .embedInCode("Resources/report.js"),
-        ]),
+            "arrows.js", "details.js", "feed.js", "filters.js", "grid.js", "history.js", "list.js", "members.js", "page.css", "page.html",
+            "page.js", "report.js", "target.js", "targets.js", "tools.js", "uptime.js",
+        ].map { .embedInCode("Resources/\($0)") }),
     .target(
         name: "WebSecurity",
         dependencies: [
@@ -241,9 +240,9 @@ let otherTargets: [Target] = [
         dependencies: [
             "Addresses", "Alerting", "CCommit", "Certificates", "ClusterHealth", "ClusterRecovery", "ClusterTransport", "DocumentFiles",
             "ExporterConfiguration", "Exposition", "HealthProbes", "LogStorage", "MetricCatalog", "MetricsServer", "NameResolution",
-            "NodeReplica", "ProbeHTTP", "ProbeKinds", "ProbeOptions", "ProbeRuntime", "PrometheusTargets", "RaftCore", "Redaction",
-            "ScrapeRendering", "StatusDocuments", "StatusPage", "TargetProbes", "WatchList", "WebSecurity", "WireFormat", logging,
-            nioConcurrencyHelpers, nioCore, nioPosix, serviceLifecycle, unixSignals,
+            "NodeReplica", "ProbeHTTP", "ProbeKinds", "ProbeOptions", "ProbeRuntime", "PrometheusTargets", "PublicPage", "RaftCore",
+            "Redaction", "ScrapeRendering", "StatusDocuments", "StatusPage", "TargetProbes", "WatchList", "WebSecurity", "WireFormat",
+            "Zlib", logging, nioConcurrencyHelpers, nioCore, nioPosix, serviceLifecycle, unixSignals,
         ], path: "Sources/App/ExporterNode", resources: [.embedInCode("Resources/runbooks.md")]),
     .target(
         name: "OperatorCommands",

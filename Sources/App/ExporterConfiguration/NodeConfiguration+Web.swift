@@ -10,17 +10,18 @@ extension NodeConfiguration.Web {
         let maximum = reader.value(of: OptionTable.webMaxRequests)
         let allowsReload = reader.value(of: OptionTable.webEnableLifecycle)
         let allowsProbe = reader.value(of: OptionTable.webEnableProbe)
+        let publicAddress: Located<HostAndPort>? = reader.value(of: OptionTable.webPublicListenAddress)
         guard let addresses, let first = addresses.first, let path, let maximum, let allowsReload, let allowsProbe else { return nil }
         if allowsProbe.value, path.value == "/probe" {
             reader.note(path.place, path.value, "is taken by --web.enable-probe", allowed: "another path")
         }
-        checkDifferent(addresses, &reader)
+        checkDifferent(addresses + [publicAddress].compactMap { $0 }, &reader)
         return NodeConfiguration.Web(
             listenAddresses: addresses.map(\.value), file: file,
             externalURL: external?.value
                 ?? derivedURL(file?.tls == nil ? "http" : "https", first.value, advertised: advertised, hostName: hostName),
             isExternalURLDerived: external == nil, telemetryPath: path.value, maximumRequests: maximum.value,
-            allowsReload: allowsReload.value, allowsProbe: allowsProbe.value)
+            allowsReload: allowsReload.value, allowsProbe: allowsProbe.value, publicAddress: publicAddress?.value)
     }
 
     private static func readFile(_ reader: inout SettingsReader, _ files: ConfigurationFiles) -> WebFile? {

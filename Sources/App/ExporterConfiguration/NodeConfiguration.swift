@@ -48,6 +48,8 @@ public struct NodeConfiguration: Equatable, Sendable {
         public let allowsReload: Bool
         /// Whether `/probe` is served.
         public let allowsProbe: Bool
+        /// Of the public status page; nil when it is off.
+        public let publicAddress: HostAndPort?
 
         /// `externalURL` once it is known where the first listen address is bound, for port 0.
         /// - Parameter boundPort: the port the system gave.

@@ -6,7 +6,8 @@ public enum OptionTable {
     public static let all: [OptionDescription] =
         [
             webListenAddress.description, webConfigFile.description, webExternalURL.description, webTelemetryPath.description,
-            webMaxRequests.description, webEnableLifecycle.description, webEnableProbe.description, adminSocket.description,
+            webMaxRequests.description, webEnableLifecycle.description, webEnableProbe.description, webPublicListenAddress.description,
+            adminSocket.description,
             clusterName.description, clusterMember.description, clusterListenAddress.description, clusterAdvertiseAddress.description,
             clusterInitialMembers.description, clusterJoin.description, clusterTLSCertificate.description, clusterTLSKey.description,
             clusterTLSAuthority.description, clusterAllowPlaintext.description, storagePath.description,
@@ -45,6 +46,10 @@ public enum OptionTable {
         "web.enable-probe", "", .boolean, default: "false",
         help: "Serves `/probe` as blackbox_exporter does. Whoever reaches it can send any module, with its credentials, to any address.",
         parse: ValueParsers.boolean)
+    static let webPublicListenAddress: ConfigurationOption<HostAndPort> = ConfigurationOption(
+        "web.public-listen-address", "HOST:PORT",
+        help: "Address and port of a status page for the public, with the targets that have `quorum_public`. It is off by default.",
+        parse: HostAndPort.listening)
 
     static let adminSocket = ConfigurationOption(
         "admin.socket", "FILE", derived: "admin.sock in the storage path",

@@ -142,7 +142,9 @@ extension Exporter {
     /// Whether this machine has the addresses; a socket that cannot be connected to tries them, at any port.
     private static func checkAddresses(_ configuration: NodeConfiguration) throws {
         let cluster = configuration.cluster
-        let addresses = configuration.web.listenAddresses + (cluster.listensForMembers ? [cluster.listenAddress] : [])
+        let addresses =
+            configuration.web.listenAddresses
+            + [configuration.web.publicAddress, cluster.listensForMembers ? cluster.listenAddress : nil].compactMap { $0 }
         let mistakes = addresses.filter { !$0.isWildcard }.compactMap { address in
             do {
                 try DatagramBootstrap(group: MultiThreadedEventLoopGroup.singleton).bind(host: address.host, port: 0).wait().close().wait()

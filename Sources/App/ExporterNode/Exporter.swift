@@ -293,7 +293,7 @@ public enum Exporter {
         // The libraries' own lines tell the same as those below, or list all parts of the program.
         var quietLogger = logger
         quietLogger.logLevel = .warning
-        let ports = PortCount(2) {
+        let ports = PortCount(configuration.web.publicAddress == nil ? 2 : 3) {
             ServiceManager.reportReady(logger: logger)
             Task { await driver.perform(.portsOpened) }
         }
@@ -353,6 +353,9 @@ public enum Exporter {
         }
         all += followed.map { FileFollower(files: $0, logger: logger) }
         all += probe
+        if let address = configuration.web.publicAddress {
+            all.append(try PublicSite(driver: driver, documents: documents, logger: logger).server(at: "\(address)") { ports.opened() })
+        }
         if let alerts { all.append(alerts) }
         all.append(HandoverService(driver: driver, isStopping: isStopping, logger: logger))
         var group = ServiceGroupConfiguration(

@@ -19,6 +19,7 @@ public struct MetricsServer: Service {
     private let places: [Place]
     private let responder: WebResponder
     private let limits: WebLimits
+    private var hasOwnThread: Bool = false
     private let security: WebSecurity?
     private let logger: Logger
     private let onListening: @Sendable ([ListenAddress]) -> Void
@@ -33,13 +34,15 @@ public struct MetricsServer: Service {
     ///   - listenAddresses: at least one of `:10310`, `127.0.0.1:0`, `[::1]:9100`; without a host, all IPv6 and IPv4 addresses.
     ///   - routes: the paths with the functions that answer there.
     ///   - limits: maxima and deadlines.
+    ///   - hasOwnThread: its connections then delay those of no other server.
     ///   - security: TLS and passwords; nil for neither. Its owner may reload it while the server runs.
     ///   - logger: for failures of handlers and, at debug level, connections cut off.
     ///   - onListening: called once, when all addresses listen, with what they are bound to, in the given order.
     ///   - onRequest: called after each answer, from any thread; must be quick.
     /// - Throws: `MetricsServerError.invalidListenAddress`, `.noListenAddress`, `.repeatedRoute`, `.invalidPath`.
     public init(
-        listenAddresses: [String], routes: [Route], limits: WebLimits = WebLimits(), security: WebSecurity? = nil, logger: Logger,
+        listenAddresses: [String], routes: [Route], limits: WebLimits = WebLimits(), hasOwnThread: Bool = false,
+        security: WebSecurity? = nil, logger: Logger,
         onListening: @escaping @Sendable ([ListenAddress]) -> Void = { _ in },
         onRequest: @escaping @Sendable (WebRequestReport) -> Void = { _ in }
     ) throws(MetricsServerError) {
@@ -50,6 +53,7 @@ public struct MetricsServer: Service {
         let table = try RouteTable(routes)
         responder = WebResponder(routes: table, limits: limits, security: security, logger: logger, onRequest: onRequest)
         self.limits = limits
+        self.hasOwnThread = hasOwnThread
         self.security = security
         self.logger = logger
         self.onListening = onListening
@@ -79,8 +83,12 @@ public struct MetricsServer: Service {
     /// Listens and serves until graceful shutdown or cancellation.
     /// - Throws: `MetricsServerError.cannotListen` naming the address; `.listenerEnded`.
     public func run() async throws {
-        // One event loop for all: who gives way to whom is decided in one place, and needs no locks.
-        let eventLoop = MultiThreadedEventLoopGroup.singleton.next()
+        guard hasOwnThread else { return try await run(on: MultiThreadedEventLoopGroup.singleton.next()) }
+        try await MultiThreadedEventLoopGroup.withEventLoopGroup(numberOfThreads: 1) { try await run(on: $0.next()) }
+    }
+
+    /// One event loop for all: who gives way to whom is decided in one place, and needs no locks.
+    private func run(on eventLoop: any EventLoop) async throws {
         let (exchanges, arriving) = AsyncStream.makeStream(of: Exchange.self)
         let table = try await eventLoop.submit {
             let table = ConnectionTable(

@@ -8,7 +8,8 @@ import Testing
         #expect(
             OptionTable.all.map(\.key) == [
                 "web.listen-address", "web.config.file", "web.external-url", "web.telemetry-path", "web.max-requests",
-                "web.enable-lifecycle", "web.enable-probe", "admin.socket", "cluster.name", "cluster.member", "cluster.listen-address",
+                "web.enable-lifecycle", "web.enable-probe", "web.public-listen-address",
+                "admin.socket", "cluster.name", "cluster.member", "cluster.listen-address",
                 "cluster.advertise-address", "cluster.initial-members", "cluster.join", "cluster.tls-certificate", "cluster.tls-key",
                 "cluster.tls-authority", "cluster.allow-plaintext", "storage.path", "raft.heartbeat-interval", "raft.election-timeout",
                 "raft.snapshot-entries", "health.interval", "health.down-after", "health.up-after", "health.resource-metrics",

@@ -84,7 +84,7 @@ final class TitleCache: Sendable {
 }
 
 extension Target {
-    fileprivate var chosenTitle: String? {
+    var chosenTitle: String? {
         labels.first { $0.name == "quorum_title" && !$0.value.allSatisfy(\.isWhitespace) }.map { Redaction.text($0.value) }
     }
 

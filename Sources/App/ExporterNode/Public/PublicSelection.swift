@@ -1,0 +1,78 @@
+import ClusterHealth
+import PublicPage
+import RaftCore
+import Redaction
+import StatusDocuments
+
+/// The targets that the user has published. This is the only way from the view to the public port.
+struct PublicSelection {
+    /// Ascending by group, then by title.
+    private var listed: [(group: String, title: String, position: Int)] = []
+    /// Why targets with `quorum_public` are missing, for the log.
+    private(set) var warnings: [String] = []
+
+    /// Bounds the work for each new copy.
+    static let maximumTargets: Int = 500
+
+    init(_ targets: [Target]) {
+        var (untitled, misspelt): (Int, Int) = (0, 0)
+        for (position, target) in targets.enumerated() {
+            let wish: String = target.value(ofLabel: "quorum_public")
+            if !["", "true", "false"].contains(wish) { misspelt += 1 }
+            guard wish == "true" else { continue }
+            if let title = target.chosenTitle {
+                listed.append((Redaction.text(target.value(ofLabel: "quorum_group")), title, position))
+            } else {
+                untitled += 1
+            }
+        }
+        listed.sort { $0 < $1 }
+        let surplus: Int = max(0, listed.count - Self.maximumTargets)
+        listed.removeLast(surplus)
+        let causes: [(count: Int, text: String)] = [
+            (untitled, "quorum_title is missing"), (misspelt, #"quorum_public is neither "true" nor "false""#),
+            (surplus, "the page has room for \(Self.maximumTargets)"),
+        ]
+        warnings = causes.filter { $0.count > 0 }.map {
+            "the public page leaves out \($0.count) \($0.count == 1 ? "target" : "targets"): \($0.text)"
+        }
+    }
+
+    /// - Parameter view: the one whose targets were selected.
+    func document(_ view: ClusterHealthView, isStale: Bool) -> PublicDocument {
+        guard let time = view.clusterTime, let wall = view.wallTime else {
+            return PublicDocument(updatedAt: nil, isStale: true, targets: [])
+        }
+        let states: [TargetState] = RosterOverview(view.roster, at: time).states
+        let targets: [PublicDocument.Target] = listed.map { group, title, position in
+            let id: TargetID = view.roster.rows[position].id
+            var target: PublicDocument.Target = PublicDocument.Target(title: title, group: group, state: Self.state(states[position]))
+            target.maintenanceUntil = view.roster.maintenance(of: id, at: time).flatMap { view.end(of: $0) }.map(Self.timestamp)
+            if let ledger = view.uptime?.targets { Self.addHistory(of: UInt64(id.rawValue), in: ledger, at: wall, to: &target) }
+            return target
+        }
+        return PublicDocument(updatedAt: Self.timestamp(wall), isStale: isStale, targets: targets)
+    }
+
+    private static func addHistory(of id: UInt64, in ledger: UptimeLedger, at wall: WallTime, to target: inout PublicDocument.Target) {
+        for window in UptimeWindow.allCases { target.uptime[window.rawValue] = ledger.totals(of: id, last: window.milliseconds).ratio }
+        for (_, day) in ledger.days(of: id, wall: wall) {
+            target.addDay(up: day.up, down: day.down, maintenance: day.maintenance, noData: day.noData)
+        }
+        target.outages = ledger.outages(of: id).filter {
+            wall.milliseconds &- ($0.end ?? wall).milliseconds < UptimeWindow.quarter.milliseconds
+        }
+        .map { PublicDocument.Outage(start: timestamp($0.start), end: $0.end.map(timestamp)) }
+    }
+
+    private static func state(_ state: TargetState) -> PublicDocument.State {
+        switch state {
+        case .down: .down
+        case .unknown: .unknown
+        case .maintenance: .maintenance
+        case .up, .flapping: .up
+        }
+    }
+
+    private static func timestamp(_ time: WallTime) -> Timestamp { Timestamp(milliseconds: time.milliseconds) }
+}

@@ -1,0 +1,66 @@
+import StatusDocuments
+
+/// An SVG image with a title and one value.
+public struct Badge: Equatable, Sendable {
+    private let title: String
+    private let value: String
+    private let colour: String
+
+    private static let grey: String = "#59626d"
+    private static let maximumTitleScalars: Int = 40
+
+    /// The worst state of the targets with a title; nil when there is none.
+    public init?(stateOf title: String, in document: PublicDocument) {
+        let states: [PublicDocument.State] = document.targets.filter { $0.title == title }.map(\.state)
+        guard let state = PublicDocument.State.allCases.first(where: states.contains) else { return nil }
+        (self.title, value) = (title, state.rawValue)
+        colour =
+            switch state {
+            case .down: "#c62828"
+            case .unknown: Self.grey
+            case .maintenance: "#1d5fbf"
+            case .up: "#18794e"
+            }
+    }
+
+    /// The lowest uptime of the targets with a title; nil when there is none.
+    ///
+    /// - Parameter period: a key of `PublicDocument.Target.uptime`.
+    public init?(uptimeOf title: String, for period: String, in document: PublicDocument) {
+        let targets: [PublicDocument.Target] = document.targets.filter { $0.title == title }
+        guard !targets.isEmpty else { return nil }
+        self.title = title
+        guard !document.isStale, let ratio = targets.compactMap({ $0.uptime[period] }).min() else {
+            (value, colour) = ("unknown", Self.grey)
+            return
+        }
+        // Rounded down, so that a period with downtime never reads 100.
+        let hundredths: Int = ratio >= 1 ? 10_000 : min(9_999, Int(max(0, ratio) * 10_000 + 1e-9))
+        (value, colour) = ("\(hundredths / 100).\(String(100 + hundredths % 100).dropFirst())% in \(period)", "#1d5fbf")
+    }
+
+    public var svg: String {
+        let scalars: String.UnicodeScalarView = title.printable.unicodeScalars
+        let name: String = String(scalars.prefix(Self.maximumTitleScalars)) + (scalars.count > Self.maximumTitleScalars ? "…" : "")
+        let (left, right): (Int, Int) = (Self.width(of: name), Self.width(of: value))
+        return """
+            <svg xmlns="http://www.w3.org/2000/svg" width="\(left + right)" height="20" role="img">\
+            <title>\(Self.escaped(name)): \(Self.escaped(value))</title>\
+            <rect width="\(left)" height="20" fill="#333"/><rect x="\(left)" width="\(right)" height="20" fill="\(colour)"/>\
+            <g fill="#fff" font-family="monospace" font-size="11" text-anchor="middle">\
+            <text x="\(left / 2)" y="14">\(Self.escaped(name))</text><text x="\(left + right / 2)" y="14">\(Self.escaped(value))</text>\
+            </g></svg>
+            """
+    }
+
+    /// East Asian characters and emoji are about twice as wide.
+    private static func width(of text: String) -> Int { text.unicodeScalars.reduce(12) { $0 + ($1.value < 0x2E80 ? 7 : 13) } }
+
+    private static func escaped(_ text: String) -> String {
+        text.unicodeScalars.map { scalar -> String in
+            // XML has no way to write these two.
+            if (0xFFFE...0xFFFF).contains(scalar.value) { return "?" }
+            return "<>&".unicodeScalars.contains(scalar) ? "&#\(scalar.value);" : String(scalar)
+        }.joined()
+    }
+}

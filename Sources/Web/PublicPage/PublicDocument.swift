@@ -1,0 +1,77 @@
+public import StatusDocuments
+
+/// All that the public port reveals. It shares no type with the internal documents, so a field added there cannot appear here.
+public struct PublicDocument: Encodable, Equatable, Sendable {
+    /// The node's last view; absent before the first.
+    public let updatedAt: Timestamp?
+    /// The view is not current. All states are then `unknown`.
+    public let isStale: Bool
+    /// Ascending by group, then by title.
+    public let targets: [Target]
+
+    public struct Target: Encodable, Equatable, Sendable {
+        public var title: String
+        /// Empty without one.
+        public var group: String
+        public var state: State
+        public var maintenanceUntil: Timestamp?
+        /// The ratio by period, such as `30d`. A period without any time up or down is absent.
+        public var uptime: [String: Double] = [:]
+        /// A `Day` for each of 90 UTC days, that of `updatedAt` last.
+        public private(set) var days: String = ""
+        /// Of the same days.
+        public private(set) var downSeconds: [Int] = []
+        /// Newest first.
+        public var outages: [Outage] = []
+
+        enum CodingKeys: String, CodingKey {
+            case title, group, state, uptime, days, outages
+            case maintenanceUntil = "maintenance_until"
+            case downSeconds = "down_seconds"
+        }
+
+        public init(title: String, group: String, state: State) { (self.title, self.group, self.state) = (title, group, state) }
+
+        /// Appends a day, from its milliseconds. The rules are those of the internal page's bars.
+        public mutating func addDay(up: Int64, down: Int64, maintenance: Int64, noData: Int64) {
+            let day: Day =
+                down > 0 ? .down : noData > min(300_000, up + maintenance) ? .noData : maintenance > 0 ? .maintenance : up > 0 ? .up : .none
+            days.append(day.rawValue)
+            downSeconds.append(Int((max(0, down) + 999) / 1_000))
+        }
+    }
+
+    /// Worst first.
+    public enum State: String, Encodable, CaseIterable, Sendable { case down, unknown, maintenance, up }
+
+    private enum Day: Character {
+        case up = "u"
+        case down = "d"
+        case maintenance = "m"
+        case noData = "n"
+        case none = "-"
+    }
+
+    public struct Outage: Encodable, Equatable, Sendable {
+        public let start: Timestamp
+        /// Absent while it lasts.
+        public let end: Timestamp?
+
+        public init(start: Timestamp, end: Timestamp?) { (self.start, self.end) = (start, end) }
+    }
+
+    enum CodingKeys: String, CodingKey {
+        case targets
+        case updatedAt = "updated_at"
+        case isStale = "stale"
+    }
+
+    public init(updatedAt: Timestamp?, isStale: Bool, targets: [Target]) {
+        (self.updatedAt, self.isStale) = (updatedAt, isStale)
+        self.targets = targets.map { target in
+            var target: Target = target
+            if isStale { (target.state, target.maintenanceUntil) = (.unknown, nil) }
+            return target
+        }
+    }
+}

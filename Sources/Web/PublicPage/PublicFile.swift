@@ -1,0 +1,15 @@
+/// A file of the public page that never changes.
+public struct PublicFile: Sendable {
+    public let path: String
+    public let contentType: String
+    public let bytes: [UInt8]
+
+    public static let all: [PublicFile] = [
+        PublicFile(path: "/", contentType: "text/html; charset=utf-8", bytes: PackageResources.public_html),
+        PublicFile(path: "/public.css", contentType: "text/css; charset=utf-8", bytes: PackageResources.public_css),
+        PublicFile(path: "/public.js", contentType: "text/javascript; charset=utf-8", bytes: PackageResources.public_js),
+    ]
+
+    public static let securityPolicy: String =
+        "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data:; base-uri 'none'; form-action 'none'"
+}

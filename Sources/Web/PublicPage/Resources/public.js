@@ -1,0 +1,117 @@
+"use strict";
+// Shows status.json. A cache may go on serving a copy after the node has died, so the page judges its age itself.
+
+const $ = id => document.getElementById(id);
+/** Milliseconds. The limit allows for one pause, a cache's five seconds and a slow response. */
+const pause = { current: 10000, stale: 3000 };
+const staleAfter = 30000;
+const dayWords = { u: "up", m: "maintenance", n: "no data", "-": "not monitored" };
+
+let latest = null;
+/** When `updated_at` was last seen to advance, by this browser's clock. */
+let advancedAt = -Infinity;
+let drawn = "";
+
+function el(tag, properties, ...children) {
+  const node = Object.assign(document.createElement(tag), properties);
+  node.append(...children.filter(Boolean));
+  return node;
+}
+
+function marked(node, key, value) {
+  node.dataset[key] = value;
+  return node;
+}
+
+const moment = time => new Date(time).toLocaleString([], {
+  year: "numeric", month: "short", day: "numeric", hour: "numeric", minute: "2-digit", timeZoneName: "short" });
+
+function span(seconds) {
+  const minutes = Math.round(seconds / 60);
+  if (seconds < 60) return `${Math.ceil(seconds)} s`;
+  return minutes < 60 ? `${minutes} min` : `${Math.floor(minutes / 60)} h ${minutes % 60} min`;
+}
+
+/** A reader whose clock is wrong still sees the copy advance. */
+function isCurrent() {
+  if (!latest || latest.stale) return false;
+  return [Date.parse(latest.updated_at), advancedAt].some(time => Math.abs(Date.now() - time) < staleAfter);
+}
+
+async function poll() {
+  try {
+    const response = await fetch("status.json", { signal: AbortSignal.timeout(pause.current) });
+    if (!response.ok) throw new Error(`status ${response.status}`);
+    const next = await response.json();
+    // Behind a load balancer, a node that is cut off takes turns with the others.
+    if (!isCurrent() || next.updated_at >= latest.updated_at) {
+      if (next.updated_at > latest?.updated_at) advancedAt = Date.now();
+      latest = next;
+    }
+  } catch (error) {
+    console.warn(error);
+  }
+  draw();
+  setTimeout(poll, isCurrent() ? pause.current : pause.stale);
+}
+
+function draw() {
+  const current = isCurrent();
+  const targets = (latest?.targets || []).map(target => current ? target : { ...target, state: "unknown", maintenance_until: null });
+  const [state, text] = current ? headline(targets) : ["unknown", "The current status is not known."];
+  $("banner").dataset.state = state;
+  if ($("headline").textContent !== text) $("headline").textContent = document.title = text;
+  $("updated").textContent = latest?.updated_at ? `Last updated ${moment(latest.updated_at)}.` : "";
+  document.body.classList.toggle("stale", !current);
+  // Drawing anew loses the reader's focus, so it happens only when a text changes.
+  const key = JSON.stringify([latest?.updated_at?.slice(0, 10), targets.map(target => ({ ...target, uptime: uptimeText(target) }))]);
+  if (key !== drawn) drawTargets(targets);
+  drawn = key;
+}
+
+function headline(targets) {
+  if (targets.length === 0) return ["unknown", "No service is listed."];
+  for (const [state, words] of [["down", "down"], ["unknown", "in an unknown state"], ["maintenance", "in maintenance"]]) {
+    const found = targets.filter(target => target.state === state);
+    if (found.length > 0) return [state, found.length === 1 ? `${found[0].title} is ${words}.` : `${found.length} services are ${words}.`];
+  }
+  return ["up", "All services are up."];
+}
+
+function drawTargets(targets) {
+  const open = [...document.querySelectorAll("details[open]")].map(box => box.dataset.key);
+  $("groups").replaceChildren(...targets.flatMap((target, at) => [
+    ...target.group && target.group !== targets[at - 1]?.group ? [el("h2", {}, target.group)] : [], card(target, open)]));
+}
+
+function card(target, open) {
+  const { title, group, state, outages, maintenance_until: until } = target;
+  const key = JSON.stringify([group, title]);
+  const items = outages.map(({ start, end }) =>
+    el("li", {}, `${moment(start)}, ${end ? `for ${span((Date.parse(end) - Date.parse(start)) / 1000)}` : "not yet resolved"}`));
+  return el("article", {},
+    el("header", {}, el("h3", {}, title), marked(el("span", {}, state), "state", state)),
+    until && el("p", {}, `Maintenance until ${moment(until)}.`), bars(target), el("p", {}, uptimeText(target)),
+    items.length > 0 && marked(
+      el("details", { open: open.includes(key) }, el("summary", {}, "Latest outages"), el("ul", {}, ...items)), "key", key));
+}
+
+function bars({ days, down_seconds: down }) {
+  const all = [...days].map((day, at) => {
+    const date = new Date(Date.parse(latest.updated_at) - 86400000 * (days.length - 1 - at)).toISOString().slice(0, 10);
+    return marked(el("span", { title: `${date}: ${dayWords[day] || `down for ${span(down[at])}`}` }), "day", day);
+  });
+  return el("div", { className: "days", role: "img", ariaLabel: `Days with downtime: ${down.filter(Boolean).length}` }, ...all);
+}
+
+/** Rounds down, so that a period with downtime never reads 100 %. */
+function uptimeText({ uptime: { "90d": ratio }, days }) {
+  if (ratio === undefined) return "No uptime is recorded.";
+  const count = days.replace(/^-+/, "").length;
+  const percent = ratio === 1 ? "100" : Math.min(99.99, Math.floor(ratio * 1e4 + 1e-9) / 100).toFixed(2);
+  return `${percent} % uptime ${count > 1 ? `in the last ${count} days` : "today"}.`;
+}
+
+// On its own, so that a request that hangs keeps nothing green.
+setInterval(() => latest && document.body.classList.contains("stale") === isCurrent() && draw(), 1000);
+poll();

@@ -1,0 +1,168 @@
+"""The public status page of real nodes, in Chromium and behind nginx."""
+
+import gzip
+import json
+import re
+import socket
+import subprocess
+import urllib.parse
+import urllib.request
+from xml.etree import ElementTree
+
+import pytest
+
+from alertmanagers import Target
+from browser import LAPTOP, PHONE, Browser, each, text
+from programs import HOST, WITHOUT_PROXY, Cluster, eventually, fetch, free_addresses, request, start
+
+MARKUP = "<img src=x onerror=alert(1)> & \uffff" + "w" * 80
+STATES = each("article [data-state]", "textContent")
+BANNER = "$('banner').dataset.state"
+ANY_PORT = f"--web.public-listen-address={HOST}:0"
+
+
+def public_url(cluster, name):
+    def find():
+        found = re.findall(r"serves the public status page.* listen=\"?([\d.:]+)", cluster.log(name))
+        assert found, cluster.log(name)
+        return f"http://{found[-1]}"
+    return eventually(find)
+
+
+def wait_for(url, states):
+    def check():
+        document = json.loads(fetch(f"{url}/status.json"))
+        assert {target["title"]: target["state"] for target in document["targets"]} == states
+        assert all(len(target["days"]) == 90 for target in document["targets"])
+        return document
+    return eventually(check)
+
+
+def badge(url, kind, title, **query):
+    status, headers, body = request(f"{url}/badge/{kind}.svg?{urllib.parse.urlencode({'title': title} | query)}")
+    assert (status, headers["Content-Type"]) == (200, "image/svg+xml")
+    return [node.text for node in ElementTree.fromstring(body).iter("{http://www.w3.org/2000/svg}text")]
+
+
+def write_targets(directory, targets):
+    (directory / "targets.json").write_text(json.dumps([
+        {"targets": [target.address], "labels": {"member": f"hush{at}", "hushlabel": "hushvalue"} | labels}
+        for at, (target, labels) in enumerate(targets)]))
+    return "--watch.file=tcp=targets.json", "--watch.interval=1s"
+
+
+def published(title, group=None):
+    return {"quorum_public": "true", "quorum_title": title} | ({"quorum_group": group} if group else {})
+
+
+@pytest.fixture(scope="module")
+def site(stack, tmp_path_factory, binary):
+    """Everything that must stay inside has "hush" in it, or is an address."""
+    directory, live, dead = tmp_path_factory.mktemp("public"), Target(stack), Target(stack)
+    dead.kill()
+    flags = write_targets(directory, [
+        (live, published("Shop", "Web")), (dead, published("Search", "Web")), (live, published("Mail", "Office")),
+        (live, published(MARKUP)), (dead, {"quorum_title": "hushtitle", "quorum_group": "hushgroup"}),
+        (dead, {"quorum_public": "true", "quorum_group": "hushgroup"}), (dead, {"quorum_public": "yes", "quorum_title": "hushtitle"}),
+        (dead, {"quorum_public": "false", "quorum_title": "Shop"})])
+    cluster = Cluster(stack, directory, binary, *flags, ANY_PORT, "--cluster.name=hushcluster", names=["hushnode"])
+    url = public_url(cluster, "hushnode")
+    wait_for(url, {"Shop": "up", "Search": "down", "Mail": "up", MARKUP: "up"})
+    cluster.run("maintenance", "on", "hush2", "--for", "1h", "--reason", "hushreason", name="hushnode").check_returncode()
+    wait_for(url, {"Shop": "up", "Search": "down", "Mail": "maintenance", MARKUP: "up"})
+    return cluster, url
+
+
+@pytest.fixture(scope="module")
+def browser(stack, tmp_path_factory):
+    return Browser(stack, tmp_path_factory.mktemp("browser"))
+
+
+def test_nothing_internal_appears(site):
+    cluster, url = site
+    inside = cluster.get("/api/v1/targets", "hushnode") + cluster.get("/api/v1/status", "hushnode")
+    markers = ["hushlabel", "hushvalue", "hushtitle", "hushgroup", "hushreason", "hushnode", "hushcluster", "hush0", HOST, "refused"]
+    assert [marker for marker in markers if marker not in inside] == []
+    badges = [f"/badge/{kind}.svg?title={title}" for kind in ["state", "uptime"] for title in ["Shop", "Search", "Mail"]]
+    served = ["/", "/public.js", "/public.css", "/status.json", *badges]
+    absent = ["/metrics", "/probe", "/api/v1/status", "/api/v1/targets", "/http_sd", "/runbooks", "/-/healthy", "/../metrics",
+              "/badge/state.svg", "/badge/state.svg?title=hushtitle", "/badge/uptime.svg?title=hush0"]
+    for path in served + absent:
+        status, headers, body = request(url + path)
+        assert status == (200 if path in served else 404), path
+        assert not re.search(f"hush|{re.escape(HOST)}|refused", f"{headers}{body}"), path
+    targets = json.loads(fetch(f"{url}/status.json"))["targets"]
+    assert {key for target in targets for key in target} == {
+        "title", "group", "state", "maintenance_until", "uptime", "days", "down_seconds", "outages"}
+    assert [list(outage) for target in targets for outage in target["outages"]] == [["start"]]
+    assert "leaves out 1 target: quorum_title is missing" in cluster.log("hushnode") and "is neither" in cluster.log("hushnode")
+
+
+def test_badges(site):
+    _, url = site
+    assert [badge(url, "state", title) for title in ["Shop", "Search", "Mail"]] == [
+        ["Shop", "up"], ["Search", "down"], ["Mail", "maintenance"]]
+    assert badge(url, "uptime", "Shop") == ["Shop", "100.00% in 30d"]
+    assert badge(url, "uptime", "Search", **{"for": "24h"}) == ["Search", "0.00% in 24h"]
+    assert badge(url, "state", MARKUP)[0] == "<img src=x onerror=alert(1)> & ?wwwwwwww…"
+    assert request(f"{url}/badge/uptime.svg?title=Shop&for=1y")[0] == 400
+    with WITHOUT_PROXY.open(urllib.request.Request(f"{url}/status.json", headers={"Accept-Encoding": "gzip"})) as response:
+        assert len(json.loads(gzip.decompress(response.read()))["targets"]) == 4
+
+
+@pytest.mark.parametrize("name, size, theme", [("public", LAPTOP, "light"), ("public-phone", PHONE, "dark")])
+def test_the_page(site, browser, name, size, theme):
+    browser.open(site[1], size, theme)
+    browser.wait(each("h1, h2, h3", "textContent"), ["Search is down.", MARKUP, "Office", "Mail", "Web", "Search", "Shop"])
+    assert browser.value(STATES) == ["up", "maintenance", "down", "up"]
+    assert browser.value(each(".days", "children.length")) == [90] * 4
+    browser.value("document.querySelector('summary').click()")
+    browser.wait(text("main"), re.compile("Maintenance until.*0.00 % uptime.*not yet resolved.*100 % uptime", re.S))
+    assert browser.value("document.documentElement.scrollWidth") == size[0] and browser.errors == []
+    browser.picture(name)
+
+
+def test_a_reader_whose_clock_is_wrong_sees_the_status(site, browser):
+    browser.call("Page.enable")
+    script = browser.call("Page.addScriptToEvaluateOnNewDocument", source="{ const now = Date.now; Date.now = () => now() + 36e5; }")
+    browser.open(site[1])
+    browser.call("Page.removeScriptToEvaluateOnNewDocument", **script)
+    browser.wait(BANNER, "down")
+
+
+def test_any_node_serves_it_and_a_stale_copy_is_grey(cleanup, tmp_path, start_cluster, browser):
+    cluster = start_cluster(*write_targets(tmp_path, [(Target(cleanup), published("Shop"))]), ANY_PORT)
+    urls = {name: public_url(cluster, name) for name in "abc"}
+    for url in urls.values():
+        wait_for(url, {"Shop": "up"})
+    # This cache ignores our headers, and serves its copy for ever.
+    [proxy] = free_addresses(1)
+    (tmp_path / "nginx.conf").write_text(f"""daemon off; master_process off; pid nginx.pid; events {{}}
+        http {{ access_log off; client_body_temp_path .; proxy_temp_path .; fastcgi_temp_path .; uwsgi_temp_path .; scgi_temp_path .;
+        proxy_cache_path cache keys_zone=pages:1m;
+        server {{ listen {proxy}; location /status/ {{ proxy_pass {urls["a"]}/; proxy_cache pages; proxy_cache_valid 1s;
+        proxy_ignore_headers Cache-Control; proxy_cache_use_stale error; }} }} }}""")
+    start(cleanup, tmp_path, "nginx", "/usr/sbin/nginx", "-p", ".", "-c", "nginx.conf", "-e", "stderr")
+    eventually(lambda: fetch(f"http://{proxy}/status/"), pause=0.1)
+    browser.open(f"http://{proxy}/status/")
+    browser.wait(BANNER, "up")
+    cluster.kill("a")
+    cluster.kill("b")
+    assert wait_for(urls["c"], {"Shop": "unknown"})["stale"]
+    assert [badge(urls["c"], kind, "Shop")[1] for kind in ["state", "uptime"]] == ["unknown", "unknown"]
+    browser.wait(f"[{BANNER}, {STATES}]", ["unknown", ["unknown"]])
+    browser.open(f"http://{proxy}/status/")
+    browser.wait(f"[{BANNER}, {STATES}, latest?.targets[0].state]", ["unknown", ["unknown"], "up"])
+    cluster.running["c"].terminate()
+    assert cluster.running["c"].wait(150) == 0 and "level=error" not in cluster.log("c")
+
+
+def test_an_address_that_is_taken_is_an_error(binary, tmp_path, cleanup):
+    def run(command, *flags):
+        return subprocess.run([binary, command, "--storage.path=data", *flags], cwd=tmp_path, capture_output=True, text=True, timeout=150)
+
+    taken = "{}:{}".format(*cleanup.enter_context(socket.create_server((HOST, 0))).getsockname())
+    result = run("check-config", f"--web.listen-address={taken}", f"--web.public-listen-address={taken}")
+    assert result.returncode == 2 and "is listed twice" in result.stderr
+    result = run("serve", f"--web.listen-address={HOST}:0", f"--web.public-listen-address={taken}")
+    assert result.returncode != 0 and taken in result.stderr
