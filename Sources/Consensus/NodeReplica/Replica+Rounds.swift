@@ -111,11 +111,12 @@ extension Replica {
 
     /// The time without a view that ends now; nil when it is no longer than a change of leader takes.
     ///
-    /// A process that has seen a view knows its age by its monotonic clock. After a start only the wall clocks tell, that of the last
+    /// A process that has seen a few rounds knows their age by its monotonic clock. After a start only the wall clocks tell, that of the last
     /// round's leader and this node's own.
     private func timeWithoutView() -> Unwatched? {
         guard let lastRound = view.wallTime else { return nil }
-        let age = lastView.map { (now - $0.at).wholeNanoseconds / 1_000_000 } ?? moment.wall.milliseconds &- lastRound.milliseconds
+        let known: LastView? = lastView?.isReliable == true ? lastView : nil
+        let age = known.map { (now - $0.at).wholeNanoseconds / 1_000_000 } ?? moment.wall.milliseconds &- lastRound.milliseconds
         let usual = max(configuration.unwatchedAfter, pace.formerServeLimit(usual: configuration.serveLimit))
         guard age > usual.wholeNanoseconds / 1_000_000 else { return nil }
         // A leader that died right after its first round may have told of a part already. Its clock may have been ahead.
@@ -173,7 +174,10 @@ extension Replica {
         }
         // A round of an earlier term may be of any age, so only its distance from a known one dates it.
         if isNews, entry.term == raft.currentTerm || lastView != nil {
-            lastView = LastView(round.clusterTime, round.wallTime, arrival: lastRound?.at ?? now, after: isOwn ? nil : lastView)
+            lastView =
+                isOwn
+                ? LastView(round.clusterTime, round.wallTime, proposedAt: lastRound?.at ?? now)
+                : LastView(round.clusterTime, round.wallTime, arrival: now, after: lastView)
         }
     }
 }
