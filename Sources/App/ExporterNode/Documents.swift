@@ -51,7 +51,9 @@ struct Documents: Sendable {
     func age(of snapshot: ReplicaSnapshot, at moment: Moment) -> Duration? {
         guard let proposedAt = snapshot.view.wallTime else { return nil }
         if snapshot.caughtUp, let arrivedAt = snapshot.lastRoundAt { return max(.zero, moment.monotonic - arrivedAt) }
-        return .milliseconds(max(0, moment.wall.milliseconds &- proposedAt.milliseconds))
+        // A wall clock that is behind would make a stored view look new.
+        let held: Duration = moment.monotonic - (snapshot.lastRoundAt ?? startedAt.monotonic)
+        return max(.zero, held, .milliseconds(moment.wall.milliseconds &- proposedAt.milliseconds))
     }
 
     /// A leader's copy is current for as long as it serves it on `/metrics`.

@@ -183,7 +183,9 @@ import Testing
     /// The round was proposed at second 5. The node started at second 1.
     @Test(arguments: [
         (caughtUp: true, arrived: Int64(2), now: Int64(4), age: 2.0, isStale: false), (true, 2, 6, 4, true), (true, 4, 2, 0, false),
-        (false, 2, 6, 2, false), (false, 2, 9, 5, true), (false, 2, 1, 0, false),
+        (false, 5, 6, 2, false), (false, 8, 9, 5, true), (false, 2, 1, 0, false),
+        // These arrived before their proposal, so the clock is behind.
+        (false, 2, 6, 4, true), (false, 0, 4, 4, true),
     ])
     func aViewGetsOldFromItsArrivalOnAndBeforeTheNodeHasCaughtUpFromItsProposalOn(
         caughtUp: Bool, arrived: Int64, now: Int64, age: Double, isStale: Bool
