@@ -6,7 +6,7 @@ enum UptimeCSV {
         "kind,name,title,targets,period,uptime_percent,outages,up_seconds,down_seconds,maintenance_seconds,no_data_seconds,"
         + "not_covered_seconds"
 
-    static func lines(_ found: UptimeDocument) -> [String] {
+    static func lines(_ found: UptimeDocument, withNodes: Bool) -> [String] {
         let period: String = found.from.map { "\($0)/\(found.to ?? "")" } ?? found.window
         func line(_ kind: String, _ row: UptimeDocument.Row) -> String {
             let uptime: UptimeTotalsDocument = row.uptime
@@ -19,7 +19,7 @@ enum UptimeCSV {
             return (names + result + times.map { $0.map { "\($0)" } ?? "" }).joined(separator: ",")
         }
         return [header] + found.targets.map { line("target", $0) } + (found.groups ?? []).map { line("group", $0) }
-            + found.nodes.map { line("node", $0) }
+            + (withNodes ? found.nodes : []).map { line("node", $0) }
     }
 
     /// A spreadsheet evaluates a cell that starts with one of four signs, also in quotes. An apostrophe before it keeps it text.

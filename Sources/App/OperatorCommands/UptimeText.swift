@@ -21,10 +21,11 @@ enum UptimeText {
     /// What a reader of the rows alone would miss.
     static func notes(_ found: UptimeDocument) -> [String] {
         let partial: String? = found.coveredSeconds.map { _ in "Uptime \(period(of: found))." }
-        return [found.isStale ? staleNote : nil, partial, found.isCut ? limitNote : nil].compactMap { $0 }
+        return [found.isStale ? staleNote : nil, found.total == 0 ? "no targets found" : partial, found.isCut ? limitNote : nil].compactMap
+        { $0 }
     }
 
-    private static let staleNote: String = "The period ends at the node's last view, which is not current."
+    private static let staleNote: String = "The history ends at the node's last view, which is not current."
     private static let limitNote: String = "--limit shows more"
 
     private static func period(of found: UptimeDocument) -> String {

@@ -71,7 +71,7 @@ extension WatchCommand {
             guard found.from != nil || (month ?? from) == nil else {
                 throw CommandFailure(description: "the node's version knows only --for; upgrade it, or ask another node")
             }
-            try output.write(found, or: isCSV ? UptimeCSV.lines(found) : UptimeText.lines(found))
+            try output.write(found, or: isCSV ? UptimeCSV.lines(found, withNodes: label.isEmpty && search == nil) : UptimeText.lines(found))
             if isCSV { for note in UptimeText.notes(found) { _ = SystemCalls.write(note + "\n", to: STDERR_FILENO) } }
         }
     }

@@ -25,8 +25,10 @@ public struct Badge: Equatable, Sendable {
 
     /// The lowest uptime of the targets with a title; nil when there is none.
     ///
-    /// - Parameter period: a key of `PublicDocument.Target.uptime`.
-    public init?(uptimeOf title: String, for period: String, in document: PublicDocument) {
+    /// - Parameters:
+    ///   - period: a key of `PublicDocument.Target.uptime`.
+    ///   - days: its length. The badge names a shorter history instead.
+    public init?(uptimeOf title: String, for period: String, days: Int, in document: PublicDocument) {
         let targets: [PublicDocument.Target] = document.targets.filter { $0.title == title }
         guard !targets.isEmpty else { return nil }
         self.title = title
@@ -36,7 +38,9 @@ public struct Badge: Equatable, Sendable {
         }
         // Rounded down, so that a period with downtime never reads 100.
         let hundredths: Int = ratio >= 1 ? 10_000 : min(9_999, Int(max(0, ratio) * 10_000 + 1e-9))
-        (value, colour) = ("\(hundredths / 100).\(String(100 + hundredths % 100).dropFirst())% in \(period)", "#1d5fbf")
+        let covered: Int = targets.map(\.coveredDays).max() ?? 0
+        let time: String = covered <= 1 ? "today" : covered < days ? "in \(covered)d" : "in \(period)"
+        (value, colour) = ("\(hundredths / 100).\(String(100 + hundredths % 100).dropFirst())% \(time)", "#1d5fbf")
     }
 
     public var svg: String {

@@ -6,6 +6,8 @@ public struct PublicDocument: Encodable, Equatable, Sendable {
     public let updatedAt: Timestamp?
     /// The view is not current. All states are then `unknown`.
     public let isStale: Bool
+    /// For how long after `updatedAt` a reader may take the states for current.
+    public let validSeconds: Int
     /// Ascending by group, then by title.
     public let targets: [Target]
 
@@ -31,6 +33,9 @@ public struct PublicDocument: Encodable, Equatable, Sendable {
         }
 
         public init(title: String, group: String, state: State) { (self.title, self.group, self.state) = (title, group, state) }
+
+        /// How many days the history reaches into.
+        var coveredDays: Int { days.drop { $0 == Day.none.rawValue }.count }
 
         /// Appends a day, from its milliseconds. The rules are those of the internal page's bars.
         public mutating func addDay(up: Int64, down: Int64, maintenance: Int64, noData: Int64) {
@@ -64,10 +69,16 @@ public struct PublicDocument: Encodable, Equatable, Sendable {
         case targets
         case updatedAt = "updated_at"
         case isStale = "stale"
+        case validSeconds = "valid_seconds"
     }
 
-    public init(updatedAt: Timestamp?, isStale: Bool, targets: [Target]) {
+    /// The page's pause, a cache's five seconds, the node's own copy, and a slow response.
+    private static let secondsToReader: Int = 25
+
+    /// - Parameter staleAfter: the age at which the node calls its view stale.
+    public init(updatedAt: Timestamp?, isStale: Bool, staleAfter: Duration, targets: [Target]) {
         (self.updatedAt, self.isStale) = (updatedAt, isStale)
+        validSeconds = Int(staleAfter.components.seconds) + Self.secondsToReader
         self.targets = targets.map { target in
             var target: Target = target
             if isStale { (target.state, target.maintenanceUntil) = (.unknown, nil) }

@@ -5,45 +5,14 @@ import Testing
 
 @testable import ExporterNode
 
-/// `/api/v1/uptime` for whole days, on a history that began on 20 August and ends on 10 December at noon.
+/// `/api/v1/uptime` for whole days.
 @Suite struct UptimeReportTests {
     private let documents = Documents(
         own: testedNode, clusterName: "test", startedAt: SystemClock.moment(), staleAfter: .seconds(3), startPatience: .seconds(10))
-    private var view = ClusterHealthView()
+    private let view: ClusterHealthView
     private let day = 86_400.0
 
-    init() throws {
-        try add("old", at: "08-20T00:00")
-        // An outage across the start of November, one that begins with its end, and a target that is added in its middle.
-        try judge(1, .refused, at: "10-31T23:00")
-        try judge(1, nil, at: "11-01T00:30")
-        try add("new", at: "11-21T00:00")
-        try judge(1, .refused, at: "11-30T10:00")
-        try judge(1, nil, at: "11-30T10:10")
-        try judge(1, .refused, at: "12-01T00:00")
-        try judge(1, nil, at: "12-01T02:00")
-        try apply(RosterRound(), at: "12-10T12:00")
-    }
-
-    private mutating func add(_ name: String, at time: String) throws {
-        var change = RosterChange()
-        change.added = [Target(name: name, address: name + ":80", labels: [Target.Label(name: "team", value: "shop")])]
-        try apply(RosterRound(change: change), at: time)
-        try judge(view.roster.lastID.rawValue, nil, at: time)
-    }
-
-    private mutating func judge(_ target: UInt32, _ problem: TargetProblem?, at time: String) throws {
-        try apply(RosterRound(fit: 7, verdicts: [TargetVerdict(target: TargetID(target), problem: problem, places: 7)]), at: time)
-    }
-
-    private mutating func apply(_ part: RosterRound, at time: String) throws {
-        let wall = try #require(Timestamp("2026-\(time):00Z")).milliseconds
-        var round = HealthRound(
-            clusterTime: ClusterTime(milliseconds: UInt64(wall)), wallTime: WallTime(milliseconds: wall), ruleVersion: 0,
-            settings: VerdictSettings())
-        round.roster = part
-        _ = view.apply(round)
-    }
+    init() throws { view = try AutumnHistory().view }
 
     private func report(_ query: [String: String]) throws -> UptimeDocument {
         let question = try TargetsQuestion(query.map { ($0, $1) })

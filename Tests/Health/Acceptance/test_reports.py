@@ -37,7 +37,11 @@ def test_csv_has_all_rows_and_no_formula(cluster):
     assert [row["kind"] for row in rows] == ["target"] * 106 + ["node"]
     assert [rows[0][key] for key in ["name", "title", "uptime_percent", "outages"]] == ["dead", "'=cmd|' /c x'!A1", "0.000", "1"]
     assert rows[1]["uptime_percent"] == "100.000" and rows[1]["period"].startswith("2020-01-01/")
-    assert {round(sum(float(value) for key, value in row.items() if key.endswith("_seconds"))) % 86400 for row in rows} == {0}
+    for row, busy, idle in [(rows[0], "down", "up"), (rows[1], "up", "down")]:
+        assert 0 < float(row[f"{busy}_seconds"]) < 3600 and float(row[f"{idle}_seconds"]) == float(row["maintenance_seconds"]) == 0
+        assert float(row["not_covered_seconds"]) > 365 * 86400
+    nothing = cluster.run("watch", "uptime", "--label", "team=nobody", "--csv")
+    assert (len(nothing.stdout.splitlines()), nothing.stderr) == (1, "no targets found\n")
     assert "the history covers only" in result.stderr
     groups = csv.DictReader(cluster.run("watch", "uptime", "--group", "team", "--csv").stdout.splitlines())
     assert {row["name"] for row in groups if row["kind"] == "group"} == {"'" + team for team in TEAMS[:5]} | set(TEAMS[5:])

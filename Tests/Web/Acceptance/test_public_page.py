@@ -41,6 +41,7 @@ def wait_for(url, states):
 def badge(url, kind, title, **query):
     status, headers, body = request(f"{url}/badge/{kind}.svg?{urllib.parse.urlencode({'title': title} | query)}")
     assert (status, headers["Content-Type"]) == (200, "image/svg+xml")
+    assert headers.get_all("Cache-Control") == ["public, max-age=5, must-revalidate"]
     return [node.text for node in ElementTree.fromstring(body).iter("{http://www.w3.org/2000/svg}text")]
 
 
@@ -95,15 +96,16 @@ def test_nothing_internal_appears(site):
     assert {key for target in targets for key in target} == {
         "title", "group", "state", "maintenance_until", "uptime", "days", "down_seconds", "outages"}
     assert [list(outage) for target in targets for outage in target["outages"]] == [["start"]]
-    assert "leaves out 1 target: quorum_title is missing" in cluster.log("hushnode") and "is neither" in cluster.log("hushnode")
+    assert "leaves out hush5: quorum_title is missing" in cluster.log("hushnode") and "is neither" in cluster.log("hushnode")
 
 
 def test_badges(site):
     _, url = site
     assert [badge(url, "state", title) for title in ["Shop", "Search", "Mail"]] == [
         ["Shop", "up"], ["Search", "down"], ["Mail", "maintenance"]]
-    assert badge(url, "uptime", "Shop") == ["Shop", "100.00% in 30d"]
-    assert badge(url, "uptime", "Search", **{"for": "24h"}) == ["Search", "0.00% in 24h"]
+    # The test may run across midnight.
+    assert badge(url, "uptime", "Shop")[1] in ["100.00% today", "100.00% in 2d"]
+    assert badge(url, "uptime", "Search", **{"for": "24h"})[1] in ["0.00% today", "0.00% in 24h"]
     assert badge(url, "state", MARKUP)[0] == "<img src=x onerror=alert(1)> & ?wwwwwwww…"
     assert request(f"{url}/badge/uptime.svg?title=Shop&for=1y")[0] == 400
     with WITHOUT_PROXY.open(urllib.request.Request(f"{url}/status.json", headers={"Accept-Encoding": "gzip"})) as response:
@@ -128,6 +130,16 @@ def test_a_reader_whose_clock_is_wrong_sees_the_status(site, browser):
     browser.open(site[1])
     browser.call("Page.removeScriptToEvaluateOnNewDocument", **script)
     browser.wait(BANNER, "down")
+
+
+def test_old_copies_that_take_turns_stay_grey(site, browser):
+    browser.open(site[1])
+    browser.wait(BANNER, "down")
+    assert browser.value("""(() => {
+      const copies = [0, 2000].map(at => ({ ...latest, updated_at: new Date(Date.now() - 36e5 + at).toISOString() }));
+      [latest, newest, advances] = [null, "", []];
+      return Array.from({ length: 20 }, (_, at) => take(copies[at % 2]) || isCurrent()).filter(Boolean).length;
+    })()""") == 0
 
 
 def test_any_node_serves_it_and_a_stale_copy_is_grey(cleanup, tmp_path, start_cluster, browser):

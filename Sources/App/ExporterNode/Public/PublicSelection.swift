@@ -15,33 +15,34 @@ struct PublicSelection {
     static let maximumTargets: Int = 500
 
     init(_ targets: [Target]) {
-        var (untitled, misspelt): (Int, Int) = (0, 0)
+        var (untitled, misspelt): ([Int], [Int]) = ([], [])
         for (position, target) in targets.enumerated() {
             let wish: String = target.value(ofLabel: "quorum_public")
-            if !["", "true", "false"].contains(wish) { misspelt += 1 }
+            if !["", "true", "false"].contains(wish) { misspelt.append(position) }
             guard wish == "true" else { continue }
             if let title = target.chosenTitle {
                 listed.append((Redaction.text(target.value(ofLabel: "quorum_group")), title, position))
             } else {
-                untitled += 1
+                untitled.append(position)
             }
         }
         listed.sort { $0 < $1 }
-        let surplus: Int = max(0, listed.count - Self.maximumTargets)
-        listed.removeLast(surplus)
-        let causes: [(count: Int, text: String)] = [
+        let surplus: [Int] = listed.dropFirst(Self.maximumTargets).map(\.position)
+        listed.removeLast(surplus.count)
+        let causes: [([Int], String)] = [
             (untitled, "quorum_title is missing"), (misspelt, #"quorum_public is neither "true" nor "false""#),
             (surplus, "the page has room for \(Self.maximumTargets)"),
         ]
-        warnings = causes.filter { $0.count > 0 }.map {
-            "the public page leaves out \($0.count) \($0.count == 1 ? "target" : "targets"): \($0.text)"
+        warnings = causes.compactMap { positions, cause in
+            let more: String = positions.count > 1 ? " and \(positions.count - 1) more" : ""
+            return positions.first.map { "the public page leaves out \(Redaction.text(targets[$0].name))\(more): \(cause)" }
         }
     }
 
     /// - Parameter view: the one whose targets were selected.
-    func document(_ view: ClusterHealthView, isStale: Bool) -> PublicDocument {
+    func document(_ view: ClusterHealthView, isStale: Bool, staleAfter: Duration) -> PublicDocument {
         guard let time = view.clusterTime, let wall = view.wallTime else {
-            return PublicDocument(updatedAt: nil, isStale: true, targets: [])
+            return PublicDocument(updatedAt: nil, isStale: true, staleAfter: staleAfter, targets: [])
         }
         let states: [TargetState] = RosterOverview(view.roster, at: time).states
         let targets: [PublicDocument.Target] = listed.map { group, title, position in
@@ -51,7 +52,7 @@ struct PublicSelection {
             if let ledger = view.uptime?.targets { Self.addHistory(of: UInt64(id.rawValue), in: ledger, at: wall, to: &target) }
             return target
         }
-        return PublicDocument(updatedAt: Self.timestamp(wall), isStale: isStale, targets: targets)
+        return PublicDocument(updatedAt: Self.timestamp(wall), isStale: isStale, staleAfter: staleAfter, targets: targets)
     }
 
     private static func addHistory(of id: UInt64, in ledger: UptimeLedger, at wall: WallTime, to target: inout PublicDocument.Target) {

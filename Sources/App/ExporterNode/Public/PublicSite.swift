@@ -1,4 +1,5 @@
 import ClusterHealth
+import Dispatch
 import Exposition
 import FoundationEssentials
 import Logging
@@ -13,13 +14,15 @@ actor PublicSite {
     private let driver: NodeDriver
     private let documents: Documents
     private let logger: Logger
+    private let queue: DispatchQueue = DispatchQueue(label: "public page")
     private var latest: Copy?
-    private var warnings: [String] = []
+    private var rendering: Task<Copy, any Error>?
 
     private struct Copy {
         let document: PublicDocument
         let plain: [UInt8]
         let compressed: [UInt8]
+        let warnings: [String]
         let madeAt: ContinuousClock.Instant = .now
     }
 
@@ -35,8 +38,10 @@ actor PublicSite {
         var limits: WebLimits = WebLimits()
         // Strangers can hold all of these. With the web port's, the connections stay within the descriptors that probes leave.
         (limits.connections, limits.unreadBytes, limits.requestBodyBytes, limits.idleTimeout) = (128, 16 << 20, 0, .seconds(60))
+        var portLogger: Logger = logger
+        portLogger[metadataKey: "port"] = "public"
         return try MetricsServer(
-            listenAddresses: [address], routes: routes, limits: limits, hasOwnThread: true, logger: logger,
+            listenAddresses: [address], routes: routes, limits: limits, hasOwnThread: true, logger: portLogger,
             onListening: { [logger] addresses in
                 logger.info("serves the public status page", metadata: ["listen": "\(addresses.map(\.description).joined())"])
                 onListening()
@@ -71,34 +76,47 @@ actor PublicSite {
     }
 
     private nonisolated func stateBadge(_ request: WebRequest) async throws -> WebResponse {
-        Self.response(Badge(stateOf: request.queryValue("title") ?? "", in: try await current().document))
+        try await badge { Badge(stateOf: request.queryValue("title") ?? "", in: $0) }
     }
 
     private nonisolated func uptimeBadge(_ request: WebRequest) async throws -> WebResponse {
         guard let window = UptimeWindow(rawValue: request.queryValue("for") ?? UptimeWindow.month.rawValue) else {
             return .text("for is one of \(Words.list(UptimeWindow.allCases.map(\.rawValue)))", status: 400)
         }
-        return Self.response(Badge(uptimeOf: request.queryValue("title") ?? "", for: window.rawValue, in: try await current().document))
+        return try await badge { Badge(uptimeOf: request.queryValue("title") ?? "", for: window.rawValue, days: Int(window.days), in: $0) }
     }
 
-    private static func response(_ badge: Badge?) -> WebResponse {
-        badge.map { WebResponse(contentType: "image/svg+xml", body: Array($0.svg.utf8)) } ?? .text("no such title", status: 404)
+    private nonisolated func badge(_ make: (PublicDocument) -> Badge?) async throws -> WebResponse {
+        let document: PublicDocument = try await current().document
+        guard document.updatedAt != nil else { return .text("the status is not known yet", status: 503) }
+        return make(document).map { WebResponse(contentType: "image/svg+xml", body: Array($0.svg.utf8)) }
+            ?? .text("no such title", status: 404)
     }
 
-    /// It does not suspend, so only one request renders.
-    private func current() throws -> Copy {
+    /// One request renders, on a thread that no scrape waits for. The others wait for its result.
+    private func current() async throws -> Copy {
         if let latest, latest.madeAt + Self.copyLasts > .now { return latest }
+        if let rendering { return try await rendering.value }
+        let task: Task<Copy, any Error> = Task {
+            try await withCheckedThrowingContinuation { done in queue.async { done.resume(with: Result { try self.render() }) } }
+        }
+        rendering = task
+        defer { rendering = nil }
+        let copy: Copy = try await task.value
+        for warning in copy.warnings where latest?.warnings.contains(warning) != true { logger.warning("\(warning)") }
+        latest = copy
+        return copy
+    }
+
+    private nonisolated func render() throws -> Copy {
         let snapshot: ReplicaSnapshot = driver.snapshot
         let selection: PublicSelection = PublicSelection(snapshot.view.roster.targets)
-        for warning in selection.warnings where !warnings.contains(warning) { logger.warning("\(warning)") }
-        warnings = selection.warnings
         let isStale: Bool = documents.isStale(documents.age(of: snapshot, at: SystemClock.moment()), serveLimit: snapshot.serveLimit)
-        let document: PublicDocument = selection.document(snapshot.view, isStale: isStale)
+        let staleAfter: Duration = max(documents.staleAfter, snapshot.serveLimit ?? .zero)
+        let document: PublicDocument = selection.document(snapshot.view, isStale: isStale, staleAfter: staleAfter)
         let encoder: JSONEncoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
         let plain: [UInt8] = Array(try encoder.encode(document))
-        let copy: Copy = Copy(document: document, plain: plain, compressed: try gzip(plain))
-        latest = copy
-        return copy
+        return Copy(document: document, plain: plain, compressed: try gzip(plain), warnings: selection.warnings)
     }
 }

@@ -2,14 +2,17 @@
 // Shows status.json. A cache may go on serving a copy after the node has died, so the page judges its age itself.
 
 const $ = id => document.getElementById(id);
-/** Milliseconds. The limit allows for one pause, a cache's five seconds and a slow response. */
+/** Milliseconds between two requests. */
 const pause = { current: 10000, stale: 3000 };
-const staleAfter = 30000;
+/** Caches may hold different old copies, so one newer copy does not show that the cluster runs. */
+const advancesNeeded = 3;
 const dayWords = { u: "up", m: "maintenance", n: "no data", "-": "not monitored" };
 
 let latest = null;
-/** When `updated_at` was last seen to advance, by this browser's clock. */
-let advancedAt = -Infinity;
+/** The greatest `updated_at` so far. */
+let newest = "";
+/** When `updated_at` has lately advanced, by this browser's clock, newest first. */
+let advances = [];
 let drawn = "";
 
 function el(tag, properties, ...children) {
@@ -35,19 +38,23 @@ function span(seconds) {
 /** A reader whose clock is wrong still sees the copy advance. */
 function isCurrent() {
   if (!latest || latest.stale) return false;
-  return [Date.parse(latest.updated_at), advancedAt].some(time => Math.abs(Date.now() - time) < staleAfter);
+  const isRecent = (time, periods) => Math.abs(Date.now() - time) < 1000 * latest.valid_seconds * periods;
+  return isRecent(Date.parse(latest.updated_at), 1) || (isRecent(advances[0], 1) && isRecent(advances[advancesNeeded - 1], advancesNeeded));
+}
+
+function take(next) {
+  const isNewest = next.updated_at > newest;
+  if (isNewest && newest) advances = [Date.now(), ...advances].slice(0, advancesNeeded);
+  if (isNewest) newest = next.updated_at;
+  // Behind a load balancer, a node that is cut off takes turns with the others.
+  if (!isCurrent() || next.updated_at >= latest.updated_at) latest = next;
 }
 
 async function poll() {
   try {
     const response = await fetch("status.json", { signal: AbortSignal.timeout(pause.current) });
     if (!response.ok) throw new Error(`status ${response.status}`);
-    const next = await response.json();
-    // Behind a load balancer, a node that is cut off takes turns with the others.
-    if (!isCurrent() || next.updated_at >= latest.updated_at) {
-      if (next.updated_at > latest?.updated_at) advancedAt = Date.now();
-      latest = next;
-    }
+    take(await response.json());
   } catch (error) {
     console.warn(error);
   }

@@ -26,7 +26,7 @@ function offerPeriods(now) {
 }
 
 function drawReport() {
-  // The rows of another period must not stand under this one's name.
+  if (!reportFeed.hasFailed && reportFeed.path !== reportFeed.next.path) return;
   $("report-table").hidden = reportFeed.hasFailed;
   if (reportFeed.hasFailed) return say($("report-note"), "The report could not be loaded.");
   const { group, groups, targets, total, uptime, from, to, stale, period_seconds: period, covered_seconds: covered } = reportFeed.response;
@@ -52,4 +52,10 @@ function reportRow(name, count, uptime, period) {
 }
 
 $("report").addEventListener("toggle", requestReport);
-$("report-period").addEventListener("change", requestReport);
+$("report-period").addEventListener("change", () => {
+  // The rows of another period must not stand under this one's name.
+  $("report-table").hidden = true;
+  say($("report-note"), "");
+  reportFeed.key = "";
+  requestReport();
+});

@@ -1,0 +1,45 @@
+import ClusterHealth
+import RaftCore
+import StatusDocuments
+import Testing
+
+/// Two targets with one title, and a history that begins on 20 August and ends on 10 December at noon.
+struct AutumnHistory {
+    private(set) var view = ClusterHealthView()
+
+    init() throws {
+        try add("old", at: "08-20T00:00")
+        try judge(1, .refused, at: "08-21T00:00")
+        try judge(1, nil, at: "08-21T01:00")
+        // An outage across the start of November, one that begins with its end, and a target that is added in its middle.
+        try judge(1, .refused, at: "10-31T23:00")
+        try judge(1, nil, at: "11-01T00:30")
+        try add("new", at: "11-21T00:00")
+        try judge(1, .refused, at: "11-30T10:00")
+        try judge(1, nil, at: "11-30T10:10")
+        try judge(1, .refused, at: "12-01T00:00")
+        try judge(1, nil, at: "12-01T02:00")
+        try apply(RosterRound(), at: "12-10T12:00")
+    }
+
+    private mutating func add(_ name: String, at time: String) throws {
+        let labels = [("quorum_public", "true"), ("quorum_title", "Shop"), ("team", "shop")].map(Target.Label.init)
+        var change = RosterChange()
+        change.added = [Target(name: name, address: name + ":80", labels: labels)]
+        try apply(RosterRound(change: change), at: time)
+        try judge(view.roster.lastID.rawValue, nil, at: time)
+    }
+
+    private mutating func judge(_ target: UInt32, _ problem: TargetProblem?, at time: String) throws {
+        try apply(RosterRound(fit: 7, verdicts: [TargetVerdict(target: TargetID(target), problem: problem, places: 7)]), at: time)
+    }
+
+    private mutating func apply(_ part: RosterRound, at time: String) throws {
+        let wall = try #require(Timestamp("2026-\(time):00Z")).milliseconds
+        var round = HealthRound(
+            clusterTime: ClusterTime(milliseconds: UInt64(wall)), wallTime: WallTime(milliseconds: wall), ruleVersion: 0,
+            settings: VerdictSettings())
+        round.roster = part
+        _ = view.apply(round)
+    }
+}
