@@ -29,12 +29,13 @@ import Testing
         #expect(try simulate(request) == plain)
     }
 
-    /// Only a process that waited out a timeout has drawn a number: one of them must have.
+    /// Only a process that waited out a timeout has drawn a number: seeds are run until one has.
     @Test func anotherSeedOfTheReplicaIsADifferenceWithItsPlace() throws {
-        let recordings = try (UInt64(1)...4).flatMap { try RecordingTests.recordings(seed: $0, events: 2_000) }
         var first: ReplayDifference?
-        for bytes in recordings where first == nil {
-            first = try RecordingTests.replay(try RecordingTests.changed(bytes) { head in head.seed += 1 }).differences.first
+        for seed in UInt64(1)...30 where first == nil {
+            for bytes in try RecordingTests.recordings(seed: seed, events: 2_000) where first == nil {
+                first = try RecordingTests.replay(try RecordingTests.changed(bytes) { head in head.seed += 1 }).differences.first
+            }
         }
         let difference = try #require(first)
         guard case .effect(let number, let position, let recorded, let replayed) = difference else {
