@@ -34,6 +34,23 @@ public final class NodeProcess: Sendable {
         end.withLock { ended in
             if ended == nil { _ = kill(pid, number) }
         }
+        guard number == SIGSTOP else { return }
+        // On a busy machine, the process goes on responding until one of its threads gets a CPU to take the signal.
+        for _ in 0..<5_000 {
+            if hasStopped { return }
+            usleep(1_000)
+        }
+    }
+
+    /// Also true when it is gone.
+    private var hasStopped: Bool {
+        let file: Int32 = unsafe open("/proc/\(pid)/stat", O_RDONLY | O_CLOEXEC)
+        guard file >= 0 else { return true }
+        defer { close(file) }
+        var bytes: [UInt8] = Array(repeating: 0, count: 128)
+        _ = unsafe read(file, &bytes, 120)
+        // The state follows the program's name, which is in parentheses.
+        return bytes.lastIndex(of: UInt8(ascii: ")")).map { "TtZ".utf8.contains(bytes[$0 + 2]) } ?? true
     }
 
     /// SIGKILL, and waits until the process is gone.
