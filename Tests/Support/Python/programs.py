@@ -17,6 +17,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[3]
 # Each pytest process has a loopback address of its own, so that no other test takes a port that it has found free.
 HOST = f"127.3.{os.getpid() // 250 % 250}.{os.getpid() % 250 + 1}"
+GIVEN_OUT = set()
 WITHOUT_PROXY = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
 
@@ -61,9 +62,17 @@ def eventually(check, seconds=120, pause=0.5):
 
 
 def free_addresses(count):
+    """None is given out twice, because a program that was just started may not have bound its address yet."""
+    found = []
     with ExitStack() as stack:
-        sockets = [stack.enter_context(socket.create_server((HOST, 0))) for _ in range(count)]
-        return ["{}:{}".format(*one.getsockname()) for one in sockets]
+        for _ in range(count + 200):
+            address = "{}:{}".format(*stack.enter_context(socket.create_server((HOST, 0))).getsockname())
+            if address not in GIVEN_OUT:
+                GIVEN_OUT.add(address)
+                found.append(address)
+            if len(found) >= count:
+                return found[:count]
+    raise RuntimeError(f"{HOST} has no {count} unused ports")
 
 
 def start(stack, directory, name, *command):
