@@ -4,25 +4,31 @@ import Testing
 
 @testable import NodeReplica
 
-/// Seed 700 of the simulator: a node that had just started took old rounds for new ones, and hid a time without a view.
+/// How a follower dates the rounds that it applies. All times are milliseconds.
 @Suite struct LastViewTests {
-    /// Of rounds that were proposed a second apart, and arrive at these milliseconds.
-    private func lastView(arrivals: [Int64]) -> LastView? {
-        arrivals.enumerated().reduce(nil) { previous, round in
-            LastView(
-                ClusterTime(milliseconds: UInt64(1_000 * round.offset)), WallTime(milliseconds: Int64(1_000 * round.offset)),
-                arrival: MonotonicInstant(nanoseconds: 1_000_000 * round.element), after: previous)
+    private func date(_ rounds: [(cluster: UInt64, wall: Int64, arrival: Int64)]) -> Int64 {
+        var last: LastView?
+        for times in rounds {
+            last = LastView(
+                ClusterTime(milliseconds: times.cluster), WallTime(milliseconds: times.wall),
+                arrival: MonotonicInstant(nanoseconds: times.arrival * 1_000_000), after: last)
         }
+        return (last?.at.nanoseconds ?? -1) / 1_000_000
     }
 
-    @Test(arguments: [[60_000], [60_000, 60_000, 60_001, 60_002], [60_000, 60_000, 60_900]] as [[Int64]])
-    func `the first rounds of a process may be of any age`(arrivals: [Int64]) {
-        #expect(lastView(arrivals: arrivals)?.isReliable == false)
+    @Test func aLateRoundKeepsItsAgeAndATimelyOneIsFreshAgain() {
+        #expect((1_000...1_100).contains(date([(0, 0, 0), (1_000, 1_000, 60_000)])))
+        #expect(date([(0, 0, 0), (1_000, 1_000, 60_000), (61_000, 61_000, 61_000)]) == 61_000)
     }
 
-    @Test func `rounds that arrive in step date the view, and a late one after them does not move it`() {
-        #expect(lastView(arrivals: [0, 990, 2_010])?.isReliable == true)
-        let late = lastView(arrivals: [0, 1_000, 2_000, 60_000])
-        #expect(late?.isReliable == true && late?.at == MonotonicInstant(nanoseconds: 3_063_000_000))
+    @Test func driftDoesNotAddUp() {
+        let rounds = (0...1_000).map { (turn: Int64) in (cluster: UInt64(turn * 990), wall: turn * 990, arrival: turn * 1_000) }
+        #expect(date(rounds) == 1_000_000)
+    }
+
+    @Test func oneClockThatStandsOrJumpsAgesNoRound() {
+        #expect(date([(0, 0, 0), (0, 60_000, 60_000)]) == 60_000)
+        #expect(date([(0, 0, 0), (1_000, -60_000, 1_000)]) == 1_000)
+        #expect(date([(0, .min, 0), (.max, .max, 1_000)]) == 1_000)
     }
 }
