@@ -1,5 +1,6 @@
 """Real nodes and a real Prometheus, each stopped when its `ExitStack` closes."""
 
+import itertools
 import json
 import os
 import re
@@ -11,13 +12,13 @@ import time
 import urllib.error
 import urllib.parse
 import urllib.request
-from contextlib import ExitStack
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[3]
 # Each pytest process has a loopback address of its own, so that no other test takes a port that it has found free.
 HOST = f"127.3.{os.getpid() // 250 % 250}.{os.getpid() % 250 + 1}"
-GIVEN_OUT = set()
+# Below those of the Swift tests, and below those that the kernel gives to whoever binds port 0 while a program is not running.
+PORTS = iter(range(11_000, 21_000))
 WITHOUT_PROXY = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
 
@@ -62,17 +63,17 @@ def eventually(check, seconds=120, pause=0.5):
 
 
 def free_addresses(count):
-    """None is given out twice, because a program that was just started may not have bound its address yet."""
-    found = []
-    with ExitStack() as stack:
-        for _ in range(count + 200):
-            address = "{}:{}".format(*stack.enter_context(socket.create_server((HOST, 0))).getsockname())
-            if address not in GIVEN_OUT:
-                GIVEN_OUT.add(address)
-                found.append(address)
-            if len(found) >= count:
-                return found[:count]
-    raise RuntimeError(f"{HOST} has no {count} unused ports")
+    """For programs that must know their address before they bind it, or that are restarted. None is given out twice."""
+    def is_free(port):
+        with socket.socket() as probe:
+            try:
+                probe.bind((HOST, port))
+            except OSError:
+                return False
+        return True
+    found = [f"{HOST}:{port}" for port in itertools.islice(filter(is_free, PORTS), count)]
+    assert len(found) == count, f"{HOST} has no {count} unused ports"
+    return found
 
 
 def start(stack, directory, name, *command):
