@@ -9,7 +9,7 @@ SHELL := /bin/bash
 # What the build needs, and what the tests need beside it: Debian's packages.
 BUILD_PACKAGES := git zlib1g-dev libcrypt-dev libsqlite3-dev libc-ares-dev libre2-dev
 LICENSE_PACKAGES := libyaml-0-2 libicu-dev libuuid1
-TEST_PACKAGES  := $(BUILD_PACKAGES) prometheus prometheus-alertmanager curl openssl iproute2 nftables python3 e2fsprogs mount chromium
+TEST_PACKAGES  := $(BUILD_PACKAGES) prometheus prometheus-alertmanager curl openssl iproute2 nftables python3 e2fsprogs mount chromium tzdata
 TEST_PACKAGES  += prometheus-blackbox-exporter nginx dnsmasq-base tinyproxy-bin microsocks strace util-linux ca-certificates
 
 # A debug build for less CPU time: whole modules, no debug information, and no index of C or system modules. SwiftPM needs the index of
@@ -42,6 +42,7 @@ RELEASE += -Xcc -fno-asynchronous-unwind-tables -Xcc -fno-unwind-tables
 # A node spends little time in these modules, so they are optimised for size.
 COLD := X509 SwiftASN1 Crypto _CryptoExtras ArgumentParser ArgumentParserToolInfo Yams NIOHTTP2 NIOHPACK AsyncAlgorithms OrderedCollections
 COLD += SystemPackage ServiceLifecycle GRDB Certificates DemoCluster ExporterConfiguration OperatorCommands ProbeOptions quorum_exporter
+COLD += MaintenanceCalendar
 BUILD_RELEASE = SWIFT_EXEC=$$(Tests/Support/optimising-toolchain .build-release/toolchain -Osize $(COLD)) swift build $(RELEASE)
 
 # Python 3.11 or later with the packages of requirements.txt. A target that uses it depends on PYTHON_READY.
@@ -219,7 +220,7 @@ package: $(if $(BINARY),,build)
 
 # The files of a container image.
 container: $(if $(BINARY),,build)
-	@$(call require,ca-certificates $(LICENSE_PACKAGES))
+	@$(call require,ca-certificates tzdata $(LICENSE_PACKAGES))
 	packaging/container $(PROGRAM) .build-package/container
 	@echo "Now: docker build --tag quorum-exporter --file .build-package/container/Containerfile .build-package/container"
 

@@ -67,8 +67,7 @@ let coreTargets: [Target] = [
     .testTarget(
         name: "AlertRuleTests", dependencies: ["Alerting", "ClusterHealth", "Exposition", "MetricCatalog", "RaftCore", "TestSupport"],
         path: "Tests/Metrics/AlertRuleTests"),
-    .testTarget(
-        name: "ExpositionTests", dependencies: ["Exposition", "TestSupport"], path: "Tests/Metrics/ExpositionTests"),
+    .testTarget(name: "ExpositionTests", dependencies: ["Exposition", "TestSupport"], path: "Tests/Metrics/ExpositionTests"),
     .testTarget(
         name: "MetricCatalogTests", dependencies: ["ClusterHealth", "Exposition", "MetricCatalog", "RaftCore", "TestSupport"],
         path: "Tests/Metrics/MetricCatalogTests", exclude: ["Golden"]),
@@ -79,8 +78,7 @@ let coreTargets: [Target] = [
 
     // Web
     .target(name: "StatusDocuments", path: "Sources/Web/StatusDocuments"),
-    .testTarget(
-        name: "StatusDocumentsTests", dependencies: ["StatusDocuments"], path: "Tests/Web/StatusDocumentsTests"),
+    .testTarget(name: "StatusDocumentsTests", dependencies: ["StatusDocuments"], path: "Tests/Web/StatusDocumentsTests"),
 
     // Support
     .systemLibrary(name: "CZlib", path: "Sources/Support/CZlib", pkgConfig: "zlib", providers: [.apt(["zlib1g-dev"])]),
@@ -98,15 +96,13 @@ let coreTargets: [Target] = [
 
 let otherTargets: [Target] = [
     // Consensus
-    .target(
-        name: "ClusterRecovery", dependencies: ["ClusterHealth", "RaftCore", "WireFormat"], path: "Sources/Consensus/ClusterRecovery"),
+    .target(name: "ClusterRecovery", dependencies: ["ClusterHealth", "RaftCore", "WireFormat"], path: "Sources/Consensus/ClusterRecovery"),
     .target(
         name: "ClusterTransport",
         dependencies: [
             "Certificates", "NodeReplica", "RaftCore", "WireFormat", logging, nioConcurrencyHelpers, nioCore, nioPosix, nioSSL, x509,
         ], path: "Sources/Consensus/ClusterTransport", swiftSettings: hot),
-    .target(
-        name: "LogStorage", dependencies: ["RaftCore", "WireFormat", grdb], path: "Sources/Consensus/LogStorage", swiftSettings: hot),
+    .target(name: "LogStorage", dependencies: ["RaftCore", "WireFormat", grdb], path: "Sources/Consensus/LogStorage", swiftSettings: hot),
     .target(
         name: "NodeReplica", dependencies: ["ClusterHealth", "RaftCore", "WireFormat"], path: "Sources/Consensus/NodeReplica",
         swiftSettings: hot),
@@ -133,6 +129,14 @@ let otherTargets: [Target] = [
         exclude: ["Fixtures"]),
 
     // Health
+    .target(
+        name: "MaintenanceCalendar",
+        dependencies: ["ClusterHealth", "DocumentFiles", "ProbeOptions", "RaftCore", "Redaction", "StatusDocuments"],
+        path: "Sources/Health/MaintenanceCalendar"),
+    .testTarget(
+        name: "MaintenanceCalendarTests",
+        dependencies: ["ClusterHealth", "MaintenanceCalendar", "ProbeOptions", "RaftCore", "StatusDocuments"],
+        path: "Tests/Health/MaintenanceCalendarTests"),
     .target(name: "HealthProbes", dependencies: ["ClusterHealth"], path: "Sources/Health/HostCollectors"),
     .testTarget(
         name: "HealthProbesTests", dependencies: ["ClusterHealth", "HealthProbes", "TestSupport"], path: "Tests/Health/HostCollectorsTests"),
@@ -210,7 +214,7 @@ let otherTargets: [Target] = [
         name: "StatusPage", path: "Sources/Web/StatusPage",
         resources: [
             "arrows.js", "details.js", "feed.js", "filters.js", "grid.js", "history.js", "list.js", "members.js", "page.css", "page.html",
-            "page.js", "report.js", "target.js", "targets.js", "tools.js", "uptime.js",
+            "page.js", "planned.js", "report.js", "target.js", "targets.js", "tools.js", "uptime.js",
         ].map { .embedInCode("Resources/\($0)") }),
     .target(
         name: "WebSecurity",
@@ -225,8 +229,7 @@ let otherTargets: [Target] = [
     .testTarget(
         name: "StatusPageTests", dependencies: ["ClusterHarness", "StatusDocuments", "StatusPage", "TestSupport"],
         path: "Tests/Web/StatusPageTests"),
-    .testTarget(
-        name: "WebSecurityTests", dependencies: ["ExporterConfiguration", "WebSecurity"], path: "Tests/Web/WebSecurityTests"),
+    .testTarget(name: "WebSecurityTests", dependencies: ["ExporterConfiguration", "WebSecurity"], path: "Tests/Web/WebSecurityTests"),
 
     // App
     .target(
@@ -239,16 +242,17 @@ let otherTargets: [Target] = [
         name: "ExporterNode",
         dependencies: [
             "Addresses", "Alerting", "CCommit", "Certificates", "ClusterHealth", "ClusterRecovery", "ClusterTransport", "DocumentFiles",
-            "ExporterConfiguration", "Exposition", "HealthProbes", "LogStorage", "MetricCatalog", "MetricsServer", "NameResolution",
-            "NodeReplica", "ProbeHTTP", "ProbeKinds", "ProbeOptions", "ProbeRuntime", "PrometheusTargets", "PublicPage", "RaftCore",
-            "Redaction", "ScrapeRendering", "StatusDocuments", "StatusPage", "TargetProbes", "WatchList", "WebSecurity", "WireFormat",
-            "Zlib", logging, nioConcurrencyHelpers, nioCore, nioPosix, serviceLifecycle, unixSignals,
+            "ExporterConfiguration", "Exposition", "HealthProbes", "LogStorage", "MaintenanceCalendar", "MetricCatalog", "MetricsServer",
+            "NameResolution", "NodeReplica", "ProbeHTTP", "ProbeKinds", "ProbeOptions", "ProbeRuntime", "PrometheusTargets", "PublicPage",
+            "RaftCore", "Redaction", "ScrapeRendering", "StatusDocuments", "StatusPage", "TargetProbes", "WatchList", "WebSecurity",
+            "WireFormat", "Zlib", logging, nioConcurrencyHelpers, nioCore, nioPosix, serviceLifecycle, unixSignals,
         ], path: "Sources/App/ExporterNode", resources: [.embedInCode("Resources/runbooks.md")]),
     .target(
         name: "OperatorCommands",
         dependencies: [
             "Addresses", "Certificates", "ClusterHealth", "ClusterRecovery", "DocumentFiles", "ExporterConfiguration", "LogStorage",
-            "NameResolution", "ProbeHTTP", "ProbeOptions", "ProbeRuntime", "RaftCore", "StatusDocuments", "WatchList", argumentParser,
+            "MaintenanceCalendar", "NameResolution", "ProbeHTTP", "ProbeOptions", "ProbeRuntime", "RaftCore", "StatusDocuments",
+            "WatchList", argumentParser,
         ], path: "Sources/App/OperatorCommands"),
     .executableTarget(
         name: "quorum-exporter",
@@ -287,8 +291,7 @@ let otherTargets: [Target] = [
 
     // Support
     .target(name: "Addresses", path: "Sources/Support/Addresses"),
-    .testTarget(
-        name: "AddressesTests", dependencies: ["Addresses", "RaftCore"], path: "Tests/Support/AddressesTests"),
+    .testTarget(name: "AddressesTests", dependencies: ["Addresses", "RaftCore"], path: "Tests/Support/AddressesTests"),
     // Signs with the BoringSSL inside NIOSSL, which also reads the keys that swift-certificates refuses.
     .target(name: "CCertificates", dependencies: [nioSSL], path: "Sources/Support/CCertificates"),
     .target(name: "CCommit", path: "Sources/Support/CCommit", cSettings: [.define("QUORUM_COMMIT", to: "\"\(commit)\"")]),
@@ -296,12 +299,10 @@ let otherTargets: [Target] = [
     .target(name: "CProcessStart", path: "Sources/Support/CProcessStart"),
     .target(name: "CRE2", path: "Sources/Support/CRE2", linkerSettings: [.linkedLibrary("re2")]),
     .target(name: "CSpawn", path: "Sources/Support/CSpawn"),
-    .target(
-        name: "Certificates", dependencies: ["CCertificates", asn1, x509], path: "Sources/Support/Certificates"),
+    .target(name: "Certificates", dependencies: ["CCertificates", asn1, x509], path: "Sources/Support/Certificates"),
     .target(name: "DocumentFiles", dependencies: ["Redaction", yams], path: "Sources/Support/DocumentFiles"),
     .target(name: "RegularExpressions", dependencies: ["CRE2"], path: "Sources/Support/RegularExpressions"),
-    .testTarget(
-        name: "RegularExpressionsTests", dependencies: ["RegularExpressions"], path: "Tests/Support/RegularExpressionsTests"),
+    .testTarget(name: "RegularExpressionsTests", dependencies: ["RegularExpressions"], path: "Tests/Support/RegularExpressionsTests"),
 
     // Laboratory
     .target(name: "CFaultyFileSystem", path: "Sources/Laboratory/CFaultyFileSystem", linkerSettings: [.linkedLibrary("sqlite3")]),
@@ -318,8 +319,7 @@ let otherTargets: [Target] = [
     .target(
         name: "FaultyFileSystem", dependencies: ["CFaultyFileSystem", "LogStorage", "RaftCore"],
         path: "Sources/Laboratory/FaultyFileSystem", swiftSettings: hot),
-    .target(
-        name: "FlippedStores", dependencies: ["ClusterHarness", "ScrapeHistory", grdb], path: "Sources/Laboratory/FlippedStores"),
+    .target(name: "FlippedStores", dependencies: ["ClusterHarness", "ScrapeHistory", grdb], path: "Sources/Laboratory/FlippedStores"),
     // Apart from the simulator, so that it needs no SQLite.
     .target(
         name: "RealStoreSimulation", dependencies: ["ClusterSimulator", "FaultyFileSystem", "LogStorage", "NodeReplica", "RaftCore"],
@@ -346,8 +346,7 @@ let otherTargets: [Target] = [
     .testTarget(
         name: "RealStoreSimulationTests", dependencies: ["ClusterSimulator", "RaftCore", "RealStoreSimulation"],
         path: "Tests/Laboratory/RealStoreSimulationTests"),
-    .testTarget(
-        name: "ScrapeHistoryTests", dependencies: ["ScrapeHistory"], path: "Tests/Laboratory/ScrapeHistoryTests"),
+    .testTarget(name: "ScrapeHistoryTests", dependencies: ["ScrapeHistory"], path: "Tests/Laboratory/ScrapeHistoryTests"),
 ]
 
 let package = Package(

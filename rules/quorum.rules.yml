@@ -134,7 +134,7 @@ groups:
           * on (cluster, job, instance) group_left (member) quorum_node_info
           or
           label_replace(
-            {__name__=~"quorum_(module_file_refused|modules_differ|resolver_failing|alert_settings_differ)"},
+            {__name__=~"quorum_((module|maintenance)_file_refused|(modules|maintenance_files|alert_settings)_differ|resolver_failing)"},
             "metric", "$1", "__name__", "(.*)")
           * on (cluster, job, instance) group_left (member) quorum_node_info
           or
@@ -850,6 +850,41 @@ groups:
             They vote on the same targets by different checks. `quorum-exporter status` names the nodes.
             The file of `--probe.config-file` should be the same on all of them.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorummodulesdiffer{{ end }}'
+
+      - alert: QuorumMaintenanceFileRefused
+        expr: |
+          max without (metric) (instance:quorum_node_metric:last{metric="quorum_maintenance_file_refused"}) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Node {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} refuses its maintenance file
+          description: |-
+            The file of `--maintenance.file` has an error. Its changes are not active, and the node would not start with it.
+            `quorum-exporter status` on that node names the line.
+          runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorummaintenancefilerefused{{ end }}'
+
+      - alert: QuorumMaintenanceFilesDiffer
+        # It does not start while a refused file explains the difference.
+        expr: |
+          max by (cluster, job) (
+            instance:quorum_node_metric:last{metric="quorum_maintenance_files_differ"}
+            unless on (cluster, job, member) member:quorum_member:excused
+          ) == 1
+          unless on (cluster, job)
+          (
+            ALERTS{alertname="QuorumMaintenanceFileRefused",alertstate="firing"}
+            unless on (cluster, job) ALERTS{alertname="QuorumMaintenanceFilesDiffer",alertstate="firing"}
+          )
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: The nodes of cluster {{ or $labels.cluster $labels.job }} have different maintenance windows
+          description: |-
+            The windows change with the leader. `quorum-exporter status` names the nodes.
+            The file of `--maintenance.file` should be the same on all of them.
+          runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorummaintenancefilesdiffer{{ end }}'
 
       - alert: QuorumWatchListRefused
         expr: |

@@ -76,6 +76,7 @@ extension NodeConfiguration {
         let prometheus = Prometheus.read(&reader)
         let alerts: Alerts? = Alerts.read(&reader)
         moduleFile = reader.value(of: OptionTable.probeConfigFile)?.value
+        maintenanceFile = reader.value(of: OptionTable.maintenanceFile)?.value
         let log = Log.read(&reader)
         let recordingPath = storagePath.flatMap { Self.readRecordingPath(&reader, files, storagePath: $0) }
         guard reader.mistakes.isEmpty, let web, let cluster, let storagePath, let socketPath, let raft, let health, let watch, let log,

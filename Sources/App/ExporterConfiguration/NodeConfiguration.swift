@@ -17,6 +17,8 @@ public struct NodeConfiguration: Equatable, Sendable {
     public let alerts: Alerts
     /// The path of the file with probe modules; nil when only the built-in probes are used.
     public let moduleFile: String?
+    /// The path of the file with recurring maintenance windows.
+    public let maintenanceFile: String?
     public let log: Log
     /// Where to record what the replica takes in; nil for nowhere.
     public let recordingPath: String?

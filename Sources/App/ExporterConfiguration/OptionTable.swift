@@ -17,7 +17,7 @@ public enum OptionTable {
         ] + warnings.map(\.option.description) + [
             prometheus.description,
             prometheusJob.description,
-            prometheusConfigFile.description, prometheusInterval.description, probeConfigFile.description,
+            prometheusConfigFile.description, prometheusInterval.description, probeConfigFile.description, maintenanceFile.description,
         ] + alerts + [
             logLevel.description, logFormat.description,
             debugRecord.description, configFile.description,
@@ -153,6 +153,11 @@ public enum OptionTable {
     static let probeConfigFile = ConfigurationOption(
         "probe.config-file", "FILE",
         help: "File with probe modules, in the format of blackbox_exporter's blackbox.yml. It is read again when it changes.",
+        parse: ValueParsers.path)
+
+    static let maintenanceFile: ConfigurationOption<String> = ConfigurationOption(
+        "maintenance.file", "FILE",
+        help: "File with recurring maintenance windows, in Alertmanager's `time_intervals` syntax. It is read again when it changes.",
         parse: ValueParsers.path)
 
     static let logLevel = ConfigurationOption(

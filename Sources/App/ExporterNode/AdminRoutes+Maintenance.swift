@@ -32,12 +32,18 @@ extension AdminRoutes {
         return try answer(outcome, done: "\(chosen.name) \(chosen.isPlural ? "are" : "is") in maintenance\(end)")
     }
 
+    /// Ends a running maintenance, or else cancels the planned ones. So a script that ends its own cancels nobody's plan.
     func endMaintenance(_ request: WebRequest) async throws -> WebResponse {
-        switch maintained(request) {
+        let (found, view): (Result<Maintained, HTTPError>, ClusterHealthView) = (maintained(request), driver.snapshot.view)
+        let plans: [MaintenancePlan] = waitingPlans(about: request, found, in: view)
+        if !plans.isEmpty, !found.isInMaintenance(in: view) { return try await cancel(plans, request) }
+        switch found {
         case .failure(let refusal): return try refused(refusal)
         case .success(let chosen):
             let outcome = await driver.request(chosen.command(nil), within: budget(of: request))
-            return try answer(outcome, done: "\(chosen.name) \(chosen.isPlural ? "are" : "is") no longer in maintenance")
+            let left: String = plans.first.map { "; that from \(Timestamp(milliseconds: $0.start.milliseconds)) stays planned" } ?? ""
+            if case .refused(let reason) = outcome { return try answer(.refused(reason + hint(about: chosen, in: view)), done: "") }
+            return try answer(outcome, done: "\(chosen.name) \(chosen.isPlural ? "are" : "is") no longer in maintenance\(left)")
         }
     }
 
@@ -46,7 +52,7 @@ extension AdminRoutes {
     }
 
     /// A member, or watched servers. No two of them have the same name.
-    private enum Maintained {
+    enum Maintained {
         case member(Membership.Member)
         /// At least one, and the title of the one that was named.
         case targets([String], title: String? = nil)
@@ -74,7 +80,7 @@ extension AdminRoutes {
     }
 
     /// The member or server that a request names by `member`, or all servers with each `label` that it gives.
-    private func maintained(_ request: WebRequest) -> Result<Maintained, HTTPError> {
+    func maintained(_ request: WebRequest) -> Result<Maintained, HTTPError> {
         let labels = request.query.filter { $0.name == "label" }
         let name = request.queryValue("member")
         guard labels.isEmpty else {

@@ -35,6 +35,8 @@ struct AdminRoutes: Sendable {
             Route(.post, "/api/v1/members/demote", handler: demote),
             Route(.post, "/api/v1/members/maintenance", handler: beginMaintenance),
             Route(.delete, "/api/v1/members/maintenance", handler: endMaintenance),
+            // Not a parameter of the route above, which a node of an earlier version would ignore and begin at once.
+            Route(.post, "/api/v1/maintenance/planned", handler: planMaintenance),
             Route(.post, "/api/v1/leadership", handler: transfer),
             Route(.get, "/api/v1/backup", handler: backup),
             Route(.post, "/api/v1/alerts/test", handler: testAlerts),

@@ -4,6 +4,7 @@ public import ExporterConfiguration
 import Glibc
 import LogStorage
 import Logging
+import MaintenanceCalendar
 import MetricsServer
 import NIOCore
 import NIOPosix
@@ -45,32 +46,39 @@ extension Exporter {
     public static func check(_ configuration: NodeConfiguration) throws(ConfigurationMistakes) -> String {
         try checkSystem()
         var store = StoreCheck.absent
-        var watched = ""
+        var watched: (summary: String, targets: [Target]?) = ("", nil)
+        var windows: WindowFile?
         try run(
-            [{ store = try checkStore($0) }, { watched = try checkLists($0.watch.files, moduleFile: $0.moduleFile) }] + checksOfEachStart,
-            configuration)
+            [
+                { store = try checkStore($0) }, { watched = try checkLists($0.watch.files, moduleFile: $0.moduleFile) },
+                { windows = try $0.maintenanceFile.map { try WindowFile(path: $0) } },
+            ] + checksOfEachStart, configuration)
+        let planned: [String] = windows?.summary(targets: configuration.prometheus.servers.isEmpty ? watched.targets : nil) ?? []
         let warnings = configuration.warnings + [configuration.web.certificateWarning].compactMap(\.self)
         let alerts: String = configuration.alerts.summary.map { "\nit \($0)" } ?? ""
-        return start(configuration.cluster, store) + watched + alerts + warnings.map { "\nwarning: \($0)" }.joined()
+        return start(configuration.cluster, store) + watched.summary + alerts
+            + (planned + warnings.map { "warning: \($0)" }).map { "\n\($0)" }.joined()
     }
 
-    private static func checkLists(_ files: [String], moduleFile: String?) throws(ConfigurationMistakes) -> String {
+    private static func checkLists(_ files: [String], moduleFile: String?) throws(ConfigurationMistakes) -> (String, [Target]?) {
         var (modules, errors) = (ModuleSet.builtIn, [String]())
         do { modules = try ModuleSet(checking: moduleFile) } catch { errors = error.lines }
         var (summary, warnings) = ("", modules.warnings)
+        var targets: [Target]?
         do throws(WatchMistakes) {
             if !files.isEmpty {
                 let servers = try WatchFiles(patterns: files, hasModuleFile: moduleFile != nil).read()
                 let count = servers.list.targets.count
                 summary = ", and probes \(count) target\(count == 1 ? "" : "s")" + (count == 0 ? "" : ": \(servers.list.countsByModule)")
                 warnings += servers.warnings + servers.guesses + modules.obstacles(for: servers.list.targets)
-                warnings += modules.invalidAddresses(among: servers.list.targets)
+                warnings += modules.invalidAddresses(among: servers.list.targets) + PublicSelection(servers.list.targets).warnings
+                targets = servers.list.targets
             }
         } catch {
             errors += error.lines
         }
         guard errors.isEmpty else { throw ConfigurationMistakes(lines: errors) }
-        return summary + warnings.map { "\nwarning: \($0)" }.joined()
+        return (summary + warnings.map { "\nwarning: \($0)" }.joined(), targets)
     }
 
     private static func start(_ cluster: NodeConfiguration.Cluster, _ store: StoreCheck) -> String {
@@ -90,7 +98,10 @@ extension Exporter {
 
     /// The part of `check` that a node begins with, before it makes any file. It checks its store by opening it.
     static func checkAtStart(_ configuration: NodeConfiguration) throws(ConfigurationMistakes) {
-        try run(checksOfEachStart + [{ _ = try ModuleSet(checking: $0.moduleFile) }], configuration)
+        let files: [(NodeConfiguration) throws -> Void] = [
+            { _ = try ModuleSet(checking: $0.moduleFile) }, { _ = try $0.maintenanceFile.map { try WindowFile(path: $0) } },
+        ]
+        try run(checksOfEachStart + files, configuration)
     }
 
     private static var checksOfEachStart: [(NodeConfiguration) throws -> Void] {

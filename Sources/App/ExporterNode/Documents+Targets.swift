@@ -8,7 +8,7 @@ extension Documents {
     ///
     /// - Complexity: O(targets), with a small constant.
     func targetsSummary(_ view: ClusterHealthView) -> TargetsSummaryDocument? {
-        guard !view.roster.isUnused, let time = view.clusterTime else { return nil }
+        guard view.roster.hasHadTargets, let time = view.clusterTime else { return nil }
         let overview = RosterOverview(view.roster, at: time)
         let limit = TargetsSummaryDocument.maximumItems
         let down = overview.count(.down) == 0 ? [] : overview.positions(matching: TargetFilter(states: [.down])).prefix(limit)
@@ -66,7 +66,7 @@ extension Documents {
     }
 
     func targetEvents(_ roster: Roster) -> [TargetEventDocument]? {
-        guard !roster.isUnused else { return nil }
+        guard roster.hasHadTargets else { return nil }
         let titles: TargetTitles = titleCache.titles(of: roster)
         return roster.events.map { event in
             var item: TargetEventDocument = TargetEventDocument(

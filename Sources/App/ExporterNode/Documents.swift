@@ -19,15 +19,17 @@ struct Documents: Sendable {
     /// - Parameter versions: of the programs of those that this node is connected to.
     func status(_ snapshot: ReplicaSnapshot, versions: [NodeID: String], isReady: Bool, isServing: Bool) -> StatusDocument {
         let status = snapshot.status
-        let members = (status.membership?.members ?? []).map { document($0, snapshot.view) }.sorted { $0.member < $1.member }
-        return StatusDocument(
-            node: document(status.membership?.member(own.id) ?? own, snapshot.view), cluster: cluster(status.membership),
+        let members = (status.membership?.members ?? []).map { self.document($0, snapshot.view) }.sorted { $0.member < $1.member }
+        var document: StatusDocument = StatusDocument(
+            node: self.document(status.membership?.member(own.id) ?? own, snapshot.view), cluster: cluster(status.membership),
             version: BuildInfo.version,
             startedAt: timestamp(startedAt.wall), role: status.role.label, term: status.term.rawValue, leader: leader(status),
             commitIndex: status.commitIndex.rawValue, appliedIndex: snapshot.appliedIndex.rawValue,
             lastLogIndex: status.lastLogIndex.rawValue, failureTolerance: status.failureTolerance,
             roundAt: snapshot.view.wallTime.map(timestamp), isReady: isReady, isServing: isServing, peers: peers(snapshot, versions),
             members: members, targets: targetsSummary(snapshot.view))
+        document.plannedMaintenance = plannedMaintenance(snapshot.view)
+        return document
     }
 
     /// The view as this node has it, with its age and without a proof.

@@ -266,6 +266,8 @@ public enum Exporter {
         let logger = log.makeLogger()
         let telemetry = NodeTelemetry()
         let ownList = OwnListFiles(patterns: configuration.watch.files, hasModuleFile: configuration.moduleFile != nil)
+        let windows: ActiveWindows = ActiveWindows(path: configuration.maintenanceFile, logger: logger)
+        try windows.reload()
         let board = ProbeBoard()
         let isStopping = StopFlag()
         let security = try configuration.web.file.map { try WebSecurity($0) }
@@ -278,7 +280,7 @@ public enum Exporter {
             clusterName: configuration.cluster.name, webURL: own.webURL, store: store, transport: transport, security: security,
             telemetry: telemetry, probes: board, log: log.output, reloader: reload.reloader, member: own.name, isStopping: isStopping,
             watcher: watcher, ownList: ownList, divergedAt: DivergenceMark.found(in: configuration.storagePath, logger: logger)?.at,
-            modules: modules, servesProbeRoute: configuration.web.allowsProbe, deliveries: alerts?.board)
+            modules: modules, windows: windows, servesProbeRoute: configuration.web.allowsProbe, deliveries: alerts?.board)
         let routes = WebRoutes(
             driver: driver, facts: facts, renderer: ScrapeRenderer(), documents: documents, telemetry: telemetry,
             telemetryPath: configuration.web.telemetryPath, proofBudget: configuration.raft.electionTimeout,
@@ -336,7 +338,7 @@ public enum Exporter {
         let sampling = SamplingService(
             driver: driver, runner: ProbeRunner(folder: configuration.storagePath), board: board,
             storage: StorageWatch(store, logger: logger), interval: configuration.health.interval,
-            measuresResources: configuration.health.reportsResources, modules: modules)
+            measuresResources: configuration.health.reportsResources, modules: modules, windows: windows)
         var all: [any Service] = [
             DriverService(driver: driver, store: store, recorder: recorder), TransportService(transport: transport),
             WatcherService(watcher: watcher), WaitingService(driver: driver, logger: logger), sampling, web, admin, reload,
@@ -346,8 +348,13 @@ public enum Exporter {
         }
         if configuration.moduleFile != nil {
             reload.reloader.add(ReloadStep(name: "the module file") { try modules.reload() })
-            all.append(ModuleService(modules: modules, driver: driver, member: own.name, logger: logger))
+            all.append(SharedFileService(file: modules, driver: driver, member: own.name, logger: logger))
         }
+        if configuration.maintenanceFile != nil {
+            reload.reloader.add(ReloadStep(name: "the maintenance file") { try windows.reload() })
+            all.append(SharedFileService(file: windows, driver: driver, member: own.name, logger: logger))
+        }
+        all.append(WindowService(file: windows, driver: driver, logger: logger))
         all += try configuration.prometheus.servers.map {
             try PrometheusService(server: $0, options: configuration.prometheus, driver: driver, modules: modules, logger: logger)
         }

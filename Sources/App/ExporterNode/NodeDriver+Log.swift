@@ -113,6 +113,21 @@ extension NodeDriver {
         }
     }
 
+    /// Tells which planned maintenance of targets has begun, also when it has found none.
+    func logPlans(_ new: ReplicaSnapshot) {
+        let (roster, former): (Roster, [MaintenancePlan]) = (new.view.roster, snapshot.view.roster.schedule.plans)
+        guard snapshot.caughtUp, roster.revision != snapshot.view.roster.revision, roster.schedule.plans != former else { return }
+        for var plan in roster.schedule.plans where plan.given != nil {
+            plan.given = nil
+            if case .member = plan.subject { continue }
+            guard former.contains(plan) else { continue }
+            let count: Int = roster.targets.count(where: plan.covers)
+            logger.log(
+                level: count == 0 ? .warning : .info, "planned maintenance begins: \(plan.reason.printable)",
+                metadata: ["targets": "\(count)"])
+        }
+    }
+
     private func logMaintenance(in membership: Membership, since former: Membership) {
         for member in membership.members where member.maintenance != former.member(member.id)?.maintenance {
             if let maintenance = member.maintenance {

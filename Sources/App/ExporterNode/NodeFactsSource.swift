@@ -31,6 +31,7 @@ struct NodeFactsSource: Sendable {
     /// When an earlier process stopped because its replica differed.
     let divergedAt: WallTime?
     var modules = ActiveModules()
+    var windows: ActiveWindows = ActiveWindows()
     var servesProbeRoute: Bool = false
     var deliveries: DeliveryBoard?
 
@@ -70,6 +71,10 @@ struct NodeFactsSource: Sendable {
             isModuleFileRefused: !modules.errors.isEmpty, modulesDiffer: !modules.differingVoters(in: snapshot.view, own: member).isEmpty,
             isResolverFailing: watcher.resolverHealth?.isFailing, overloaded: watcher.statistics?.overloaded)
         facts.proberHealth.servesProbeRoute = servesProbeRoute
+        if windows.content != nil {
+            facts.proberHealth.isMaintenanceFileRefused = !windows.errors.isEmpty
+            facts.proberHealth.maintenanceFilesDiffer = !windows.differingVoters(in: snapshot.view, own: member).isEmpty
+        }
         facts.alerting = deliveries?.facts
         facts.targetListDiffers = ownList.differ(from: snapshot.view.roster.list?.digest)
         return facts

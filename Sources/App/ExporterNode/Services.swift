@@ -66,6 +66,7 @@ struct SamplingService: Service {
     /// Off where another exporter measures the machine: the sample then says only that the member lives.
     let measuresResources: Bool
     var modules = ActiveModules()
+    var windows: ActiveWindows = ActiveWindows()
 
     func run() async throws {
         await cancelWhenGracefulShutdown {
@@ -84,6 +85,7 @@ struct SamplingService: Service {
         var sample = HealthSample(
             measuredAt: SystemClock.wall(), version: BuildInfo.version, degradedReasons: await storage.degradedReasons())
         sample.modulesDigest = modules.current.digest
+        sample.windowsDigest = windows.content?.sharedDigest
         guard measuresResources else { return sample }
         let round = await runner.measure()
         board.post(round)

@@ -166,6 +166,7 @@ struct WebRoutes: Sendable {
         if !sources.isEmpty { document.targetSources = sources }
         if let errors = await driver.errors(of: facts.ownList), !errors.isEmpty { document.targetListErrors = errors }
         facts.modules.describe(in: &document, view: snapshot.view)
+        facts.windows.describe(in: &document, view: snapshot.view)
         document.alerting = facts.deliveries?.document
         // Last: it names the nodes that are waited for.
         let now = SystemClock.moment()

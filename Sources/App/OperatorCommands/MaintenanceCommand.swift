@@ -2,6 +2,8 @@ public import ArgumentParser
 import ClusterHealth
 import DocumentFiles
 import ExporterConfiguration
+import Foundation
+import MaintenanceCalendar
 import StatusDocuments
 
 /// `quorum-exporter maintenance …`.
@@ -23,11 +25,17 @@ extension MaintenanceCommand {
     public struct On: ParsableCommand {
         public static let configuration = CommandConfiguration(
             abstract: "Puts a member, a target or a group of targets in maintenance for a time.",
-            discussion: "It ends by itself, or by 'maintenance off'. Given again, the new time and reason replace the old ones.")
+            discussion: """
+                It ends by itself, or by 'maintenance off'. Given again, the new time and reason replace the old ones.
+
+                With --at it is planned, and --label chooses the targets at the start. A time without an offset is in this machine's \
+                time zone, or in that of the variable TZ.
+                """)
 
         @OptionGroup var chosen: Chosen
         @Option(name: .customLong("for"), help: ArgumentHelp("How long: 30m, 2h, 1d12h; at most 30d.", valueName: "duration"))
         var duration: String
+        @Option(help: ArgumentHelp("When it begins, if not now: 02:00, '2027-03-01 02:00' or RFC 3339.", valueName: "time")) var at: String?
         @Option(help: ArgumentHelp("What is done to it, for whoever sees it.", valueName: "text")) var reason: String
         @OptionGroup var options: NodeOptions
         @OptionGroup var limit: TimeLimit
@@ -41,8 +49,12 @@ extension MaintenanceCommand {
 
         public func run() throws {
             let (seconds, query) = (try MaintenanceCommand.seconds(duration), try chosen.query())
-            try Administration(node: options.node(), seconds: limit.timeout)
-                .perform("POST", "/api/v1/members/maintenance", query + [("for", "\(seconds)"), ("reason", reason)])
+            let parameters: [(String, String?)] = query + [("for", "\(seconds)"), ("reason", reason)]
+            let start: (time: Timestamp, words: String)? = try at.map(MaintenanceCommand.start)
+            let administration: Administration = Administration(node: try options.node(), seconds: limit.timeout)
+            guard let start else { return try administration.perform("POST", "/api/v1/members/maintenance", parameters) }
+            try administration.perform("POST", "/api/v1/maintenance/planned", parameters + [("at", start.time.description)])
+            print(start.words)
         }
     }
 
@@ -65,7 +77,8 @@ extension MaintenanceCommand {
     /// `maintenance off`.
     public struct Off: ParsableCommand {
         public static let configuration = CommandConfiguration(
-            abstract: "Ends the maintenance of a member or a target early.")
+            abstract: "Ends the maintenance of a member or a target early, or cancels a planned one.",
+            discussion: "It ends a running maintenance, also that of a window. Without one, it cancels those that --at has planned.")
 
         @OptionGroup var chosen: Chosen
         @OptionGroup var options: NodeOptions
@@ -82,10 +95,12 @@ extension MaintenanceCommand {
     /// `maintenance list`.
     public struct List: ParsableCommand {
         public static let configuration = CommandConfiguration(
-            abstract: "Lists the members and targets in maintenance as a node has them.")
+            abstract: "Lists the members and targets in maintenance, and what is planned, as a node has them.")
 
         @OptionGroup var options: NodeOptions
         @OptionGroup var output: OutputOptions
+        @Flag(name: .customLong("planned"), help: "Only what is planned. Without it, --json lists only what is running.")
+        var isPlanned: Bool = false
 
         public init() {}
 
@@ -104,7 +119,13 @@ extension MaintenanceCommand {
                 }
             let (targets, omitted) = (found.targets, found.total - found.targets.count)
             let more = omitted > 0 ? ["and \(Words.number(omitted)) more; --json shows all"] : []
-            try output.write(MaintenanceCommand.items(status, targets), or: MaintenanceCommand.lines(status, targets) + more)
+            guard isPlanned else {
+                let planned: [String] = MaintenanceCommand.lines(status.plannedMaintenance ?? [])
+                let text: [String] = MaintenanceCommand.lines(status, targets) + more + (planned.isEmpty ? [] : [""] + planned)
+                return try output.write(MaintenanceCommand.items(status, targets), or: text)
+            }
+            let planned: [PlannedMaintenanceDocument] = status.plannedMaintenance ?? []
+            try output.write(planned, or: planned.isEmpty ? ["no maintenance is planned"] : MaintenanceCommand.lines(planned))
         }
     }
 
@@ -114,6 +135,30 @@ extension MaintenanceCommand {
             throw ValidationError("--for: \"\(text.printable)\" is no duration from 1s to 30d, such as 30m or 2h")
         }
         return duration.components.seconds
+    }
+
+    private static var zone: ZoneRules? { ZoneRules.local(environment: ProcessInfo.processInfo.environment) }
+
+    /// The instant that `--at` means, and the line that shows it.
+    private static func start(_ text: String) throws(ValidationError) -> (time: Timestamp, words: String) {
+        let (zone, now): (ZoneRules?, Int64) = (zone, Int64(Date().timeIntervalSince1970))
+        do throws(StartTime.Refusal) {
+            let start: Int64 = try StartTime.parse(text, zone: zone, now: now)
+            let words: String = "it starts \((zone ?? .utc).text(of: start)), in \(Words.span(seconds: Double(start - now)))"
+            return (Timestamp(milliseconds: start * 1_000), words)
+        } catch {
+            throw ValidationError("--at: \"\(text.printable)\" \(error.text)")
+        }
+    }
+
+    private static func lines(_ planned: [PlannedMaintenanceDocument]) -> [String] {
+        let zone: ZoneRules = zone ?? .utc
+        let rows: [[String]] = planned.map { plan in
+            let length: String = Words.span(seconds: Double(plan.end.milliseconds - plan.start.milliseconds) / 1_000)
+            let reason: String = plan.reason + (plan.isRecurring ? " (recurring)" : "")
+            return [plan.title, zone.text(of: plan.start.milliseconds / 1_000), length, reason].map(\.printable)
+        }
+        return rows.isEmpty ? [] : TextColumns.lines([["PLANNED", "START", "FOR", "REASON"]] + rows)
     }
 
     private struct Item: Encodable {

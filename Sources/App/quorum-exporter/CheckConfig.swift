@@ -11,7 +11,7 @@ struct CheckConfig: ParsableCommand {
         usage: "quorum-exporter check-config [--json] [--flag=value …]",
         discussion: """
             Takes the same flags, variables and configuration file as 'serve', and also checks the certificates, the store, the module \
-            file and the target lists.
+            file, the target lists and the maintenance file. It prints the next three occurrences of each maintenance window.
 
             Prints every error, and then exits with 2. It does not check whether the ports are free, and can be used beside a \
             running node.

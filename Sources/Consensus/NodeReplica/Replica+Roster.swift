@@ -80,6 +80,22 @@ extension Replica {
         return sourcePlanner?.plan(view.roster, at: now, wallTime: moment.wall).map { (round(with: $0, level: FeatureLevel.modules), nil) }
     }
 
+    /// The part of the next round that begins or ends planned maintenance. That of a member is proposed at once, as a configuration.
+    mutating func planMaintenance(at time: ClusterTime) -> RosterRound? {
+        let (instant, view, wall): (MonotonicInstant, ClusterHealthView, WallTime) = (now, view, moment.wall)
+        switch maintenancePlanner?.plan(view, time: time, wall: wall) {
+        case .roster(let change): return round(with: change, level: FeatureLevel.plans)
+        case .membership(let change):
+            do {
+                _ = try raft.proposeMembership(change, now: instant)
+            } catch {
+                // Such as during a hand-over. The step stays due.
+            }
+            return nil
+        case nil: return nil
+        }
+    }
+
     private mutating func planVerdicts(at time: ClusterTime) -> RosterRound? {
         let (instant, view) = (now, view)
         return rosterPlanner?.plan(view, time: time, at: instant)

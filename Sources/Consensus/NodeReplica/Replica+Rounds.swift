@@ -25,6 +25,7 @@ extension Replica {
         planner = RoundPlanner(configuration: configuration.rounds, settings: configuration.verdict, leadingSince: now)
         rosterPlanner = RosterPlanner(timing: configuration.roster, leadingSince: now, lastView: lastView?.at)
         sourcePlanner = SourcePlanner(leadingSince: now)
+        maintenancePlanner = MaintenancePlanner()
         (roundInFlight, pace) = (nil, CommitPace())
         digests.forgetOthers()
         if let sample { planner?.note(sample, of: id) }
@@ -35,6 +36,7 @@ extension Replica {
         planner = nil
         rosterPlanner = nil
         sourcePlanner = nil
+        maintenancePlanner = nil
         roundInFlight = nil
         heartbeats.reset()
         proofs.leadershipLost()
@@ -83,7 +85,9 @@ extension Replica {
         guard mayPlan, planner?.isSpaced(at: instant) ?? false else { return }
         planner?.note(observer.report(observer: id), at: instant)
         let time = clock.time(at: instant, wall: moment.wall)
-        let roster = planRoster(at: time)
+        // First of all, so that no view has a target down that a plan should have covered.
+        let roster = planMaintenance(at: time).map { (part: $0, wish: nil) } ?? (mayPlan ? planRoster(at: time) : nil)
+        guard mayPlan else { return }
         guard var round = planner?.plan(view: view, clusterTime: time, at: instant, wall: moment.wall, isPressed: roster != nil) else {
             return
         }
@@ -131,6 +135,7 @@ extension Replica {
         case .noop: break
         case .membership(let membership):
             view.apply(membership)
+            maintenancePlanner?.viewChanged()
             removed.applied(membership)
             mayDropPeers = true
         case .command(let bytes): apply(bytes, of: entry)
@@ -161,6 +166,7 @@ extension Replica {
         if isNews { effects += outcome.transitions.map { .transition($0) } + outcome.events.map { .rosterEvent($0) } }
         let instant = now
         if round.roster != nil { rosterPlanner?.rosterChanged(at: instant) }
+        if round.roster?.change != nil { maintenancePlanner?.viewChanged() }
         // Another's round may have the same cluster time as this node's last one.
         if ownRound != LogPosition(index: entry.index, term: entry.term) { clock.applied(view.clusterTime ?? round.clusterTime, at: now) }
         let isOwn = roundInFlight?.index == entry.index && entry.term == raft.currentTerm && raft.isLeader

@@ -24,6 +24,7 @@ public struct Replica: Sendable {
     /// The same for watched servers.
     var rosterPlanner: RosterPlanner?
     var sourcePlanner: SourcePlanner?
+    var maintenancePlanner: MaintenancePlanner?
     var wishes = RosterWishes()
     /// The round proposed here and not yet applied, with when it was proposed. At most one: each is derived from the view before it.
     var roundInFlight: (index: LogIndex, at: MonotonicInstant)?

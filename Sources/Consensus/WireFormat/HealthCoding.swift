@@ -88,6 +88,7 @@ func wireSample(_ sample: HealthSample) -> WireHealthSample {
     }
     wire.featureLevel = sample.featureLevel
     if let digest = sample.modulesDigest { wire.modulesDigest = digest }
+    if let digest = sample.windowsDigest { wire.windowsDigest = digest }
     return wire
 }
 
@@ -103,6 +104,7 @@ func readSample(_ wire: WireHealthSample, _ field: String) throws(WireFormatErro
         resources: try readResources(wire.resources, field + ".resources"),
         raft: wire.hasRaft ? readCounters(wire.raft) : nil, featureLevel: wire.featureLevel)
     if wire.hasModulesDigest { sample.modulesDigest = wire.modulesDigest }
+    if wire.hasWindowsDigest { sample.windowsDigest = wire.windowsDigest }
     sample.extra = extra(of: wire)
     return sample
 }

@@ -71,6 +71,7 @@ private func wireRosterChange(_ change: RosterChange, level: UInt32) -> WireRost
     if let list = change.list { wire.list = wireMark(list) }
     if let file = change.file { wire.file = wireFile(file.node, file.digest) }
     wire.maintained = change.maintained.map(wireMaintained)
+    if let schedule = change.schedule { wire.schedule = wireSchedule(schedule) }
     return wire
 }
 
@@ -93,6 +94,7 @@ private func readRosterChange(_ wire: WireRosterChange, _ field: String) throws(
     change.list = wire.hasList ? try readMark(wire.list, field + ".list") : nil
     change.file = wire.hasFile ? RosterChange.File(node: NodeID(wire.file.node), digest: wire.file.digest) : nil
     change.maintained = try readMaintained(wire.maintained, field + ".maintained")
+    change.schedule = wire.hasSchedule ? try readSchedule(wire.schedule, field + ".schedule") : nil
     return change
 }
 
@@ -171,6 +173,7 @@ func wireRoster(_ roster: Roster) -> WireRoster {
     wire.withoutData = roster.rows.filter(\.hasNoData).map(\.id.rawValue)
     wire.requiredLevel = wireLevel(roster.requiredLevel)
     if roster.warnings != ClusterWarnings() { wire.warnings = wireWarnings(roster.warnings) }
+    if roster.schedule != MaintenanceSchedule() { wire.schedule = wireSchedule(roster.schedule) }
     return wire
 }
 
@@ -213,7 +216,7 @@ func readRoster(_ wire: WireRoster, _ field: String) throws(WireFormatError) -> 
         rows: rows, targets: targets, lastID: TargetID(wire.lastID), list: wire.hasList ? try readMark(wire.list, field + ".list") : nil,
         files: files.map, maintained: try readMaintained(wire.maintained, field + ".maintained"), isBlind: wire.blind, events: events,
         revision: wire.revision, chain: wire.chain, requiredLevel: level, sources: try readSources(wire.sources, field + ".sources"),
-        warnings: try readWarnings(wire.warnings, field + ".warnings"))
+        warnings: try readWarnings(wire.warnings, field + ".warnings"), schedule: try readSchedule(wire.schedule, field + ".schedule"))
     guard let roster else { throw .outOfRange(field: field + ".last_id", value: UInt64(wire.lastID)) }
     return roster
 }

@@ -30,8 +30,11 @@ public struct StateRow: Equatable, Sendable {
     /// The same, once an entry or the snapshot needs `FeatureLevel.modules`.
     public static let formatWithModules: UInt32 = 4
 
+    /// The same, once one needs `FeatureLevel.plans`.
+    public static let formatWithPlans: UInt32 = 5
+
     /// The latest version that this program reads.
-    public static let latestFormat = formatWithModules
+    public static let latestFormat = formatWithPlans
 
     /// The last layout without snapshots; read, and turned into the current one when the store is opened.
     public static let formatWithoutSnapshots: UInt32 = 1

@@ -130,6 +130,9 @@ func wireRosterCommand(_ command: RosterCommand) -> WireRosterCommand {
         wire.apply.list = wireList(list)
     case .poll(let report): wire.poll = wireSourceReport(report)
     case .dropSource(let name): wire.dropSource = name
+    case .plan(let plan): wire.plan = wirePlan(plan)
+    case .cancel(let plans): wire.cancel = wireSchedule(MaintenanceSchedule(plans: plans))
+    case .windows(let plans): wire.windows = wireSchedule(MaintenanceSchedule(plans: plans))
     case .maintain(let targets, let maintenance):
         wire.maintain.targets = targets
         if let maintenance { wire.maintain.maintenance = wireMaintenance(maintenance) }
@@ -156,6 +159,9 @@ func readRosterCommand(_ wire: WireRosterCommand) throws(WireFormatError) -> Ros
         return .maintain(targets, maintenance)
     case .poll(let report): return .poll(try readSourceReport(report, field + ".poll"))
     case .dropSource(let name): return .dropSource(name)
+    case .plan(let plan): return .plan(try readPlan(plan, field + ".plan"))
+    case .cancel(let schedule): return .cancel(try readSchedule(schedule, field + ".cancel").plans)
+    case .windows(let schedule): return .windows(try readSchedule(schedule, field + ".windows").plans)
     case nil: throw .unknownKind(what: field)
     }
 }

@@ -11,8 +11,11 @@ public enum FeatureLevel {
     /// Targets may have modules, timing and sources, problems may have open reasons, and lists may be larger.
     public static let modules: UInt32 = 2
 
+    /// Maintenance may be planned.
+    public static let plans: UInt32 = 3
+
     /// The level of this program. Those before the first level tell 0.
-    public static let own = modules
+    public static let own = plans
 }
 
 extension RosterCommand {
@@ -22,6 +25,7 @@ extension RosterCommand {
         case .file(let list, _, _), .apply(let list, _): list.requiredLevel
         case .maintain: FeatureLevel.watchedServers
         case .poll, .dropSource: FeatureLevel.modules
+        case .plan, .cancel, .windows: FeatureLevel.plans
         }
     }
 }
@@ -39,7 +43,11 @@ extension ClusterHealthView {
     /// The refusal of a command that some member's program would not understand; nil when all would.
     public func levelRefusal(of command: RosterCommand) -> RosterRefusal? {
         member(below: command.requiredLevel).map {
-            command.requiredLevel == FeatureLevel.watchedServers ? .memberTooOld($0) : .memberLacksModules($0)
+            switch command.requiredLevel {
+            case FeatureLevel.watchedServers: .memberTooOld($0)
+            case FeatureLevel.modules: .memberLacksModules($0)
+            default: .memberLacksPlans($0)
+            }
         }
     }
 }

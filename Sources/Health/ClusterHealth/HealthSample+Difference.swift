@@ -15,7 +15,7 @@ extension HealthSample {
     public func differsMeaningfully(from other: HealthSample?) -> Bool {
         guard let other else { return true }
         return version != other.version || featureLevel != other.featureLevel || stopping != other.stopping
-            || degradedReasons != other.degradedReasons || modulesDigest != other.modulesDigest
+            || degradedReasons != other.degradedReasons || modulesDigest != other.modulesDigest || windowsDigest != other.windowsDigest
             || resources.movedMeaningfully(from: other.resources) || RaftCounters.differ(raft, other.raft)
             || distance(measuredAt.milliseconds, other.measuredAt.milliseconds) >= UInt64(HealthSample.maximumAgeMilliseconds)
     }

@@ -16,6 +16,8 @@ public struct HealthSample: Equatable, Sendable {
     public var featureLevel: UInt32
     /// A checksum of the member's probe modules, without secrets; nil when it has no module file.
     public var modulesDigest: UInt64?
+    /// A checksum of the member's recurring windows; nil when it has no maintenance file.
+    public var windowsDigest: UInt64?
     /// Fields of a later version, encoded: they are kept as they came, here and in each part.
     public var extra: [UInt8] = []
 

@@ -29,6 +29,8 @@ public enum FaultKind: Int, CaseIterable, Sendable {
     case uplinkLost, slowDisks
     // How often the faults led to a committed warning about a target.
     case warningRaised
+    // An operator plans or cancels maintenance, or the windows change; and how often a plan began.
+    case maintenancePlanned, planBegun
 
     /// Drawn for a run, and then coming and going.
     static let passing: [FaultKind] = allCases.filter { $0.rawValue < laterVersion.rawValue }
@@ -75,9 +77,9 @@ public enum FaultKind: Int, CaseIterable, Sendable {
         case .deadForGood, .frozenForGood, .fullForGood, .stalledForGood, .framesLostForGood: return 3
         case .leaderHitForGood: return 5
         case .serverDead, .rackDead, .halfDeafPlace, .answersLost, .answersLate, .listChanged, .listApplied, .oldList, .deafPlace,
-            .serversAside, .sourcePolled, .noResults:
+            .serversAside, .sourcePolled, .noResults, .maintenancePlanned:
             return 10
-        case .listInPartition, .serversDie, .warningRaised: return 3
+        case .listInPartition, .serversDie, .warningRaised, .planBegun: return 3
         // Only in calm, where all clocks and places are right.
         case .rackDiesAlone, .uplinkLost, .slowDisks: return 1
         }

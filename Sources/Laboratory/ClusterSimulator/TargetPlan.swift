@@ -38,7 +38,7 @@ struct TargetPlan: Sendable {
     /// The kinds that come and go.
     private static let passing: [FaultKind] = [
         .serverDead, .rackDead, .halfDeafPlace, .answersLost, .answersLate, .listChanged, .listApplied, .oldList, .deafPlace, .serversAside,
-        .sourcePolled, .noResults,
+        .sourcePolled, .noResults, .maintenancePlanned,
     ]
 
     init(_ plan: RunPlan) throws {

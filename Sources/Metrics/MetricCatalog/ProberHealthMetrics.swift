@@ -4,6 +4,9 @@ import Exposition
 public struct ProberHealthFacts: Equatable, Sendable {
     public var isModuleFileRefused: Bool?
     public var modulesDiffer: Bool?
+    /// Nil without a maintenance file.
+    public var isMaintenanceFileRefused: Bool?
+    public var maintenanceFilesDiffer: Bool?
     /// Nil while nothing is probed.
     public var isResolverFailing: Bool?
     public var overloaded: UInt64?
@@ -30,6 +33,13 @@ extension Catalog {
         .gauge(
             "quorum_modules_differ", help: "Whether a voter that is up has other probe modules than this node",
             .value { $0.proberHealth.modulesDiffer }),
+        .gauge(
+            "quorum_maintenance_file_refused", help: "Whether this node's maintenance file is refused; only with --maintenance.file",
+            .value { $0.proberHealth.isMaintenanceFileRefused }),
+        .gauge(
+            "quorum_maintenance_files_differ",
+            help: "Whether a voter that is up has other maintenance windows than this node; only with --maintenance.file",
+            .value { $0.proberHealth.maintenanceFilesDiffer }),
         .gauge(
             "quorum_resolver_failing", help: "Whether this node's DNS lookups of targets fail",
             .value { $0.proberHealth.isResolverFailing }),

@@ -72,8 +72,11 @@ public final class OptionFile {
         if warnings.count < Self.maximumWarnings, !warnings.contains(warning.description) { warnings.append(warning.description) }
     }
 
+    /// Adds a file to `stamps` that the caller is about to read.
+    public func depend(on path: String) { stamps.append(FileStamp(path: path)) }
+
     private func read(_ path: String, limit: Int) throws(ListProblem) -> [UInt8] {
-        stamps.append(FileStamp(path: path))
+        depend(on: path)
         do {
             return try ListFile.bytes(path, maximumBytes: limit)
         } catch {

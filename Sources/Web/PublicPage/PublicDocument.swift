@@ -17,6 +17,8 @@ public struct PublicDocument: Encodable, Equatable, Sendable {
         public var group: String
         public var state: State
         public var maintenanceUntil: Timestamp?
+        /// Ascending by start.
+        public var plannedMaintenance: [Planned] = []
         /// The ratio by period, such as `30d`. A period without any time up or down is absent.
         public var uptime: [String: Double] = [:]
         /// A `Day` for each of 90 UTC days, that of `updatedAt` last.
@@ -29,6 +31,7 @@ public struct PublicDocument: Encodable, Equatable, Sendable {
         enum CodingKeys: String, CodingKey {
             case title, group, state, uptime, days, outages
             case maintenanceUntil = "maintenance_until"
+            case plannedMaintenance = "planned_maintenance"
             case downSeconds = "down_seconds"
         }
 
@@ -55,6 +58,13 @@ public struct PublicDocument: Encodable, Equatable, Sendable {
         case maintenance = "m"
         case noData = "n"
         case none = "-"
+    }
+
+    public struct Planned: Encodable, Equatable, Sendable {
+        public let start: Timestamp
+        public let end: Timestamp
+
+        public init(start: Timestamp, end: Timestamp) { (self.start, self.end) = (start, end) }
     }
 
     public struct Outage: Encodable, Equatable, Sendable {

@@ -8,6 +8,7 @@ extension HeadlineDocument {
             .with(sources: status.targetSources ?? [])
             .with(listErrors: status.targetListErrors ?? [], of: status.node.member)
             .withModules(of: status)
+            .withWindows(of: status)
             .with(alerting: status.alerting, of: status.node.member)
     }
 }

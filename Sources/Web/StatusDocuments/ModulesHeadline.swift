@@ -8,4 +8,15 @@ extension HeadlineDocument {
             "The probe modules of \(node) differ from those of \(Words.list(others)).",
             cause: "All nodes need the same --probe.config-file.", runbook: "QuorumModulesDiffer")
     }
+
+    /// The same for the file of maintenance windows.
+    func withWindows(of status: StatusDocument) -> HeadlineDocument {
+        let node: String = status.node.member
+        let headline: HeadlineDocument = refusing(
+            "The maintenance file of \(node)", status.maintenanceFileErrors ?? [], runbook: "QuorumMaintenanceFileRefused")
+        guard let others = status.maintenanceDiffersFrom else { return headline }
+        return headline.warning(
+            "The maintenance windows of \(node) differ from those of \(Words.list(others)).",
+            cause: "All nodes need the same --maintenance.file.", runbook: "QuorumMaintenanceFilesDiffer")
+    }
 }

@@ -43,6 +43,11 @@ public struct StatusDocument: Codable, Equatable, Sendable {
     public var moduleFileErrors: [String]?
     /// The voters whose probe modules differ from this node's; absent when there is none.
     public var modulesDifferFrom: [String]?
+    /// The same two for `--maintenance.file`.
+    public var maintenanceFileErrors: [String]?
+    public var maintenanceDiffersFrom: [String]?
+    /// Ascending by start; absent when nothing is planned.
+    public var plannedMaintenance: [PlannedMaintenanceDocument]?
     /// Absent without `--alert.alertmanager`.
     public var alerting: AlertingDocument?
 
@@ -62,6 +67,9 @@ public struct StatusDocument: Codable, Equatable, Sendable {
         case targetListErrors = "target_list_errors"
         case moduleFileErrors = "module_file_errors"
         case modulesDifferFrom = "modules_differ_from"
+        case maintenanceFileErrors = "maintenance_file_errors"
+        case maintenanceDiffersFrom = "maintenance_differs_from"
+        case plannedMaintenance = "planned_maintenance"
     }
 
     public init(

@@ -58,19 +58,19 @@ extension Timestamp: Codable {
 }
 
 /// A day of the Gregorian calendar, reckoned before its introduction too.
-private struct CivilDate {
-    let year: Int64
-    let month: Int64
-    let day: Int64
+public struct CivilDate {
+    public let year: Int64
+    public let month: Int64
+    public let day: Int64
 
-    init(year: Int64, month: Int64, day: Int64) {
+    public init(year: Int64, month: Int64, day: Int64) {
         self.year = year
         self.month = month
         self.day = day
     }
 
     /// Years are counted from March, so that the leap day is the last; 400 of them, an era, have 146,097 days.
-    init(daysSince1970 days: Int64) {
+    public init(daysSince1970 days: Int64) {
         let (era, dayOfEra) = flooredDivision(days + 719_468, 146_097)
         let yearOfEra = (dayOfEra - dayOfEra / 1_460 + dayOfEra / 36_524 - dayOfEra / 146_096) / 365
         let dayOfYear = dayOfEra - (365 * yearOfEra + yearOfEra / 4 - yearOfEra / 100)
@@ -80,13 +80,16 @@ private struct CivilDate {
         year = yearOfEra + era * 400 + (month <= 2 ? 1 : 0)
     }
 
-    var daysSince1970: Int64 {
+    public var daysSince1970: Int64 {
         let (era, yearOfEra) = flooredDivision(month <= 2 ? year - 1 : year, 400)
         let dayOfYear = (153 * (month > 2 ? month - 3 : month + 9) + 2) / 5 + day - 1
         return era * 146_097 + yearOfEra * 365 + yearOfEra / 4 - yearOfEra / 100 + dayOfYear - 719_468
     }
 
-    static func days(ofMonth month: Int64, year: Int64) -> Int64 {
+    /// 0 is Sunday.
+    public var weekday: Int64 { flooredDivision(daysSince1970 + 4, 7).remainder }
+
+    public static func days(ofMonth month: Int64, year: Int64) -> Int64 {
         switch month {
         case 2: return year % 4 == 0 && (year % 100 != 0 || year % 400 == 0) ? 29 : 28
         case 4, 6, 9, 11: return 30

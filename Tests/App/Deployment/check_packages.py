@@ -33,7 +33,7 @@ def roots():
 
 @pytest.fixture(scope="module")
 def settings(stack, network, binary):
-    """Serves the target, and returns files that make a node use SQLite, the resolver, TLS, RE2 and libcrypt."""
+    """Serves the target, and returns files that make a node use SQLite, the resolver, TLS, RE2, libcrypt and time zones."""
     directory = network.directory
     run(binary, "certificates", "create-authority", "--cluster.name=test", cwd=directory)
     run(binary, "certificates", "issue", "localhost", cwd=directory)
@@ -49,15 +49,24 @@ def settings(stack, network, binary):
         "modules.yml": json.dumps({"modules": {"page": {"prober": "http", "http": page}, "ping": {"prober": "icmp"}}}),
         "targets.yml": json.dumps([{"targets": [TARGET], "labels": {"module": "page"}},
                                    {"targets": ["127.0.0.1"], "labels": {"module": "ping"}}]),
+        "windows.yml": json.dumps({"windows": [{"reason": "r", "labels": {"team": "none"}, "time_intervals": [
+            {"days_of_month": ["1"], "months": ["january", "july"], "location": "Europe/Berlin"}]}]}),
         "web.yml": "basic_auth_users: {reader: '$2y$04$abcdefghijklmnopqrstuu2r9OfJnfCsdneAXAGHnS4UpFFP8WIrW'}",
         "config.yml": json.dumps({"storage.path": "/var/lib/quorum-exporter", "web.config.file": f"{etc}/web.yml", "watch.interval": "1s",
-                                  "probe.config-file": f"{etc}/modules.yml", "watch.file": f"{etc}/targets.yml"}),
+                                  "probe.config-file": f"{etc}/modules.yml", "watch.file": f"{etc}/targets.yml",
+                                  "maintenance.file": f"{etc}/windows.yml"}),
     }
 
 
 def check_probes_and_password():
     wait_for_targets("127.0.0.1", {TARGET: "up", "127.0.0.1": "up"}, LOGIN)
     assert request(METRICS, {"Authorization": "Basic " + base64.b64encode(b"reader:wrong").decode()})[0] == 401
+
+    def has_the_zone():
+        plans = json.loads(fetch("http://127.0.0.1:10310/api/v1/status", headers=LOGIN)).get("planned_maintenance", [])
+        starts = {plan["start"][5:16] for plan in plans}
+        assert starts and starts <= {"12-31T23:00", "06-30T22:00"}
+    eventually(has_the_zone)
 
 
 def check_notices(text):

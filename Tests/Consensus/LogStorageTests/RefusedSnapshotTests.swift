@@ -76,12 +76,12 @@ import WireFormat
     @Test func aStateRowOfALaterVersionIsRefusedNamingBoth() throws {
         try change { db in
             var state = try StoreRows.readState(db)
-            state.format = 5
+            state.format = 6
             try StoreRows.updateState(state, db)
-            try db.execute(sql: "PRAGMA user_version = 5")
+            try db.execute(sql: "PRAGMA user_version = 6")
         }
         let before = try files(of: path)
-        #expect(refusal(path) == .newerFormat(file: file, found: 5, supported: 4))
+        #expect(refusal(path) == .newerFormat(file: file, found: 6, supported: 5))
         #expect(try files(of: path) == before)
     }
 

@@ -28,10 +28,10 @@ import Testing
     }
 
     @Test func aStoreOfALaterVersionIsNamedAndUnchanged() throws {
-        try change("PRAGMA user_version = 5")
-        let refusal = LogStorageError.newerFormat(file: file, found: 5, supported: 4)
+        try change("PRAGMA user_version = 6")
+        let refusal = LogStorageError.newerFormat(file: file, found: 6, supported: 5)
         try expectRefusal(refusal) { try openStore(path) }
-        #expect(refusal.description.contains("has format 5, and this version reads up to 4"))
+        #expect(refusal.description.contains("has format 6, and this version reads up to 5"))
     }
 
     @Test(arguments: [

@@ -70,6 +70,12 @@ import WireFormat
         return part
     }()
 
+    @Test func anEntryThatNeedsPlansRaisesItAgain() async throws {
+        var part = RosterRound()
+        part.requiredLevel = FeatureLevel.plans
+        #expect(try await format(after: [write(1, round(part)), write(2, round(Self.withModules))]) == 5)
+    }
+
     @Test func anEntryThatNeedsModulesRaisesItForGood() async throws {
         let plain = round(RosterRound(isBlind: true))
         #expect(try await format(after: [write(1, plain), write(2, round(Self.withModules)), write(3, plain)]) == 4)

@@ -183,6 +183,17 @@ enum Examples {
         return [.hello(hello), .hello(other), .ping(ping), .pong(Pong(to: ping))] + rejections + messages + attached + requests
     }()
 
+    static let schedule: MaintenanceSchedule = {
+        let subjects: [MaintenancePlan.Subject] = [
+            .member(NodeID(0)), .target("db1:5432"), .labels([]), .labels([Target.Label(name: "rack", value: "r7")]),
+        ]
+        var plans = subjects.map {
+            MaintenancePlan(subject: $0, start: WallTime(milliseconds: -1), end: WallTime(milliseconds: .max), reason: "neue Platte")
+        }
+        (plans[3].isRecurring, plans[3].given) = (true, Membership.Maintenance(endMilliseconds: 7, reason: "neue Platte"))
+        return MaintenanceSchedule(plans: plans, exemptions: [.init(target: TargetID(2), end: WallTime(milliseconds: 9))])
+    }()
+
     /// Of nodes that want to belong, and of operators.
     static let requests: [Frame] = {
         let newcomer = membershipOfALaterVersion.members[1]
@@ -196,7 +207,8 @@ enum Examples {
             + [
                 .transferLeadership(nil), .transferLeadership(NodeID(0)), .changeRoster(.apply(TargetList(targets), at: "a")),
                 .changeRoster(.file(TargetList([]), of: NodeID(9), name: "b")), .changeRoster(.maintain(["db1:5432"], maintenance)),
-                .changeRoster(.maintain(["db1:5432", "db2:5432"], nil)),
+                .changeRoster(.maintain(["db1:5432", "db2:5432"], nil)), .changeRoster(.plan(schedule.plans[0])),
+                .changeRoster(.cancel(schedule.plans)), .changeRoster(.windows(schedule.plans)), .changeRoster(.windows([])),
             ]
         let join = JoinRequest(sequence: 3, incarnation: NodeID(9), name: "c", address: "c:1", webURL: "http://c")
         return [

@@ -99,8 +99,8 @@ import WireFormat
 
     @Test func aLaterFormatIsNamed() {
         var later = state
-        later.format = 5
-        #expect(throws: WireFormatError.newerFormat(found: 5, supported: 4)) { try later.check(checksum: later.checksum) }
+        later.format = 6
+        #expect(throws: WireFormatError.newerFormat(found: 6, supported: 5)) { try later.check(checksum: later.checksum) }
     }
 
     @Test func theChecksumsAreTheSameInEveryVersion() {

@@ -27,6 +27,18 @@ import WireFormat
         #expect(SnapshotCoding.digest(of: view, at: LogIndex(1)) == SnapshotCoding.digest(of: earlier, at: LogIndex(1)))
     }
 
+    @Test func plansAreKeptAndChangeTheDigest() throws {
+        var (view, other, round) = (Examples.view, Examples.view, Examples.round)
+        round.roster = RosterRound(change: RosterChange())
+        round.roster?.requiredLevel = FeatureLevel.plans
+        _ = other.apply(round)
+        round.roster?.change?.schedule = Examples.schedule
+        #expect(try HealthRoundCoding.decode(HealthRoundCoding.encode(round)) == round)
+        _ = view.apply(round)
+        #expect(try SnapshotCoding.decode(SnapshotCoding.encode(view)).roster.schedule == Examples.schedule)
+        #expect(SnapshotCoding.digest(of: view, at: LogIndex(1)) != SnapshotCoding.digest(of: other, at: LogIndex(1)))
+    }
+
     @Test func contentOfALaterFeatureLevelIsRefused() {
         var (view, round) = (Examples.view, Examples.round)
         round.roster = RosterRound()

@@ -27,6 +27,7 @@ extension ExampleFacts {
         facts.targetListRefused = true
         facts.targetLatencies = [TargetLatency(target: "db1:5432", duration: .nanoseconds(1_234_567))]
         facts.proberHealth = ProberHealthFacts(isModuleFileRefused: true, modulesDiffer: false, isResolverFailing: true, overloaded: 3)
+        (facts.proberHealth.isMaintenanceFileRefused, facts.proberHealth.maintenanceFilesDiffer) = (false, true)
         facts.proberHealth.servesProbeRoute = true
         var failing = AlertingFacts.Alertmanager(url: "http://b:9093")
         (failing.isUp, failing.errors, failing.sent, failing.queued) = (false, 4, 20, 2)

@@ -94,7 +94,7 @@ def test_nothing_internal_appears(site):
         assert not re.search(f"hush|{re.escape(HOST)}|refused", f"{headers}{body}"), path
     targets = json.loads(fetch(f"{url}/status.json"))["targets"]
     assert {key for target in targets for key in target} == {
-        "title", "group", "state", "maintenance_until", "uptime", "days", "down_seconds", "outages"}
+        "title", "group", "state", "maintenance_until", "planned_maintenance", "uptime", "days", "down_seconds", "outages"}
     assert [list(outage) for target in targets for outage in target["outages"]] == [["start"]]
     assert "leaves out hush5: quorum_title is missing" in cluster.log("hushnode") and "is neither" in cluster.log("hushnode")
 

@@ -13,6 +13,8 @@ struct PublicSelection {
 
     /// Bounds the work for each new copy.
     static let maximumTargets: Int = 500
+    /// For each target.
+    private static let maximumPlans: Int = 3
 
     init(_ targets: [Target]) {
         var (untitled, misspelt): ([Int], [Int]) = ([], [])
@@ -45,10 +47,14 @@ struct PublicSelection {
             return PublicDocument(updatedAt: nil, isStale: true, staleAfter: staleAfter, targets: [])
         }
         let states: [TargetState] = RosterOverview(view.roster, at: time).states
+        let plans: [MaintenancePlan] = view.roster.schedule.upcoming
         let targets: [PublicDocument.Target] = listed.map { group, title, position in
             let id: TargetID = view.roster.rows[position].id
             var target: PublicDocument.Target = PublicDocument.Target(title: title, group: group, state: Self.state(states[position]))
             target.maintenanceUntil = view.roster.maintenance(of: id, at: time).flatMap { view.end(of: $0) }.map(Self.timestamp)
+            target.plannedMaintenance = plans.lazy.filter { $0.covers(view.roster.targets[position]) }.prefix(Self.maximumPlans).map {
+                PublicDocument.Planned(start: Self.timestamp($0.start), end: Self.timestamp($0.end))
+            }
             if let ledger = view.uptime?.targets { Self.addHistory(of: UInt64(id.rawValue), in: ledger, at: wall, to: &target) }
             return target
         }

@@ -111,6 +111,11 @@ public struct OperatorWords: Equatable, Sendable {
         case .memberLacksModules(let name):
             "the program of member \(name) is too old for modules, timing labels, targets from Prometheus and lists above 2 MiB. "
                 + "Install this version there first"
+        case .memberLacksPlans(let name):
+            "the program of member \(name) is too old for planned maintenance. Install this version there first"
+        case .tooManyPlans: "\(MaintenanceSchedule.maximumPlans) maintenances are planned, the maximum. Use --label for groups of targets"
+        case .planIsOver: "the maintenance would have ended already, by the leader's clock"
+        case .noSuchPlan: "the planned maintenance has just begun or was cancelled: see 'quorum-exporter maintenance list'"
         case .noSuchSource(let name): "no source is named \(String(decoding: name.utf8.prefix(WireLimits.nameBytes), as: UTF8.self))"
         case .tooManySources: "the cluster has \(TargetSource.maximumCount) sources, the maximum. Drop a retired one first"
         case .tooManyTargets(let count):
@@ -144,6 +149,7 @@ public struct OperatorWords: Equatable, Sendable {
         case .changeRoster(.apply), .changeRoster(.file): "the target list"
         case .changeRoster(.poll(let report)): report.source
         case .changeRoster(.dropSource(let name)): name
+        case .changeRoster(.plan), .changeRoster(.cancel), .changeRoster(.windows): "the planned maintenance"
         }
     }
 

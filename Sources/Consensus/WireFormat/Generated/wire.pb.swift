@@ -644,111 +644,117 @@ nonisolated struct WirePong: Sendable {
 }
 
 /// Consensus, with what the sender attaches about health.
-nonisolated struct WireRaftMessage: Sendable {
+nonisolated struct WireRaftMessage: @unchecked Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
-  var term: UInt64 = 0
+  var term: UInt64 {
+    get {_storage._term}
+    set {_uniqueStorage()._term = newValue}
+  }
 
-  var body: WireRaftMessage.OneOf_Body? = nil
+  var body: OneOf_Body? {
+    get {return _storage._body}
+    set {_uniqueStorage()._body = newValue}
+  }
 
   var preVoteRequest: WireVoteRequest {
     get {
-      if case .preVoteRequest(let v)? = body {return v}
+      if case .preVoteRequest(let v)? = _storage._body {return v}
       return WireVoteRequest()
     }
-    set {body = .preVoteRequest(newValue)}
+    set {_uniqueStorage()._body = .preVoteRequest(newValue)}
   }
 
   var preVoteReply: WireVoteReply {
     get {
-      if case .preVoteReply(let v)? = body {return v}
+      if case .preVoteReply(let v)? = _storage._body {return v}
       return WireVoteReply()
     }
-    set {body = .preVoteReply(newValue)}
+    set {_uniqueStorage()._body = .preVoteReply(newValue)}
   }
 
   var voteRequest: WireVoteRequest {
     get {
-      if case .voteRequest(let v)? = body {return v}
+      if case .voteRequest(let v)? = _storage._body {return v}
       return WireVoteRequest()
     }
-    set {body = .voteRequest(newValue)}
+    set {_uniqueStorage()._body = .voteRequest(newValue)}
   }
 
   var voteReply: WireVoteReply {
     get {
-      if case .voteReply(let v)? = body {return v}
+      if case .voteReply(let v)? = _storage._body {return v}
       return WireVoteReply()
     }
-    set {body = .voteReply(newValue)}
+    set {_uniqueStorage()._body = .voteReply(newValue)}
   }
 
   var append: WireAppendRequest {
     get {
-      if case .append(let v)? = body {return v}
+      if case .append(let v)? = _storage._body {return v}
       return WireAppendRequest()
     }
-    set {body = .append(newValue)}
+    set {_uniqueStorage()._body = .append(newValue)}
   }
 
   var appendReply: WireAppendReply {
     get {
-      if case .appendReply(let v)? = body {return v}
+      if case .appendReply(let v)? = _storage._body {return v}
       return WireAppendReply()
     }
-    set {body = .appendReply(newValue)}
+    set {_uniqueStorage()._body = .appendReply(newValue)}
   }
 
   var heartbeat: WireHeartbeat {
     get {
-      if case .heartbeat(let v)? = body {return v}
+      if case .heartbeat(let v)? = _storage._body {return v}
       return WireHeartbeat()
     }
-    set {body = .heartbeat(newValue)}
+    set {_uniqueStorage()._body = .heartbeat(newValue)}
   }
 
   var heartbeatReply: WireHeartbeatReply {
     get {
-      if case .heartbeatReply(let v)? = body {return v}
+      if case .heartbeatReply(let v)? = _storage._body {return v}
       return WireHeartbeatReply()
     }
-    set {body = .heartbeatReply(newValue)}
+    set {_uniqueStorage()._body = .heartbeatReply(newValue)}
   }
 
   var timeoutNow: WireTimeoutNow {
     get {
-      if case .timeoutNow(let v)? = body {return v}
+      if case .timeoutNow(let v)? = _storage._body {return v}
       return WireTimeoutNow()
     }
-    set {body = .timeoutNow(newValue)}
+    set {_uniqueStorage()._body = .timeoutNow(newValue)}
   }
 
   var snapshotChunk: WireSnapshotChunk {
     get {
-      if case .snapshotChunk(let v)? = body {return v}
+      if case .snapshotChunk(let v)? = _storage._body {return v}
       return WireSnapshotChunk()
     }
-    set {body = .snapshotChunk(newValue)}
+    set {_uniqueStorage()._body = .snapshotChunk(newValue)}
   }
 
   var snapshotReply: WireSnapshotReply {
     get {
-      if case .snapshotReply(let v)? = body {return v}
+      if case .snapshotReply(let v)? = _storage._body {return v}
       return WireSnapshotReply()
     }
-    set {body = .snapshotReply(newValue)}
+    set {_uniqueStorage()._body = .snapshotReply(newValue)}
   }
 
   var health: WireHealthAttachment {
-    get {_health ?? WireHealthAttachment()}
-    set {_health = newValue}
+    get {_storage._health ?? WireHealthAttachment()}
+    set {_uniqueStorage()._health = newValue}
   }
   /// Returns true if `health` has been explicitly set.
-  var hasHealth: Bool {self._health != nil}
+  var hasHealth: Bool {_storage._health != nil}
   /// Clears the value of `health`. Subsequent reads from it will return its default value.
-  mutating func clearHealth() {self._health = nil}
+  mutating func clearHealth() {_uniqueStorage()._health = nil}
 
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -769,7 +775,7 @@ nonisolated struct WireRaftMessage: Sendable {
 
   init() {}
 
-  fileprivate var _health: WireHealthAttachment? = nil
+  fileprivate var _storage = unsafe _StorageClass.defaultInstance
 }
 
 nonisolated struct WireVoteRequest: Sendable {
@@ -1124,6 +1130,31 @@ nonisolated struct WireRosterCommand: Sendable {
     set {body = .dropSource(newValue)}
   }
 
+  /// The rest needs feature level 3. Of a schedule, only the plans count.
+  var plan: WireMaintenancePlan {
+    get {
+      if case .plan(let v)? = body {return v}
+      return WireMaintenancePlan()
+    }
+    set {body = .plan(newValue)}
+  }
+
+  var cancel: WireMaintenanceSchedule {
+    get {
+      if case .cancel(let v)? = body {return v}
+      return WireMaintenanceSchedule()
+    }
+    set {body = .cancel(newValue)}
+  }
+
+  var windows: WireMaintenanceSchedule {
+    get {
+      if case .windows(let v)? = body {return v}
+      return WireMaintenanceSchedule()
+    }
+    set {body = .windows(newValue)}
+  }
+
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
   nonisolated enum OneOf_Body: Equatable, Sendable {
@@ -1132,6 +1163,10 @@ nonisolated struct WireRosterCommand: Sendable {
     case maintain(WireRosterCommand.Maintain)
     case poll(WireSourceReport)
     case dropSource(String)
+    /// The rest needs feature level 3. Of a schedule, only the plans count.
+    case plan(WireMaintenancePlan)
+    case cancel(WireMaintenanceSchedule)
+    case windows(WireMaintenanceSchedule)
 
   }
 
@@ -1207,6 +1242,81 @@ nonisolated struct WireRosterCommand: Sendable {
 
     fileprivate var _maintenance: WireMembership.Maintenance? = nil
   }
+
+  init() {}
+}
+
+nonisolated struct WireMaintenancePlan: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  /// Without one: the targets that have all the labels.
+  var subject: WireMaintenancePlan.OneOf_Subject? = nil
+
+  var member: UInt64 {
+    get {
+      if case .member(let v)? = subject {return v}
+      return 0
+    }
+    set {subject = .member(newValue)}
+  }
+
+  var target: String {
+    get {
+      if case .target(let v)? = subject {return v}
+      return String()
+    }
+    set {subject = .target(newValue)}
+  }
+
+  var labels: [WireTarget.Label] = []
+
+  var startWallMilliseconds: Int64 = 0
+
+  var endWallMilliseconds: Int64 = 0
+
+  var reason: String = String()
+
+  var recurring: Bool = false
+
+  /// Absent before the start.
+  var given: WireMembership.Maintenance {
+    get {_given ?? WireMembership.Maintenance()}
+    set {_given = newValue}
+  }
+  /// Returns true if `given` has been explicitly set.
+  var hasGiven: Bool {self._given != nil}
+  /// Clears the value of `given`. Subsequent reads from it will return its default value.
+  mutating func clearGiven() {self._given = nil}
+
+  var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  /// Without one: the targets that have all the labels.
+  nonisolated enum OneOf_Subject: Equatable, Sendable {
+    case member(UInt64)
+    case target(String)
+
+  }
+
+  init() {}
+
+  fileprivate var _given: WireMembership.Maintenance? = nil
+}
+
+nonisolated struct WireMaintenanceSchedule: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  var plans: [WireMaintenancePlan] = []
+
+  /// Targets that windows leave alone, ascending, and until when.
+  var exempt: [UInt32] = []
+
+  var exemptUntilWallMilliseconds: [Int64] = []
+
+  var unknownFields = SwiftProtobuf.UnknownStorage()
 
   init() {}
 }
@@ -2066,30 +2176,27 @@ nonisolated struct WireHealthRound: Sendable {
 
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
-  nonisolated struct MemberSample: @unchecked Sendable {
+  nonisolated struct MemberSample: Sendable {
     // SwiftProtobuf.Message conformance is added in an extension below. See the
     // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
     // methods supported on all messages.
 
-    var member: UInt64 {
-      get {_storage._member}
-      set {_uniqueStorage()._member = newValue}
-    }
+    var member: UInt64 = 0
 
     var sample: WireHealthSample {
-      get {_storage._sample ?? WireHealthSample()}
-      set {_uniqueStorage()._sample = newValue}
+      get {_sample ?? WireHealthSample()}
+      set {_sample = newValue}
     }
     /// Returns true if `sample` has been explicitly set.
-    var hasSample: Bool {_storage._sample != nil}
+    var hasSample: Bool {self._sample != nil}
     /// Clears the value of `sample`. Subsequent reads from it will return its default value.
-    mutating func clearSample() {_uniqueStorage()._sample = nil}
+    mutating func clearSample() {self._sample = nil}
 
     var unknownFields = SwiftProtobuf.UnknownStorage()
 
     init() {}
 
-    fileprivate var _storage = unsafe _StorageClass.defaultInstance
+    fileprivate var _sample: WireHealthSample? = nil
   }
 
   nonisolated struct Decision: Sendable {
@@ -2333,6 +2440,16 @@ nonisolated struct WireRosterChange: @unchecked Sendable {
   /// Clears the value of `droppedSource`. Subsequent reads from it will return its default value.
   mutating func clearDroppedSource() {_uniqueStorage()._droppedSource = nil}
 
+  /// Needs feature level 3. Absent: the schedule stays.
+  var schedule: WireMaintenanceSchedule {
+    get {_storage._schedule ?? WireMaintenanceSchedule()}
+    set {_uniqueStorage()._schedule = newValue}
+  }
+  /// Returns true if `schedule` has been explicitly set.
+  var hasSchedule: Bool {_storage._schedule != nil}
+  /// Clears the value of `schedule`. Subsequent reads from it will return its default value.
+  mutating func clearSchedule() {_uniqueStorage()._schedule = nil}
+
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
   nonisolated struct Relabelled: Sendable {
@@ -2571,6 +2688,16 @@ nonisolated struct WireRoster: @unchecked Sendable {
   var hasWarnings: Bool {_storage._warnings != nil}
   /// Clears the value of `warnings`. Subsequent reads from it will return its default value.
   mutating func clearWarnings() {_uniqueStorage()._warnings = nil}
+
+  /// Needs feature level 3.
+  var schedule: WireMaintenanceSchedule {
+    get {_storage._schedule ?? WireMaintenanceSchedule()}
+    set {_uniqueStorage()._schedule = newValue}
+  }
+  /// Returns true if `schedule` has been explicitly set.
+  var hasSchedule: Bool {_storage._schedule != nil}
+  /// Clears the value of `schedule`. Subsequent reads from it will return its default value.
+  mutating func clearSchedule() {_uniqueStorage()._schedule = nil}
 
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -2821,61 +2948,65 @@ nonisolated struct WireVerdictSettings: Sendable {
   init() {}
 }
 
-nonisolated struct WireHealthAttachment: @unchecked Sendable {
+nonisolated struct WireHealthAttachment: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
   var sample: WireHealthSample {
-    get {_storage._sample ?? WireHealthSample()}
-    set {_uniqueStorage()._sample = newValue}
+    get {_sample ?? WireHealthSample()}
+    set {_sample = newValue}
   }
   /// Returns true if `sample` has been explicitly set.
-  var hasSample: Bool {_storage._sample != nil}
+  var hasSample: Bool {self._sample != nil}
   /// Clears the value of `sample`. Subsequent reads from it will return its default value.
-  mutating func clearSample() {_uniqueStorage()._sample = nil}
+  mutating func clearSample() {self._sample = nil}
 
   var report: WireObserverReport {
-    get {_storage._report ?? WireObserverReport()}
-    set {_uniqueStorage()._report = newValue}
+    get {_report ?? WireObserverReport()}
+    set {_report = newValue}
   }
   /// Returns true if `report` has been explicitly set.
-  var hasReport: Bool {_storage._report != nil}
+  var hasReport: Bool {self._report != nil}
   /// Clears the value of `report`. Subsequent reads from it will return its default value.
-  mutating func clearReport() {_uniqueStorage()._report = nil}
+  mutating func clearReport() {self._report = nil}
 
   var digest: WireViewDigest {
-    get {_storage._digest ?? WireViewDigest()}
-    set {_uniqueStorage()._digest = newValue}
+    get {_digest ?? WireViewDigest()}
+    set {_digest = newValue}
   }
   /// Returns true if `digest` has been explicitly set.
-  var hasDigest: Bool {_storage._digest != nil}
+  var hasDigest: Bool {self._digest != nil}
   /// Clears the value of `digest`. Subsequent reads from it will return its default value.
-  mutating func clearDigest() {_uniqueStorage()._digest = nil}
+  mutating func clearDigest() {self._digest = nil}
 
   var targets: WireTargetReport {
-    get {_storage._targets ?? WireTargetReport()}
-    set {_uniqueStorage()._targets = newValue}
+    get {_targets ?? WireTargetReport()}
+    set {_targets = newValue}
   }
   /// Returns true if `targets` has been explicitly set.
-  var hasTargets: Bool {_storage._targets != nil}
+  var hasTargets: Bool {self._targets != nil}
   /// Clears the value of `targets`. Subsequent reads from it will return its default value.
-  mutating func clearTargets() {_uniqueStorage()._targets = nil}
+  mutating func clearTargets() {self._targets = nil}
 
   var history: WireHistoryMessage {
-    get {_storage._history ?? WireHistoryMessage()}
-    set {_uniqueStorage()._history = newValue}
+    get {_history ?? WireHistoryMessage()}
+    set {_history = newValue}
   }
   /// Returns true if `history` has been explicitly set.
-  var hasHistory: Bool {_storage._history != nil}
+  var hasHistory: Bool {self._history != nil}
   /// Clears the value of `history`. Subsequent reads from it will return its default value.
-  mutating func clearHistory() {_uniqueStorage()._history = nil}
+  mutating func clearHistory() {self._history = nil}
 
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
   init() {}
 
-  fileprivate var _storage = unsafe _StorageClass.defaultInstance
+  fileprivate var _sample: WireHealthSample? = nil
+  fileprivate var _report: WireObserverReport? = nil
+  fileprivate var _digest: WireViewDigest? = nil
+  fileprivate var _targets: WireTargetReport? = nil
+  fileprivate var _history: WireHistoryMessage? = nil
 }
 
 /// How much uptime history the sender had at an index, and a request for a part of the receiver's, or such a part.
@@ -3032,90 +3163,65 @@ nonisolated struct WireViewSnapshot: Sendable {
 
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
-  nonisolated struct Row: @unchecked Sendable {
+  nonisolated struct Row: Sendable {
     // SwiftProtobuf.Message conformance is added in an extension below. See the
     // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
     // methods supported on all messages.
 
-    var member: UInt64 {
-      get {_storage._member}
-      set {_uniqueStorage()._member = newValue}
-    }
+    var member: UInt64 = 0
 
-    var state: WireMemberState {
-      get {_storage._state}
-      set {_uniqueStorage()._state = newValue}
-    }
+    var state: WireMemberState = .unknown
 
     var isUp: Bool {
-      get {_storage._isUp ?? false}
-      set {_uniqueStorage()._isUp = newValue}
+      get {_isUp ?? false}
+      set {_isUp = newValue}
     }
     /// Returns true if `isUp` has been explicitly set.
-    var hasIsUp: Bool {_storage._isUp != nil}
+    var hasIsUp: Bool {self._isUp != nil}
     /// Clears the value of `isUp`. Subsequent reads from it will return its default value.
-    mutating func clearIsUp() {_uniqueStorage()._isUp = nil}
+    mutating func clearIsUp() {self._isUp = nil}
 
     /// Unspecified: none.
-    var downReason: WireDownReason {
-      get {_storage._downReason}
-      set {_uniqueStorage()._downReason = newValue}
-    }
+    var downReason: WireDownReason = .unspecified
 
-    var sinceMilliseconds: UInt64 {
-      get {_storage._sinceMilliseconds}
-      set {_uniqueStorage()._sinceMilliseconds = newValue}
-    }
+    var sinceMilliseconds: UInt64 = 0
 
-    var sinceWallMilliseconds: Int64 {
-      get {_storage._sinceWallMilliseconds}
-      set {_uniqueStorage()._sinceWallMilliseconds = newValue}
-    }
+    var sinceWallMilliseconds: Int64 = 0
 
     /// In the order of MemberState's numbers as this version lists them.
-    var transitionsTo: [UInt64] {
-      get {_storage._transitionsTo}
-      set {_uniqueStorage()._transitionsTo = newValue}
-    }
+    var transitionsTo: [UInt64] = []
 
-    var flapping: Bool {
-      get {_storage._flapping}
-      set {_uniqueStorage()._flapping = newValue}
-    }
+    var flapping: Bool = false
 
-    var recentChangesMilliseconds: [UInt64] {
-      get {_storage._recentChangesMilliseconds}
-      set {_uniqueStorage()._recentChangesMilliseconds = newValue}
-    }
+    var recentChangesMilliseconds: [UInt64] = []
 
     var reachableSinceMilliseconds: UInt64 {
-      get {_storage._reachableSinceMilliseconds ?? 0}
-      set {_uniqueStorage()._reachableSinceMilliseconds = newValue}
+      get {_reachableSinceMilliseconds ?? 0}
+      set {_reachableSinceMilliseconds = newValue}
     }
     /// Returns true if `reachableSinceMilliseconds` has been explicitly set.
-    var hasReachableSinceMilliseconds: Bool {_storage._reachableSinceMilliseconds != nil}
+    var hasReachableSinceMilliseconds: Bool {self._reachableSinceMilliseconds != nil}
     /// Clears the value of `reachableSinceMilliseconds`. Subsequent reads from it will return its default value.
-    mutating func clearReachableSinceMilliseconds() {_uniqueStorage()._reachableSinceMilliseconds = nil}
+    mutating func clearReachableSinceMilliseconds() {self._reachableSinceMilliseconds = nil}
 
-    var observersReaching: UInt32 {
-      get {_storage._observersReaching}
-      set {_uniqueStorage()._observersReaching = newValue}
-    }
+    var observersReaching: UInt32 = 0
 
     var sample: WireHealthSample {
-      get {_storage._sample ?? WireHealthSample()}
-      set {_uniqueStorage()._sample = newValue}
+      get {_sample ?? WireHealthSample()}
+      set {_sample = newValue}
     }
     /// Returns true if `sample` has been explicitly set.
-    var hasSample: Bool {_storage._sample != nil}
+    var hasSample: Bool {self._sample != nil}
     /// Clears the value of `sample`. Subsequent reads from it will return its default value.
-    mutating func clearSample() {_uniqueStorage()._sample = nil}
+    mutating func clearSample() {self._sample = nil}
 
     var unknownFields = SwiftProtobuf.UnknownStorage()
 
     init() {}
 
-    fileprivate var _storage = unsafe _StorageClass.defaultInstance
+    fileprivate var _isUp: Bool? = nil
+    fileprivate var _reachableSinceMilliseconds: UInt64? = nil
+    fileprivate var _sample: WireHealthSample? = nil
   }
 
   nonisolated struct StoredTransition: Sendable {
@@ -3150,49 +3256,74 @@ nonisolated struct WireViewSnapshot: Sendable {
   fileprivate var _roster: WireRoster? = nil
 }
 
-nonisolated struct WireHealthSample: Sendable {
+nonisolated struct WireHealthSample: @unchecked Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
-  var measuredAtMilliseconds: Int64 = 0
+  var measuredAtMilliseconds: Int64 {
+    get {_storage._measuredAtMilliseconds}
+    set {_uniqueStorage()._measuredAtMilliseconds = newValue}
+  }
 
-  var version: String = String()
+  var version: String {
+    get {_storage._version}
+    set {_uniqueStorage()._version = newValue}
+  }
 
-  var stopping: Bool = false
+  var stopping: Bool {
+    get {_storage._stopping}
+    set {_uniqueStorage()._stopping = newValue}
+  }
 
-  var degradedReasons: [String] = []
+  var degradedReasons: [String] {
+    get {_storage._degradedReasons}
+    set {_uniqueStorage()._degradedReasons = newValue}
+  }
 
   var resources: WireHealthSample.Resources {
-    get {_resources ?? WireHealthSample.Resources()}
-    set {_resources = newValue}
+    get {_storage._resources ?? WireHealthSample.Resources()}
+    set {_uniqueStorage()._resources = newValue}
   }
   /// Returns true if `resources` has been explicitly set.
-  var hasResources: Bool {self._resources != nil}
+  var hasResources: Bool {_storage._resources != nil}
   /// Clears the value of `resources`. Subsequent reads from it will return its default value.
-  mutating func clearResources() {self._resources = nil}
+  mutating func clearResources() {_uniqueStorage()._resources = nil}
 
   var raft: WireHealthSample.RaftCounters {
-    get {_raft ?? WireHealthSample.RaftCounters()}
-    set {_raft = newValue}
+    get {_storage._raft ?? WireHealthSample.RaftCounters()}
+    set {_uniqueStorage()._raft = newValue}
   }
   /// Returns true if `raft` has been explicitly set.
-  var hasRaft: Bool {self._raft != nil}
+  var hasRaft: Bool {_storage._raft != nil}
   /// Clears the value of `raft`. Subsequent reads from it will return its default value.
-  mutating func clearRaft() {self._raft = nil}
+  mutating func clearRaft() {_uniqueStorage()._raft = nil}
 
   /// As in the hello.
-  var featureLevel: UInt32 = 0
+  var featureLevel: UInt32 {
+    get {_storage._featureLevel}
+    set {_uniqueStorage()._featureLevel = newValue}
+  }
 
   /// Of the member's probe modules, without secrets. Absent without a module file.
   var modulesDigest: UInt64 {
-    get {_modulesDigest ?? 0}
-    set {_modulesDigest = newValue}
+    get {_storage._modulesDigest ?? 0}
+    set {_uniqueStorage()._modulesDigest = newValue}
   }
   /// Returns true if `modulesDigest` has been explicitly set.
-  var hasModulesDigest: Bool {self._modulesDigest != nil}
+  var hasModulesDigest: Bool {_storage._modulesDigest != nil}
   /// Clears the value of `modulesDigest`. Subsequent reads from it will return its default value.
-  mutating func clearModulesDigest() {self._modulesDigest = nil}
+  mutating func clearModulesDigest() {_uniqueStorage()._modulesDigest = nil}
+
+  /// Absent without a maintenance file.
+  var windowsDigest: UInt64 {
+    get {_storage._windowsDigest ?? 0}
+    set {_uniqueStorage()._windowsDigest = newValue}
+  }
+  /// Returns true if `windowsDigest` has been explicitly set.
+  var hasWindowsDigest: Bool {_storage._windowsDigest != nil}
+  /// Clears the value of `windowsDigest`. Subsequent reads from it will return its default value.
+  mutating func clearWindowsDigest() {_uniqueStorage()._windowsDigest = nil}
 
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -3295,9 +3426,7 @@ nonisolated struct WireHealthSample: Sendable {
 
   init() {}
 
-  fileprivate var _resources: WireHealthSample.Resources? = nil
-  fileprivate var _raft: WireHealthSample.RaftCounters? = nil
-  fileprivate var _modulesDigest: UInt64? = nil
+  fileprivate var _storage = unsafe _StorageClass.defaultInstance
 }
 
 nonisolated struct WireObserverReport: Sendable {
@@ -3894,227 +4023,267 @@ nonisolated extension WireRaftMessage: SwiftProtobuf.Message, SwiftProtobuf._Mes
   static let protoMessageName: String = _protobuf_package + ".RaftMessage"
   static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}term\0\u{3}pre_vote_request\0\u{3}pre_vote_reply\0\u{3}vote_request\0\u{3}vote_reply\0\u{1}append\0\u{3}append_reply\0\u{1}heartbeat\0\u{3}heartbeat_reply\0\u{3}timeout_now\0\u{3}snapshot_chunk\0\u{3}snapshot_reply\0\u{2}\u{3}health\0")
 
+  fileprivate class _StorageClass {
+    var _term: UInt64 = 0
+    var _body: WireRaftMessage.OneOf_Body?
+    var _health: WireHealthAttachment? = nil
+
+      // This property is used as the initial default value for new instances of the type.
+      // The type itself is protecting the reference to its storage via CoW semantics.
+      // This will force a copy to be made of this reference when the first mutation occurs;
+      // hence, it is safe to mark this as `nonisolated(unsafe)`.
+      static nonisolated(unsafe) let defaultInstance = _StorageClass()
+
+    private init() {}
+
+    init(copying source: _StorageClass) {
+      _term = source._term
+      _body = source._body
+      _health = source._health
+    }
+  }
+
+  fileprivate mutating func _uniqueStorage() -> _StorageClass {
+    if !isKnownUniquelyReferenced(&_storage) {
+      _storage = _StorageClass(copying: _storage)
+    }
+    return _storage
+  }
+
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
-    while let fieldNumber = try decoder.nextFieldNumber() {
-      // The use of inline closures is to circumvent an issue where the compiler
-      // allocates stack space for every case branch when no optimizations are
-      // enabled. https://github.com/apple/swift-protobuf/issues/1034
-      switch fieldNumber {
-      case 1: try { try decoder.decodeSingularUInt64Field(value: &self.term) }()
-      case 2: try {
-        var v: WireVoteRequest?
-        var hadOneofValue = false
-        if let current = self.body {
-          hadOneofValue = true
-          if case .preVoteRequest(let m) = current {v = m}
+    _ = _uniqueStorage()
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      while let fieldNumber = try decoder.nextFieldNumber() {
+        // The use of inline closures is to circumvent an issue where the compiler
+        // allocates stack space for every case branch when no optimizations are
+        // enabled. https://github.com/apple/swift-protobuf/issues/1034
+        switch fieldNumber {
+        case 1: try { try decoder.decodeSingularUInt64Field(value: &_storage._term) }()
+        case 2: try {
+          var v: WireVoteRequest?
+          var hadOneofValue = false
+          if let current = _storage._body {
+            hadOneofValue = true
+            if case .preVoteRequest(let m) = current {v = m}
+          }
+          try decoder.decodeSingularMessageField(value: &v)
+          if let v = v {
+            if hadOneofValue {try decoder.handleConflictingOneOf()}
+            _storage._body = .preVoteRequest(v)
+          }
+        }()
+        case 3: try {
+          var v: WireVoteReply?
+          var hadOneofValue = false
+          if let current = _storage._body {
+            hadOneofValue = true
+            if case .preVoteReply(let m) = current {v = m}
+          }
+          try decoder.decodeSingularMessageField(value: &v)
+          if let v = v {
+            if hadOneofValue {try decoder.handleConflictingOneOf()}
+            _storage._body = .preVoteReply(v)
+          }
+        }()
+        case 4: try {
+          var v: WireVoteRequest?
+          var hadOneofValue = false
+          if let current = _storage._body {
+            hadOneofValue = true
+            if case .voteRequest(let m) = current {v = m}
+          }
+          try decoder.decodeSingularMessageField(value: &v)
+          if let v = v {
+            if hadOneofValue {try decoder.handleConflictingOneOf()}
+            _storage._body = .voteRequest(v)
+          }
+        }()
+        case 5: try {
+          var v: WireVoteReply?
+          var hadOneofValue = false
+          if let current = _storage._body {
+            hadOneofValue = true
+            if case .voteReply(let m) = current {v = m}
+          }
+          try decoder.decodeSingularMessageField(value: &v)
+          if let v = v {
+            if hadOneofValue {try decoder.handleConflictingOneOf()}
+            _storage._body = .voteReply(v)
+          }
+        }()
+        case 6: try {
+          var v: WireAppendRequest?
+          var hadOneofValue = false
+          if let current = _storage._body {
+            hadOneofValue = true
+            if case .append(let m) = current {v = m}
+          }
+          try decoder.decodeSingularMessageField(value: &v)
+          if let v = v {
+            if hadOneofValue {try decoder.handleConflictingOneOf()}
+            _storage._body = .append(v)
+          }
+        }()
+        case 7: try {
+          var v: WireAppendReply?
+          var hadOneofValue = false
+          if let current = _storage._body {
+            hadOneofValue = true
+            if case .appendReply(let m) = current {v = m}
+          }
+          try decoder.decodeSingularMessageField(value: &v)
+          if let v = v {
+            if hadOneofValue {try decoder.handleConflictingOneOf()}
+            _storage._body = .appendReply(v)
+          }
+        }()
+        case 8: try {
+          var v: WireHeartbeat?
+          var hadOneofValue = false
+          if let current = _storage._body {
+            hadOneofValue = true
+            if case .heartbeat(let m) = current {v = m}
+          }
+          try decoder.decodeSingularMessageField(value: &v)
+          if let v = v {
+            if hadOneofValue {try decoder.handleConflictingOneOf()}
+            _storage._body = .heartbeat(v)
+          }
+        }()
+        case 9: try {
+          var v: WireHeartbeatReply?
+          var hadOneofValue = false
+          if let current = _storage._body {
+            hadOneofValue = true
+            if case .heartbeatReply(let m) = current {v = m}
+          }
+          try decoder.decodeSingularMessageField(value: &v)
+          if let v = v {
+            if hadOneofValue {try decoder.handleConflictingOneOf()}
+            _storage._body = .heartbeatReply(v)
+          }
+        }()
+        case 10: try {
+          var v: WireTimeoutNow?
+          var hadOneofValue = false
+          if let current = _storage._body {
+            hadOneofValue = true
+            if case .timeoutNow(let m) = current {v = m}
+          }
+          try decoder.decodeSingularMessageField(value: &v)
+          if let v = v {
+            if hadOneofValue {try decoder.handleConflictingOneOf()}
+            _storage._body = .timeoutNow(v)
+          }
+        }()
+        case 11: try {
+          var v: WireSnapshotChunk?
+          var hadOneofValue = false
+          if let current = _storage._body {
+            hadOneofValue = true
+            if case .snapshotChunk(let m) = current {v = m}
+          }
+          try decoder.decodeSingularMessageField(value: &v)
+          if let v = v {
+            if hadOneofValue {try decoder.handleConflictingOneOf()}
+            _storage._body = .snapshotChunk(v)
+          }
+        }()
+        case 12: try {
+          var v: WireSnapshotReply?
+          var hadOneofValue = false
+          if let current = _storage._body {
+            hadOneofValue = true
+            if case .snapshotReply(let m) = current {v = m}
+          }
+          try decoder.decodeSingularMessageField(value: &v)
+          if let v = v {
+            if hadOneofValue {try decoder.handleConflictingOneOf()}
+            _storage._body = .snapshotReply(v)
+          }
+        }()
+        case 15: try { try decoder.decodeSingularMessageField(value: &_storage._health) }()
+        default: break
         }
-        try decoder.decodeSingularMessageField(value: &v)
-        if let v = v {
-          if hadOneofValue {try decoder.handleConflictingOneOf()}
-          self.body = .preVoteRequest(v)
-        }
-      }()
-      case 3: try {
-        var v: WireVoteReply?
-        var hadOneofValue = false
-        if let current = self.body {
-          hadOneofValue = true
-          if case .preVoteReply(let m) = current {v = m}
-        }
-        try decoder.decodeSingularMessageField(value: &v)
-        if let v = v {
-          if hadOneofValue {try decoder.handleConflictingOneOf()}
-          self.body = .preVoteReply(v)
-        }
-      }()
-      case 4: try {
-        var v: WireVoteRequest?
-        var hadOneofValue = false
-        if let current = self.body {
-          hadOneofValue = true
-          if case .voteRequest(let m) = current {v = m}
-        }
-        try decoder.decodeSingularMessageField(value: &v)
-        if let v = v {
-          if hadOneofValue {try decoder.handleConflictingOneOf()}
-          self.body = .voteRequest(v)
-        }
-      }()
-      case 5: try {
-        var v: WireVoteReply?
-        var hadOneofValue = false
-        if let current = self.body {
-          hadOneofValue = true
-          if case .voteReply(let m) = current {v = m}
-        }
-        try decoder.decodeSingularMessageField(value: &v)
-        if let v = v {
-          if hadOneofValue {try decoder.handleConflictingOneOf()}
-          self.body = .voteReply(v)
-        }
-      }()
-      case 6: try {
-        var v: WireAppendRequest?
-        var hadOneofValue = false
-        if let current = self.body {
-          hadOneofValue = true
-          if case .append(let m) = current {v = m}
-        }
-        try decoder.decodeSingularMessageField(value: &v)
-        if let v = v {
-          if hadOneofValue {try decoder.handleConflictingOneOf()}
-          self.body = .append(v)
-        }
-      }()
-      case 7: try {
-        var v: WireAppendReply?
-        var hadOneofValue = false
-        if let current = self.body {
-          hadOneofValue = true
-          if case .appendReply(let m) = current {v = m}
-        }
-        try decoder.decodeSingularMessageField(value: &v)
-        if let v = v {
-          if hadOneofValue {try decoder.handleConflictingOneOf()}
-          self.body = .appendReply(v)
-        }
-      }()
-      case 8: try {
-        var v: WireHeartbeat?
-        var hadOneofValue = false
-        if let current = self.body {
-          hadOneofValue = true
-          if case .heartbeat(let m) = current {v = m}
-        }
-        try decoder.decodeSingularMessageField(value: &v)
-        if let v = v {
-          if hadOneofValue {try decoder.handleConflictingOneOf()}
-          self.body = .heartbeat(v)
-        }
-      }()
-      case 9: try {
-        var v: WireHeartbeatReply?
-        var hadOneofValue = false
-        if let current = self.body {
-          hadOneofValue = true
-          if case .heartbeatReply(let m) = current {v = m}
-        }
-        try decoder.decodeSingularMessageField(value: &v)
-        if let v = v {
-          if hadOneofValue {try decoder.handleConflictingOneOf()}
-          self.body = .heartbeatReply(v)
-        }
-      }()
-      case 10: try {
-        var v: WireTimeoutNow?
-        var hadOneofValue = false
-        if let current = self.body {
-          hadOneofValue = true
-          if case .timeoutNow(let m) = current {v = m}
-        }
-        try decoder.decodeSingularMessageField(value: &v)
-        if let v = v {
-          if hadOneofValue {try decoder.handleConflictingOneOf()}
-          self.body = .timeoutNow(v)
-        }
-      }()
-      case 11: try {
-        var v: WireSnapshotChunk?
-        var hadOneofValue = false
-        if let current = self.body {
-          hadOneofValue = true
-          if case .snapshotChunk(let m) = current {v = m}
-        }
-        try decoder.decodeSingularMessageField(value: &v)
-        if let v = v {
-          if hadOneofValue {try decoder.handleConflictingOneOf()}
-          self.body = .snapshotChunk(v)
-        }
-      }()
-      case 12: try {
-        var v: WireSnapshotReply?
-        var hadOneofValue = false
-        if let current = self.body {
-          hadOneofValue = true
-          if case .snapshotReply(let m) = current {v = m}
-        }
-        try decoder.decodeSingularMessageField(value: &v)
-        if let v = v {
-          if hadOneofValue {try decoder.handleConflictingOneOf()}
-          self.body = .snapshotReply(v)
-        }
-      }()
-      case 15: try { try decoder.decodeSingularMessageField(value: &self._health) }()
-      default: break
       }
     }
   }
 
   func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
-    // The use of inline closures is to circumvent an issue where the compiler
-    // allocates stack space for every if/case branch local when no optimizations
-    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
-    // https://github.com/apple/swift-protobuf/issues/1182
-    if self.term != 0 {
-      try visitor.visitSingularUInt64Field(value: self.term, fieldNumber: 1)
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every if/case branch local when no optimizations
+      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+      // https://github.com/apple/swift-protobuf/issues/1182
+      if _storage._term != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._term, fieldNumber: 1)
+      }
+      switch _storage._body {
+      case .preVoteRequest?: try {
+        guard case .preVoteRequest(let v)? = _storage._body else { preconditionFailure() }
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+      }()
+      case .preVoteReply?: try {
+        guard case .preVoteReply(let v)? = _storage._body else { preconditionFailure() }
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 3)
+      }()
+      case .voteRequest?: try {
+        guard case .voteRequest(let v)? = _storage._body else { preconditionFailure() }
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
+      }()
+      case .voteReply?: try {
+        guard case .voteReply(let v)? = _storage._body else { preconditionFailure() }
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 5)
+      }()
+      case .append?: try {
+        guard case .append(let v)? = _storage._body else { preconditionFailure() }
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 6)
+      }()
+      case .appendReply?: try {
+        guard case .appendReply(let v)? = _storage._body else { preconditionFailure() }
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 7)
+      }()
+      case .heartbeat?: try {
+        guard case .heartbeat(let v)? = _storage._body else { preconditionFailure() }
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 8)
+      }()
+      case .heartbeatReply?: try {
+        guard case .heartbeatReply(let v)? = _storage._body else { preconditionFailure() }
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 9)
+      }()
+      case .timeoutNow?: try {
+        guard case .timeoutNow(let v)? = _storage._body else { preconditionFailure() }
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 10)
+      }()
+      case .snapshotChunk?: try {
+        guard case .snapshotChunk(let v)? = _storage._body else { preconditionFailure() }
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 11)
+      }()
+      case .snapshotReply?: try {
+        guard case .snapshotReply(let v)? = _storage._body else { preconditionFailure() }
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 12)
+      }()
+      case nil: break
+      }
+      try { if let v = _storage._health {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 15)
+      } }()
     }
-    switch self.body {
-    case .preVoteRequest?: try {
-      guard case .preVoteRequest(let v)? = self.body else { preconditionFailure() }
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
-    }()
-    case .preVoteReply?: try {
-      guard case .preVoteReply(let v)? = self.body else { preconditionFailure() }
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 3)
-    }()
-    case .voteRequest?: try {
-      guard case .voteRequest(let v)? = self.body else { preconditionFailure() }
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
-    }()
-    case .voteReply?: try {
-      guard case .voteReply(let v)? = self.body else { preconditionFailure() }
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 5)
-    }()
-    case .append?: try {
-      guard case .append(let v)? = self.body else { preconditionFailure() }
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 6)
-    }()
-    case .appendReply?: try {
-      guard case .appendReply(let v)? = self.body else { preconditionFailure() }
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 7)
-    }()
-    case .heartbeat?: try {
-      guard case .heartbeat(let v)? = self.body else { preconditionFailure() }
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 8)
-    }()
-    case .heartbeatReply?: try {
-      guard case .heartbeatReply(let v)? = self.body else { preconditionFailure() }
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 9)
-    }()
-    case .timeoutNow?: try {
-      guard case .timeoutNow(let v)? = self.body else { preconditionFailure() }
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 10)
-    }()
-    case .snapshotChunk?: try {
-      guard case .snapshotChunk(let v)? = self.body else { preconditionFailure() }
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 11)
-    }()
-    case .snapshotReply?: try {
-      guard case .snapshotReply(let v)? = self.body else { preconditionFailure() }
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 12)
-    }()
-    case nil: break
-    }
-    try { if let v = self._health {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 15)
-    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
   static func ==(lhs: WireRaftMessage, rhs: WireRaftMessage) -> Bool {
-    if lhs.term != rhs.term {return false}
-    if lhs.body != rhs.body {return false}
-    if lhs._health != rhs._health {return false}
+    if lhs._storage !== rhs._storage {
+      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
+        let _storage = _args.0
+        let rhs_storage = _args.1
+        if _storage._term != rhs_storage._term {return false}
+        if _storage._body != rhs_storage._body {return false}
+        if _storage._health != rhs_storage._health {return false}
+        return true
+      }
+      if !storagesAreEqual {return false}
+    }
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -4770,7 +4939,7 @@ nonisolated extension WireOperatorRequest: SwiftProtobuf.Message, SwiftProtobuf.
 
 nonisolated extension WireRosterCommand: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".RosterCommand"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}file\0\u{1}apply\0\u{1}maintain\0\u{1}poll\0\u{3}drop_source\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}file\0\u{1}apply\0\u{1}maintain\0\u{1}poll\0\u{3}drop_source\0\u{1}plan\0\u{1}cancel\0\u{1}windows\0")
 
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -4838,6 +5007,45 @@ nonisolated extension WireRosterCommand: SwiftProtobuf.Message, SwiftProtobuf._M
           self.body = .dropSource(v)
         }
       }()
+      case 6: try {
+        var v: WireMaintenancePlan?
+        var hadOneofValue = false
+        if let current = self.body {
+          hadOneofValue = true
+          if case .plan(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.body = .plan(v)
+        }
+      }()
+      case 7: try {
+        var v: WireMaintenanceSchedule?
+        var hadOneofValue = false
+        if let current = self.body {
+          hadOneofValue = true
+          if case .cancel(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.body = .cancel(v)
+        }
+      }()
+      case 8: try {
+        var v: WireMaintenanceSchedule?
+        var hadOneofValue = false
+        if let current = self.body {
+          hadOneofValue = true
+          if case .windows(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.body = .windows(v)
+        }
+      }()
       default: break
       }
     }
@@ -4868,6 +5076,18 @@ nonisolated extension WireRosterCommand: SwiftProtobuf.Message, SwiftProtobuf._M
     case .dropSource?: try {
       guard case .dropSource(let v)? = self.body else { preconditionFailure() }
       try visitor.visitSingularStringField(value: v, fieldNumber: 5)
+    }()
+    case .plan?: try {
+      guard case .plan(let v)? = self.body else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 6)
+    }()
+    case .cancel?: try {
+      guard case .cancel(let v)? = self.body else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 7)
+    }()
+    case .windows?: try {
+      guard case .windows(let v)? = self.body else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 8)
     }()
     case nil: break
     }
@@ -4998,6 +5218,133 @@ nonisolated extension WireRosterCommand.Maintain: SwiftProtobuf.Message, SwiftPr
   static func ==(lhs: WireRosterCommand.Maintain, rhs: WireRosterCommand.Maintain) -> Bool {
     if lhs.targets != rhs.targets {return false}
     if lhs._maintenance != rhs._maintenance {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension WireMaintenancePlan: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  static let protoMessageName: String = _protobuf_package + ".MaintenancePlan"
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}member\0\u{1}target\0\u{1}labels\0\u{3}start_wall_milliseconds\0\u{3}end_wall_milliseconds\0\u{1}reason\0\u{1}recurring\0\u{1}given\0")
+
+  mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try {
+        var v: UInt64?
+        try decoder.decodeSingularFixed64Field(value: &v)
+        if let v = v {
+          if self.subject != nil {try decoder.handleConflictingOneOf()}
+          self.subject = .member(v)
+        }
+      }()
+      case 2: try {
+        var v: String?
+        try decoder.decodeSingularStringField(value: &v)
+        if let v = v {
+          if self.subject != nil {try decoder.handleConflictingOneOf()}
+          self.subject = .target(v)
+        }
+      }()
+      case 3: try { try decoder.decodeRepeatedMessageField(value: &self.labels) }()
+      case 4: try { try decoder.decodeSingularSInt64Field(value: &self.startWallMilliseconds) }()
+      case 5: try { try decoder.decodeSingularSInt64Field(value: &self.endWallMilliseconds) }()
+      case 6: try { try decoder.decodeSingularStringField(value: &self.reason) }()
+      case 7: try { try decoder.decodeSingularBoolField(value: &self.recurring) }()
+      case 8: try { try decoder.decodeSingularMessageField(value: &self._given) }()
+      default: break
+      }
+    }
+  }
+
+  func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    switch self.subject {
+    case .member?: try {
+      guard case .member(let v)? = self.subject else { preconditionFailure() }
+      try visitor.visitSingularFixed64Field(value: v, fieldNumber: 1)
+    }()
+    case .target?: try {
+      guard case .target(let v)? = self.subject else { preconditionFailure() }
+      try visitor.visitSingularStringField(value: v, fieldNumber: 2)
+    }()
+    case nil: break
+    }
+    if !self.labels.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.labels, fieldNumber: 3)
+    }
+    if self.startWallMilliseconds != 0 {
+      try visitor.visitSingularSInt64Field(value: self.startWallMilliseconds, fieldNumber: 4)
+    }
+    if self.endWallMilliseconds != 0 {
+      try visitor.visitSingularSInt64Field(value: self.endWallMilliseconds, fieldNumber: 5)
+    }
+    if !self.reason.isEmpty {
+      try visitor.visitSingularStringField(value: self.reason, fieldNumber: 6)
+    }
+    if self.recurring != false {
+      try visitor.visitSingularBoolField(value: self.recurring, fieldNumber: 7)
+    }
+    try { if let v = self._given {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 8)
+    } }()
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  static func ==(lhs: WireMaintenancePlan, rhs: WireMaintenancePlan) -> Bool {
+    if lhs.subject != rhs.subject {return false}
+    if lhs.labels != rhs.labels {return false}
+    if lhs.startWallMilliseconds != rhs.startWallMilliseconds {return false}
+    if lhs.endWallMilliseconds != rhs.endWallMilliseconds {return false}
+    if lhs.reason != rhs.reason {return false}
+    if lhs.recurring != rhs.recurring {return false}
+    if lhs._given != rhs._given {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension WireMaintenanceSchedule: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  static let protoMessageName: String = _protobuf_package + ".MaintenanceSchedule"
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}plans\0\u{1}exempt\0\u{3}exempt_until_wall_milliseconds\0")
+
+  mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeRepeatedMessageField(value: &self.plans) }()
+      case 2: try { try decoder.decodeRepeatedUInt32Field(value: &self.exempt) }()
+      case 3: try { try decoder.decodeRepeatedSInt64Field(value: &self.exemptUntilWallMilliseconds) }()
+      default: break
+      }
+    }
+  }
+
+  func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.plans.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.plans, fieldNumber: 1)
+    }
+    if !self.exempt.isEmpty {
+      try visitor.visitPackedUInt32Field(value: self.exempt, fieldNumber: 2)
+    }
+    if !self.exemptUntilWallMilliseconds.isEmpty {
+      try visitor.visitPackedSInt64Field(value: self.exemptUntilWallMilliseconds, fieldNumber: 3)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  static func ==(lhs: WireMaintenanceSchedule, rhs: WireMaintenanceSchedule) -> Bool {
+    if lhs.plans != rhs.plans {return false}
+    if lhs.exempt != rhs.exempt {return false}
+    if lhs.exemptUntilWallMilliseconds != rhs.exemptUntilWallMilliseconds {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -6544,74 +6891,36 @@ nonisolated extension WireHealthRound.MemberSample: SwiftProtobuf.Message, Swift
   static let protoMessageName: String = WireHealthRound.protoMessageName + ".MemberSample"
   static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}member\0\u{1}sample\0")
 
-  fileprivate class _StorageClass {
-    var _member: UInt64 = 0
-    var _sample: WireHealthSample? = nil
-
-      // This property is used as the initial default value for new instances of the type.
-      // The type itself is protecting the reference to its storage via CoW semantics.
-      // This will force a copy to be made of this reference when the first mutation occurs;
-      // hence, it is safe to mark this as `nonisolated(unsafe)`.
-      static nonisolated(unsafe) let defaultInstance = _StorageClass()
-
-    private init() {}
-
-    init(copying source: _StorageClass) {
-      _member = source._member
-      _sample = source._sample
-    }
-  }
-
-  fileprivate mutating func _uniqueStorage() -> _StorageClass {
-    if !isKnownUniquelyReferenced(&_storage) {
-      _storage = _StorageClass(copying: _storage)
-    }
-    return _storage
-  }
-
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
-    _ = _uniqueStorage()
-    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
-      while let fieldNumber = try decoder.nextFieldNumber() {
-        // The use of inline closures is to circumvent an issue where the compiler
-        // allocates stack space for every case branch when no optimizations are
-        // enabled. https://github.com/apple/swift-protobuf/issues/1034
-        switch fieldNumber {
-        case 1: try { try decoder.decodeSingularFixed64Field(value: &_storage._member) }()
-        case 2: try { try decoder.decodeSingularMessageField(value: &_storage._sample) }()
-        default: break
-        }
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularFixed64Field(value: &self.member) }()
+      case 2: try { try decoder.decodeSingularMessageField(value: &self._sample) }()
+      default: break
       }
     }
   }
 
   func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
-    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
-      // The use of inline closures is to circumvent an issue where the compiler
-      // allocates stack space for every if/case branch local when no optimizations
-      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
-      // https://github.com/apple/swift-protobuf/issues/1182
-      if _storage._member != 0 {
-        try visitor.visitSingularFixed64Field(value: _storage._member, fieldNumber: 1)
-      }
-      try { if let v = _storage._sample {
-        try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
-      } }()
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    if self.member != 0 {
+      try visitor.visitSingularFixed64Field(value: self.member, fieldNumber: 1)
     }
+    try { if let v = self._sample {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
   static func ==(lhs: WireHealthRound.MemberSample, rhs: WireHealthRound.MemberSample) -> Bool {
-    if lhs._storage !== rhs._storage {
-      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
-        let _storage = _args.0
-        let rhs_storage = _args.1
-        if _storage._member != rhs_storage._member {return false}
-        if _storage._sample != rhs_storage._sample {return false}
-        return true
-      }
-      if !storagesAreEqual {return false}
-    }
+    if lhs.member != rhs.member {return false}
+    if lhs._sample != rhs._sample {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -6861,7 +7170,7 @@ nonisolated extension WireWarnings: SwiftProtobuf.Message, SwiftProtobuf._Messag
 
 nonisolated extension WireRosterChange: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".RosterChange"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}removed\0\u{1}relabelled\0\u{1}added\0\u{1}list\0\u{1}file\0\u{1}maintained\0\u{3}added_table\0\u{1}updated\0\u{3}updated_table\0\u{1}listings\0\u{1}source\0\u{3}dropped_source\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}removed\0\u{1}relabelled\0\u{1}added\0\u{1}list\0\u{1}file\0\u{1}maintained\0\u{3}added_table\0\u{1}updated\0\u{3}updated_table\0\u{1}listings\0\u{1}source\0\u{3}dropped_source\0\u{1}schedule\0")
 
   fileprivate class _StorageClass {
     var _removed: [UInt32] = []
@@ -6876,6 +7185,7 @@ nonisolated extension WireRosterChange: SwiftProtobuf.Message, SwiftProtobuf._Me
     var _listings: [WireTargetListing] = []
     var _source: WireTargetSource? = nil
     var _droppedSource: String? = nil
+    var _schedule: WireMaintenanceSchedule? = nil
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -6898,6 +7208,7 @@ nonisolated extension WireRosterChange: SwiftProtobuf.Message, SwiftProtobuf._Me
       _listings = source._listings
       _source = source._source
       _droppedSource = source._droppedSource
+      _schedule = source._schedule
     }
   }
 
@@ -6928,6 +7239,7 @@ nonisolated extension WireRosterChange: SwiftProtobuf.Message, SwiftProtobuf._Me
         case 10: try { try decoder.decodeRepeatedMessageField(value: &_storage._listings) }()
         case 11: try { try decoder.decodeSingularMessageField(value: &_storage._source) }()
         case 12: try { try decoder.decodeSingularStringField(value: &_storage._droppedSource) }()
+        case 13: try { try decoder.decodeSingularMessageField(value: &_storage._schedule) }()
         default: break
         }
       }
@@ -6976,6 +7288,9 @@ nonisolated extension WireRosterChange: SwiftProtobuf.Message, SwiftProtobuf._Me
       try { if let v = _storage._droppedSource {
         try visitor.visitSingularStringField(value: v, fieldNumber: 12)
       } }()
+      try { if let v = _storage._schedule {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 13)
+      } }()
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -6997,6 +7312,7 @@ nonisolated extension WireRosterChange: SwiftProtobuf.Message, SwiftProtobuf._Me
         if _storage._listings != rhs_storage._listings {return false}
         if _storage._source != rhs_storage._source {return false}
         if _storage._droppedSource != rhs_storage._droppedSource {return false}
+        if _storage._schedule != rhs_storage._schedule {return false}
         return true
       }
       if !storagesAreEqual {return false}
@@ -7162,7 +7478,7 @@ nonisolated extension WireRosterChange.Maintained: SwiftProtobuf.Message, SwiftP
 
 nonisolated extension WireRoster: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".Roster"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}ids\0\u{1}targets\0\u{1}states\0\u{1}problems\0\u{3}since_milliseconds\0\u{3}since_wall_milliseconds\0\u{3}times_up\0\u{3}times_down\0\u{3}change_weights\0\u{3}changed_milliseconds\0\u{3}last_id\0\u{1}list\0\u{1}files\0\u{1}maintained\0\u{1}blind\0\u{1}events\0\u{1}revision\0\u{1}chain\0\u{3}incident_offsets_milliseconds\0\u{3}without_data\0\u{3}required_level\0\u{1}table\0\u{1}reasons\0\u{1}sources\0\u{1}listings\0\u{1}warnings\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}ids\0\u{1}targets\0\u{1}states\0\u{1}problems\0\u{3}since_milliseconds\0\u{3}since_wall_milliseconds\0\u{3}times_up\0\u{3}times_down\0\u{3}change_weights\0\u{3}changed_milliseconds\0\u{3}last_id\0\u{1}list\0\u{1}files\0\u{1}maintained\0\u{1}blind\0\u{1}events\0\u{1}revision\0\u{1}chain\0\u{3}incident_offsets_milliseconds\0\u{3}without_data\0\u{3}required_level\0\u{1}table\0\u{1}reasons\0\u{1}sources\0\u{1}listings\0\u{1}warnings\0\u{1}schedule\0")
 
   fileprivate class _StorageClass {
     var _ids: [UInt32] = []
@@ -7191,6 +7507,7 @@ nonisolated extension WireRoster: SwiftProtobuf.Message, SwiftProtobuf._MessageI
     var _sources: [WireTargetSource] = []
     var _listings: [WireTargetListing] = []
     var _warnings: WireWarnings? = nil
+    var _schedule: WireMaintenanceSchedule? = nil
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -7227,6 +7544,7 @@ nonisolated extension WireRoster: SwiftProtobuf.Message, SwiftProtobuf._MessageI
       _sources = source._sources
       _listings = source._listings
       _warnings = source._warnings
+      _schedule = source._schedule
     }
   }
 
@@ -7271,6 +7589,7 @@ nonisolated extension WireRoster: SwiftProtobuf.Message, SwiftProtobuf._MessageI
         case 24: try { try decoder.decodeRepeatedMessageField(value: &_storage._sources) }()
         case 25: try { try decoder.decodeRepeatedMessageField(value: &_storage._listings) }()
         case 26: try { try decoder.decodeSingularMessageField(value: &_storage._warnings) }()
+        case 27: try { try decoder.decodeSingularMessageField(value: &_storage._schedule) }()
         default: break
         }
       }
@@ -7361,6 +7680,9 @@ nonisolated extension WireRoster: SwiftProtobuf.Message, SwiftProtobuf._MessageI
       try { if let v = _storage._warnings {
         try visitor.visitSingularMessageField(value: v, fieldNumber: 26)
       } }()
+      try { if let v = _storage._schedule {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 27)
+      } }()
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -7396,6 +7718,7 @@ nonisolated extension WireRoster: SwiftProtobuf.Message, SwiftProtobuf._MessageI
         if _storage._sources != rhs_storage._sources {return false}
         if _storage._listings != rhs_storage._listings {return false}
         if _storage._warnings != rhs_storage._warnings {return false}
+        if _storage._schedule != rhs_storage._schedule {return false}
         return true
       }
       if !storagesAreEqual {return false}
@@ -7792,95 +8115,51 @@ nonisolated extension WireHealthAttachment: SwiftProtobuf.Message, SwiftProtobuf
   static let protoMessageName: String = _protobuf_package + ".HealthAttachment"
   static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}sample\0\u{1}report\0\u{1}digest\0\u{1}targets\0\u{2}%history\0\u{c}(\u{1}")
 
-  fileprivate class _StorageClass {
-    var _sample: WireHealthSample? = nil
-    var _report: WireObserverReport? = nil
-    var _digest: WireViewDigest? = nil
-    var _targets: WireTargetReport? = nil
-    var _history: WireHistoryMessage? = nil
-
-      // This property is used as the initial default value for new instances of the type.
-      // The type itself is protecting the reference to its storage via CoW semantics.
-      // This will force a copy to be made of this reference when the first mutation occurs;
-      // hence, it is safe to mark this as `nonisolated(unsafe)`.
-      static nonisolated(unsafe) let defaultInstance = _StorageClass()
-
-    private init() {}
-
-    init(copying source: _StorageClass) {
-      _sample = source._sample
-      _report = source._report
-      _digest = source._digest
-      _targets = source._targets
-      _history = source._history
-    }
-  }
-
-  fileprivate mutating func _uniqueStorage() -> _StorageClass {
-    if !isKnownUniquelyReferenced(&_storage) {
-      _storage = _StorageClass(copying: _storage)
-    }
-    return _storage
-  }
-
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
-    _ = _uniqueStorage()
-    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
-      while let fieldNumber = try decoder.nextFieldNumber() {
-        // The use of inline closures is to circumvent an issue where the compiler
-        // allocates stack space for every case branch when no optimizations are
-        // enabled. https://github.com/apple/swift-protobuf/issues/1034
-        switch fieldNumber {
-        case 1: try { try decoder.decodeSingularMessageField(value: &_storage._sample) }()
-        case 2: try { try decoder.decodeSingularMessageField(value: &_storage._report) }()
-        case 3: try { try decoder.decodeSingularMessageField(value: &_storage._digest) }()
-        case 4: try { try decoder.decodeSingularMessageField(value: &_storage._targets) }()
-        case 41: try { try decoder.decodeSingularMessageField(value: &_storage._history) }()
-        default: break
-        }
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularMessageField(value: &self._sample) }()
+      case 2: try { try decoder.decodeSingularMessageField(value: &self._report) }()
+      case 3: try { try decoder.decodeSingularMessageField(value: &self._digest) }()
+      case 4: try { try decoder.decodeSingularMessageField(value: &self._targets) }()
+      case 41: try { try decoder.decodeSingularMessageField(value: &self._history) }()
+      default: break
       }
     }
   }
 
   func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
-    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
-      // The use of inline closures is to circumvent an issue where the compiler
-      // allocates stack space for every if/case branch local when no optimizations
-      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
-      // https://github.com/apple/swift-protobuf/issues/1182
-      try { if let v = _storage._sample {
-        try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
-      } }()
-      try { if let v = _storage._report {
-        try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
-      } }()
-      try { if let v = _storage._digest {
-        try visitor.visitSingularMessageField(value: v, fieldNumber: 3)
-      } }()
-      try { if let v = _storage._targets {
-        try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
-      } }()
-      try { if let v = _storage._history {
-        try visitor.visitSingularMessageField(value: v, fieldNumber: 41)
-      } }()
-    }
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    try { if let v = self._sample {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+    } }()
+    try { if let v = self._report {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+    } }()
+    try { if let v = self._digest {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 3)
+    } }()
+    try { if let v = self._targets {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
+    } }()
+    try { if let v = self._history {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 41)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
   static func ==(lhs: WireHealthAttachment, rhs: WireHealthAttachment) -> Bool {
-    if lhs._storage !== rhs._storage {
-      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
-        let _storage = _args.0
-        let rhs_storage = _args.1
-        if _storage._sample != rhs_storage._sample {return false}
-        if _storage._report != rhs_storage._report {return false}
-        if _storage._digest != rhs_storage._digest {return false}
-        if _storage._targets != rhs_storage._targets {return false}
-        if _storage._history != rhs_storage._history {return false}
-        return true
-      }
-      if !storagesAreEqual {return false}
-    }
+    if lhs._sample != rhs._sample {return false}
+    if lhs._report != rhs._report {return false}
+    if lhs._digest != rhs._digest {return false}
+    if lhs._targets != rhs._targets {return false}
+    if lhs._history != rhs._history {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -8148,144 +8427,86 @@ nonisolated extension WireViewSnapshot.Row: SwiftProtobuf.Message, SwiftProtobuf
   static let protoMessageName: String = WireViewSnapshot.protoMessageName + ".Row"
   static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}member\0\u{1}state\0\u{3}is_up\0\u{3}down_reason\0\u{3}since_milliseconds\0\u{3}since_wall_milliseconds\0\u{3}transitions_to\0\u{1}flapping\0\u{3}recent_changes_milliseconds\0\u{3}reachable_since_milliseconds\0\u{3}observers_reaching\0\u{1}sample\0")
 
-  fileprivate class _StorageClass {
-    var _member: UInt64 = 0
-    var _state: WireMemberState = .unknown
-    var _isUp: Bool? = nil
-    var _downReason: WireDownReason = .unspecified
-    var _sinceMilliseconds: UInt64 = 0
-    var _sinceWallMilliseconds: Int64 = 0
-    var _transitionsTo: [UInt64] = []
-    var _flapping: Bool = false
-    var _recentChangesMilliseconds: [UInt64] = []
-    var _reachableSinceMilliseconds: UInt64? = nil
-    var _observersReaching: UInt32 = 0
-    var _sample: WireHealthSample? = nil
-
-      // This property is used as the initial default value for new instances of the type.
-      // The type itself is protecting the reference to its storage via CoW semantics.
-      // This will force a copy to be made of this reference when the first mutation occurs;
-      // hence, it is safe to mark this as `nonisolated(unsafe)`.
-      static nonisolated(unsafe) let defaultInstance = _StorageClass()
-
-    private init() {}
-
-    init(copying source: _StorageClass) {
-      _member = source._member
-      _state = source._state
-      _isUp = source._isUp
-      _downReason = source._downReason
-      _sinceMilliseconds = source._sinceMilliseconds
-      _sinceWallMilliseconds = source._sinceWallMilliseconds
-      _transitionsTo = source._transitionsTo
-      _flapping = source._flapping
-      _recentChangesMilliseconds = source._recentChangesMilliseconds
-      _reachableSinceMilliseconds = source._reachableSinceMilliseconds
-      _observersReaching = source._observersReaching
-      _sample = source._sample
-    }
-  }
-
-  fileprivate mutating func _uniqueStorage() -> _StorageClass {
-    if !isKnownUniquelyReferenced(&_storage) {
-      _storage = _StorageClass(copying: _storage)
-    }
-    return _storage
-  }
-
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
-    _ = _uniqueStorage()
-    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
-      while let fieldNumber = try decoder.nextFieldNumber() {
-        // The use of inline closures is to circumvent an issue where the compiler
-        // allocates stack space for every case branch when no optimizations are
-        // enabled. https://github.com/apple/swift-protobuf/issues/1034
-        switch fieldNumber {
-        case 1: try { try decoder.decodeSingularFixed64Field(value: &_storage._member) }()
-        case 2: try { try decoder.decodeSingularEnumField(value: &_storage._state) }()
-        case 3: try { try decoder.decodeSingularBoolField(value: &_storage._isUp) }()
-        case 4: try { try decoder.decodeSingularEnumField(value: &_storage._downReason) }()
-        case 5: try { try decoder.decodeSingularUInt64Field(value: &_storage._sinceMilliseconds) }()
-        case 6: try { try decoder.decodeSingularSInt64Field(value: &_storage._sinceWallMilliseconds) }()
-        case 7: try { try decoder.decodeRepeatedUInt64Field(value: &_storage._transitionsTo) }()
-        case 8: try { try decoder.decodeSingularBoolField(value: &_storage._flapping) }()
-        case 9: try { try decoder.decodeRepeatedUInt64Field(value: &_storage._recentChangesMilliseconds) }()
-        case 10: try { try decoder.decodeSingularUInt64Field(value: &_storage._reachableSinceMilliseconds) }()
-        case 11: try { try decoder.decodeSingularUInt32Field(value: &_storage._observersReaching) }()
-        case 12: try { try decoder.decodeSingularMessageField(value: &_storage._sample) }()
-        default: break
-        }
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularFixed64Field(value: &self.member) }()
+      case 2: try { try decoder.decodeSingularEnumField(value: &self.state) }()
+      case 3: try { try decoder.decodeSingularBoolField(value: &self._isUp) }()
+      case 4: try { try decoder.decodeSingularEnumField(value: &self.downReason) }()
+      case 5: try { try decoder.decodeSingularUInt64Field(value: &self.sinceMilliseconds) }()
+      case 6: try { try decoder.decodeSingularSInt64Field(value: &self.sinceWallMilliseconds) }()
+      case 7: try { try decoder.decodeRepeatedUInt64Field(value: &self.transitionsTo) }()
+      case 8: try { try decoder.decodeSingularBoolField(value: &self.flapping) }()
+      case 9: try { try decoder.decodeRepeatedUInt64Field(value: &self.recentChangesMilliseconds) }()
+      case 10: try { try decoder.decodeSingularUInt64Field(value: &self._reachableSinceMilliseconds) }()
+      case 11: try { try decoder.decodeSingularUInt32Field(value: &self.observersReaching) }()
+      case 12: try { try decoder.decodeSingularMessageField(value: &self._sample) }()
+      default: break
       }
     }
   }
 
   func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
-    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
-      // The use of inline closures is to circumvent an issue where the compiler
-      // allocates stack space for every if/case branch local when no optimizations
-      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
-      // https://github.com/apple/swift-protobuf/issues/1182
-      if _storage._member != 0 {
-        try visitor.visitSingularFixed64Field(value: _storage._member, fieldNumber: 1)
-      }
-      if _storage._state != .unknown {
-        try visitor.visitSingularEnumField(value: _storage._state, fieldNumber: 2)
-      }
-      try { if let v = _storage._isUp {
-        try visitor.visitSingularBoolField(value: v, fieldNumber: 3)
-      } }()
-      if _storage._downReason != .unspecified {
-        try visitor.visitSingularEnumField(value: _storage._downReason, fieldNumber: 4)
-      }
-      if _storage._sinceMilliseconds != 0 {
-        try visitor.visitSingularUInt64Field(value: _storage._sinceMilliseconds, fieldNumber: 5)
-      }
-      if _storage._sinceWallMilliseconds != 0 {
-        try visitor.visitSingularSInt64Field(value: _storage._sinceWallMilliseconds, fieldNumber: 6)
-      }
-      if !_storage._transitionsTo.isEmpty {
-        try visitor.visitPackedUInt64Field(value: _storage._transitionsTo, fieldNumber: 7)
-      }
-      if _storage._flapping != false {
-        try visitor.visitSingularBoolField(value: _storage._flapping, fieldNumber: 8)
-      }
-      if !_storage._recentChangesMilliseconds.isEmpty {
-        try visitor.visitPackedUInt64Field(value: _storage._recentChangesMilliseconds, fieldNumber: 9)
-      }
-      try { if let v = _storage._reachableSinceMilliseconds {
-        try visitor.visitSingularUInt64Field(value: v, fieldNumber: 10)
-      } }()
-      if _storage._observersReaching != 0 {
-        try visitor.visitSingularUInt32Field(value: _storage._observersReaching, fieldNumber: 11)
-      }
-      try { if let v = _storage._sample {
-        try visitor.visitSingularMessageField(value: v, fieldNumber: 12)
-      } }()
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    if self.member != 0 {
+      try visitor.visitSingularFixed64Field(value: self.member, fieldNumber: 1)
     }
+    if self.state != .unknown {
+      try visitor.visitSingularEnumField(value: self.state, fieldNumber: 2)
+    }
+    try { if let v = self._isUp {
+      try visitor.visitSingularBoolField(value: v, fieldNumber: 3)
+    } }()
+    if self.downReason != .unspecified {
+      try visitor.visitSingularEnumField(value: self.downReason, fieldNumber: 4)
+    }
+    if self.sinceMilliseconds != 0 {
+      try visitor.visitSingularUInt64Field(value: self.sinceMilliseconds, fieldNumber: 5)
+    }
+    if self.sinceWallMilliseconds != 0 {
+      try visitor.visitSingularSInt64Field(value: self.sinceWallMilliseconds, fieldNumber: 6)
+    }
+    if !self.transitionsTo.isEmpty {
+      try visitor.visitPackedUInt64Field(value: self.transitionsTo, fieldNumber: 7)
+    }
+    if self.flapping != false {
+      try visitor.visitSingularBoolField(value: self.flapping, fieldNumber: 8)
+    }
+    if !self.recentChangesMilliseconds.isEmpty {
+      try visitor.visitPackedUInt64Field(value: self.recentChangesMilliseconds, fieldNumber: 9)
+    }
+    try { if let v = self._reachableSinceMilliseconds {
+      try visitor.visitSingularUInt64Field(value: v, fieldNumber: 10)
+    } }()
+    if self.observersReaching != 0 {
+      try visitor.visitSingularUInt32Field(value: self.observersReaching, fieldNumber: 11)
+    }
+    try { if let v = self._sample {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 12)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
   static func ==(lhs: WireViewSnapshot.Row, rhs: WireViewSnapshot.Row) -> Bool {
-    if lhs._storage !== rhs._storage {
-      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
-        let _storage = _args.0
-        let rhs_storage = _args.1
-        if _storage._member != rhs_storage._member {return false}
-        if _storage._state != rhs_storage._state {return false}
-        if _storage._isUp != rhs_storage._isUp {return false}
-        if _storage._downReason != rhs_storage._downReason {return false}
-        if _storage._sinceMilliseconds != rhs_storage._sinceMilliseconds {return false}
-        if _storage._sinceWallMilliseconds != rhs_storage._sinceWallMilliseconds {return false}
-        if _storage._transitionsTo != rhs_storage._transitionsTo {return false}
-        if _storage._flapping != rhs_storage._flapping {return false}
-        if _storage._recentChangesMilliseconds != rhs_storage._recentChangesMilliseconds {return false}
-        if _storage._reachableSinceMilliseconds != rhs_storage._reachableSinceMilliseconds {return false}
-        if _storage._observersReaching != rhs_storage._observersReaching {return false}
-        if _storage._sample != rhs_storage._sample {return false}
-        return true
-      }
-      if !storagesAreEqual {return false}
-    }
+    if lhs.member != rhs.member {return false}
+    if lhs.state != rhs.state {return false}
+    if lhs._isUp != rhs._isUp {return false}
+    if lhs.downReason != rhs.downReason {return false}
+    if lhs.sinceMilliseconds != rhs.sinceMilliseconds {return false}
+    if lhs.sinceWallMilliseconds != rhs.sinceWallMilliseconds {return false}
+    if lhs.transitionsTo != rhs.transitionsTo {return false}
+    if lhs.flapping != rhs.flapping {return false}
+    if lhs.recentChangesMilliseconds != rhs.recentChangesMilliseconds {return false}
+    if lhs._reachableSinceMilliseconds != rhs._reachableSinceMilliseconds {return false}
+    if lhs.observersReaching != rhs.observersReaching {return false}
+    if lhs._sample != rhs._sample {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -8353,68 +8574,125 @@ nonisolated extension WireViewSnapshot.StoredTransition: SwiftProtobuf.Message, 
 
 nonisolated extension WireHealthSample: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".HealthSample"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}measured_at_milliseconds\0\u{1}version\0\u{1}stopping\0\u{3}degraded_reasons\0\u{1}resources\0\u{1}raft\0\u{3}feature_level\0\u{3}modules_digest\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}measured_at_milliseconds\0\u{1}version\0\u{1}stopping\0\u{3}degraded_reasons\0\u{1}resources\0\u{1}raft\0\u{3}feature_level\0\u{3}modules_digest\0\u{3}windows_digest\0")
+
+  fileprivate class _StorageClass {
+    var _measuredAtMilliseconds: Int64 = 0
+    var _version: String = String()
+    var _stopping: Bool = false
+    var _degradedReasons: [String] = []
+    var _resources: WireHealthSample.Resources? = nil
+    var _raft: WireHealthSample.RaftCounters? = nil
+    var _featureLevel: UInt32 = 0
+    var _modulesDigest: UInt64? = nil
+    var _windowsDigest: UInt64? = nil
+
+      // This property is used as the initial default value for new instances of the type.
+      // The type itself is protecting the reference to its storage via CoW semantics.
+      // This will force a copy to be made of this reference when the first mutation occurs;
+      // hence, it is safe to mark this as `nonisolated(unsafe)`.
+      static nonisolated(unsafe) let defaultInstance = _StorageClass()
+
+    private init() {}
+
+    init(copying source: _StorageClass) {
+      _measuredAtMilliseconds = source._measuredAtMilliseconds
+      _version = source._version
+      _stopping = source._stopping
+      _degradedReasons = source._degradedReasons
+      _resources = source._resources
+      _raft = source._raft
+      _featureLevel = source._featureLevel
+      _modulesDigest = source._modulesDigest
+      _windowsDigest = source._windowsDigest
+    }
+  }
+
+  fileprivate mutating func _uniqueStorage() -> _StorageClass {
+    if !isKnownUniquelyReferenced(&_storage) {
+      _storage = _StorageClass(copying: _storage)
+    }
+    return _storage
+  }
 
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
-    while let fieldNumber = try decoder.nextFieldNumber() {
-      // The use of inline closures is to circumvent an issue where the compiler
-      // allocates stack space for every case branch when no optimizations are
-      // enabled. https://github.com/apple/swift-protobuf/issues/1034
-      switch fieldNumber {
-      case 1: try { try decoder.decodeSingularSInt64Field(value: &self.measuredAtMilliseconds) }()
-      case 2: try { try decoder.decodeSingularStringField(value: &self.version) }()
-      case 3: try { try decoder.decodeSingularBoolField(value: &self.stopping) }()
-      case 4: try { try decoder.decodeRepeatedStringField(value: &self.degradedReasons) }()
-      case 5: try { try decoder.decodeSingularMessageField(value: &self._resources) }()
-      case 6: try { try decoder.decodeSingularMessageField(value: &self._raft) }()
-      case 7: try { try decoder.decodeSingularUInt32Field(value: &self.featureLevel) }()
-      case 8: try { try decoder.decodeSingularFixed64Field(value: &self._modulesDigest) }()
-      default: break
+    _ = _uniqueStorage()
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      while let fieldNumber = try decoder.nextFieldNumber() {
+        // The use of inline closures is to circumvent an issue where the compiler
+        // allocates stack space for every case branch when no optimizations are
+        // enabled. https://github.com/apple/swift-protobuf/issues/1034
+        switch fieldNumber {
+        case 1: try { try decoder.decodeSingularSInt64Field(value: &_storage._measuredAtMilliseconds) }()
+        case 2: try { try decoder.decodeSingularStringField(value: &_storage._version) }()
+        case 3: try { try decoder.decodeSingularBoolField(value: &_storage._stopping) }()
+        case 4: try { try decoder.decodeRepeatedStringField(value: &_storage._degradedReasons) }()
+        case 5: try { try decoder.decodeSingularMessageField(value: &_storage._resources) }()
+        case 6: try { try decoder.decodeSingularMessageField(value: &_storage._raft) }()
+        case 7: try { try decoder.decodeSingularUInt32Field(value: &_storage._featureLevel) }()
+        case 8: try { try decoder.decodeSingularFixed64Field(value: &_storage._modulesDigest) }()
+        case 9: try { try decoder.decodeSingularFixed64Field(value: &_storage._windowsDigest) }()
+        default: break
+        }
       }
     }
   }
 
   func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
-    // The use of inline closures is to circumvent an issue where the compiler
-    // allocates stack space for every if/case branch local when no optimizations
-    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
-    // https://github.com/apple/swift-protobuf/issues/1182
-    if self.measuredAtMilliseconds != 0 {
-      try visitor.visitSingularSInt64Field(value: self.measuredAtMilliseconds, fieldNumber: 1)
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every if/case branch local when no optimizations
+      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+      // https://github.com/apple/swift-protobuf/issues/1182
+      if _storage._measuredAtMilliseconds != 0 {
+        try visitor.visitSingularSInt64Field(value: _storage._measuredAtMilliseconds, fieldNumber: 1)
+      }
+      if !_storage._version.isEmpty {
+        try visitor.visitSingularStringField(value: _storage._version, fieldNumber: 2)
+      }
+      if _storage._stopping != false {
+        try visitor.visitSingularBoolField(value: _storage._stopping, fieldNumber: 3)
+      }
+      if !_storage._degradedReasons.isEmpty {
+        try visitor.visitRepeatedStringField(value: _storage._degradedReasons, fieldNumber: 4)
+      }
+      try { if let v = _storage._resources {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 5)
+      } }()
+      try { if let v = _storage._raft {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 6)
+      } }()
+      if _storage._featureLevel != 0 {
+        try visitor.visitSingularUInt32Field(value: _storage._featureLevel, fieldNumber: 7)
+      }
+      try { if let v = _storage._modulesDigest {
+        try visitor.visitSingularFixed64Field(value: v, fieldNumber: 8)
+      } }()
+      try { if let v = _storage._windowsDigest {
+        try visitor.visitSingularFixed64Field(value: v, fieldNumber: 9)
+      } }()
     }
-    if !self.version.isEmpty {
-      try visitor.visitSingularStringField(value: self.version, fieldNumber: 2)
-    }
-    if self.stopping != false {
-      try visitor.visitSingularBoolField(value: self.stopping, fieldNumber: 3)
-    }
-    if !self.degradedReasons.isEmpty {
-      try visitor.visitRepeatedStringField(value: self.degradedReasons, fieldNumber: 4)
-    }
-    try { if let v = self._resources {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 5)
-    } }()
-    try { if let v = self._raft {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 6)
-    } }()
-    if self.featureLevel != 0 {
-      try visitor.visitSingularUInt32Field(value: self.featureLevel, fieldNumber: 7)
-    }
-    try { if let v = self._modulesDigest {
-      try visitor.visitSingularFixed64Field(value: v, fieldNumber: 8)
-    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
   static func ==(lhs: WireHealthSample, rhs: WireHealthSample) -> Bool {
-    if lhs.measuredAtMilliseconds != rhs.measuredAtMilliseconds {return false}
-    if lhs.version != rhs.version {return false}
-    if lhs.stopping != rhs.stopping {return false}
-    if lhs.degradedReasons != rhs.degradedReasons {return false}
-    if lhs._resources != rhs._resources {return false}
-    if lhs._raft != rhs._raft {return false}
-    if lhs.featureLevel != rhs.featureLevel {return false}
-    if lhs._modulesDigest != rhs._modulesDigest {return false}
+    if lhs._storage !== rhs._storage {
+      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
+        let _storage = _args.0
+        let rhs_storage = _args.1
+        if _storage._measuredAtMilliseconds != rhs_storage._measuredAtMilliseconds {return false}
+        if _storage._version != rhs_storage._version {return false}
+        if _storage._stopping != rhs_storage._stopping {return false}
+        if _storage._degradedReasons != rhs_storage._degradedReasons {return false}
+        if _storage._resources != rhs_storage._resources {return false}
+        if _storage._raft != rhs_storage._raft {return false}
+        if _storage._featureLevel != rhs_storage._featureLevel {return false}
+        if _storage._modulesDigest != rhs_storage._modulesDigest {return false}
+        if _storage._windowsDigest != rhs_storage._windowsDigest {return false}
+        return true
+      }
+      if !storagesAreEqual {return false}
+    }
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

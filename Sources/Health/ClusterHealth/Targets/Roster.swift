@@ -18,6 +18,8 @@ public struct Roster: Equatable, Sendable {
     public private(set) var sources: [TargetSource] = []
     /// Targets that were set aside, ascending. The end of some may have passed.
     public private(set) var maintained: [RosterChange.Maintained] = []
+    /// Also for members.
+    public private(set) var schedule: MaintenanceSchedule = MaintenanceSchedule()
     /// Too few places can judge, so that no state is known.
     public private(set) var isBlind = false
     /// Also those that maintenance hides.
@@ -44,7 +46,7 @@ public struct Roster: Equatable, Sendable {
         rows: [TargetRow], targets: [Target], lastID: TargetID, list: RosterChange.ListMark?, files: NodeMap<UInt64>,
         maintained: [RosterChange.Maintained], isBlind: Bool, events: [RosterEvent], revision: UInt64, chain: UInt64,
         requiredLevel: UInt32 = FeatureLevel.watchedServers, sources: [TargetSource] = [],
-        warnings: ClusterWarnings = ClusterWarnings()
+        warnings: ClusterWarnings = ClusterWarnings(), schedule: MaintenanceSchedule = MaintenanceSchedule()
     ) {
         guard rows.count == targets.count, zip(rows, rows.dropFirst()).allSatisfy({ $0.id < $1.id }), rows.last?.id ?? lastID <= lastID
         else {
@@ -58,6 +60,7 @@ public struct Roster: Equatable, Sendable {
         self.sources = sources
         self.warnings = warnings
         self.maintained = maintained
+        self.schedule = schedule
         self.isBlind = isBlind
         self.events = Array(events.suffix(Roster.maximumEvents))
         self.revision = revision
@@ -67,6 +70,9 @@ public struct Roster: Equatable, Sendable {
 
     /// Whether nothing was ever watched.
     public var isUnused: Bool { revision == 0 }
+
+    /// Whether it has ever had a list, a source or a target. One with only the plans of members has not.
+    public var hasHadTargets: Bool { list != nil || !sources.isEmpty || lastID.rawValue > 0 }
 
     /// The position of a target; nil when there is none with this number.
     /// - Complexity: O(log n)
@@ -203,6 +209,11 @@ public struct Roster: Equatable, Sendable {
             maintained += change.maintained.filter { $0.maintenance != nil && position(of: $0.target) != nil }
             maintained.sort { $0.target < $1.target }
             for item in change.maintained { checksum.add(UInt64(item.target.rawValue) << 1 | (item.maintenance == nil ? 0 : 1)) }
+        }
+        if let schedule = change.schedule {
+            self.schedule = schedule
+            for plan in schedule.plans { checksum.add(UInt64(truncatingIfNeeded: plan.start.milliseconds ^ plan.end.milliseconds << 16)) }
+            checksum.add(UInt64(schedule.exemptions.count))
         }
         if let file = change.file {
             files[file.node] = file.digest

@@ -12,6 +12,12 @@ public enum RosterCommand: Equatable, Sendable {
     case poll(SourceReport)
     /// An operator removes a source, with the targets that only it lists.
     case dropSource(String)
+    /// An operator plans maintenance.
+    case plan(MaintenancePlan)
+    /// An operator cancels plans that have not begun.
+    case cancel([MaintenancePlan])
+    /// These are the running and the next occurrences of all recurring windows.
+    case windows([MaintenancePlan])
 }
 
 /// Why a command changes nothing.
@@ -35,6 +41,12 @@ public enum RosterRefusal: Error, Equatable, Sendable {
     case tooManySources
     /// The list and the imported targets would be this many together.
     case tooManyTargets(Int)
+    /// The program of this member is below `FeatureLevel.plans`.
+    case memberLacksPlans(String)
+    case tooManyPlans
+    case planIsOver
+    /// It has begun, or was cancelled already.
+    case noSuchPlan
 }
 
 extension Roster {
@@ -58,10 +70,20 @@ extension Roster {
             guard let first = names.first else { return nil }
             let ids = try ids(of: names)
             if maintenance == nil, ids.allSatisfy({ self.maintenance(of: $0, at: time) == nil }) { throw .notInMaintenance(first) }
-            var change = RosterChange()
+            let released: [Int] = maintenance == nil ? ids.compactMap(position(of:)) : []
+            var change = self.change(to: schedule.exempting(released.map { (rows[$0].id, targets[$0]) })) ?? RosterChange()
             change.maintained = ids.map { RosterChange.Maintained(target: $0, maintenance: maintenance) }
             return change
+        case .plan(let plan): return change(to: try schedule.adding(plan, at: wallTime))
+        case .cancel(let plans): return change(to: try schedule.cancelling(plans))
+        case .windows(let occurrences): return change(to: schedule.replacingWindows(by: occurrences, at: wallTime))
         }
+    }
+
+    private func change(to wanted: MaintenanceSchedule) -> RosterChange? {
+        var change: RosterChange = RosterChange()
+        change.schedule = wanted
+        return wanted == schedule ? nil : change
     }
 
     /// - Returns: ascending.

@@ -68,6 +68,8 @@ public struct RosterChange: Equatable, Sendable {
     public var source: TargetSource?
     /// The name of a source that an operator drops.
     public var droppedSource: String?
+    /// The schedule from now on; nil when it stays.
+    public var schedule: MaintenanceSchedule?
 
     public struct Updated: Equatable, Sendable {
         public var id: TargetID

@@ -15,8 +15,10 @@ struct Succession {
     /// - Parameter roster: before the change.
     /// - Complexity: O(targets × log added)
     init(_ roster: Roster, _ change: RosterChange, at time: ClusterTime) {
-        leftInMaintenance = roster.maintained.filter {
-            change.removed.position(of: $0.target) != nil && $0.maintenance?.holds(at: time) == true
+        // A window covers a target that returns by itself, if it still runs then.
+        leftInMaintenance = roster.maintained.filter { item in
+            change.removed.position(of: item.target) != nil && item.maintenance?.holds(at: time) == true
+                && !roster.schedule.plans.contains { $0.isRecurring && $0.given == item.maintenance }
         }
         twins = zip(roster.ids(ofAdded: change), roster.twins(ofAdded: change)).compactMap { id, twin in
             twin.map { (id, roster.rows[$0].id) }

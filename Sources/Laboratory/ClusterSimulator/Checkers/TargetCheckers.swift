@@ -16,6 +16,7 @@ struct TargetCheckers {
     ) throws(Violation) {
         let (roster, voters) = (replica.inspectedView.roster, replica.membership?.voters ?? [])
         if round.roster?.change == nil { evidence.looked(by: id, in: entry.term, roster, voters: voters, local: local) }
+        try PlannedTruth.proposed(round, replica.inspectedView)
         guard let part = round.roster else { return }
         if let change = part.change { lists.proposed(change, in: entry) }
         try imports.proposed(part, at: round.clusterTime, roster)

@@ -27,6 +27,8 @@ struct TargetLists {
         /// `held`: those of them that were aside when they were to be taken back.
         case maintain(Int, Membership.Maintenance?, held: [Held])
         case dropSource
+        /// With the reason of what it plans.
+        case plan(String)
     }
 
     /// A server in maintenance.
@@ -77,6 +79,11 @@ struct TargetLists {
     mutating func asked(toSetAside names: [String], _ maintenance: Membership.Maintenance?, ticket: UInt64, held: [Held] = []) {
         if let maintenance { aside[maintenance.reason] = names }
         commands[ticket] = .maintain(names.count, maintenance, held: held)
+    }
+
+    mutating func asked(toPlan reason: String, for names: [String], ticket: UInt64) {
+        aside[reason] = names
+        commands[ticket] = .plan(reason)
     }
 
     mutating func askedToDropSource(ticket: UInt64) { commands[ticket] = .dropSource }
@@ -160,7 +167,7 @@ struct TargetLists {
         let digest: UInt64
         switch command {
         case .apply(let list): digest = list
-        case .dropSource: return
+        case .dropSource, .plan: return
         case .maintain(let count, let maintenance, _):
             let found = setAside[index?.rawValue ?? 0] ?? []
             guard found.count != count || found.contains(where: { $0 != maintenance }) else { return }
@@ -175,6 +182,7 @@ struct TargetLists {
     private mutating func deny(_ command: Command) {
         switch command {
         case .dropSource: break
+        case .plan(let reason): aside[reason] = nil
         case .apply(let list): if let place = applied.firstIndex(of: list) { applied.remove(at: place) }
         case .maintain(_, let maintenance, _): if let maintenance { aside[maintenance.reason] = nil }
         }

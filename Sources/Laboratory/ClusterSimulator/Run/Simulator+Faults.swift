@@ -43,7 +43,8 @@ extension Simulator {
         case .putAside: try putAside(for: duration)
         case .permanent, .deadForGood, .frozenForGood, .fullForGood, .stalledForGood, .framesLostForGood, .leaderHitForGood, .laterVersion,
             .serverDead, .rackDead, .halfDeafPlace, .answersLost, .answersLate, .listChanged, .listApplied, .oldList, .listInPartition,
-            .serversDie, .rackDiesAlone, .deafPlace, .serversAside, .sourcePolled, .noResults, .uplinkLost, .warningRaised, .slowDisks:
+            .serversDie, .rackDiesAlone, .deafPlace, .serversAside, .sourcePolled, .noResults, .uplinkLost, .warningRaised, .slowDisks,
+            .maintenancePlanned, .planBegun:
             break
         }
     }

@@ -34,6 +34,7 @@ extension Simulator {
             let servers = someServers().map { TargetWorld.name(of: $0) }
             try setServersAside(servers, for: targets.random.number(below: 2) == 0 ? nil : duration, at: slot)
         case .listChanged, .oldList: if targets.plan.hasFiles { try changeFile(slot, isOld: fault.kind == .oldList) }
+        case .maintenancePlanned: try planMaintenance(for: duration, at: slot)
         case .sourcePolled: try troubleSource(at: slot)
         case .listApplied: try applyList(targets.writeList(), at: slot)
         default: begin(ActiveTargetFault(kind: fault.kind), for: duration)

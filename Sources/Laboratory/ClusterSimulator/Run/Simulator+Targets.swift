@@ -232,6 +232,8 @@ extension Simulator {
         targets.shown = roster
         let raised: Int = roster.warnings.targets.count { !(former.warnings.item(of: $0.target)?.kinds ?? []).isSuperset(of: $0.kinds) }
         report.faults.count(.warningRaised, raised)
+        let waiting: [String] = former.schedule.upcoming.map(\.reason)
+        report.faults.count(.planBegun, roster.schedule.plans.count { $0.given != nil && waiting.contains($0.reason) })
         try checkers.targets.lists.shows(roster, at: index.rawValue)
         if let time = checkers.stateMachineSafety.view(at: index)?.clusterTime { try OverviewTruth.check(roster, at: time) }
         for (row, target) in zip(roster.rows, roster.targets) {

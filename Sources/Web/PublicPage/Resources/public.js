@@ -35,6 +35,8 @@ function span(seconds) {
   return minutes < 60 ? `${minutes} min` : `${Math.floor(minutes / 60)} h ${minutes % 60} min`;
 }
 
+const duration = (start, end) => span((Date.parse(end) - Date.parse(start)) / 1000);
+
 /** A reader whose clock is wrong still sees the copy advance. */
 function isCurrent() {
   if (!latest || latest.stale) return false;
@@ -92,13 +94,15 @@ function drawTargets(targets) {
 }
 
 function card(target, open) {
-  const { title, group, state, outages, maintenance_until: until } = target;
+  const { title, group, state, outages, maintenance_until: until, planned_maintenance: planned } = target;
   const key = JSON.stringify([group, title]);
   const items = outages.map(({ start, end }) =>
-    el("li", {}, `${moment(start)}, ${end ? `for ${span((Date.parse(end) - Date.parse(start)) / 1000)}` : "not yet resolved"}`));
+    el("li", {}, `${moment(start)}, ${end ? `for ${duration(start, end)}` : "not yet resolved"}`));
   return el("article", {},
     el("header", {}, el("h3", {}, title), marked(el("span", {}, state), "state", state)),
-    until && el("p", {}, `Maintenance until ${moment(until)}.`), bars(target), el("p", {}, uptimeText(target)),
+    until && el("p", {}, `Maintenance until ${moment(until)}.`),
+    ...planned.map(({ start, end }) => el("p", { className: "planned" }, `Maintenance is planned from ${moment(start)}, for ${duration(start, end)}.`)),
+    bars(target), el("p", {}, uptimeText(target)),
     items.length > 0 && marked(
       el("details", { open: open.includes(key) }, el("summary", {}, "Latest outages"), el("ul", {}, ...items)), "key", key));
 }

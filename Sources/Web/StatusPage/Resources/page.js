@@ -67,6 +67,7 @@ function show() {
   $("legend").hidden = $("scale").hidden || !hasGap;
   $("raft").hidden = status.members.length === 0;
   showTargets(answer);
+  showPlanned(status, now);
   showEvents(record, now);
   showDetails(answer);
 }

@@ -47,6 +47,20 @@ extension Timeline {
             }
             $0.fires(Alert("QuorumModuleFileRefused", node: "c"))
         },
+        Timeline("maintenance-file-refused", "One node refuses its new file, so its windows differ.", probing) {
+            $0.worlds[0].change { node in
+                node.further["quorum_maintenance_files_differ"] = 1
+                node.further["quorum_maintenance_file_refused"] = node.name == "c" ? 1 : 0
+            }
+            $0.fires(Alert("QuorumMaintenanceFileRefused", node: "c"))
+        },
+        Timeline("maintenance-files-differ", "A new maintenance file reaches the last node after 18 minutes.", probing) {
+            $0.worlds[0].change { $0.further["quorum_maintenance_files_differ"] = 1 }
+            $0.at(1_080) { $0.change { $0.further["quorum_maintenance_files_differ"] = 0 } }
+            $0.fires(Alert("QuorumMaintenanceFilesDiffer"))
+            $0.firing(at: 840)
+            $0.firing(at: 1_140)
+        },
         Timeline("modules-differ", "A new module file reaches the last node after 18 minutes.", probing) {
             $0.worlds[0].change { $0.further["quorum_modules_differ"] = 1 }
             $0.at(1_080) { $0.change { $0.further["quorum_modules_differ"] = 0 } }

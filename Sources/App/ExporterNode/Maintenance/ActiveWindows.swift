@@ -1,0 +1,49 @@
+import ClusterHealth
+import ExporterConfiguration
+import Foundation
+import Logging
+import MaintenanceCalendar
+import ProbeOptions
+import StatusDocuments
+
+/// The node's recurring windows: those of the last good reading of `--maintenance.file`.
+typealias ActiveWindows = SharedFile<WindowFile>
+
+extension SharedFile<WindowFile> {
+    /// Adds what is wrong with the file to the node's status.
+    func describe(in status: inout StatusDocument, view: ClusterHealthView) {
+        let (errors, others): ([String], [String]) = (errors, differingVoters(in: view, own: status.node.member))
+        status.maintenanceFileErrors = errors.isEmpty ? nil : errors
+        status.maintenanceDiffersFrom = others.isEmpty ? nil : others
+    }
+}
+
+extension WindowFile: SharedContent {
+    static let fileName: String = "the maintenance file"
+    static let contentName: String = "maintenance windows"
+
+    var counts: Logger.Metadata { ["windows": "\(windows.count)"] }
+    var sharedDigest: UInt64? { digest }
+
+    init(reading file: OptionFile) throws(ConfigurationMistakes) {
+        do throws(OptionError) {
+            self = try WindowFile(file, environment: ProcessInfo.processInfo.environment, at: SystemClock.wall())
+        } catch {
+            throw ConfigurationMistakes(lines: [error.description])
+        }
+    }
+
+    static func digest(in sample: HealthSample) -> UInt64? { sample.windowsDigest }
+
+    /// What `check-config` prints.
+    ///
+    /// - Parameter targets: nil when the files do not list all of them.
+    func summary(targets: [Target]?) -> [String] {
+        windows.flatMap { window in
+            let covered: Int? = targets?.count { window.labels.allSatisfy($0.labels.contains) }
+            let count: String = covered.map { ", now \(Words.number($0))" } ?? ""
+            let next: [String] = window.nextOccurrences(at: SystemClock.wall()).map { "  \($0)" }
+            return ["maintenance \"\(window.reason)\" for \(Documents.title(of: window.labels))\(count):".printable] + next
+        } + warnings.map { "warning: \($0)" }
+    }
+}

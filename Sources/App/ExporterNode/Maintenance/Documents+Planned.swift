@@ -1,0 +1,32 @@
+import ClusterHealth
+import RaftCore
+import StatusDocuments
+
+extension Documents {
+    /// Nil when nothing is planned.
+    func plannedMaintenance(_ view: ClusterHealthView) -> [PlannedMaintenanceDocument]? {
+        let all: [PlannedMaintenanceDocument] = view.roster.schedule.upcoming.map { document($0, view) }
+        return all.isEmpty ? nil : all
+    }
+
+    func document(_ plan: MaintenancePlan, _ view: ClusterHealthView) -> PlannedMaintenanceDocument {
+        var item: PlannedMaintenanceDocument = PlannedMaintenanceDocument(
+            title: "", start: timestamp(plan.start), end: timestamp(plan.end), reason: plan.reason, isRecurring: plan.isRecurring)
+        switch plan.subject {
+        case .member(let id):
+            item.title = view.membership?.member(id)?.name ?? id.description
+            item.member = item.title
+        case .target(let name):
+            (item.title, item.target) = (titleCache.titles(of: view.roster).title(of: name), name)
+        case .labels(let labels):
+            item.title = Self.title(of: labels)
+            item.labels = LabelsDocument(labels.map { ($0.name, $0.value) })
+        }
+        return item
+    }
+
+    /// Such as `targets with env=prod, team=db`.
+    static func title(of labels: [Target.Label]) -> String {
+        labels.isEmpty ? "all targets" : "targets with " + labels.map { "\($0.name)=\($0.value)" }.joined(separator: ", ")
+    }
+}

@@ -1,0 +1,51 @@
+import ClusterHealth
+import RaftCore
+
+// Planned maintenance in commands, rounds and snapshots.
+
+func wireSchedule(_ schedule: MaintenanceSchedule) -> WireMaintenanceSchedule {
+    var wire: WireMaintenanceSchedule = WireMaintenanceSchedule()
+    wire.plans = schedule.plans.map(wirePlan)
+    wire.exempt = schedule.exemptions.map(\.target.rawValue)
+    wire.exemptUntilWallMilliseconds = schedule.exemptions.map(\.end.milliseconds)
+    return wire
+}
+
+func readSchedule(_ wire: WireMaintenanceSchedule, _ field: String) throws(WireFormatError) -> MaintenanceSchedule {
+    // Each window may also have an occurrence that is about to be ended.
+    let limit: Int = MaintenanceSchedule.maximumPlans + 2 * MaintenanceSchedule.maximumWindows * MaintenanceSchedule.occurrencesAhead
+    try checkedCount(wire.plans.count, field + ".plans", limit: limit)
+    try checkTargets(wire.exempt, field + ".exempt", pairedWith: [wire.exemptUntilWallMilliseconds.count])
+    return MaintenanceSchedule(
+        plans: try wire.plans.map { plan throws(WireFormatError) in try readPlan(plan, field + ".plans") },
+        exemptions: zip(wire.exempt, wire.exemptUntilWallMilliseconds).map {
+            MaintenanceSchedule.Exemption(target: TargetID($0), end: WallTime(milliseconds: $1))
+        })
+}
+
+func wirePlan(_ plan: MaintenancePlan) -> WireMaintenancePlan {
+    var wire: WireMaintenancePlan = WireMaintenancePlan()
+    switch plan.subject {
+    case .member(let id): wire.member = id.rawValue
+    case .target(let name): wire.target = name
+    case .labels(let labels): wire.labels = wireLabels(labels)
+    }
+    (wire.startWallMilliseconds, wire.endWallMilliseconds) = (plan.start.milliseconds, plan.end.milliseconds)
+    (wire.reason, wire.recurring) = (plan.reason, plan.isRecurring)
+    if let given = plan.given { wire.given = wireMaintenance(given) }
+    return wire
+}
+
+func readPlan(_ wire: WireMaintenancePlan, _ field: String) throws(WireFormatError) -> MaintenancePlan {
+    let subject: MaintenancePlan.Subject =
+        switch wire.subject {
+        case .member(let id): .member(NodeID(id))
+        case .target(let name): .target(try checkedName(name, field + ".target", limit: WireLimits.textBytes))
+        case nil: .labels(try readLabels(wire.labels, field + ".labels"))
+        }
+    var plan: MaintenancePlan = MaintenancePlan(
+        subject: subject, start: WallTime(milliseconds: wire.startWallMilliseconds), end: WallTime(milliseconds: wire.endWallMilliseconds),
+        reason: try checkedText(wire.reason, field + ".reason", limit: WireLimits.nameBytes), isRecurring: wire.recurring)
+    plan.given = wire.hasGiven ? try readMaintenance(wire.given, field + ".given") : nil
+    return plan
+}

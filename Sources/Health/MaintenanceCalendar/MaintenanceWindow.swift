@@ -1,0 +1,48 @@
+public import ClusterHealth
+
+/// Recurring maintenance of the targets with some labels.
+public struct MaintenanceWindow: Sendable {
+    public let reason: String
+    /// Ascending by name. Without any, it covers all targets.
+    public let labels: [Target.Label]
+    /// At least one.
+    let intervals: [CalendarInterval]
+
+    /// An occurrence that began earlier is cut.
+    static let daysBack: Int64 = 32
+    /// Reaches the next 29 February.
+    static let daysAhead: Int64 = 4 * 366
+
+    /// The running occurrence and the next ones, in seconds since 1970. Intervals that touch or overlap make one occurrence.
+    func occurrences(_ count: Int, at now: Int64) -> [Range<Int64>] {
+        var found: [Range<Int64>] = []
+        for day in max(1, now / 86_400 - Self.daysBack)...max(1, now / 86_400 + Self.daysAhead) {
+            found.removeAll { $0.upperBound <= now && $0.upperBound < day * 86_400 }
+            if found.count >= count, found[count - 1].upperBound < day * 86_400 { break }
+            for span in intervals.flatMap({ $0.spans(onDay: day) }).sorted(by: { $0.lowerBound < $1.lowerBound }) {
+                if let last = found.last, span.lowerBound <= last.upperBound {
+                    found[found.count - 1] = last.lowerBound..<max(last.upperBound, span.upperBound)
+                } else {
+                    found.append(span)
+                }
+            }
+        }
+        return Array(found.filter { $0.upperBound > now }.prefix(count))
+    }
+
+    /// What the cluster replicates of it.
+    public func plans(at wall: WallTime) -> [MaintenancePlan] {
+        occurrences(MaintenanceSchedule.occurrencesAhead, at: wall.milliseconds / 1_000).map {
+            MaintenancePlan(
+                subject: .labels(labels), start: WallTime(milliseconds: $0.lowerBound * 1_000),
+                end: WallTime(milliseconds: $0.upperBound * 1_000), reason: reason, isRecurring: true)
+        }
+    }
+
+    /// The next three occurrences, in the zone of the first interval.
+    public func nextOccurrences(at wall: WallTime) -> [String] {
+        occurrences(3, at: wall.milliseconds / 1_000).map {
+            "\(intervals[0].zone.text(of: $0.lowerBound)) to \(intervals[0].zone.text(of: $0.upperBound))"
+        }
+    }
+}

@@ -1,0 +1,42 @@
+import StatusDocuments
+
+/// Reads the value of `maintenance on --at`. Times are seconds since 1970.
+public enum StartTime {
+    /// Why a text is no start. It follows the text in a message.
+    public struct Refusal: Error, Equatable {
+        public let text: String
+    }
+
+    /// A time without a date is the next one. A local time that occurs twice is the first that is still to come.
+    ///
+    /// - Parameter zone: for a text without an offset; nil when it is unknown.
+    public static func parse(_ text: String, zone: ZoneRules?, now: Int64) throws(Refusal) -> Int64 {
+        let upper: String = text.uppercased()
+        let separator: String.Index? = upper.firstIndex { "T ".contains($0) }
+        let date: Substring? = separator.map { upper[..<$0] }
+        let rest: Substring = separator.map { upper[$0...].dropFirst() } ?? upper[...]
+        let clock: Substring = rest.prefix { !"Z+-".contains($0) }
+        let suffix: Substring = rest.dropFirst(clock.count)
+        let full: String = (clock.dropFirst().first == ":" ? "0" : "") + clock + (clock.count <= 5 ? ":00" : "")
+        let east: Int64? = suffix == "Z" ? 0 : seconds("1970-01-01T\(suffix.dropFirst()):00Z").map { suffix.first == "-" ? -$0 : $0 }
+        guard let written = seconds("\(date ?? "1970-01-01")T\(full)Z"), suffix.isEmpty || (east != nil && date != nil),
+            suffix.first != "Z" || suffix.count == 1
+        else {
+            throw Refusal(text: "is no time such as 02:00, \"2027-03-01 02:00\" or 2027-03-01T02:00:00+01:00")
+        }
+        if let east { return try first(of: [written - east], after: now) }
+        guard let zone else { throw Refusal(text: "has no offset, and TZ names no time zone that is installed") }
+        guard date == nil else { return try first(of: zone.instants(showing: written), after: now) }
+        let local: Int64 = now + zone.offset(at: now).seconds
+        let today: Int64 = local - local % 86_400 + written
+        let isToday: Bool = today > local || zone.instants(showing: today).contains { $0 > now }
+        return try first(of: zone.instants(showing: isToday ? today : today + 86_400), after: now)
+    }
+
+    private static func seconds(_ text: String) -> Int64? { Timestamp(text).map { $0.milliseconds / 1_000 } }
+
+    private static func first(of instants: [Int64], after now: Int64) throws(Refusal) -> Int64 {
+        if let instant = instants.first(where: { $0 > now }) { return instant }
+        throw Refusal(text: instants.isEmpty ? "does not exist on that day, because the clocks skip it" : "is in the past")
+    }
+}

@@ -1,0 +1,102 @@
+public import ClusterHealth
+public import ProbeOptions
+import RaftCore
+import Redaction
+import StatusDocuments
+
+/// The content of `--maintenance.file`.
+///
+///     windows:
+///       - reason: Weekly patching
+///         labels: {team: db}
+///         time_intervals:
+///           - weekdays: [sunday]
+///             times: [{start_time: "02:00", end_time: "04:00"}]
+///             location: Europe/Berlin
+public struct WindowFile: Sendable {
+    public let windows: [MaintenanceWindow]
+    /// Each begins with `file:line:column: `.
+    public let warnings: [String]
+    /// The same for files that differ only in comments, layout and the order of keys.
+    public let digest: UInt64
+
+    /// In all windows together.
+    static let maximumIntervals: Int = 300
+    /// In one window. They bound what the log holds.
+    public static let maximumLabels: Int = 16
+    public static let maximumLabelBytes: Int = 256
+
+    /// Reads the file and the zones that it names. Waits for the disk.
+    ///
+    /// - Parameter wall: for the warnings about windows that never come or hardly end.
+    public init(_ file: OptionFile, text: String? = nil, environment: [String: String] = [:], at wall: WallTime) throws(OptionError) {
+        let root: OptionSection = try file.root(text: text)
+        let sections: [OptionSection] = try root.sections("windows")
+        // An empty file may be half written.
+        guard root.has("windows") else { throw root.error("windows", "is missing; for none, write windows: []") }
+        let intervals: Int = try sections.map { section throws(OptionError) in try section.sections("time_intervals").count }.reduce(0, +)
+        guard sections.count <= MaintenanceSchedule.maximumWindows, intervals <= Self.maximumIntervals else {
+            let allowed: String = "\(MaintenanceSchedule.maximumWindows) windows with \(Self.maximumIntervals) intervals in all"
+            throw root.error("windows", "is too long; allowed: \(allowed)")
+        }
+        var zones: [String: ZoneRules] = ["UTC": .utc]
+        func zone(of interval: OptionSection) throws(OptionError) -> ZoneRules {
+            let name: String = try interval.string("location") ?? "UTC"
+            if zones[name] == nil { zones[name] = try Self.zone(name, of: interval, in: file, environment) }
+            return zones[name] ?? .utc
+        }
+        windows = try sections.map { section throws(OptionError) in try Self.window(section, zone: zone) }
+        try root.rejectUnknownKeys()
+        var checksum: WordChecksum = WordChecksum(purpose: 0x7769_6e64_6f77)
+        // The settings leave out labels whose names look like those of secrets.
+        for line in root.settings + windows.flatMap(\.labels).map(\.value) { checksum.add(Array(line.utf8)) }
+        digest = checksum.value
+        for (section, window) in zip(sections, windows) {
+            let next: [Range<Int64>] = window.occurrences(3, at: wall.milliseconds / 1_000)
+            if next.isEmpty { section.warn("time_intervals", "has no occurrence in the next four years") }
+            if next.contains(where: { $0.count > 30 * 86_400 }) {
+                section.warn("time_intervals", "hides outages for more than 30 days on end")
+            }
+        }
+        warnings = file.warnings
+    }
+
+    private static func window(
+        _ section: OptionSection, zone: (OptionSection) throws(OptionError) -> ZoneRules
+    ) throws(OptionError) -> MaintenanceWindow {
+        let reason: String = Redaction.text(try section.string("reason") ?? "").printable
+        let labels: OptionSection = try section.section("labels")
+        let wanted: [Target.Label] = try labels.keys.map { name throws(OptionError) in
+            guard let value = try labels.string(name), !name.isEmpty, max(name.utf8.count, value.utf8.count) <= maximumLabelBytes else {
+                throw labels.error(name, "needs a name and a value of 1 to \(maximumLabelBytes) bytes")
+            }
+            return Target.Label(name: name, value: value)
+        }
+        let intervals: [CalendarInterval] = try section.sections("time_intervals").map { interval throws(OptionError) in
+            try CalendarInterval(interval, zone: zone(interval))
+        }
+        // A misspelt key explains a missing one.
+        try section.rejectUnknownKeys()
+        guard reason.contains(where: { $0 != " " }), reason.utf8.count <= Membership.Maintenance.maximumReasonBytes else {
+            throw section.error("reason", "needs a text of 1 to \(Membership.Maintenance.maximumReasonBytes) bytes")
+        }
+        guard section.has("labels") else { throw section.error("labels", "is missing; for all targets, write labels: {}") }
+        guard wanted.count <= maximumLabels else { throw section.error("labels", "has more than \(maximumLabels) labels") }
+        guard !intervals.isEmpty else { throw section.error("time_intervals", "is missing or empty") }
+        return MaintenanceWindow(reason: reason, labels: wanted, intervals: intervals)
+    }
+
+    private static func zone(
+        _ name: String, of section: OptionSection, in file: OptionFile, _ environment: [String: String]
+    ) throws(OptionError) -> ZoneRules {
+        guard name != "Local" else { throw section.error("location", "cannot be Local, which may differ between nodes; name the zone") }
+        guard let path = ZoneRules.path(of: name, environment: environment) else {
+            throw section.error("location", "is no name of a time zone, such as Europe/Berlin")
+        }
+        file.depend(on: path)
+        guard let zone = ZoneRules(path: path) else {
+            throw section.error("location", "is not a known time zone: cannot read \(path). Check the name, or install tzdata")
+        }
+        return zone
+    }
+}

@@ -1,0 +1,54 @@
+import ClusterHealth
+import RaftCore
+
+/// No view has verdicts or a later time while a plan is due. A window covers exactly its targets, and replaces nobody's maintenance.
+enum PlannedTruth {
+    /// The reasons of windows begin with it.
+    static let windowPrefix: String = "window of "
+
+    /// - Parameter view: the leader's, before the round.
+    static func proposed(_ round: HealthRound, _ view: ClusterHealthView) throws(Violation) {
+        let roster: Roster = view.roster
+        guard roster.requiredLevel >= FeatureLevel.plans else { return }
+        if let change = round.roster?.change { return try check(change, in: round, roster) }
+        let running: [MaintenancePlan] = roster.schedule.plans.filter { $0.start <= round.wallTime && round.wallTime < $0.end }
+        for plan in roster.schedule.plans {
+            guard round.wallTime < plan.end, (plan.given != nil) == running.contains(plan) else { throw fail("\(plan) is due", round) }
+            guard let given = plan.given else { continue }
+            let left: Int64 = Int64(given.endMilliseconds) - Int64(round.clusterTime.milliseconds)
+            guard 0...1_000 ~= left - (plan.end.milliseconds - round.wallTime.milliseconds) else {
+                throw fail("\(plan) ends elsewhen", round)
+            }
+        }
+        for (row, target) in zip(roster.rows, roster.targets) {
+            let isExempt: Bool = roster.schedule.exemptions.contains { $0.target == row.id && round.wallTime < $0.end }
+            let windows: [MaintenancePlan] = running.filter { plan in
+                guard case .labels(let labels) = plan.subject else { return false }
+                return plan.isRecurring && !isExempt && labels.allSatisfy(target.labels.contains)
+            }
+            guard let maintenance = roster.maintenance(of: row.id, at: round.clusterTime) else {
+                if let window = windows.first { throw fail("\(target.name) is left out of \(window)", round) }
+                continue
+            }
+            if maintenance.reason.hasPrefix(windowPrefix), !windows.contains(where: { $0.given == maintenance }) {
+                throw fail("\(target.name) has \(maintenance) without a window", round)
+            }
+        }
+    }
+
+    private static func check(_ change: RosterChange, in round: HealthRound, _ roster: Roster) throws(Violation) {
+        for item in change.maintained where item.maintenance?.reason.hasPrefix(windowPrefix) == true {
+            guard let former = roster.maintenance(of: item.target, at: round.clusterTime), !former.reason.hasPrefix(windowPrefix) else {
+                continue
+            }
+            let isOver: Bool = roster.schedule.plans.contains {
+                $0.given == former && (round.wallTime < $0.start || $0.end <= round.wallTime)
+            }
+            guard isOver else { throw fail("a window replaces \(former)", round) }
+        }
+    }
+
+    private static func fail(_ words: String, _ round: HealthRound) -> Violation {
+        Violation("planned-maintenance", "at \(round.wallTime), \(round.clusterTime): \(words)")
+    }
+}

@@ -1,0 +1,28 @@
+"use strict";
+// Maintenance that has not begun.
+/* global $, el, patch, span, moment, targetAddress */
+/* exported showPlanned, plannedFor */
+
+/** A window's later occurrences would bury what is special. */
+const soonest = plans => plans.filter((plan, at) =>
+  !plan.recurring || at === plans.findIndex(other => other.recurring && other.title === plan.title && other.reason === plan.reason));
+
+const plannedTime = ({ start, end }, now) =>
+  `${moment(start, now)} (in ${span(Date.parse(start) - now)}), for ${span(Date.parse(end) - Date.parse(start))}`;
+
+function showPlanned({ planned_maintenance: plans = [] }, now) {
+  $("planned").hidden = plans.length === 0;
+  patch($("plans"), soonest(plans).map(plan => {
+    const name = plan.member || plan.target;
+    return el("li", "",
+      name ? Object.assign(el("a", "", plan.title), { href: targetAddress(name) }) : el("span", "", plan.title),
+      el("span", "quiet", plannedTime(plan, now)), el("span", "what", plan.reason + (plan.recurring ? " (recurring)" : "")));
+  }));
+}
+
+/** The next maintenance of a target or node, in words. */
+function plannedFor(target, kind, { planned_maintenance: plans = [] }, now) {
+  const hasLabels = labels => kind === "target" && Object.entries(labels).every(([name, value]) => target.labels[name] === value);
+  const plan = plans.find(({ member, target: name, labels }) => labels ? hasLabels(labels) : (member || name) === target.name);
+  return plan && `${plannedTime(plan, now)}: ${plan.reason}`;
+}

@@ -1,0 +1,202 @@
+"""Planned maintenance and recurring windows, with real nodes, Alertmanager and Chromium."""
+
+import json
+import os
+import re
+import struct
+import subprocess
+import time
+from datetime import UTC, datetime, timedelta
+from zoneinfo import ZoneInfo
+
+import pytest
+
+from alertmanagers import Alertmanager, Target, Webhook
+from browser import PHONE, Browser, each, text
+from programs import HOST, ROOT, eventually, fetch
+
+MARKUP = "<img src=x onerror=alert(1)> hush"
+
+
+def replace(path, content):
+    path.with_name("new").write_bytes(content)
+    path.with_name("new").rename(path)
+
+
+def set_local_time(path, hour, seconds):
+    """Writes a zone whose clocks show this hour in so many seconds, and returns the weekday then."""
+    then = int(time.time()) + seconds
+    offset = (hour * 3600 - then + 43200) % 86400 - 43200
+    block = b"TZif2" + bytes(15) + struct.pack(">6l", 0, 0, 0, 0, 1, 4) + struct.pack(">lBB", offset, 0, 0) + b"TST\0"
+    replace(path, block * 2 + b"\n\n")
+    return datetime.fromtimestamp(then + offset, UTC).strftime("%A")
+
+
+def windows(*intervals, reason="patching", **labels):
+    return json.dumps({"windows": [{"reason": reason, "labels": labels, "time_intervals": intervals}] if intervals else []}).encode()
+
+
+def write_targets(directory, targets, **more):
+    replace(directory / "targets.json", json.dumps([
+        {"targets": [target.address], "labels": {"member": name, "team": name.rstrip("0123456789"), **more.get(name, {})}}
+        for name, target in targets.items()]).encode())
+    return "--watch.file=tcp=targets.json", "--watch.interval=1s"
+
+
+def succeed(cluster, *words, name="a"):
+    """An election may come between."""
+    def check():
+        result = cluster.run(*words, name=name)
+        assert result.returncode == 0, result.stderr
+        return result.stdout
+    return eventually(check, pause=0.2)
+
+
+def wait_for(read, expected):
+    def check():
+        found = read()
+        assert expected.search(found) if isinstance(expected, re.Pattern) else found == expected
+    eventually(check, pause=0.2)
+
+
+def status(cluster, name="a"):
+    return json.loads(cluster.get("/api/v1/status", name))
+
+
+def planned(cluster, name="a"):
+    return [plan["title"] for plan in status(cluster, name).get("planned_maintenance", [])]
+
+
+def test_a_target_that_is_down_only_in_its_weekly_window_pages_nobody(cleanup, tmp_path, start_cluster):
+    webhook, targets = Webhook(cleanup), {"db": Target(cleanup), "web": Target(cleanup)}
+    alertmanager, browser, zone = Alertmanager(cleanup, tmp_path / "alertmanager", webhook), Browser(cleanup, tmp_path), tmp_path / "Site"
+    public = {"quorum_public": "true", "quorum_title": "Database"}
+    replace(tmp_path / "windows.yml", windows())
+    cluster = start_cluster(
+        *write_targets(tmp_path, targets, db=public), "--maintenance.file=windows.yml", f"--web.public-listen-address={HOST}:0",
+        "--alert.for=0s", f"--alert.alertmanager={alertmanager.url}", launcher=lambda name: ["env", f"TZDIR={tmp_path}"])
+    cluster.wait_for({"db": "up", "web": "up"})
+    leader = eventually(cluster.leader)
+    other = "b" if leader == "a" else "a"
+    url = "http://" + re.search(r"serves the public status page.* listen=\"?([\d.:]+)", cluster.log(other))[1]
+
+    weekday = set_local_time(zone, 2, seconds=6)
+    interval = {"weekdays": [weekday], "times": [{"start_time": "02:00", "end_time": "04:00"}], "location": "Site"}
+    replace(tmp_path / "windows.yml", windows(interval, reason=MARKUP, team="db"))
+    cluster.wait_for({"db": "maintenance", "web": "up"}, other)
+    cluster.kill(leader)
+    targets["db2"] = Target(cleanup)
+    for target in targets.values():
+        target.kill()
+    write_targets(tmp_path, targets, db=public)
+    cluster.wait_for({"db": "maintenance", "db2": "maintenance", "web": "down"}, other)
+    wait_for(lambda: [target.get("up") for target in cluster.targets(other).values()], [False] * 3)
+    webhook.wait_for("firing", "QuorumServerDown", "web")
+
+    browser.open(url, PHONE)
+    browser.wait(text("body"), re.compile("Database is in maintenance.*Maintenance until.*Maintenance is planned from.*for 2 h", re.S))
+    assert "hush" not in fetch(f"{url}/status.json")
+    browser.picture("public-planned")
+    browser.open(f"http://{cluster.web[other]}/", PHONE)
+    browser.wait(each("#plans .what", "textContent"), [f"{MARKUP} (recurring)"])
+    assert browser.value("document.documentElement.scrollWidth") == PHONE[0] and browser.errors == []
+    browser.picture("planned")
+    browser.open(f"http://{cluster.web[other]}/?target=db")
+    browser.wait(text("#facts"), re.compile(r"Planned.*\(in [67] d.*for 2 h", re.S))
+
+    for target in targets.values():
+        target.start()
+    wait_for(lambda: [target.get("up") for target in cluster.targets(other).values()], [True] * 3)
+    # The window must be today's in the new zone too.
+    interval["weekdays"] = ["sunday:saturday"]
+    replace(tmp_path / "windows.yml", windows(interval, reason="daily", team="db"))
+    wait_for(lambda: cluster.targets(other)["db"]["maintenance"]["reason"], "daily")
+    set_local_time(zone, 4, seconds=6)
+    cluster.wait_for(dict.fromkeys(targets, "up"), other)
+    webhook.wait_for("resolved", "QuorumServerDown", "web")
+    assert webhook.about("QuorumServerDown") == webhook.about("QuorumServerDown", "web") and webhook.about("QuorumMostServersDown") == []
+    report = json.loads(cluster.get(f"/api/v1/uptime?month={datetime.now(UTC):%Y-%m}", other))
+    uptime = {row["name"]: row["uptime"] for row in report["targets"]}
+    assert [(uptime[name]["down_seconds"], uptime[name]["outages"]) for name in ["db", "db2"]] == [(0, 0)] * 2
+    assert uptime["db"]["ratio"] == 1 and uptime["db"]["maintenance_seconds"] > 0 and uptime["web"]["outages"] == 1
+
+
+def test_plans_outlast_a_restart_of_all_nodes(cleanup, tmp_path, start_cluster, monkeypatch):
+    targets = {"db1": Target(cleanup), "web": Target(cleanup)}
+    cluster = start_cluster(*write_targets(tmp_path, targets))
+    cluster.wait_for({"db1": "up", "web": "up"})
+    monkeypatch.setenv("TZ", "Asia/Kathmandu")
+    later = datetime.now(ZoneInfo("Asia/Kathmandu")) + timedelta(hours=5)
+    said = succeed(cluster, "maintenance", "on", "web", "--at", f"{later:%H:%M}", "--for", "2h", "--reason", "later")
+    assert f"it starts {later:%a %Y-%m-%d %H:%M} +05:45, in " in said and f"from {later.astimezone(UTC):%Y-%m-%dT%H:%M}:00" in said
+    wait_for(lambda: succeed(cluster, "maintenance", "list", name="b"), re.compile(rf"web +{later:%a %Y-%m-%d %H:%M} \+05:45 +2 h.* later"))
+
+    def plan(*subject):
+        start = (datetime.now(UTC) + timedelta(seconds=8)).isoformat()
+        cluster.run("maintenance", "on", *subject, "--at", start, "--for", "1h", "--reason", "soon", name="b").check_returncode()
+    eventually(lambda: plan("--label", "team=db"))
+    eventually(lambda: plan("c"))
+    for name in "abc":
+        cluster.kill(name)
+    for name in "abc":
+        cluster.start(name)
+    cluster.wait_for({"db1": "maintenance", "web": "up"})
+    wait_for(lambda: [member["member"] for member in status(cluster)["members"] if "maintenance" in member], ["c"])
+    wait_for(lambda: planned(cluster), ["web"])
+    assert [item["name"] for item in json.loads(succeed(cluster, "maintenance", "list", "--json"))] == ["c", "db1"]
+    assert [item["target"] for item in json.loads(succeed(cluster, "maintenance", "list", "--planned", "--json"))] == ["web"]
+
+    # A script that ends its own maintenance cancels no plan.
+    succeed(cluster, "maintenance", "on", "web", "--for", "1h", "--reason", "deploy")
+    cluster.wait_for({"db1": "maintenance", "web": "maintenance"})
+    assert "stays planned" in succeed(cluster, "maintenance", "off", "web")
+    cluster.wait_for({"db1": "maintenance", "web": "up"})
+    assert "is cancelled" in succeed(cluster, "maintenance", "off", "web")
+    wait_for(lambda: planned(cluster), [])
+    assert "(now 0)" in succeed(cluster, "maintenance", "on", "--label", "team=new", "--at", f"{later:%H:%M}", "--for=1h", "--reason=r")
+    wait_for(lambda: planned(cluster), ["targets with team=new"])
+    assert "is cancelled" in succeed(cluster, "maintenance", "off", "--label", "team=new")
+
+
+def test_nodes_say_when_their_files_differ_and_one_file_is_enough(cleanup, tmp_path, start_cluster):
+    today = datetime.now(UTC)
+    running = {"weekdays": [f"{today + timedelta(days=days):%A}" for days in (0, 1)]}
+    replace(tmp_path / "windows.yml", windows(running, team="db"))
+    cluster = start_cluster(*write_targets(tmp_path, {"db1": Target(cleanup), "db2": Target(cleanup)}))
+    cluster.wait_for({"db1": "up", "db2": "up"}, "c")
+    cluster.kill("c")
+    cluster.start("c", "--maintenance.file=windows.yml")
+    cluster.wait_for({"db1": "maintenance", "db2": "maintenance"})
+    wait_for(lambda: cluster.get("/api/v1/status", "c"), re.compile("maintenance windows of c differ from those of a and b"))
+    wait_for(lambda: status(cluster).get("maintenance_differs_from"), ["c"])
+    assert cluster.metrics("c")["quorum_maintenance_files_differ"] == 1
+
+    succeed(cluster, "maintenance", "off", "db1")
+    replace(tmp_path / "windows.yml", b"windows: [{reason: r, lables: {}}]")
+    wait_for(lambda: cluster.metrics("c")["quorum_maintenance_file_refused"], 1)
+    assert re.search("windows.yml:1:.*did you mean labels", status(cluster, "c")["maintenance_file_errors"][0])
+    replace(tmp_path / "windows.yml", windows(running, reason="edited", team="db"))
+    wait_for(lambda: cluster.targets()["db2"].get("maintenance", {}).get("reason"), "edited")
+    assert cluster.targets()["db1"]["state"] == "up"
+    assert "change --maintenance.file" in cluster.run("maintenance", "off", "db1").stderr
+
+    cluster.kill("c")
+    cluster.start("c")
+    cluster.wait_for({"db1": "up", "db2": "up"})
+    assert planned(cluster) == []
+
+
+@pytest.mark.parametrize("encoding, newline", [("utf-8", "\n"), ("utf-8-sig", "\r\n"), ("utf-16", "\r\n")])
+def test_check_config_prints_the_occurrences_of_the_manuals_example(tmp_path, binary, encoding, newline):
+    example = re.search(r"```yaml\n(.*?)```", (ROOT / "docs/maintenance.md").read_text(), re.S)[1]
+    (tmp_path / "windows.yml").write_text(example, encoding=encoding, newline=newline)
+    (tmp_path / "targets.yml").write_text("[{targets: ['127.0.0.1:9'], labels: {team: db, quorum_public: 'yes'}}]")
+    command = [binary, "check-config", "--maintenance.file=windows.yml", "--watch.file=targets.yml", "--storage.path=data"]
+    before = datetime.now(UTC)
+    shown = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=True).stdout
+    assert 'maintenance "Weekly patching" for targets with team=db, now 1:' in shown and "quorum_public is neither" in shown
+    ends = [datetime.fromisoformat(f"{day}T05:00{offset}") for day, offset in re.findall(r"to Sun (\S+) 05:00 CES?T \((.*)\)", shown)]
+    assert len(ends) == 3 and before < ends[0] <= before + timedelta(days=7, hours=2)
+    assert [end.astimezone(ZoneInfo("Europe/Berlin")).strftime("%A %H") for end in ends] == ["Sunday 05"] * 3
+    refused = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, env=os.environ | {"TZDIR": str(tmp_path)})
+    assert refused.returncode == 2 and "install tzdata" in refused.stderr

@@ -1,0 +1,230 @@
+import RaftCore
+import Testing
+
+@testable import ClusterHealth
+
+/// A leader with the targets a and b in rack r1, and c in r2. Times are seconds of the wall clock.
+private struct Leader {
+    var view = RosterFixture(
+        voters: 3, list: TargetList([("a", "r1"), ("b", "r1"), ("c", "r2")].map { RosterFixture.target($0, rack: $1) })
+    ).view
+    var planner = MaintenancePlanner()
+    var wall = WallTime(milliseconds: 0)
+    var time = ClusterTime(milliseconds: 5_000)
+    /// How many entries the planner has asked for.
+    var steps = 0
+
+    /// The reason of each target and member that is in maintenance.
+    var reasons: [String: String] {
+        let targets = zip(view.roster.rows, view.roster.targets).map { ($1.name, view.roster.maintenance(of: $0.id, at: time)) }
+        let members = (view.membership?.members ?? []).map { ($0.name, $0.maintenance?.holds(at: time) == true ? $0.maintenance : nil) }
+        return Dictionary(uniqueKeysWithValues: targets + members).compactMapValues { $0?.reason }
+    }
+
+    mutating func take(_ command: RosterCommand) throws(RosterRefusal) {
+        if var change = try view.roster.change(for: command, members: view.membership, at: time, wallTime: wall) {
+            view.handOnMaintenance(in: &change, at: time)
+            apply(change)
+        }
+        settle()
+    }
+
+    mutating func maintain(_ name: String, until seconds: Int64) throws {
+        let end = time.milliseconds + UInt64(seconds * 1_000 - wall.milliseconds)
+        try take(.maintain([name], Membership.Maintenance(endMilliseconds: end, reason: "by hand")))
+    }
+
+    /// - Parameter isStopped: all nodes were down meanwhile.
+    mutating func reach(_ seconds: Double, isStopped: Bool = false) {
+        let next = Int64(seconds * 1_000)
+        if isStopped {
+            planner = MaintenancePlanner()
+        } else {
+            time = ClusterTime(milliseconds: time.milliseconds + UInt64(next - wall.milliseconds))
+        }
+        wall = WallTime(milliseconds: next)
+        settle()
+    }
+
+    private mutating func settle() {
+        for _ in 0..<10 {
+            switch planner.plan(view, time: time, wall: wall) {
+            case .roster(let change): apply(change)
+            case .membership(.maintain(let id, let maintenance)):
+                let members = (view.membership?.members ?? []).map {
+                    Membership.Member(
+                        id: $0.id, name: $0.name, role: .voter, address: "", webURL: "",
+                        maintenance: $0.id == id ? maintenance : $0.maintenance)
+                }
+                view.apply(Membership(clusterID: ClusterID(high: 1, low: 1), members: members))
+                // A commit takes time.
+                (time, wall) = (ClusterTime(milliseconds: time.milliseconds + 2), WallTime(milliseconds: wall.milliseconds + 2))
+            case .membership, nil: return
+            }
+            steps += 1
+        }
+        Issue.record("the planner does not come to rest")
+    }
+
+    private mutating func apply(_ change: RosterChange) {
+        var round = HealthRound(clusterTime: time, wallTime: wall, ruleVersion: VerdictRule.version, settings: VerdictSettings())
+        round.roster = RosterRound(change: change)
+        _ = view.apply(round)
+        planner.viewChanged()
+    }
+}
+
+private func rack(_ name: String) -> MaintenancePlan.Subject { .labels([Target.Label(name: "rack", value: name)]) }
+
+private func plan(_ subject: MaintenancePlan.Subject, _ seconds: Range<Int64>, _ reason: String = "planned") -> MaintenancePlan {
+    MaintenancePlan(
+        subject: subject, start: WallTime(milliseconds: seconds.lowerBound * 1_000),
+        end: WallTime(milliseconds: seconds.upperBound * 1_000),
+        reason: reason)
+}
+
+private func window(_ subject: MaintenancePlan.Subject, _ seconds: Range<Int64>, _ reason: String = "window") -> MaintenancePlan {
+    var window = plan(subject, seconds, reason)
+    window.isRecurring = true
+    return window
+}
+
+private func list(_ racks: KeyValuePairs<String, String>) -> RosterCommand {
+    .apply(TargetList(racks.map { RosterFixture.target($0, rack: $1) }), at: "a")
+}
+
+@Suite struct PlannedMaintenanceTests {
+    private var leader = Leader()
+
+    @Test mutating func labelsAreEvaluatedAtTheStartAndOnlyThen() throws {
+        try leader.take(.plan(plan(rack("r1"), 100..<200)))
+        try leader.take(list(["a": "r1", "b": "r2", "d": "r1"]))
+        leader.reach(99.999)
+        #expect(leader.reasons == [:])
+        leader.reach(100)
+        try leader.take(list(["a": "r2", "b": "r2", "d": "r1", "e": "r1"]))
+        leader.reach(199.999)
+        #expect(leader.reasons == ["a": "planned", "d": "planned"])
+        leader.reach(200)
+        #expect(leader.reasons == [:] && leader.view.roster.schedule == MaintenanceSchedule())
+        #expect(leader.steps == 2)
+    }
+
+    @Test(arguments: [plan(.target("a"), 100..<200), plan(.member(NodeID(2)), 100..<200), window(rack("r2"), 100..<200)])
+    mutating func itEndsByTheWallClockAlsoWhenAllNodesWereDown(plan: MaintenancePlan) throws {
+        try leader.take(plan.isRecurring ? .windows([plan]) : .plan(plan))
+        for seconds in [120.0, 190] {
+            leader.reach(seconds, isStopped: true)
+            let maintenance = try #require(leader.view.roster.schedule.plans.first?.given)
+            #expect(leader.reasons.count == 1 && leader.view.end(of: maintenance) == plan.end)
+        }
+        leader.reach(200, isStopped: true)
+        #expect(leader.reasons == [:] && leader.view.roster.schedule.plans == [])
+    }
+
+    @Test mutating func aPlanThatPassedWhileAllNodesWereDownNeverBegins() throws {
+        try leader.take(.plan(plan(.target("a"), 100..<200)))
+        leader.reach(300, isStopped: true)
+        #expect(leader.view.roster.maintained == [] && leader.view.roster.schedule.plans == [])
+    }
+
+    @Test mutating func aLeaderWhoseClockWasAheadLeavesThePlanWaiting() throws {
+        try leader.take(.plan(plan(.target("a"), 100..<200)))
+        leader.reach(150, isStopped: true)
+        leader.reach(10, isStopped: true)
+        #expect(leader.reasons == [:] && leader.view.roster.schedule.upcoming.count == 1)
+    }
+
+    @Test mutating func aPlanExtendsAMaintenanceAndNeverShortensOne() throws {
+        try leader.maintain("a", until: 150)
+        try leader.maintain("b", until: 300)
+        try leader.take(.plan(plan(rack("r1"), 100..<200)))
+        leader.reach(100)
+        #expect(leader.reasons == ["a": "planned", "b": "by hand"])
+        leader.reach(200)
+        #expect(leader.reasons == ["b": "by hand"])
+    }
+
+    @Test mutating func twoPlansOfAMemberWithTheSameEndComeToRest() throws {
+        try leader.take(.plan(plan(.member(NodeID(2)), 100..<200, "one")))
+        try leader.take(.plan(plan(.member(NodeID(2)), 101..<200, "two")))
+        leader.reach(150)
+        #expect(leader.reasons == ["m2": "one"])
+    }
+
+    @Test mutating func aCancelledPlanNeverBeginsAndARunningOneIsNotCancelled() throws {
+        let plans = [plan(.target("a"), 100..<200), plan(.target("b"), 100..<200)]
+        for plan in plans { try leader.take(.plan(plan)) }
+        try leader.take(.cancel([plans[0]]))
+        leader.reach(100)
+        #expect(throws: RosterRefusal.noSuchPlan) { try leader.take(.cancel(plans)) }
+        #expect(leader.reasons == ["b": "planned"])
+    }
+
+    @Test mutating func plansAreBoundedAndTheSameStartReplaces() throws {
+        for start in Int64(1)...200 { try leader.take(.plan(plan(.target("a"), start..<300))) }
+        #expect(throws: RosterRefusal.tooManyPlans) { try leader.take(.plan(plan(.target("b"), 1..<300))) }
+        try leader.take(.plan(plan(.target("a"), 1..<5, "other")))
+        #expect(leader.view.roster.schedule.plans.filter { $0.start.milliseconds == 1_000 }.map(\.reason) == ["other"])
+        #expect(throws: RosterRefusal.planIsOver) { try leader.take(.plan(plan(.target("a"), -5..<0))) }
+    }
+
+    @Test mutating func aWindowFollowsTheLabels() throws {
+        try leader.take(.windows([window(rack("r1"), 0..<200)]))
+        try leader.take(list(["a": "r1", "b": "r2", "c": "r1", "d": "r1"]))
+        #expect(leader.reasons == ["a": "window", "c": "window", "d": "window"])
+    }
+
+    @Test mutating func aWindowWaitsForAnOperatorsMaintenance() throws {
+        try leader.maintain("a", until: 150)
+        try leader.take(.windows([window(rack("r1"), 100..<200)]))
+        leader.reach(100)
+        try leader.maintain("b", until: 300)
+        #expect(leader.reasons == ["a": "by hand", "b": "by hand"])
+        leader.reach(150)
+        #expect(leader.reasons == ["a": "window", "b": "by hand"])
+        leader.reach(200)
+        #expect(leader.reasons == ["b": "by hand"])
+    }
+
+    @Test mutating func offHoldsForTheOccurrenceAlsoWhenTheFileOrTheLeaderChanges() throws {
+        try leader.take(.windows([window(rack("r1"), 0..<200)]))
+        try leader.take(.maintain(["a"], nil))
+        leader.reach(50, isStopped: true)
+        try leader.take(.windows([window(rack("r1"), 0..<200, "edited"), window(rack("r1"), 300..<400)]))
+        #expect(leader.reasons == ["b": "edited"])
+        leader.reach(300)
+        #expect(leader.reasons == ["a": "window", "b": "window"] && leader.view.roster.schedule.exemptions == [])
+    }
+
+    @Test mutating func windowsThatFollowEachOtherLeaveNoGap() throws {
+        try leader.take(.windows([window(rack("r2"), 0..<100, "one"), window(rack("r2"), 100..<200, "two")]))
+        // The cluster's time gains on the wall clock.
+        for tenth in 1..<1_010 {
+            leader.time = ClusterTime(milliseconds: leader.time.milliseconds + 3)
+            leader.reach(Double(tenth) / 10 + 0.0001)
+            #expect(leader.reasons == ["c": tenth < 1_000 ? "one" : "two"])
+        }
+    }
+
+    @Test mutating func aWindowThatIsDeletedEndsAlsoForATargetThatWasAway() throws {
+        let windows = [window(.labels([]), 0..<200), window(.labels([]), 300..<400)]
+        try leader.take(.windows(windows))
+        #expect(leader.view.roster.schedule.replacingWindows(by: windows, at: leader.wall) == leader.view.roster.schedule)
+        leader.view.offer(UptimeHistory())
+        try leader.take(list(["a": "r1", "b": "r1", "c": "r1"]))
+        try leader.take(list(["a": "r1"]))
+        try leader.take(.windows([]))
+        try leader.take(list(["a": "r1", "b": "r1"]))
+        #expect(leader.reasons == [:] && leader.view.roster.schedule.plans == [])
+    }
+
+    @Test mutating func anOlderMemberKeepsTheClusterFromPlanning() {
+        var round = HealthRound(clusterTime: leader.time, wallTime: leader.wall, ruleVersion: 0, settings: VerdictSettings())
+        round.samples[NodeID(2)] = HealthSample(measuredAt: leader.wall, version: "", featureLevel: FeatureLevel.modules)
+        _ = leader.view.apply(round)
+        for command in [RosterCommand.plan(plan(rack("r1"), 1..<2)), .windows([])] {
+            #expect(leader.view.levelRefusal(of: command) == .memberLacksPlans("m2"))
+        }
+    }
+}

@@ -1,0 +1,56 @@
+import MaintenanceCalendar
+import StatusDocuments
+import Testing
+
+func seconds(_ text: String) -> Int64 { (Timestamp(text + ":00Z")?.milliseconds ?? -1_000) / 1_000 }
+
+@Suite struct StartTimeTests {
+    private func start(_ text: String, now: String = "2027-01-10T12:00", zone: String = "Europe/Berlin") -> String {
+        let zone = ZoneRules.local(environment: ["TZ": zone])
+        do {
+            return (zone ?? .utc).text(of: try StartTime.parse(text, zone: zone, now: seconds(now)))
+        } catch {
+            return error.text
+        }
+    }
+
+    @Test func aTimeOfDayIsTheNextOne() {
+        #expect(start("02:00") == "Mon 2027-01-11 02:00 CET (+01:00)")
+        #expect(start("2:00") == "Mon 2027-01-11 02:00 CET (+01:00)")
+        #expect(start("13:00:30") == "Sun 2027-01-10 13:00:30 CET (+01:00)")
+        #expect(start("13:00") == "Mon 2027-01-11 13:00 CET (+01:00)")
+        #expect(start("02:00", zone: "Pacific/Kiritimati") == "Tue 2027-01-12 02:00 +14:00")
+        #expect(start("23:00", zone: "America/St_Johns") == "Sun 2027-01-10 23:00 NST (-03:30)")
+        #expect(start("02:00", zone: "") == "Mon 2027-01-11 02:00 UTC")
+    }
+
+    @Test(arguments: [
+        "2027-07-01 02:00", "2027-07-01T02:00:00", "2027-07-01t00:00z", "2027-07-01T00:00:00.250Z", "2027-07-01T02:00:00+02:00",
+        "2027-06-30 19:30-04:30",
+    ])
+    func aDateIsLocalUnlessItHasAnOffset(text: String) { #expect(start(text) == "Thu 2027-07-01 02:00 CEST (+02:00)") }
+
+    @Test func aSkippedTimeIsRefused() {
+        #expect(start("02:30", now: "2027-03-27T12:00").hasPrefix("does not exist"))
+        #expect(start("2027-03-28 02:30").hasPrefix("does not exist"))
+        #expect(start("04:00", now: "2027-03-27T12:00") == "Sun 2027-03-28 04:00 CEST (+02:00)")
+        #expect(start("02:30", now: "2027-03-28T12:00") == "Mon 2027-03-29 02:30 CEST (+02:00)")
+    }
+
+    @Test func aRepeatedTimeIsTheFirstThatIsToCome() {
+        #expect(start("02:30", now: "2027-10-30T12:00") == "Sun 2027-10-31 02:30 CEST (+02:00)")
+        #expect(start("02:30", now: "2027-10-31T00:45") == "Sun 2027-10-31 02:30 CET (+01:00)")
+    }
+
+    @Test(arguments: [
+        "", "2", "24:00", "02:60", "02:00Z", "2027-07-01", "2027-02-30 02:00", "2027-07-01 02:00+2", "2027-07-01 02:00Z01:00", "2am",
+        "2027-07-01 02:00 CET", "０２:００",
+    ])
+    func otherTextsAreRefused(text: String) { #expect(start(text).hasPrefix("is no time such as")) }
+
+    @Test func thePastAndAnUnknownZoneAreRefused() {
+        #expect(start("2027-01-10 12:59") == "is in the past")
+        #expect(start("02:00", zone: "Europe/Berlim").contains("TZ names no time zone"))
+        #expect(start("2027-07-01T00:00Z", zone: "Europe/Berlim") == "Thu 2027-07-01 00:00 UTC")
+    }
+}

@@ -1,0 +1,54 @@
+import ClusterHealth
+import RaftCore
+import Testing
+
+@testable import ClusterSimulator
+
+@Suite struct PlannedTruthTests {
+    private let given = Membership.Maintenance(endMilliseconds: 20_500, reason: PlannedTruth.windowPrefix + "1")
+
+    private func round(at seconds: Int64, _ change: RosterChange? = nil) -> HealthRound {
+        var round = HealthRound(
+            clusterTime: ClusterTime(milliseconds: UInt64(seconds) * 1_000), wallTime: WallTime(milliseconds: seconds * 1_000),
+            ruleVersion: VerdictRule.version, settings: VerdictSettings())
+        round.roster = change.map { RosterRound(change: $0) }
+        round.roster?.requiredLevel = FeatureLevel.plans
+        return round
+    }
+
+    /// With one target, and a window over all from 10 to 20 s.
+    private func objection(
+        to next: HealthRound, given: Membership.Maintenance?, target: Membership.Maintenance?, isExempt: Bool = false
+    ) -> String? {
+        var window = MaintenancePlan(
+            subject: .labels([]), start: WallTime(milliseconds: 10_000), end: WallTime(milliseconds: 20_000), reason: "", isRecurring: true)
+        window.given = given
+        var (view, change) = (ClusterHealthView(), RosterChange())
+        change.added = [Target(name: "s00", address: "s00:80")]
+        change.maintained = [.init(target: TargetID(1), maintenance: target)]
+        change.schedule = MaintenanceSchedule(plans: [window], exemptions: isExempt ? [.init(target: TargetID(1), end: window.end)] : [])
+        _ = view.apply(round(at: 0, change))
+        do {
+            try PlannedTruth.proposed(next, view)
+            return nil
+        } catch {
+            return error.checker
+        }
+    }
+
+    @Test func roundsThatLeaveAPlanUndoneAreFound() {
+        let (byHand, late) = (Membership.Maintenance(endMilliseconds: 30_000, reason: "work"), round(at: 20))
+        var takeover = RosterChange()
+        takeover.maintained = [.init(target: TargetID(1), maintenance: given)]
+        #expect(objection(to: round(at: 9), given: nil, target: nil) == nil)
+        #expect(objection(to: round(at: 15), given: given, target: given) == nil)
+        #expect(objection(to: round(at: 15), given: given, target: byHand) == nil)
+        let found = [
+            objection(to: round(at: 10), given: nil, target: nil), objection(to: late, given: given, target: given),
+            objection(to: round(at: 15), given: given, target: nil), objection(to: round(at: 15), given: byHand, target: byHand),
+            objection(to: round(at: 15), given: given, target: given, isExempt: true),
+            objection(to: round(at: 15, takeover), given: given, target: byHand),
+        ]
+        #expect(found == Array(repeating: "planned-maintenance", count: 6))
+    }
+}
