@@ -25,6 +25,8 @@ public struct ClusterClock: Equatable, Sendable {
     /// This node has proposed a round of that time.
     public mutating func proposed(_ time: ClusterTime, at now: MonotonicInstant) {
         guard time >= anchor?.time ?? time else { return }
+        // A new anchor would drop the fraction of a millisecond, at each round.
+        guard anchor == nil || time != self.time(at: now, wall: WallTime(milliseconds: 0)) else { return }
         anchor = Anchor(time: time, instant: now)
     }
 

@@ -24,6 +24,16 @@ import Testing
         #expect(clock.time(at: at(250), wall: wall) == ClusterTime(milliseconds: 1_050))
     }
 
+    @Test func `it loses no fractions of a millisecond from round to round`() {
+        var clock = ClusterClock()
+        clock.applied(ClusterTime(milliseconds: 0), at: at(0))
+        for round in 1...1_000 {
+            let now = at(0) + .microseconds(1_900 * round)
+            clock.proposed(clock.time(at: now, wall: wall), at: now)
+        }
+        #expect(clock.time(at: at(1_900), wall: wall) == ClusterTime(milliseconds: 1_900))
+    }
+
     @Test func `it saturates rather than trap on a time from a broken store`() {
         var clock = ClusterClock()
         clock.applied(ClusterTime(milliseconds: .max), at: at(0))
