@@ -32,18 +32,27 @@ extension AdminRoutes {
         return try answer(outcome, done: "\(chosen.name) \(chosen.isPlural ? "are" : "is") in maintenance\(end)")
     }
 
-    /// Ends a running maintenance, or else cancels the planned ones. So a script that ends its own cancels nobody's plan.
+    /// Ends a running maintenance, or else cancels the planned ones.
     func endMaintenance(_ request: WebRequest) async throws -> WebResponse {
         let (found, view): (Result<Maintained, HTTPError>, ClusterHealthView) = (maintained(request), driver.snapshot.view)
-        let plans: [MaintenancePlan] = waitingPlans(about: request, found, in: view)
+        let all: [MaintenancePlan] = self.plans(about: request, found, in: view)
+        let (plans, running): ([MaintenancePlan], [MaintenancePlan]) = (all.filter { $0.given == nil }, all.filter { $0.given != nil })
+        guard all.isEmpty || driver.snapshot.caughtUp else { return try refused(notCaughtUp) }
         if !plans.isEmpty, !found.isInMaintenance(in: view) { return try await cancel(plans, request) }
         switch found {
         case .failure(let refusal): return try refused(refusal)
         case .success(let chosen):
-            let outcome = await driver.request(chosen.command(nil), within: budget(of: request))
+            var commands: [OperatorRequest.Command] = [chosen.command(nil)]
+            // A running plan would take the member back. The leader ends what a cancelled plan has given.
+            if case .member(let member) = chosen, !running.isEmpty {
+                commands = [.changeRoster(.cancel(running))] + (running.contains { $0.given == member.maintenance } ? [] : commands)
+            }
+            var outcome: OperatorOutcome = .done(nil)
+            for command in commands { if case .done = outcome { outcome = await driver.request(command, within: budget(of: request)) } }
             let left: String = plans.first.map { "; that from \(Timestamp(milliseconds: $0.start.milliseconds)) stays planned" } ?? ""
+            let also: String = running.isEmpty && !found.isInRunningPlan(in: view) ? "" : ", not even in that of a running plan or window"
             if case .refused(let reason) = outcome { return try answer(.refused(reason + hint(about: chosen, in: view)), done: "") }
-            return try answer(outcome, done: "\(chosen.name) \(chosen.isPlural ? "are" : "is") no longer in maintenance\(left)")
+            return try answer(outcome, done: "\(chosen.name) \(chosen.isPlural ? "are" : "is") no longer in maintenance\(also)\(left)")
         }
     }
 

@@ -118,7 +118,7 @@ extension NodeDriver {
         let (roster, former): (Roster, [MaintenancePlan]) = (new.view.roster, snapshot.view.roster.schedule.plans)
         guard snapshot.caughtUp, roster.revision != snapshot.view.roster.revision, roster.schedule.plans != former else { return }
         for var plan in roster.schedule.plans where plan.given != nil {
-            plan.given = nil
+            (plan.given, plan.chosen) = (nil, [])
             if case .member = plan.subject { continue }
             guard former.contains(plan) else { continue }
             let count: Int = roster.targets.count(where: plan.covers)

@@ -6,8 +6,8 @@ import RaftCore
 func wireSchedule(_ schedule: MaintenanceSchedule) -> WireMaintenanceSchedule {
     var wire: WireMaintenanceSchedule = WireMaintenanceSchedule()
     wire.plans = schedule.plans.map(wirePlan)
-    wire.exempt = schedule.exemptions.map(\.target.rawValue)
-    wire.exemptUntilWallMilliseconds = schedule.exemptions.map(\.end.milliseconds)
+    wire.exempt = schedule.exemptions.map(\.name)
+    wire.exemptStartWallMilliseconds = schedule.exemptions.map(\.start.milliseconds)
     return wire
 }
 
@@ -15,11 +15,14 @@ func readSchedule(_ wire: WireMaintenanceSchedule, _ field: String) throws(WireF
     // Each window may also have an occurrence that is about to be ended.
     let limit: Int = MaintenanceSchedule.maximumPlans + 2 * MaintenanceSchedule.maximumWindows * MaintenanceSchedule.occurrencesAhead
     try checkedCount(wire.plans.count, field + ".plans", limit: limit)
-    try checkTargets(wire.exempt, field + ".exempt", pairedWith: [wire.exemptUntilWallMilliseconds.count])
+    try checkedCount(wire.exempt.count, field + ".exempt", limit: TargetList.maximumTargets)
+    guard wire.exempt.count == wire.exemptStartWallMilliseconds.count else {
+        throw .missing(field: field + ".exempt_start_wall_milliseconds")
+    }
     return MaintenanceSchedule(
         plans: try wire.plans.map { plan throws(WireFormatError) in try readPlan(plan, field + ".plans") },
-        exemptions: zip(wire.exempt, wire.exemptUntilWallMilliseconds).map {
-            MaintenanceSchedule.Exemption(target: TargetID($0), end: WallTime(milliseconds: $1))
+        exemptions: zip(wire.exempt, wire.exemptStartWallMilliseconds).map {
+            MaintenanceSchedule.Exemption(name: $0, start: WallTime(milliseconds: $1))
         })
 }
 
@@ -33,6 +36,7 @@ func wirePlan(_ plan: MaintenancePlan) -> WireMaintenancePlan {
     (wire.startWallMilliseconds, wire.endWallMilliseconds) = (plan.start.milliseconds, plan.end.milliseconds)
     (wire.reason, wire.recurring) = (plan.reason, plan.isRecurring)
     if let given = plan.given { wire.given = wireMaintenance(given) }
+    wire.chosen = plan.chosen.map(\.rawValue)
     return wire
 }
 
@@ -47,5 +51,7 @@ func readPlan(_ wire: WireMaintenancePlan, _ field: String) throws(WireFormatErr
         subject: subject, start: WallTime(milliseconds: wire.startWallMilliseconds), end: WallTime(milliseconds: wire.endWallMilliseconds),
         reason: try checkedText(wire.reason, field + ".reason", limit: WireLimits.nameBytes), isRecurring: wire.recurring)
     plan.given = wire.hasGiven ? try readMaintenance(wire.given, field + ".given") : nil
+    try checkTargets(wire.chosen, field + ".chosen", pairedWith: [])
+    plan.chosen = wire.chosen.map(TargetID.init)
     return plan
 }

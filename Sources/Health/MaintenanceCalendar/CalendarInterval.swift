@@ -74,7 +74,9 @@ struct CalendarInterval: Sendable {
         func seconds(_ key: String) throws(OptionError) -> Int64 {
             guard let text = try section.string(key) else { throw section.error(key, "is missing") }
             guard text != "24:00" else { return 86_400 }
-            guard let time = Timestamp("1970-01-01T\(text):00Z") else { throw section.error(key, "is no time from 00:00 to 24:00") }
+            guard let time = Timestamp("1970-01-01T\(text):00Z") else {
+                throw section.error(key, "is no time such as 03:00, with two digits each, up to 24:00")
+            }
             return time.milliseconds / 1_000
         }
         let (start, end): (Int64, Int64) = (try seconds("start_time"), try seconds("end_time"))
@@ -103,7 +105,7 @@ struct CalendarInterval: Sendable {
     }
 
     private static func checkCount(_ count: Int, _ key: String, _ section: OptionSection) throws(OptionError) {
-        if count == 0, section.has(key) { throw section.error(key, "is empty, so the interval never applies; for all, leave it out") }
+        if count == 0, section.keys.contains(key) { throw section.error(key, "is empty; to mean all, leave it out") }
         if count > maximumItems { throw section.error(key, "has \(count) items; allowed: at most \(maximumItems)") }
     }
 }

@@ -41,8 +41,11 @@ public struct MaintenanceWindow: Sendable {
 
     /// The next three occurrences, in the zone of the first interval.
     public func nextOccurrences(at wall: WallTime) -> [String] {
-        occurrences(3, at: wall.milliseconds / 1_000).map {
-            "\(intervals[0].zone.text(of: $0.lowerBound)) to \(intervals[0].zone.text(of: $0.upperBound))"
+        let (now, zone): (Int64, ZoneRules) = (wall.milliseconds / 1_000, intervals[0].zone)
+        return occurrences(3, at: now).map {
+            let start: String = $0.lowerBound <= (now / 86_400 - Self.daysBack) * 86_400 ? "now" : zone.text(of: $0.lowerBound)
+            return
+                "\(start) to \($0.upperBound > (now / 86_400 + Self.daysAhead) * 86_400 ? "over four years from now" : zone.text(of: $0.upperBound))"
         }
     }
 }

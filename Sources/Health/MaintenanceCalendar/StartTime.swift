@@ -7,6 +7,9 @@ public enum StartTime {
         public let text: String
     }
 
+    /// A start that is further ahead has a mistyped year.
+    public static let maximumDays: Int64 = 366
+
     /// A time without a date is the next one. A local time that occurs twice is the first that is still to come.
     ///
     /// - Parameter zone: for a text without an offset; nil when it is unknown.
@@ -18,7 +21,8 @@ public enum StartTime {
         let clock: Substring = rest.prefix { !"Z+-".contains($0) }
         let suffix: Substring = rest.dropFirst(clock.count)
         let full: String = (clock.dropFirst().first == ":" ? "0" : "") + clock + (clock.count <= 5 ? ":00" : "")
-        let east: Int64? = suffix == "Z" ? 0 : seconds("1970-01-01T\(suffix.dropFirst()):00Z").map { suffix.first == "-" ? -$0 : $0 }
+        let distance: Substring = suffix.count == 5 ? suffix.dropFirst().prefix(2) + ":" + suffix.suffix(2) : suffix.dropFirst()
+        let east: Int64? = suffix == "Z" ? 0 : seconds("1970-01-01T\(distance):00Z").map { suffix.first == "-" ? -$0 : $0 }
         guard let written = seconds("\(date ?? "1970-01-01")T\(full)Z"), suffix.isEmpty || (east != nil && date != nil),
             suffix.first != "Z" || suffix.count == 1
         else {
@@ -36,7 +40,10 @@ public enum StartTime {
     private static func seconds(_ text: String) -> Int64? { Timestamp(text).map { $0.milliseconds / 1_000 } }
 
     private static func first(of instants: [Int64], after now: Int64) throws(Refusal) -> Int64 {
-        if let instant = instants.first(where: { $0 > now }) { return instant }
+        if let instant = instants.first(where: { $0 > now }) {
+            guard instant - now <= Self.maximumDays * 86_400 else { throw Refusal(text: "is more than \(Self.maximumDays) days ahead") }
+            return instant
+        }
         throw Refusal(text: instants.isEmpty ? "does not exist on that day, because the clocks skip it" : "is in the past")
     }
 }

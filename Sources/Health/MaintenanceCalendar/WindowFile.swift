@@ -22,9 +22,6 @@ public struct WindowFile: Sendable {
 
     /// In all windows together.
     static let maximumIntervals: Int = 300
-    /// In one window. They bound what the log holds.
-    public static let maximumLabels: Int = 16
-    public static let maximumLabelBytes: Int = 256
 
     /// Reads the file and the zones that it names. Waits for the disk.
     ///
@@ -33,7 +30,9 @@ public struct WindowFile: Sendable {
         let root: OptionSection = try file.root(text: text)
         let sections: [OptionSection] = try root.sections("windows")
         // An empty file may be half written.
-        guard root.has("windows") else { throw root.error("windows", "is missing; for none, write windows: []") }
+        guard root.has("windows") else {
+            throw root.error("windows", "is missing: a list, each with reason, labels and time_intervals. For none, write windows: []")
+        }
         let intervals: Int = try sections.map { section throws(OptionError) in try section.sections("time_intervals").count }.reduce(0, +)
         guard sections.count <= MaintenanceSchedule.maximumWindows, intervals <= Self.maximumIntervals else {
             let allowed: String = "\(MaintenanceSchedule.maximumWindows) windows with \(Self.maximumIntervals) intervals in all"
@@ -66,6 +65,7 @@ public struct WindowFile: Sendable {
     ) throws(OptionError) -> MaintenanceWindow {
         let reason: String = Redaction.text(try section.string("reason") ?? "").printable
         let labels: OptionSection = try section.section("labels")
+        let (maximumLabels, maximumLabelBytes): (Int, Int) = (MaintenanceSchedule.maximumLabels, MaintenanceSchedule.maximumLabelBytes)
         let wanted: [Target.Label] = try labels.keys.map { name throws(OptionError) in
             guard let value = try labels.string(name), !name.isEmpty, max(name.utf8.count, value.utf8.count) <= maximumLabelBytes else {
                 throw labels.error(name, "needs a name and a value of 1 to \(maximumLabelBytes) bytes")

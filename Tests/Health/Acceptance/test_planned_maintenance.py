@@ -146,16 +146,22 @@ def test_plans_outlast_a_restart_of_all_nodes(cleanup, tmp_path, start_cluster, 
     assert [item["name"] for item in json.loads(succeed(cluster, "maintenance", "list", "--json"))] == ["c", "db1"]
     assert [item["target"] for item in json.loads(succeed(cluster, "maintenance", "list", "--planned", "--json"))] == ["web"]
 
-    # A script that ends its own maintenance cancels no plan.
+    succeed(cluster, "maintenance", "off", "c")
+    wait_for(lambda: [item["name"] for item in json.loads(succeed(cluster, "maintenance", "list", "--json"))], ["db1"])
+    assert "is not in maintenance" in cluster.run("maintenance", "off", "--label", "team=web").stderr
+
+    # Ending a running maintenance cancels no plan.
     succeed(cluster, "maintenance", "on", "web", "--for", "1h", "--reason", "deploy")
     cluster.wait_for({"db1": "maintenance", "web": "maintenance"})
     assert "stays planned" in succeed(cluster, "maintenance", "off", "web")
     cluster.wait_for({"db1": "maintenance", "web": "up"})
     assert "is cancelled" in succeed(cluster, "maintenance", "off", "web")
     wait_for(lambda: planned(cluster), [])
-    assert "(now 0)" in succeed(cluster, "maintenance", "on", "--label", "team=new", "--at", f"{later:%H:%M}", "--for=1h", "--reason=r")
+    said = succeed(cluster, "maintenance", "on", "--label=team=new", f"--at={later:%H:%M}", "--for=1h", "--reason=r")
+    assert "warning: no target" in said
     wait_for(lambda: planned(cluster), ["targets with team=new"])
     assert "is cancelled" in succeed(cluster, "maintenance", "off", "--label", "team=new")
+    assert [item["name"] for item in json.loads(succeed(cluster, "maintenance", "list", "--json"))] == ["db1"]
 
 
 def test_nodes_say_when_their_files_differ_and_one_file_is_enough(cleanup, tmp_path, start_cluster):
@@ -171,7 +177,7 @@ def test_nodes_say_when_their_files_differ_and_one_file_is_enough(cleanup, tmp_p
     wait_for(lambda: status(cluster).get("maintenance_differs_from"), ["c"])
     assert cluster.metrics("c")["quorum_maintenance_files_differ"] == 1
 
-    succeed(cluster, "maintenance", "off", "db1")
+    assert "not even in that of a running plan or window" in succeed(cluster, "maintenance", "off", "db1")
     replace(tmp_path / "windows.yml", b"windows: [{reason: r, lables: {}}]")
     wait_for(lambda: cluster.metrics("c")["quorum_maintenance_file_refused"], 1)
     assert re.search("windows.yml:1:.*did you mean labels", status(cluster, "c")["maintenance_file_errors"][0])

@@ -135,14 +135,50 @@ private func list(_ racks: KeyValuePairs<String, String>) -> RosterCommand {
         #expect(leader.reasons == [:] && leader.view.roster.schedule.upcoming.count == 1)
     }
 
-    @Test mutating func aPlanExtendsAMaintenanceAndNeverShortensOne() throws {
-        try leader.maintain("a", until: 150)
+    @Test mutating func aPlanTakesOverWhenAnOperatorsMaintenanceExpires() throws {
         try leader.maintain("b", until: 300)
         try leader.take(.plan(plan(rack("r1"), 100..<200)))
         leader.reach(100)
+        try leader.maintain("a", until: 150)
+        #expect(leader.reasons == ["a": "by hand", "b": "by hand"])
+        leader.reach(150)
         #expect(leader.reasons == ["a": "planned", "b": "by hand"])
+        try leader.take(.maintain(["a"], nil))
+        #expect(leader.reasons == ["b": "by hand"])
         leader.reach(200)
         #expect(leader.reasons == ["b": "by hand"])
+    }
+
+    @Test mutating func aRenamedTargetStaysInItsPlanUntilTheEnd() throws {
+        try leader.take(.plan(plan(.target("a"), 0..<200)))
+        try leader.take(.apply(TargetList([RosterFixture.target("new", address: "a:80")]), at: "a"))
+        leader.reach(100, isStopped: true)
+        #expect(leader.reasons == ["new": "planned"])
+        leader.reach(200, isStopped: true)
+        #expect(leader.reasons == [:])
+    }
+
+    @Test mutating func aMemberGoesFromPlanToPlanInOneStepAndLeavesACancelledOne() throws {
+        try leader.take(.plan(plan(.member(NodeID(2)), 0..<100, "one")))
+        try leader.take(.plan(plan(.member(NodeID(2)), 100..<200, "two")))
+        leader.steps = 0
+        leader.reach(100)
+        // The configuration, and then the schedule.
+        #expect(leader.reasons == ["m2": "two"] && leader.steps == 2)
+        try leader.take(.cancel(leader.view.roster.schedule.plans))
+        #expect(leader.reasons == [:] && leader.view.roster.schedule.plans == [])
+    }
+
+    @Test mutating func offHoldsForATargetThatMovesOrReturnsButNotForALaterWindow() throws {
+        try leader.take(.windows([window(rack("r2"), 0..<900), window(rack("r2"), 100..<200, "later")]))
+        try leader.take(.maintain(["c"], nil))
+        try leader.take(list(["a": "r1"]))
+        try leader.take(.apply(TargetList([RosterFixture.target("c", rack: "r2", address: "c:81")]), at: "a"))
+        #expect(leader.reasons == [:])
+        leader.reach(100)
+        #expect(leader.reasons == ["c": "later"])
+        leader.reach(200)
+        #expect(leader.reasons == [:])
     }
 
     @Test mutating func twoPlansOfAMemberWithTheSameEndComeToRest() throws {
@@ -162,7 +198,7 @@ private func list(_ racks: KeyValuePairs<String, String>) -> RosterCommand {
     }
 
     @Test mutating func plansAreBoundedAndTheSameStartReplaces() throws {
-        for start in Int64(1)...200 { try leader.take(.plan(plan(.target("a"), start..<300))) }
+        for start in Int64(1)...100 { try leader.take(.plan(plan(.target("a"), start..<300))) }
         #expect(throws: RosterRefusal.tooManyPlans) { try leader.take(.plan(plan(.target("b"), 1..<300))) }
         try leader.take(.plan(plan(.target("a"), 1..<5, "other")))
         #expect(leader.view.roster.schedule.plans.filter { $0.start.milliseconds == 1_000 }.map(\.reason) == ["other"])
@@ -173,6 +209,11 @@ private func list(_ racks: KeyValuePairs<String, String>) -> RosterCommand {
         try leader.take(.windows([window(rack("r1"), 0..<200)]))
         try leader.take(list(["a": "r1", "b": "r2", "c": "r1", "d": "r1"]))
         #expect(leader.reasons == ["a": "window", "c": "window", "d": "window"])
+    }
+
+    @Test mutating func theLabelMemberIsTheName() throws {
+        try leader.take(.windows([window(.labels([Target.Label(name: "member", value: "b")]), 0..<200)]))
+        #expect(leader.reasons == ["b": "window"])
     }
 
     @Test mutating func aWindowWaitsForAnOperatorsMaintenance() throws {

@@ -26,7 +26,7 @@ func seconds(_ text: String) -> Int64 { (Timestamp(text + ":00Z")?.milliseconds 
 
     @Test(arguments: [
         "2027-07-01 02:00", "2027-07-01T02:00:00", "2027-07-01t00:00z", "2027-07-01T00:00:00.250Z", "2027-07-01T02:00:00+02:00",
-        "2027-06-30 19:30-04:30",
+        "2027-06-30 19:30-04:30", "2027-07-01T02:00:00+0200",
     ])
     func aDateIsLocalUnlessItHasAnOffset(text: String) { #expect(start(text) == "Thu 2027-07-01 02:00 CEST (+02:00)") }
 
@@ -50,6 +50,7 @@ func seconds(_ text: String) -> Int64 { (Timestamp(text + ":00Z")?.milliseconds 
 
     @Test func thePastAndAnUnknownZoneAreRefused() {
         #expect(start("2027-01-10 12:59") == "is in the past")
+        #expect(start("2028-03-01 02:00") == "is more than 366 days ahead")
         #expect(start("02:00", zone: "Europe/Berlim").contains("TZ names no time zone"))
         #expect(start("2027-07-01T00:00Z", zone: "Europe/Berlim") == "Thu 2027-07-01 00:00 UTC")
     }

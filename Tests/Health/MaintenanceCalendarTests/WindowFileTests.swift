@@ -99,7 +99,7 @@ import Testing
 
     @Test(arguments: [
         ("{weekday: [sunday]}", "did you mean weekdays?"), ("{weekdays: [sun]}", "weekdays has an invalid value"),
-        ("{weekdays: ['saturday:sunday']}", "ends before it starts"), ("{weekdays: []}", "never applies"),
+        ("{weekdays: ['saturday:sunday']}", "ends before it starts"), ("{weekdays: []}", "is empty"), ("{times: }", "is empty"),
         ("{weekdays: sunday}", "is not a list"), ("{days_of_month: ['0']}", "invalid value"), ("{days_of_month: ['-3:3']}", "ends before"),
         ("{days_of_month: ['-9223372036854775808']}", "invalid value"), ("{months: [13]}", "invalid value"),
         ("{years: ['2028:2027']}", "ends before"), ("{times: [{start_time: '22:00', end_time: '02:00'}]}", "across midnight"),
@@ -127,6 +127,7 @@ import Testing
         #expect(try read(file("{years: [2020]}")).warnings.map { $0.hasSuffix("no occurrence in the next four years") } == [true])
         #expect(try read(file("{location: UTC}")).warnings.map { $0.contains("more than 30 days") } == [true])
         #expect(try read(file(sundays("02:00", "03:00"))).warnings == [])
+        #expect(try next("{}", at: "2027-01-01T00:00") == ["now to over four years from now"])
     }
 
     @Test func theDigestFollowsTheContentAlone() throws {

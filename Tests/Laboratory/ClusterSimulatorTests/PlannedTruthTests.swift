@@ -1,7 +1,7 @@
-import ClusterHealth
 import RaftCore
 import Testing
 
+@testable import ClusterHealth
 @testable import ClusterSimulator
 
 @Suite struct PlannedTruthTests {
@@ -26,7 +26,7 @@ import Testing
         var (view, change) = (ClusterHealthView(), RosterChange())
         change.added = [Target(name: "s00", address: "s00:80")]
         change.maintained = [.init(target: TargetID(1), maintenance: target)]
-        change.schedule = MaintenanceSchedule(plans: [window], exemptions: isExempt ? [.init(target: TargetID(1), end: window.end)] : [])
+        change.schedule = MaintenanceSchedule(plans: [window]).exempting(isExempt ? change.added : [])
         _ = view.apply(round(at: 0, change))
         do {
             try PlannedTruth.proposed(next, view)

@@ -40,10 +40,11 @@ extension WindowFile: SharedContent {
     /// - Parameter targets: nil when the files do not list all of them.
     func summary(targets: [Target]?) -> [String] {
         windows.flatMap { window in
-            let covered: Int? = targets?.count { window.labels.allSatisfy($0.labels.contains) }
+            let covered: Int? = targets?.count(where: MaintenancePlan.Subject.labels(window.labels).covers)
             let count: String = covered.map { ", now \(Words.number($0))" } ?? ""
             let next: [String] = window.nextOccurrences(at: SystemClock.wall()).map { "  \($0)" }
             return ["maintenance \"\(window.reason)\" for \(Documents.title(of: window.labels))\(count):".printable] + next
+                + (covered == 0 ? ["warning: no target has the labels of \"\(window.reason)\""] : [])
         } + warnings.map { "warning: \($0)" }
     }
 }

@@ -15,18 +15,24 @@ extension AdminRoutes {
         case .success(let found): wanted = found
         }
         let now: Int64 = SystemClock.wall().milliseconds
-        guard let start = request.queryValue("at").flatMap({ Timestamp($0) }), -60_000...366 * 86_400_000 ~= start.milliseconds - now else {
-            return try refused(refusal(400, "bad_request", "at: allowed is a time within the next 366 days, such as 2027-03-01T02:00:00Z"))
+        guard let start = request.queryValue("at").flatMap({ Timestamp($0) }),
+            -60_000...StartTime.maximumDays * 86_400_000 ~= start.milliseconds - now
+        else {
+            return try refused(
+                refusal(
+                    400, "bad_request", "at: allowed is a time within the next \(StartTime.maximumDays) days, such as 2027-03-01T02:00:00Z")
+            )
         }
         guard driver.snapshot.caughtUp else { return try refused(notCaughtUp) }
         let chosen: (subject: MaintenancePlan.Subject, name: String)
         switch (labels(of: request), maintained(request)) {
-        case (let labels?, let found):
-            chosen = (.labels(labels), "the \(Documents.title(of: labels)) (now \(Words.number(found.targetNames.count)))")
+        case (let labels?, _): chosen = (.labels(labels), Documents.title(of: labels))
         case (nil, .success(.member(let member))): chosen = (.member(member.id), member.name)
         case (nil, .success(.targets(let names, let title))) where request.queryValue("label") == nil:
             chosen = (.target(names[0]), title ?? names[0])
-        case (nil, .success): return try refused(refusal(400, "bad_request", "label: too many or too long"))
+        case (nil, .success):
+            let allowed: String = "\(MaintenanceSchedule.maximumLabels) of \(MaintenanceSchedule.maximumLabelBytes) bytes"
+            return try refused(refusal(400, "bad_request", "label: allowed are \(allowed), and no name twice"))
         case (nil, .failure(let refusal)): return try refused(refusal)
         }
         let end: Timestamp = Timestamp(milliseconds: start.milliseconds + Int64(wanted.seconds) * 1_000)
@@ -34,21 +40,22 @@ extension AdminRoutes {
             subject: chosen.subject, start: WallTime(milliseconds: start.milliseconds), end: WallTime(milliseconds: end.milliseconds),
             reason: wanted.reason)
         let outcome: OperatorOutcome = await driver.request(.changeRoster(.plan(plan)), within: budget(of: request))
-        return try answer(outcome, done: "maintenance of \(chosen.name) is planned from \(start) until \(end)")
+        let count: Int = driver.snapshot.view.roster.targets.count(where: plan.covers)
+        let matches: String = count > 0 ? "; now that is \(Words.number(count))" : "; warning: no target has these labels now"
+        let suffix: String = labels(of: request) == nil ? "" : matches
+        return try answer(outcome, done: "maintenance of \(chosen.name) is planned from \(start) until \(end)\(suffix)")
     }
 
-    /// The operators' plans that have not begun, for the member, the targets or exactly the labels that a request names.
-    func waitingPlans(about request: WebRequest, _ found: Result<Maintained, HTTPError>, in view: ClusterHealthView) -> [MaintenancePlan] {
-        // The target may have been removed since.
-        let names: Set<String> = Set(found.targetNames + [request.queryValue("member")].compactMap(\.self))
-        return view.roster.schedule.upcoming.filter { plan in
-            switch (plan.subject, found) {
-            case (.member(let id), .success(.member(let member))): member.id == id
-            case (.member, _): false
-            case (.target(let name), _): names.contains(name)
-            case (.labels(let labels), _): !plan.isRecurring && labels == self.labels(of: request)
+    /// The operators' plans for the member, the target or exactly the labels that a request names.
+    func plans(about request: WebRequest, _ found: Result<Maintained, HTTPError>, in view: ClusterHealthView) -> [MaintenancePlan] {
+        let subject: MaintenancePlan.Subject? =
+            switch (request.queryValue("member"), found) {
+            case (nil, _): labels(of: request).map { .labels($0) }
+            case (_, .success(.member(let member))): .member(member.id)
+            // The target may have been removed since.
+            case (let name?, _): .target(found.targetNames.first ?? name)
             }
-        }
+        return view.roster.schedule.plans.filter { !$0.isRecurring && $0.subject == subject && $0.start < $0.end }
     }
 
     func cancel(_ plans: [MaintenancePlan], _ request: WebRequest) async throws -> WebResponse {
@@ -73,13 +80,18 @@ extension AdminRoutes {
             case .success(let question) = Result(catching: { try TargetsQuestion(request.query.filter { $0.name == "label" }) })
         else { return nil }
         let labels: [Target.Label] = question.filter.labels.sorted { $0.name < $1.name }
-        let fit: Bool = labels.allSatisfy { max($0.name.utf8.count, $0.value.utf8.count) <= WindowFile.maximumLabelBytes }
-        return fit && 1...WindowFile.maximumLabels ~= labels.count && Set(labels.map(\.name)).count == labels.count ? labels : nil
+        let fit: Bool = labels.allSatisfy { max($0.name.utf8.count, $0.value.utf8.count) <= MaintenanceSchedule.maximumLabelBytes }
+        return fit && 1...MaintenanceSchedule.maximumLabels ~= labels.count && Set(labels.map(\.name)).count == labels.count ? labels : nil
     }
 }
 
 extension Result<AdminRoutes.Maintained, AdminRoutes.HTTPError> {
     fileprivate var targetNames: [String] { if case .success(.targets(let names, _)) = self { names } else { [] } }
+
+    func isInRunningPlan(in view: ClusterHealthView) -> Bool {
+        let (names, running): (Set<String>, [MaintenancePlan]) = (Set(targetNames), view.roster.schedule.plans.filter { $0.given != nil })
+        return view.roster.targets.contains { target in names.contains(target.name) && running.contains { $0.covers(target) } }
+    }
 
     func isInMaintenance(in view: ClusterHealthView) -> Bool {
         guard let time = view.clusterTime else { return false }

@@ -1290,6 +1290,9 @@ nonisolated struct WireMaintenancePlan: Sendable {
   /// Clears the value of `given`. Subsequent reads from it will return its default value.
   mutating func clearGiven() {self._given = nil}
 
+  /// The targets that a plan has chosen at its start, ascending. A recurring one has none.
+  var chosen: [UInt32] = []
+
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
   /// Without one: the targets that have all the labels.
@@ -1311,10 +1314,10 @@ nonisolated struct WireMaintenanceSchedule: Sendable {
 
   var plans: [WireMaintenancePlan] = []
 
-  /// Targets that windows leave alone, ascending, and until when.
-  var exempt: [UInt32] = []
+  /// Checksums of the names of targets, ascending. The plans that began no later than the time leave each alone.
+  var exempt: [UInt64] = []
 
-  var exemptUntilWallMilliseconds: [Int64] = []
+  var exemptStartWallMilliseconds: [Int64] = []
 
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -5225,7 +5228,7 @@ nonisolated extension WireRosterCommand.Maintain: SwiftProtobuf.Message, SwiftPr
 
 nonisolated extension WireMaintenancePlan: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".MaintenancePlan"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}member\0\u{1}target\0\u{1}labels\0\u{3}start_wall_milliseconds\0\u{3}end_wall_milliseconds\0\u{1}reason\0\u{1}recurring\0\u{1}given\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}member\0\u{1}target\0\u{1}labels\0\u{3}start_wall_milliseconds\0\u{3}end_wall_milliseconds\0\u{1}reason\0\u{1}recurring\0\u{1}given\0\u{1}chosen\0")
 
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -5255,6 +5258,7 @@ nonisolated extension WireMaintenancePlan: SwiftProtobuf.Message, SwiftProtobuf.
       case 6: try { try decoder.decodeSingularStringField(value: &self.reason) }()
       case 7: try { try decoder.decodeSingularBoolField(value: &self.recurring) }()
       case 8: try { try decoder.decodeSingularMessageField(value: &self._given) }()
+      case 9: try { try decoder.decodeRepeatedUInt32Field(value: &self.chosen) }()
       default: break
       }
     }
@@ -5294,6 +5298,9 @@ nonisolated extension WireMaintenancePlan: SwiftProtobuf.Message, SwiftProtobuf.
     try { if let v = self._given {
       try visitor.visitSingularMessageField(value: v, fieldNumber: 8)
     } }()
+    if !self.chosen.isEmpty {
+      try visitor.visitPackedUInt32Field(value: self.chosen, fieldNumber: 9)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -5305,6 +5312,7 @@ nonisolated extension WireMaintenancePlan: SwiftProtobuf.Message, SwiftProtobuf.
     if lhs.reason != rhs.reason {return false}
     if lhs.recurring != rhs.recurring {return false}
     if lhs._given != rhs._given {return false}
+    if lhs.chosen != rhs.chosen {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -5312,7 +5320,7 @@ nonisolated extension WireMaintenancePlan: SwiftProtobuf.Message, SwiftProtobuf.
 
 nonisolated extension WireMaintenanceSchedule: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".MaintenanceSchedule"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}plans\0\u{1}exempt\0\u{3}exempt_until_wall_milliseconds\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}plans\0\u{1}exempt\0\u{3}exempt_start_wall_milliseconds\0")
 
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -5321,8 +5329,8 @@ nonisolated extension WireMaintenanceSchedule: SwiftProtobuf.Message, SwiftProto
       // enabled. https://github.com/apple/swift-protobuf/issues/1034
       switch fieldNumber {
       case 1: try { try decoder.decodeRepeatedMessageField(value: &self.plans) }()
-      case 2: try { try decoder.decodeRepeatedUInt32Field(value: &self.exempt) }()
-      case 3: try { try decoder.decodeRepeatedSInt64Field(value: &self.exemptUntilWallMilliseconds) }()
+      case 2: try { try decoder.decodeRepeatedFixed64Field(value: &self.exempt) }()
+      case 3: try { try decoder.decodeRepeatedSInt64Field(value: &self.exemptStartWallMilliseconds) }()
       default: break
       }
     }
@@ -5333,10 +5341,10 @@ nonisolated extension WireMaintenanceSchedule: SwiftProtobuf.Message, SwiftProto
       try visitor.visitRepeatedMessageField(value: self.plans, fieldNumber: 1)
     }
     if !self.exempt.isEmpty {
-      try visitor.visitPackedUInt32Field(value: self.exempt, fieldNumber: 2)
+      try visitor.visitPackedFixed64Field(value: self.exempt, fieldNumber: 2)
     }
-    if !self.exemptUntilWallMilliseconds.isEmpty {
-      try visitor.visitPackedSInt64Field(value: self.exemptUntilWallMilliseconds, fieldNumber: 3)
+    if !self.exemptStartWallMilliseconds.isEmpty {
+      try visitor.visitPackedSInt64Field(value: self.exemptStartWallMilliseconds, fieldNumber: 3)
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -5344,7 +5352,7 @@ nonisolated extension WireMaintenanceSchedule: SwiftProtobuf.Message, SwiftProto
   static func ==(lhs: WireMaintenanceSchedule, rhs: WireMaintenanceSchedule) -> Bool {
     if lhs.plans != rhs.plans {return false}
     if lhs.exempt != rhs.exempt {return false}
-    if lhs.exemptUntilWallMilliseconds != rhs.exemptUntilWallMilliseconds {return false}
+    if lhs.exemptStartWallMilliseconds != rhs.exemptStartWallMilliseconds {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -8,16 +8,26 @@ public struct MaintenancePlan: Equatable, Sendable {
     public var start: WallTime
     public var end: WallTime
     public var reason: String
-    /// An occurrence follows the labels while it runs, and gives way to an operator's maintenance. Any other plan chooses at its start.
+    /// An occurrence follows the labels while it runs. Any other plan chooses its targets at its start.
     public var isRecurring: Bool
     /// The maintenance that it has given, by which its targets are recognised; nil before its start.
     public var given: Membership.Maintenance?
+    /// The targets that it has chosen, ascending; empty for an occurrence.
+    public var chosen: [TargetID] = []
 
     public enum Subject: Equatable, Sendable {
         case member(NodeID)
         case target(String)
-        /// The targets that have all of them, ascending by name. Without any, all targets.
+        /// The targets that have all of them, ascending by name. Without any, all targets. As in the metrics, `member` is the name.
         case labels([Target.Label])
+
+        public func covers(_ target: Target) -> Bool {
+            switch self {
+            case .member: false
+            case .target(let name): target.name == name
+            case .labels(let labels): labels.allSatisfy { $0.name == "member" ? target.name == $0.value : target.labels.contains($0) }
+            }
+        }
     }
 
     /// The cluster's time and the wall clock are never quite level. With this margin the leader ends a plan before its maintenance
@@ -30,17 +40,18 @@ public struct MaintenancePlan: Equatable, Sendable {
         (self.subject, self.start, self.end, self.reason, self.isRecurring) = (subject, start, end, reason, isRecurring)
     }
 
-    public func covers(_ target: Target) -> Bool {
-        switch subject {
-        case .member: false
-        case .target(let name): target.name == name
-        case .labels(let labels): labels.allSatisfy(target.labels.contains)
-        }
-    }
+    public func covers(_ target: Target) -> Bool { subject.covers(target) }
 
-    /// Whether both are the same, whatever they have given.
+    /// Whether both are the same, whether or not they have begun.
     func isSame(as other: MaintenancePlan) -> Bool {
         (subject, start, end, reason, isRecurring) == (other.subject, other.start, other.end, other.reason, other.isRecurring)
+    }
+
+    /// Without a length. It stays in the schedule until the leader has ended what it has given.
+    var withdrawn: MaintenancePlan {
+        var plan: MaintenancePlan = self
+        plan.end = start
+        return plan
     }
 
     /// The maintenance that it gives now; nil before its start and after its end.

@@ -2,6 +2,7 @@ public import RaftCore
 
 /// A leader's helper: begins and ends planned maintenance by its wall clock.
 ///
+/// An operator's own maintenance stays until it ends. Otherwise a member or target has that of its running plan that ends last.
 /// All that it decides follows from the view, so a new leader carries on. It looks at the targets only when something may be due.
 public struct MaintenancePlanner: Equatable, Sendable {
     /// Nil while something may be due.
@@ -36,69 +37,62 @@ public struct MaintenancePlanner: Equatable, Sendable {
         if let rest, wall < rest.wall, time.milliseconds < rest.milliseconds, (distance &- rest.distance).magnitude < slack { return nil }
         rest = nil
         if let step = Self.step(view, time: time, wall: wall) { return step }
-        let times: [WallTime] = schedule.plans.map { $0.given == nil ? $0.start : $0.end } + schedule.exemptions.map(\.end)
-        let expiry: UInt64? = view.roster.maintained.compactMap(\.maintenance?.endMilliseconds).filter { $0 > time.milliseconds }.min()
+        let times: [WallTime] = schedule.plans.map { $0.given == nil ? $0.start : $0.end }
+        let all: [Membership.Maintenance?] = view.roster.maintained.map(\.maintenance) + (view.membership?.members ?? []).map(\.maintenance)
+        let expiry: UInt64? = all.compactMap { $0?.endMilliseconds }.filter { $0 > time.milliseconds }.min()
         rest = Rest(wall: times.min() ?? wall, milliseconds: expiry ?? .max, distance: distance)
         return nil
     }
 
     private static func step(_ view: ClusterHealthView, time: ClusterTime, wall: WallTime) -> Step? {
-        let before: MaintenanceSchedule = view.roster.schedule
-        var after: MaintenanceSchedule = before
-        var gone: [Int] = []
-        for (position, plan) in before.plans.enumerated() {
-            let wanted: Membership.Maintenance? = plan.maintenance(at: time, wall: wall)
-            after.plans[position].given = wanted
-            if plan.end <= max(wall, plan.start) { gone.append(position) }
-            guard case .member(let id) = plan.subject else { continue }
-            guard let member = view.membership?.member(id) else {
-                gone.append(position)
-                continue
-            }
+        let (roster, members): (Roster, [Membership.Member]) = (view.roster, view.membership?.members ?? [])
+        let given: [Membership.Maintenance] = roster.schedule.plans.compactMap(\.given)
+        var after: MaintenanceSchedule = roster.schedule
+        after.plans = after.plans.compactMap { advance($0, in: view, time: time, wall: wall) }
+        let running: [MaintenancePlan] = after.plans.filter { $0.given != nil }.sorted { $0.end > $1.end }
+        after.exemptions.removeAll { exemption in !running.contains { $0.start <= exemption.start } }
+
+        for member in members {
             let current: Membership.Maintenance? = member.maintenance.flatMap { $0.holds(at: time) ? $0 : nil }
-            if let wanted, let current, current.isClose(to: wanted) {
-                after.plans[position].given = current
-            } else if following(current, plan, giving: wanted) != current {
-                return .membership(.maintain(id, wanted))
-            }
+            let own: [Membership.Maintenance] = running.filter { $0.subject == .member(member.id) }.compactMap(\.given)
+            guard current.map((given + own).contains) ?? true, own.first != current else { continue }
+            return .membership(.maintain(member.id, own.first))
         }
-        after.exemptions.removeAll { $0.end <= wall }
+
         var change: RosterChange = RosterChange()
-        change.maintained = targetChanges(view.roster, to: after, at: time)
-        after.plans = after.plans.indices.filter { !gone.contains($0) }.map { after.plans[$0] }
-        change.schedule = after == before ? nil : after
+        change.schedule = after == roster.schedule ? nil : after
+        guard !running.isEmpty || !given.isEmpty else { return change.schedule.map { _ in .roster(change) } }
+        // A target that has inherited a plan's maintenance, as after a rename, has an ID that the plan has not chosen.
+        let former: [Membership.Maintenance?] = running.map { plan in roster.schedule.plans.first(where: plan.isSame)?.given }
+        change.maintained = zip(roster.rows, roster.targets).compactMap { row, target in
+            let current: Membership.Maintenance? = roster.maintenance(of: row.id, at: time)
+            guard current.map(given.contains) ?? true else { return nil }
+            let exemption: WallTime? = after.exemption(of: target)
+            let next: Membership.Maintenance? = zip(running, former).first { plan, former in
+                if let exemption, plan.start <= exemption { return false }
+                return plan.isRecurring
+                    ? plan.covers(target) : plan.chosen.position(of: row.id) != nil || (current != nil && current == former)
+            }?.0.given
+            return next == current ? nil : RosterChange.Maintained(target: row.id, maintenance: next)
+        }
         return change == RosterChange() ? nil : .roster(change)
     }
 
-    /// The maintenance of a subject of an operator's plan. The plan changes only its own, and at its start one that ends earlier.
-    private static func following(
-        _ current: Membership.Maintenance?, _ plan: MaintenancePlan, giving wanted: Membership.Maintenance?
-    ) -> Membership.Maintenance? {
-        if let given = plan.given { return current == given ? wanted : current }
-        // With the tolerance, two plans with the same end do not replace each other in turn.
-        let covered: UInt64 = (current?.endMilliseconds ?? 0) + MaintenancePlan.toleranceMilliseconds
-        return (wanted?.endMilliseconds ?? 0) > covered ? wanted : current
-    }
-
-    /// - Parameter after: with the plans at the positions that they have in the roster.
-    /// - Complexity: O(targets × running plans)
-    private static func targetChanges(_ roster: Roster, to after: MaintenanceSchedule, at time: ClusterTime) -> [RosterChange.Maintained] {
-        let running: [(plan: MaintenancePlan, wanted: Membership.Maintenance?)] = zip(roster.schedule.plans, after.plans)
-            .map { ($0, $1.given) }.filter { $0.given != nil || $1 != nil }
-        guard !running.isEmpty else { return [] }
-        // Those that end come first, so that one that begins at the same time takes over.
-        let single: [(plan: MaintenancePlan, wanted: Membership.Maintenance?)] = running.filter { !$0.plan.isRecurring }
-            .filter { $0.plan.given != $0.wanted }.sorted { $0.plan.given != nil && $1.plan.given == nil }
-        let windows: [(plan: MaintenancePlan, wanted: Membership.Maintenance?)] = running.filter(\.plan.isRecurring)
-            .sorted { $0.plan.end > $1.plan.end }
-        return zip(roster.rows, roster.targets).compactMap { row, target in
-            let current: Membership.Maintenance? = roster.maintenance(of: row.id, at: time)
-            var next: Membership.Maintenance? = current != nil && windows.contains { $0.plan.given == current } ? nil : current
-            for (plan, wanted) in single where plan.given != nil || plan.covers(target) { next = following(next, plan, giving: wanted) }
-            if next == nil, after.exemptions.position(of: row.id, by: \.target) == nil {
-                next = windows.first { $0.wanted != nil && $0.plan.covers(target) }?.wanted
-            }
-            return next == current ? nil : RosterChange.Maintained(target: row.id, maintenance: next)
+    /// The plan as it must be now; nil when it is over.
+    private static func advance(_ plan: MaintenancePlan, in view: ClusterHealthView, time: ClusterTime, wall: WallTime) -> MaintenancePlan?
+    {
+        guard max(wall, plan.start) < plan.end else { return nil }
+        var next: MaintenancePlan = plan
+        next.given = plan.maintenance(at: time, wall: wall)
+        if case .member(let id) = plan.subject {
+            guard let member = view.membership?.member(id) else { return nil }
+            // The step before has given it.
+            if let current = member.maintenance, next.given?.isClose(to: current) == true { next.given = current }
+        } else if next.given == nil {
+            next.chosen = []
+        } else if !plan.isRecurring, plan.given == nil {
+            next.chosen = zip(view.roster.rows, view.roster.targets).filter { plan.covers($1) }.map(\.0.id)
         }
+        return next
     }
 }

@@ -1,22 +1,28 @@
+import RaftCore
+
 /// The maintenance that is planned or running, as a part of the replicated view.
 ///
 /// Replicas only store it. `MaintenancePlanner` on the leader carries it out, as ordinary maintenance of members and targets.
 public struct MaintenanceSchedule: Equatable, Sendable {
     /// Ascending by start.
     public var plans: [MaintenancePlan]
-    /// Ascending by target.
+    /// Ascending by name.
     public var exemptions: [Exemption]
 
-    /// An operator has ended a target's maintenance during a window, so windows leave it alone for a time.
+    /// An operator has ended a target's maintenance, so the plans that were running then leave it alone.
     public struct Exemption: Equatable, Sendable {
-        public var target: TargetID
-        public var end: WallTime
+        /// A checksum. The target keeps its name when it is moved, or is away for a while.
+        public var name: UInt64
+        /// Of the last plan that it holds for.
+        public var start: WallTime
 
-        public init(target: TargetID, end: WallTime) { (self.target, self.end) = (target, end) }
+        public init(name: UInt64, start: WallTime) { (self.name, self.start) = (name, start) }
     }
 
-    /// Of those that operators have made.
-    public static let maximumPlans: Int = 200
+    /// Of those that operators have made. With the limits of windows and labels, the largest change fits into one entry of the log.
+    public static let maximumPlans: Int = 100
+    public static let maximumLabels: Int = 8
+    public static let maximumLabelBytes: Int = 256
     public static let maximumWindows: Int = 100
     /// How many occurrences of each window are replicated. The second lets it go on while the node with the file is away.
     public static let occurrencesAhead: Int = 2
@@ -36,33 +42,47 @@ public struct MaintenanceSchedule: Equatable, Sendable {
         return with(others + [plan])
     }
 
-    /// Without those of the operators' plans that have not begun.
+    /// Without these plans of operators. One that has begun since the operator saw it stays.
     func cancelling(_ cancelled: [MaintenancePlan]) throws(RosterRefusal) -> MaintenanceSchedule {
-        let left: [MaintenancePlan] = plans.filter { $0.isRecurring || $0.given != nil || !cancelled.contains(where: $0.isSame) }
-        guard left.count < plans.count else { throw .noSuchPlan }
-        return with(left)
+        let left: MaintenanceSchedule = withdrawing { plan in
+            !plan.isRecurring && cancelled.contains { $0.isSame(as: plan) && ($0.given != nil || plan.given == nil) }
+        }
+        guard left != self else { throw .noSuchPlan }
+        return left
     }
 
-    /// With exactly these occurrences. A running one that is not among them stays without a length, until the leader has ended it.
+    /// With exactly these occurrences.
     public func replacingWindows(by occurrences: [MaintenancePlan], at wall: WallTime) -> MaintenanceSchedule {
-        var all: [MaintenancePlan] = plans.compactMap { plan in
-            guard plan.isRecurring, wall < plan.end, !occurrences.contains(where: plan.isSame) else { return plan }
-            var ended: MaintenancePlan = plan
-            ended.end = plan.start
-            return plan.given == nil ? nil : ended
-        }
+        var all: [MaintenancePlan] = withdrawing { $0.isRecurring && wall < $0.end && !occurrences.contains(where: $0.isSame) }.plans
         for occurrence in occurrences where wall < occurrence.end && !all.contains(where: occurrence.isSame) { all.append(occurrence) }
         return with(all)
     }
 
-    /// With targets taken out of the running windows that cover them.
-    func exempting(_ targets: [(id: TargetID, target: Target)]) -> MaintenanceSchedule {
-        let running: [MaintenancePlan] = plans.filter { $0.isRecurring && $0.given != nil }
-        let added: [Exemption] = targets.compactMap { id, target in
-            running.filter { $0.covers(target) }.map(\.end).max().map { Exemption(target: id, end: $0) }
+    /// With targets taken out of the running plans.
+    func exempting(_ targets: [Target]) -> MaintenanceSchedule {
+        guard let start = plans.last(where: { $0.given != nil })?.start else { return self }
+        let names: [UInt64] = targets.map(Self.checksum).sorted()
+        let added: [Exemption] = names.indices.filter { $0 == 0 || names[$0 - 1] != names[$0] }.map {
+            Exemption(name: names[$0], start: start)
         }
-        let kept: [Exemption] = exemptions.filter { added.position(of: $0.target, by: \.target) == nil }
-        return MaintenanceSchedule(plans: plans, exemptions: (kept + added).sorted { $0.target < $1.target })
+        let kept: ArraySlice<Exemption> = exemptions.filter { names.position(of: $0.name) == nil }.prefix(
+            TargetList.maximumTargets - added.count)
+        return MaintenanceSchedule(plans: plans, exemptions: (kept + added).sorted { $0.name < $1.name })
+    }
+
+    /// The plans that began at this time or earlier leave the target alone; nil when all may cover it.
+    public func exemption(of target: Target) -> WallTime? {
+        exemptions.isEmpty ? nil : exemptions.position(of: Self.checksum(of: target), by: \.name).map { exemptions[$0].start }
+    }
+
+    private static func checksum(of target: Target) -> UInt64 {
+        var checksum: WordChecksum = WordChecksum(purpose: 0x6578_656d_7074)
+        checksum.add(Array(target.name.utf8))
+        return checksum.value
+    }
+
+    private func withdrawing(_ isMeant: (MaintenancePlan) -> Bool) -> MaintenanceSchedule {
+        with(plans.compactMap { isMeant($0) ? ($0.given == nil ? nil : $0.withdrawn) : $0 })
     }
 
     /// The sort is stable, so that the same plans make an equal schedule.

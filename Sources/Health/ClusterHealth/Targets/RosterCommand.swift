@@ -14,7 +14,7 @@ public enum RosterCommand: Equatable, Sendable {
     case dropSource(String)
     /// An operator plans maintenance.
     case plan(MaintenancePlan)
-    /// An operator cancels plans that have not begun.
+    /// An operator cancels plans.
     case cancel([MaintenancePlan])
     /// These are the running and the next occurrences of all recurring windows.
     case windows([MaintenancePlan])
@@ -71,7 +71,7 @@ extension Roster {
             let ids = try ids(of: names)
             if maintenance == nil, ids.allSatisfy({ self.maintenance(of: $0, at: time) == nil }) { throw .notInMaintenance(first) }
             let released: [Int] = maintenance == nil ? ids.compactMap(position(of:)) : []
-            var change = self.change(to: schedule.exempting(released.map { (rows[$0].id, targets[$0]) })) ?? RosterChange()
+            var change = self.change(to: schedule.exempting(released.map { targets[$0] })) ?? RosterChange()
             change.maintained = ids.map { RosterChange.Maintained(target: $0, maintenance: maintenance) }
             return change
         case .plan(let plan): return change(to: try schedule.adding(plan, at: wallTime))

@@ -21,13 +21,14 @@ enum PlannedTruth {
             }
         }
         for (row, target) in zip(roster.rows, roster.targets) {
-            let isExempt: Bool = roster.schedule.exemptions.contains { $0.target == row.id && round.wallTime < $0.end }
+            let exemption: WallTime = roster.schedule.exemption(of: target) ?? WallTime(milliseconds: .min)
             let windows: [MaintenancePlan] = running.filter { plan in
                 guard case .labels(let labels) = plan.subject else { return false }
-                return plan.isRecurring && !isExempt && labels.allSatisfy(target.labels.contains)
+                return plan.isRecurring && exemption < plan.start && labels.allSatisfy(target.labels.contains)
             }
             guard let maintenance = roster.maintenance(of: row.id, at: round.clusterTime) else {
-                if let window = windows.first { throw fail("\(target.name) is left out of \(window)", round) }
+                let plan: MaintenancePlan? = running.first { $0.chosen.contains(row.id) && exemption < $0.start }
+                if let window = windows.first ?? plan { throw fail("\(target.name) is left out of \(window)", round) }
                 continue
             }
             if maintenance.reason.hasPrefix(windowPrefix), !windows.contains(where: { $0.given == maintenance }) {
@@ -41,10 +42,7 @@ enum PlannedTruth {
             guard let former = roster.maintenance(of: item.target, at: round.clusterTime), !former.reason.hasPrefix(windowPrefix) else {
                 continue
             }
-            let isOver: Bool = roster.schedule.plans.contains {
-                $0.given == former && (round.wallTime < $0.start || $0.end <= round.wallTime)
-            }
-            guard isOver else { throw fail("a window replaces \(former)", round) }
+            guard roster.schedule.plans.contains(where: { $0.given == former }) else { throw fail("a window replaces \(former)", round) }
         }
     }
 

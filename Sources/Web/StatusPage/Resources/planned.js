@@ -22,7 +22,7 @@ function showPlanned({ planned_maintenance: plans = [] }, now) {
 
 /** The next maintenance of a target or node, in words. */
 function plannedFor(target, kind, { planned_maintenance: plans = [] }, now) {
-  const hasLabels = labels => kind === "target" && Object.entries(labels).every(([name, value]) => target.labels[name] === value);
+  const hasLabels = labels => kind === "target" && Object.entries(labels).every(([name, value]) => (name === "member" ? target.name : target.labels[name]) === value);
   const plan = plans.find(({ member, target: name, labels }) => labels ? hasLabels(labels) : (member || name) === target.name);
   return plan && `${plannedTime(plan, now)}: ${plan.reason}`;
 }
