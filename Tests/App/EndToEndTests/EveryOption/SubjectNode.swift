@@ -40,6 +40,7 @@ struct SubjectNode {
         "alert.alertmanager": "test_alert_delivery.py", "alert.alertmanager-config-file": "test_alert_delivery.py",
         "alert.for": "test_alert_delivery.py", "alert.label": "test_alert_delivery.py",
         "probe.config-file": "test_module_files.py", "watch.timeout": "test_module_files.py",
+        "maintenance.file": "test_planned_maintenance.py",
         "web.public-listen-address": "test_public_page.py",
     ]
 
