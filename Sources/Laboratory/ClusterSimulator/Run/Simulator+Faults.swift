@@ -28,7 +28,10 @@ extension Simulator {
         case .powerLoss: try crash(slot, kind, answersDials: false, for: duration)
         case .crash: try crash(slot, kind, for: duration)
         case .tornTransaction, .missingPart, .bitRot: try damage(slot, kind)
-        case .oldStore: try putBack(slot)
+        case .oldStore:
+            // Few machines have a copy that the others could notice, so each is tried in turn.
+            let before: Int = report.faults[.oldStore]
+            for step in machines.indices where report.faults[.oldStore] == before { try putBack((slot + step) % machines.count) }
         case .move: try move(slot, for: duration)
         case .diskStall, .diskSlow, .diskFull, .failedSync: troubleDisk(slot, kind, for: duration)
         case .crashBetweenEffects: machines[slot].effectsUntilCrash = Int(random.number(below: 12))
