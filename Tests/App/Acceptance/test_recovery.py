@@ -34,14 +34,6 @@ class Source(http.server.BaseHTTPRequestHandler):
         pass
 
 
-def succeed(cluster, *words, name="a"):
-    def check():
-        result = cluster.run(*words, name=name)
-        assert result.returncode == 0, result.stderr
-        return result.stdout
-    return eventually(check, pause=0.2)
-
-
 def recover(binary, path, *flags, answer="", launcher=()):
     command = [*launcher, binary, "recover", "--storage.path", path, *flags]
     return subprocess.run(command, input=answer, capture_output=True, text=True, timeout=150)
@@ -55,8 +47,8 @@ def documented(start):
 def maintain_rack(cluster, *others):
     groups = [{"targets": RACK, "labels": {"rack": "r7"}}] + [{"targets": [other]} for other in others]
     (cluster.directory / "list.json").write_text(json.dumps(groups))
-    succeed(cluster, "watch", "apply", "list.json")
-    succeed(cluster, "maintenance", "on", "--label", "rack=r7", "--for", "4h", "--reason", "new switch")
+    cluster.succeed("watch", "apply", "list.json")
+    cluster.succeed("maintenance", "on", "--label", "rack=r7", "--for", "4h", "--reason", "new switch")
     return dict.fromkeys(RACK, "maintenance")
 
 
@@ -137,7 +129,7 @@ def test_three_voters_come_back_from_one_survivor_and_the_rack_pages_no_one(star
 def test_former_members_are_refused_and_their_quorum_raises_an_alert(start_cluster, cleanup, tmp_path, binary):
     cluster = start_cluster()
     for name in "abc":
-        succeed(cluster, "backup", "caught-up", name=name)
+        cluster.succeed("backup", "caught-up", name=name)
     for name in "abc":
         cluster.kill(name)
     assert recover(binary, tmp_path / "a", "--yes").returncode == 0
@@ -165,7 +157,7 @@ def saved(stack, tmp_path_factory, binary):
     """A directory with the store of a killed node in `a`, and its `backup`."""
     cluster = Cluster(stack, tmp_path_factory.mktemp("saved"), binary, names="ab")
     cluster.wait_for(maintain_rack(cluster))
-    assert "4, 4 in maintenance" in succeed(cluster, "backup", "backup")
+    assert "4, 4 in maintenance" in cluster.succeed("backup", "backup")
     assert "is no backup" in cluster.run("backup", "a/quorum.sqlite").stderr
     assert request(f"http://{cluster.web['a']}/api/v1/backup")[0] == 404
     for name in "ab":

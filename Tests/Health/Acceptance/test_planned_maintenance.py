@@ -43,15 +43,6 @@ def write_targets(directory, targets, **more):
     return "--watch.file=tcp=targets.json", "--watch.interval=1s"
 
 
-def succeed(cluster, *words, name="a"):
-    """An election may come between."""
-    def check():
-        result = cluster.run(*words, name=name)
-        assert result.returncode == 0, result.stderr
-        return result.stdout
-    return eventually(check, pause=0.2)
-
-
 def wait_for(read, expected):
     def check():
         found = read()
@@ -127,9 +118,9 @@ def test_plans_outlast_a_restart_of_all_nodes(cleanup, tmp_path, start_cluster, 
     cluster.wait_for({"db1": "up", "web": "up"})
     monkeypatch.setenv("TZ", "Asia/Kathmandu")
     later = datetime.now(ZoneInfo("Asia/Kathmandu")) + timedelta(hours=5)
-    said = succeed(cluster, "maintenance", "on", "web", "--at", f"{later:%H:%M}", "--for", "2h", "--reason", "later")
+    said = cluster.succeed("maintenance", "on", "web", "--at", f"{later:%H:%M}", "--for", "2h", "--reason", "later")
     assert f"it starts {later:%a %Y-%m-%d %H:%M} +05:45, in " in said and f"from {later.astimezone(UTC):%Y-%m-%dT%H:%M}:00" in said
-    wait_for(lambda: succeed(cluster, "maintenance", "list", name="b"), re.compile(rf"web +{later:%a %Y-%m-%d %H:%M} \+05:45 +2 h.* later"))
+    wait_for(lambda: cluster.succeed("maintenance", "list", name="b"), re.compile(rf"web +{later:%a %Y-%m-%d %H:%M} \+05:45 +2 h.* later"))
 
     def plan(*subject):
         start = (datetime.now(UTC) + timedelta(seconds=8)).isoformat()
@@ -143,25 +134,25 @@ def test_plans_outlast_a_restart_of_all_nodes(cleanup, tmp_path, start_cluster, 
     cluster.wait_for({"db1": "maintenance", "web": "up"})
     wait_for(lambda: [member["member"] for member in status(cluster)["members"] if "maintenance" in member], ["c"])
     wait_for(lambda: planned(cluster), ["web"])
-    assert [item["name"] for item in json.loads(succeed(cluster, "maintenance", "list", "--json"))] == ["c", "db1"]
-    assert [item["target"] for item in json.loads(succeed(cluster, "maintenance", "list", "--planned", "--json"))] == ["web"]
+    assert [item["name"] for item in json.loads(cluster.succeed("maintenance", "list", "--json"))] == ["c", "db1"]
+    assert [item["target"] for item in json.loads(cluster.succeed("maintenance", "list", "--planned", "--json"))] == ["web"]
 
-    succeed(cluster, "maintenance", "off", "c")
-    wait_for(lambda: [item["name"] for item in json.loads(succeed(cluster, "maintenance", "list", "--json"))], ["db1"])
+    cluster.succeed("maintenance", "off", "c")
+    wait_for(lambda: [item["name"] for item in json.loads(cluster.succeed("maintenance", "list", "--json"))], ["db1"])
     assert "is not in maintenance" in cluster.run("maintenance", "off", "--label", "team=web").stderr
 
     # Ending a running maintenance cancels no plan.
-    succeed(cluster, "maintenance", "on", "web", "--for", "1h", "--reason", "deploy")
+    cluster.succeed("maintenance", "on", "web", "--for", "1h", "--reason", "deploy")
     cluster.wait_for({"db1": "maintenance", "web": "maintenance"})
-    assert "stays planned" in succeed(cluster, "maintenance", "off", "web")
+    assert "stays planned" in cluster.succeed("maintenance", "off", "web")
     cluster.wait_for({"db1": "maintenance", "web": "up"})
-    assert "is cancelled" in succeed(cluster, "maintenance", "off", "web")
+    assert "is cancelled" in cluster.succeed("maintenance", "off", "web")
     wait_for(lambda: planned(cluster), [])
-    said = succeed(cluster, "maintenance", "on", "--label=team=new", f"--at={later:%H:%M}", "--for=1h", "--reason=r")
+    said = cluster.succeed("maintenance", "on", "--label=team=new", f"--at={later:%H:%M}", "--for=1h", "--reason=r")
     assert "warning: no target" in said
     wait_for(lambda: planned(cluster), ["targets with team=new"])
-    assert "is cancelled" in succeed(cluster, "maintenance", "off", "--label", "team=new")
-    assert [item["name"] for item in json.loads(succeed(cluster, "maintenance", "list", "--json"))] == ["db1"]
+    assert "is cancelled" in cluster.succeed("maintenance", "off", "--label", "team=new")
+    assert [item["name"] for item in json.loads(cluster.succeed("maintenance", "list", "--json"))] == ["db1"]
 
 
 def test_nodes_say_when_their_files_differ_and_one_file_is_enough(cleanup, tmp_path, start_cluster):
@@ -177,7 +168,7 @@ def test_nodes_say_when_their_files_differ_and_one_file_is_enough(cleanup, tmp_p
     wait_for(lambda: status(cluster).get("maintenance_differs_from"), ["c"])
     assert cluster.metrics("c")["quorum_maintenance_files_differ"] == 1
 
-    assert "not even in that of a running plan or window" in succeed(cluster, "maintenance", "off", "db1")
+    assert "not even in that of a running plan or window" in cluster.succeed("maintenance", "off", "db1")
     replace(tmp_path / "windows.yml", b"windows: [{reason: r, lables: {}}]")
     wait_for(lambda: cluster.metrics("c")["quorum_maintenance_file_refused"], 1)
     assert re.search("windows.yml:1:.*did you mean labels", status(cluster, "c")["maintenance_file_errors"][0])

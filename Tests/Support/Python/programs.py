@@ -169,6 +169,14 @@ class Cluster:
         command = [self.command[0], *words, "--admin.socket", f"{name}.socket"]
         return subprocess.run(command, cwd=self.directory, capture_output=True, text=True, timeout=150)
 
+    def succeed(self, *words, name="a"):
+        """Runs a command until it succeeds, because an election may come between, and returns its output."""
+        def check():
+            result = self.run(*words, name=name)
+            assert result.returncode == 0, result.stderr
+            return result.stdout
+        return eventually(check, pause=0.2)
+
     def log(self, name="a"):
         return (self.directory / f"{name}.log").read_text()
 
