@@ -108,22 +108,22 @@ extension Simulator {
         let voters = (checkers.ledger.configurations.settled?.voters ?? []).compactMap { slot(of: $0) }
         guard !voters.isEmpty, let time = checkers.stateMachineSafety.view(at: newestApplied)?.clusterTime
         else { return false }
-        let watched = targets.servers.indices.filter { targets.servers[$0].isUp && !rows(of: [$0]).isEmpty }
-        guard !watched.isEmpty else { return false }
-        let first = targets.random.element(of: watched)
-        let rack = servers(inRackOf: first).filter(watched.contains)
-        let wanted = targets.random.element(of: [[first], [first], rack, rack, watched])
         // The others are called down still, or were lost so often that a place hesitates.
-        let victims = wanted.filter { server in
-            rows(of: [server]).allSatisfy { row, _ in
-                row.isUp == true && !row.isMissing
-                    && voters.allSatisfy { !machines[$0].isRunning || checkers.targets.honesty.isSteady(row.id, from: $0) }
-            }
+        let steady: [Int] = targets.servers.indices.filter { server in
+            let listed: [TargetRow] = rows(of: [server]).map(\.row)
+            return targets.servers[server].isUp && !listed.isEmpty
+                && listed.allSatisfy { row in
+                    row.isUp == true && !row.isMissing
+                        && voters.allSatisfy { !machines[$0].isRunning || checkers.targets.honesty.isSteady(row.id, from: $0) }
+                }
         }
-        guard !victims.isEmpty else { return false }
+        guard !steady.isEmpty else { return false }
+        let first: Int = targets.random.element(of: steady)
+        let rack: [Int] = servers(inRackOf: first).filter(steady.contains)
+        let victims: [Int] = targets.random.element(of: [[first], [first], rack, rack, steady])
         let timings = voters.flatMap { slot in rows(of: victims).map { targets.plan.timing(of: $0.target, on: slot) } }
         // Targets wait only for those with the same timing.
-        let isExact = isCalm && victims.count == wanted.count && isSettled(voters) && timings.allSatisfy { $0 == timings[0] }
+        let isExact = isCalm && isSettled(voters) && timings.allSatisfy { $0 == timings[0] }
         // Elsewhere, a prober that has died may still say that it reaches them. Then the others must first rule out their own isolation.
         let dispute = longest(\.interval) * 2 + longest(\.connectTimeout) + 2 * plan.timing.electionTimeout
         let bound = (timings.map(bound(for:)).max() ?? 0) + (isCalm ? 0 : dispute)
