@@ -38,15 +38,19 @@ extension AdminRoutes {
         let all: [MaintenancePlan] = self.plans(about: request, found, in: view)
         let (plans, running): ([MaintenancePlan], [MaintenancePlan]) = (all.filter { $0.given == nil }, all.filter { $0.given != nil })
         guard all.isEmpty || driver.snapshot.caughtUp else { return try refused(notCaughtUp) }
-        if !plans.isEmpty, !found.isInMaintenance(in: view) { return try await cancel(plans, request) }
+        let isInMaintenance: Bool = found.isInMaintenance(in: view)
+        guard isInMaintenance || all.isEmpty else { return try await cancel(running.isEmpty ? plans : running, request) }
         switch found {
         case .failure(let refusal): return try refused(refusal)
         case .success(let chosen):
-            var commands: [OperatorRequest.Command] = [chosen.command(nil)]
-            // A running plan would take the member back. The leader ends what a cancelled plan has given.
-            if case .member(let member) = chosen, !running.isEmpty {
-                commands = [.changeRoster(.cancel(running))] + (running.contains { $0.given == member.maintenance } ? [] : commands)
-            }
+            // The leader ends what a cancelled plan has given, also to targets that have lost its labels.
+            let cancel: [OperatorRequest.Command] = running.isEmpty ? [] : [.changeRoster(.cancel(running))]
+            let commands: [OperatorRequest.Command] =
+                switch chosen {
+                // A running plan would take the member back.
+                case .member(let member): cancel + (running.contains { $0.given == member.maintenance } ? [] : [chosen.command(nil)])
+                case .targets: [chosen.command(nil)] + cancel
+                }
             var outcome: OperatorOutcome = .done(nil)
             for command in commands { if case .done = outcome { outcome = await driver.request(command, within: budget(of: request)) } }
             let left: String = plans.first.map { "; that from \(Timestamp(milliseconds: $0.start.milliseconds)) stays planned" } ?? ""

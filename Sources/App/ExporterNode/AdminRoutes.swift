@@ -37,6 +37,7 @@ struct AdminRoutes: Sendable {
             Route(.delete, "/api/v1/members/maintenance", handler: endMaintenance),
             // Not a parameter of the route above, which a node of an earlier version would ignore and begin at once.
             Route(.post, "/api/v1/maintenance/planned", handler: planMaintenance),
+            Route(.delete, "/api/v1/maintenance/planned", handler: cancelPlans),
             Route(.post, "/api/v1/leadership", handler: transfer),
             Route(.get, "/api/v1/backup", handler: backup),
             Route(.post, "/api/v1/alerts/test", handler: testAlerts),

@@ -81,6 +81,7 @@ extension MaintenanceCommand {
             discussion: "It ends a running maintenance, also that of a window. Without one, it cancels those that --at has planned.")
 
         @OptionGroup var chosen: Chosen
+        @Flag(name: .customLong("planned"), help: "Only cancel what has not begun.") var isPlanned: Bool = false
         @OptionGroup var options: NodeOptions
         @OptionGroup var limit: TimeLimit
 
@@ -88,7 +89,8 @@ extension MaintenanceCommand {
 
         public func run() throws {
             let query: [(String, String?)] = try chosen.query()
-            try Administration(node: options.node(), seconds: limit.timeout).perform("DELETE", "/api/v1/members/maintenance", query)
+            let path: String = isPlanned ? "/api/v1/maintenance/planned" : "/api/v1/members/maintenance"
+            try Administration(node: options.node(), seconds: limit.timeout).perform("DELETE", path, query)
         }
     }
 
@@ -99,7 +101,7 @@ extension MaintenanceCommand {
 
         @OptionGroup var options: NodeOptions
         @OptionGroup var output: OutputOptions
-        @Flag(name: .customLong("planned"), help: "Only what is planned. Without it, --json lists only what is running.")
+        @Flag(name: .customLong("planned"), help: "Only the plans and windows. Without it, --json lists only who is in maintenance.")
         var isPlanned: Bool = false
 
         public init() {}
@@ -155,7 +157,7 @@ extension MaintenanceCommand {
         let zone: ZoneRules = zone ?? .utc
         let rows: [[String]] = planned.map { plan in
             let length: String = Words.span(seconds: Double(plan.end.milliseconds - plan.start.milliseconds) / 1_000)
-            let reason: String = plan.reason + (plan.isRecurring ? " (recurring)" : "")
+            let reason: String = plan.reason + (plan.isRecurring ? " (recurring)" : "") + (plan.hasBegun ? " (has begun)" : "")
             return [plan.title, zone.text(of: plan.start.milliseconds / 1_000), length, reason].map(\.printable)
         }
         return rows.isEmpty ? [] : TextColumns.lines([["PLANNED", "START", "FOR", "REASON"]] + rows)

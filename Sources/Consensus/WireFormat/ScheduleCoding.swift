@@ -36,7 +36,7 @@ func wirePlan(_ plan: MaintenancePlan) -> WireMaintenancePlan {
     (wire.startWallMilliseconds, wire.endWallMilliseconds) = (plan.start.milliseconds, plan.end.milliseconds)
     (wire.reason, wire.recurring) = (plan.reason, plan.isRecurring)
     if let given = plan.given { wire.given = wireMaintenance(given) }
-    wire.chosen = plan.chosen.map(\.rawValue)
+    wire.chosen = plan.chosen
     return wire
 }
 
@@ -52,6 +52,6 @@ func readPlan(_ wire: WireMaintenancePlan, _ field: String) throws(WireFormatErr
         reason: try checkedText(wire.reason, field + ".reason", limit: WireLimits.nameBytes), isRecurring: wire.recurring)
     plan.given = wire.hasGiven ? try readMaintenance(wire.given, field + ".given") : nil
     try checkTargets(wire.chosen, field + ".chosen", pairedWith: [])
-    plan.chosen = wire.chosen.map(TargetID.init)
+    plan.chosen = wire.chosen
     return plan
 }

@@ -50,7 +50,7 @@ func readProblem(_ code: UInt32, reason: String, _ field: String) throws(WireFor
 }
 
 /// Checks that numbers of targets ascend, and that each of some lists has one item for each of them.
-func checkTargets(_ targets: [UInt32], _ field: String, pairedWith counts: [Int]) throws(WireFormatError) {
+func checkTargets(_ targets: [some Comparable], _ field: String, pairedWith counts: [Int]) throws(WireFormatError) {
     try checkedCount(targets.count, field, limit: TargetList.maximumTargets)
     try checkPaired(counts, with: targets.count, field)
     for position in targets.indices.dropFirst() where targets[position - 1] >= targets[position] {

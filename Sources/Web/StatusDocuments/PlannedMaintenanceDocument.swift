@@ -1,4 +1,4 @@
-/// Maintenance that has not begun. It has one of `member`, `target` and `labels`.
+/// A plan, or an occurrence of a window, that is not over. It has one of `member`, `target` and `labels`.
 public struct PlannedMaintenanceDocument: Codable, Equatable, Sendable {
     public var member: String?
     public var target: String?
@@ -11,10 +11,12 @@ public struct PlannedMaintenanceDocument: Codable, Equatable, Sendable {
     public var reason: String
     /// Whether it is an occurrence of a window in `--maintenance.file`.
     public var isRecurring: Bool
+    public var hasBegun: Bool = false
 
     enum CodingKeys: String, CodingKey {
         case member, target, labels, title, start, end, reason
         case isRecurring = "recurring"
+        case hasBegun = "begun"
     }
 
     public init(title: String, start: Timestamp, end: Timestamp, reason: String, isRecurring: Bool) {

@@ -191,7 +191,7 @@ enum Examples {
             MaintenancePlan(subject: $0, start: WallTime(milliseconds: -1), end: WallTime(milliseconds: .max), reason: "neue Platte")
         }
         (plans[3].isRecurring, plans[3].given) = (true, Membership.Maintenance(endMilliseconds: 7, reason: "neue Platte"))
-        plans[2].chosen = [TargetID(1), TargetID(7)]
+        plans[2].chosen = [1, .max]
         return MaintenanceSchedule(plans: plans, exemptions: [.init(name: .max, start: WallTime(milliseconds: 9))])
     }()
 

@@ -11,6 +11,25 @@ import WireFormat
         for round in [Examples.round, empty] { #expect(try HealthRoundCoding.decode(HealthRoundCoding.encode(round)) == round) }
     }
 
+    /// The leader proposes nothing else while a plan is due, so a change that did not fit would stop the view.
+    @Test func theLargestChangeOfPlannedMaintenanceFitsIntoAnEntry() throws {
+        let reason = String(repeating: "r", count: Membership.Maintenance.maximumReasonBytes)
+        let given = Membership.Maintenance(endMilliseconds: 1 << 49, reason: reason)
+        let text = String(repeating: "x", count: MaintenanceSchedule.maximumLabelBytes - 1)
+        let labels = (0..<MaintenanceSchedule.maximumLabels).map { Target.Label(name: "\(text)\($0)", value: "\(text)\($0)") }
+        let (names, wall) = ((0..<UInt64(TargetList.maximumTargets)).map { $0 | 1 << 63 }, WallTime(milliseconds: 1 << 43))
+        var plan = MaintenancePlan(subject: .labels(labels), start: wall, end: wall, reason: reason)
+        plan.given = given
+        var plans = Array(repeating: plan, count: 2 * MaintenanceSchedule.maximumWindows * MaintenanceSchedule.occurrencesAhead)
+        plan.chosen = names
+        plans += Array(repeating: plan, count: MaintenanceSchedule.maximumPlans)
+        var (change, round) = (RosterChange(), empty)
+        change.schedule = MaintenanceSchedule(plans: plans, exemptions: names.map { .init(name: $0, start: wall) })
+        change.maintained = (0..<UInt32(names.count)).map { .init(target: TargetID($0 | 1 << 31), maintenance: given) }
+        round.roster = RosterRound(change: change)
+        #expect(HealthRoundCoding.encode(round).count < RaftConfiguration.Limits().entryBytes)
+    }
+
     @Test func whatWasNotMeasuredStaysUnknownAndZeroStaysZero() throws {
         let round = try HealthRoundCoding.decode(HealthRoundCoding.encode(Examples.round))
         #expect(round.samples[NodeID(1)]?.resources.cpuUsageMillionths == 0)

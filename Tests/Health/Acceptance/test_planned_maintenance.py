@@ -55,7 +55,7 @@ def status(cluster, name="a"):
 
 
 def planned(cluster, name="a"):
-    return [plan["title"] for plan in status(cluster, name).get("planned_maintenance", [])]
+    return [plan["title"] for plan in status(cluster, name).get("planned_maintenance", []) if not plan["begun"]]
 
 
 def test_a_target_that_is_down_only_in_its_weekly_window_pages_nobody(cleanup, tmp_path, start_cluster):
@@ -89,7 +89,8 @@ def test_a_target_that_is_down_only_in_its_weekly_window_pages_nobody(cleanup, t
     assert "hush" not in fetch(f"{url}/status.json")
     browser.picture("public-planned")
     browser.open(f"http://{cluster.web[other]}/", PHONE)
-    browser.wait(each("#plans .what", "textContent"), [f"{MARKUP} (recurring)"])
+    browser.wait(each("#plans .what", "textContent"), [f"{MARKUP} (recurring)"] * 2)
+    browser.wait(text("#plans"), re.compile(r"running until.*\(in [67] d", re.S))
     assert browser.value("document.documentElement.scrollWidth") == PHONE[0] and browser.errors == []
     browser.picture("planned")
     browser.open(f"http://{cluster.web[other]}/?target=db")
@@ -135,7 +136,8 @@ def test_plans_outlast_a_restart_of_all_nodes(cleanup, tmp_path, start_cluster, 
     wait_for(lambda: [member["member"] for member in status(cluster)["members"] if "maintenance" in member], ["c"])
     wait_for(lambda: planned(cluster), ["web"])
     assert [item["name"] for item in json.loads(cluster.succeed("maintenance", "list", "--json"))] == ["c", "db1"]
-    assert [item["target"] for item in json.loads(cluster.succeed("maintenance", "list", "--planned", "--json"))] == ["web"]
+    listed = json.loads(cluster.succeed("maintenance", "list", "--planned", "--json"))
+    assert {item["title"]: item["begun"] for item in listed} == {"targets with team=db": True, "c": True, "web": False}
 
     cluster.succeed("maintenance", "off", "c")
     wait_for(lambda: [item["name"] for item in json.loads(cluster.succeed("maintenance", "list", "--json"))], ["db1"])
@@ -153,6 +155,21 @@ def test_plans_outlast_a_restart_of_all_nodes(cleanup, tmp_path, start_cluster, 
     wait_for(lambda: planned(cluster), ["targets with team=new"])
     assert "is cancelled" in cluster.succeed("maintenance", "off", "--label", "team=new")
     assert [item["name"] for item in json.loads(cluster.succeed("maintenance", "list", "--json"))] == ["db1"]
+
+    # Cancelling a plan ends nothing.
+    cluster.succeed("maintenance", "on", "--label=team=db", f"--at={later:%H:%M}", "--for=1h", "--reason=r")
+    wait_for(lambda: planned(cluster), ["targets with team=db"])
+    assert "is cancelled" in cluster.succeed("maintenance", "off", "--planned", "--label", "team=db")
+    wait_for(lambda: planned(cluster), [])
+    assert "nothing is planned for db1" in cluster.run("maintenance", "off", "--planned", "db1").stderr
+    cluster.wait_for({"db1": "maintenance", "web": "up"})
+
+    # A running plan is ended by its labels, also when no target has them any more.
+    write_targets(tmp_path, targets, db1={"team": "other"})
+    wait_for(lambda: cluster.targets()["db1"]["labels"]["team"], "other")
+    cluster.wait_for({"db1": "maintenance", "web": "up"})
+    cluster.succeed("maintenance", "off", "--label", "team=db")
+    cluster.wait_for({"db1": "up", "web": "up"})
 
 
 def test_nodes_say_when_their_files_differ_and_one_file_is_enough(cleanup, tmp_path, start_cluster):

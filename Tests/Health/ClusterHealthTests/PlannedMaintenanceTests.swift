@@ -158,6 +158,44 @@ private func list(_ racks: KeyValuePairs<String, String>) -> RosterCommand {
         #expect(leader.reasons == [:])
     }
 
+    @Test(arguments: [.target("c"), rack("r2")])
+    mutating func aPlanTakesOverATargetThatMovedOrWasRenamedInAnOperatorsMaintenance(subject: MaintenancePlan.Subject) throws {
+        try leader.take(.plan(plan(subject, 0..<200)))
+        try leader.maintain("c", until: 50)
+        try leader.take(.apply(TargetList([RosterFixture.target("c", address: "c:81")]), at: "a"))
+        leader.reach(50)
+        #expect(leader.reasons == ["c": "planned"])
+        try leader.maintain("c", until: 100)
+        try leader.take(.apply(TargetList([RosterFixture.target("new", address: "c:81")]), at: "a"))
+        leader.reach(100)
+        #expect(leader.reasons == ["new": "planned"])
+    }
+
+    @Test mutating func aTargetThatIsAwayAtTheStartOfItsPlanIsCoveredWhenItReturns() throws {
+        try leader.take(.plan(plan(.target("c"), 100..<200)))
+        try leader.take(list(["a": "r1"]))
+        leader.reach(100)
+        try leader.take(list(["a": "r1", "c": "r2"]))
+        #expect(leader.reasons == ["c": "planned"])
+    }
+
+    @Test mutating func aTargetThatReturnsLeavesItsPlanByTheWallClock() throws {
+        leader.view.offer(UptimeHistory())
+        try leader.take(.plan(plan(rack("r2"), 0..<200)))
+        try leader.take(list(["a": "r1"]))
+        leader.reach(150, isStopped: true)
+        try leader.take(list(["a": "r1", "c": "r2"]))
+        #expect(leader.reasons == ["c": "planned"])
+        leader.reach(200)
+        #expect(leader.reasons == [:])
+    }
+
+    @Test mutating func plansWithTheSameEndAndReasonKeepTheirOwnTargets() throws {
+        for name in ["a", "b"] { try leader.take(.plan(plan(.target(name), 0..<200))) }
+        try leader.take(.cancel([leader.view.roster.schedule.plans[0]]))
+        #expect(leader.reasons == ["b": "planned"])
+    }
+
     @Test mutating func aMemberGoesFromPlanToPlanInOneStepAndLeavesACancelledOne() throws {
         try leader.take(.plan(plan(.member(NodeID(2)), 0..<100, "one")))
         try leader.take(.plan(plan(.member(NodeID(2)), 100..<200, "two")))
@@ -198,7 +236,7 @@ private func list(_ racks: KeyValuePairs<String, String>) -> RosterCommand {
     }
 
     @Test mutating func plansAreBoundedAndTheSameStartReplaces() throws {
-        for start in Int64(1)...100 { try leader.take(.plan(plan(.target("a"), start..<300))) }
+        for start in 1...Int64(MaintenanceSchedule.maximumPlans) { try leader.take(.plan(plan(.target("a"), start..<300))) }
         #expect(throws: RosterRefusal.tooManyPlans) { try leader.take(.plan(plan(.target("b"), 1..<300))) }
         try leader.take(.plan(plan(.target("a"), 1..<5, "other")))
         #expect(leader.view.roster.schedule.plans.filter { $0.start.milliseconds == 1_000 }.map(\.reason) == ["other"])
@@ -236,6 +274,21 @@ private func list(_ racks: KeyValuePairs<String, String>) -> RosterCommand {
         #expect(leader.reasons == ["b": "edited"])
         leader.reach(300)
         #expect(leader.reasons == ["a": "window", "b": "window"] && leader.view.roster.schedule.exemptions == [])
+    }
+
+    /// The calendar cuts a long occurrence anew each day.
+    @Test mutating func offHoldsWhenTheStartOfARunningOccurrenceMoves() throws {
+        try leader.take(.windows([window(rack("r1"), 0..<900)]))
+        try leader.take(.maintain(["a"], nil))
+        leader.reach(100)
+        let moved = [window(rack("r1"), 50..<950), window(rack("r1"), 200..<300)]
+        try leader.take(.windows(moved))
+        #expect(leader.reasons == ["b": "window"])
+        leader.reach(200)
+        #expect(leader.view.roster.schedule.replacingWindows(by: moved, at: leader.wall) == leader.view.roster.schedule)
+        #expect(leader.reasons == ["a": "window", "b": "window"])
+        leader.reach(300)
+        #expect(leader.reasons == ["b": "window"])
     }
 
     @Test mutating func windowsThatFollowEachOtherLeaveNoGap() throws {

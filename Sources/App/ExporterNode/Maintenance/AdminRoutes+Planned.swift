@@ -46,6 +46,20 @@ extension AdminRoutes {
         return try answer(outcome, done: "maintenance of \(chosen.name) is planned from \(start) until \(end)\(suffix)")
     }
 
+    /// Cancels the plans that have not begun, and ends nothing.
+    func cancelPlans(_ request: WebRequest) async throws -> WebResponse {
+        guard driver.snapshot.caughtUp else { return try refused(notCaughtUp) }
+        let (found, view): (Result<Maintained, HTTPError>, ClusterHealthView) = (maintained(request), driver.snapshot.view)
+        let waiting: [MaintenancePlan] = plans(about: request, found, in: view).filter { $0.given == nil }
+        guard waiting.isEmpty else { return try await cancel(waiting, request) }
+        switch found {
+        case .failure(let refusal): return try refused(refusal)
+        case .success(let chosen):
+            let meant: String = labels(of: request).map { "the " + Documents.title(of: $0) } ?? chosen.name
+            return try answer(.refused("nothing is planned for \(meant)" + hint(about: chosen, in: view)), done: "")
+        }
+    }
+
     /// The operators' plans for the member, the target or exactly the labels that a request names.
     func plans(about request: WebRequest, _ found: Result<Maintained, HTTPError>, in view: ClusterHealthView) -> [MaintenancePlan] {
         let subject: MaintenancePlan.Subject? =
@@ -70,7 +84,7 @@ extension AdminRoutes {
         guard case .targets(let names, _) = chosen, let target = view.roster.targets.first(where: { $0.name == names[0] }),
             let plan = view.roster.schedule.upcoming.first(where: { $0.covers(target) }), case .labels(let labels) = plan.subject
         else { return "" }
-        let way: String = plan.isRecurring ? "change --maintenance.file" : "give the same labels to 'maintenance off'"
+        let way: String = plan.isRecurring ? "change --maintenance.file" : "give the same labels to 'maintenance off --planned'"
         return ". To cancel what is planned for the \(Documents.title(of: labels)), \(way)"
     }
 
@@ -90,7 +104,7 @@ extension Result<AdminRoutes.Maintained, AdminRoutes.HTTPError> {
 
     func isInRunningPlan(in view: ClusterHealthView) -> Bool {
         let (names, running): (Set<String>, [MaintenancePlan]) = (Set(targetNames), view.roster.schedule.plans.filter { $0.given != nil })
-        return view.roster.targets.contains { target in names.contains(target.name) && running.contains { $0.covers(target) } }
+        return view.roster.targets.contains { target in names.contains(target.name) && running.contains { $0.includes(target) } }
     }
 
     func isInMaintenance(in view: ClusterHealthView) -> Bool {

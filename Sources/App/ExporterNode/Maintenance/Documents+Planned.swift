@@ -5,13 +5,14 @@ import StatusDocuments
 extension Documents {
     /// Nil when nothing is planned.
     func plannedMaintenance(_ view: ClusterHealthView) -> [PlannedMaintenanceDocument]? {
-        let all: [PlannedMaintenanceDocument] = view.roster.schedule.upcoming.map { document($0, view) }
+        let all: [PlannedMaintenanceDocument] = view.roster.schedule.plans.filter { $0.start < $0.end }.map { document($0, view) }
         return all.isEmpty ? nil : all
     }
 
     func document(_ plan: MaintenancePlan, _ view: ClusterHealthView) -> PlannedMaintenanceDocument {
         var item: PlannedMaintenanceDocument = PlannedMaintenanceDocument(
             title: "", start: timestamp(plan.start), end: timestamp(plan.end), reason: plan.reason, isRecurring: plan.isRecurring)
+        item.hasBegun = plan.given != nil
         switch plan.subject {
         case .member(let id):
             item.title = view.membership?.member(id)?.name ?? id.description

@@ -1290,8 +1290,8 @@ nonisolated struct WireMaintenancePlan: Sendable {
   /// Clears the value of `given`. Subsequent reads from it will return its default value.
   mutating func clearGiven() {self._given = nil}
 
-  /// The targets that a plan has chosen at its start, ascending. A recurring one has none.
-  var chosen: [UInt32] = []
+  /// Checksums of the names that a plan has chosen, ascending. A recurring one has none.
+  var chosen: [UInt64] = []
 
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -5228,7 +5228,7 @@ nonisolated extension WireRosterCommand.Maintain: SwiftProtobuf.Message, SwiftPr
 
 nonisolated extension WireMaintenancePlan: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".MaintenancePlan"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}member\0\u{1}target\0\u{1}labels\0\u{3}start_wall_milliseconds\0\u{3}end_wall_milliseconds\0\u{1}reason\0\u{1}recurring\0\u{1}given\0\u{1}chosen\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}member\0\u{1}target\0\u{1}labels\0\u{3}start_wall_milliseconds\0\u{3}end_wall_milliseconds\0\u{1}reason\0\u{1}recurring\0\u{1}given\0\u{2}\u{2}chosen\0\u{c}\u{9}\u{1}")
 
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -5258,7 +5258,7 @@ nonisolated extension WireMaintenancePlan: SwiftProtobuf.Message, SwiftProtobuf.
       case 6: try { try decoder.decodeSingularStringField(value: &self.reason) }()
       case 7: try { try decoder.decodeSingularBoolField(value: &self.recurring) }()
       case 8: try { try decoder.decodeSingularMessageField(value: &self._given) }()
-      case 9: try { try decoder.decodeRepeatedUInt32Field(value: &self.chosen) }()
+      case 10: try { try decoder.decodeRepeatedFixed64Field(value: &self.chosen) }()
       default: break
       }
     }
@@ -5299,7 +5299,7 @@ nonisolated extension WireMaintenancePlan: SwiftProtobuf.Message, SwiftProtobuf.
       try visitor.visitSingularMessageField(value: v, fieldNumber: 8)
     } }()
     if !self.chosen.isEmpty {
-      try visitor.visitPackedUInt32Field(value: self.chosen, fieldNumber: 9)
+      try visitor.visitPackedFixed64Field(value: self.chosen, fieldNumber: 10)
     }
     try unknownFields.traverse(visitor: &visitor)
   }

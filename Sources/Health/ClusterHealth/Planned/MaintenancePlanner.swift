@@ -62,17 +62,14 @@ public struct MaintenancePlanner: Equatable, Sendable {
         var change: RosterChange = RosterChange()
         change.schedule = after == roster.schedule ? nil : after
         guard !running.isEmpty || !given.isEmpty else { return change.schedule.map { _ in .roster(change) } }
-        // A target that has inherited a plan's maintenance, as after a rename, has an ID that the plan has not chosen.
-        let former: [Membership.Maintenance?] = running.map { plan in roster.schedule.plans.first(where: plan.isSame)?.given }
         change.maintained = zip(roster.rows, roster.targets).compactMap { row, target in
             let current: Membership.Maintenance? = roster.maintenance(of: row.id, at: time)
             guard current.map(given.contains) ?? true else { return nil }
-            let exemption: WallTime? = after.exemption(of: target)
-            let next: Membership.Maintenance? = zip(running, former).first { plan, former in
+            let (exemption, name): (WallTime?, UInt64) = (after.exemption(of: target), MaintenanceSchedule.checksum(of: target.name))
+            let next: Membership.Maintenance? = running.first { plan in
                 if let exemption, plan.start <= exemption { return false }
-                return plan.isRecurring
-                    ? plan.covers(target) : plan.chosen.position(of: row.id) != nil || (current != nil && current == former)
-            }?.0.given
+                return plan.includes(target, checksum: name)
+            }?.given
             return next == current ? nil : RosterChange.Maintained(target: row.id, maintenance: next)
         }
         return change == RosterChange() ? nil : .roster(change)
@@ -91,7 +88,9 @@ public struct MaintenancePlanner: Equatable, Sendable {
         } else if next.given == nil {
             next.chosen = []
         } else if !plan.isRecurring, plan.given == nil {
-            next.chosen = zip(view.roster.rows, view.roster.targets).filter { plan.covers($1) }.map(\.0.id)
+            // A named target may be away at the start.
+            if case .target(let name) = plan.subject { next.choose([name]) }
+            next.choose(view.roster.targets.filter(plan.covers).map(\.name))
         }
         return next
     }

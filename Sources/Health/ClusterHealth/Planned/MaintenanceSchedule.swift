@@ -3,6 +3,7 @@ import RaftCore
 /// The maintenance that is planned or running, as a part of the replicated view.
 ///
 /// Replicas only store it. `MaintenancePlanner` on the leader carries it out, as ordinary maintenance of members and targets.
+/// It knows targets by checksums of their names, because a target gets a new ID when it moves or returns.
 public struct MaintenanceSchedule: Equatable, Sendable {
     /// Ascending by start.
     public var plans: [MaintenancePlan]
@@ -11,7 +12,7 @@ public struct MaintenanceSchedule: Equatable, Sendable {
 
     /// An operator has ended a target's maintenance, so the plans that were running then leave it alone.
     public struct Exemption: Equatable, Sendable {
-        /// A checksum. The target keeps its name when it is moved, or is away for a while.
+        /// A checksum.
         public var name: UInt64
         /// Of the last plan that it holds for.
         public var start: WallTime
@@ -20,7 +21,7 @@ public struct MaintenanceSchedule: Equatable, Sendable {
     }
 
     /// Of those that operators have made. With the limits of windows and labels, the largest change fits into one entry of the log.
-    public static let maximumPlans: Int = 100
+    public static let maximumPlans: Int = 50
     public static let maximumLabels: Int = 8
     public static let maximumLabelBytes: Int = 256
     public static let maximumWindows: Int = 100
@@ -52,7 +53,8 @@ public struct MaintenanceSchedule: Equatable, Sendable {
     }
 
     /// With exactly these occurrences.
-    public func replacingWindows(by occurrences: [MaintenancePlan], at wall: WallTime) -> MaintenanceSchedule {
+    public func replacingWindows(by wanted: [MaintenancePlan], at wall: WallTime) -> MaintenanceSchedule {
+        let occurrences: [MaintenancePlan] = keepingStarts(of: wanted, at: wall)
         var all: [MaintenancePlan] = withdrawing { $0.isRecurring && wall < $0.end && !occurrences.contains(where: $0.isSame) }.plans
         for occurrence in occurrences where wall < occurrence.end && !all.contains(where: occurrence.isSame) { all.append(occurrence) }
         return with(all)
@@ -61,24 +63,52 @@ public struct MaintenanceSchedule: Equatable, Sendable {
     /// With targets taken out of the running plans.
     func exempting(_ targets: [Target]) -> MaintenanceSchedule {
         guard let start = plans.last(where: { $0.given != nil })?.start else { return self }
-        let names: [UInt64] = targets.map(Self.checksum).sorted()
-        let added: [Exemption] = names.indices.filter { $0 == 0 || names[$0 - 1] != names[$0] }.map {
-            Exemption(name: names[$0], start: start)
-        }
+        let names: [UInt64] = Self.checksums(of: targets.map(\.name))
+        let added: [Exemption] = names.map { Exemption(name: $0, start: start) }
         let kept: ArraySlice<Exemption> = exemptions.filter { names.position(of: $0.name) == nil }.prefix(
             TargetList.maximumTargets - added.count)
         return MaintenanceSchedule(plans: plans, exemptions: (kept + added).sorted { $0.name < $1.name })
     }
 
-    /// The plans that began at this time or earlier leave the target alone; nil when all may cover it.
-    public func exemption(of target: Target) -> WallTime? {
-        exemptions.isEmpty ? nil : exemptions.position(of: Self.checksum(of: target), by: \.name).map { exemptions[$0].start }
+    /// With each new name in the plans that have chosen the former one.
+    func following(_ renames: [(former: String, new: String)]) -> MaintenanceSchedule {
+        var next: MaintenanceSchedule = self
+        for position in plans.indices where !plans[position].chosen.isEmpty {
+            let meant: [String] = renames.filter { plans[position].chosen.position(of: Self.checksum(of: $0.former)) != nil }.map(\.new)
+            if !meant.isEmpty { next.plans[position].choose(meant) }
+        }
+        return next
     }
 
-    private static func checksum(of target: Target) -> UInt64 {
+    /// The plans that began at this time or earlier leave the target alone; nil when all may cover it.
+    public func exemption(of target: Target) -> WallTime? {
+        exemptions.isEmpty ? nil : exemptions.position(of: Self.checksum(of: target.name), by: \.name).map { exemptions[$0].start }
+    }
+
+    public static func checksum(of name: String) -> UInt64 {
         var checksum: WordChecksum = WordChecksum(purpose: 0x6578_656d_7074)
-        checksum.add(Array(target.name.utf8))
+        checksum.add(Array(name.utf8))
         return checksum.value
+    }
+
+    /// Ascending, each once.
+    static func checksums(of names: [String]) -> [UInt64] {
+        let all: [UInt64] = names.map(checksum).sorted()
+        return all.indices.filter { $0 == 0 || all[$0 - 1] != all[$0] }.map { all[$0] }
+    }
+
+    /// A running occurrence keeps its start when its times change, because exemptions go by the start.
+    private func keepingStarts(of occurrences: [MaintenancePlan], at wall: WallTime) -> [MaintenancePlan] {
+        let changed: [MaintenancePlan] = plans.filter {
+            $0.isRecurring && $0.given != nil && wall < $0.end && !occurrences.contains(where: $0.isSame)
+        }
+        return occurrences.map { occurrence in
+            guard occurrence.start <= wall, !plans.contains(where: occurrence.isSame) else { return occurrence }
+            let alike: [MaintenancePlan] = changed.filter { ($0.subject, $0.reason) == (occurrence.subject, occurrence.reason) }
+            var kept: MaintenancePlan = occurrence
+            kept.start = (alike.first { $0.end == occurrence.end } ?? alike.first ?? occurrence).start
+            return kept
+        }
     }
 
     private func withdrawing(_ isMeant: (MaintenancePlan) -> Bool) -> MaintenanceSchedule {

@@ -15,10 +15,10 @@ struct Succession {
     /// - Parameter roster: before the change.
     /// - Complexity: O(targets × log added)
     init(_ roster: Roster, _ change: RosterChange, at time: ClusterTime) {
-        // A window covers a target that returns by itself, if it still runs then.
+        // A plan covers a target that returns by itself, if it still runs then.
         leftInMaintenance = roster.maintained.filter { item in
             change.removed.position(of: item.target) != nil && item.maintenance?.holds(at: time) == true
-                && !roster.schedule.plans.contains { $0.isRecurring && $0.given == item.maintenance }
+                && !roster.schedule.plans.contains { $0.given == item.maintenance }
         }
         twins = zip(roster.ids(ofAdded: change), roster.twins(ofAdded: change)).compactMap { id, twin in
             twin.map { (id, roster.rows[$0].id) }
@@ -71,6 +71,7 @@ extension ClusterHealthView {
     ///
     /// The leader spells it out, so that replicas of earlier versions come to the same view.
     public func handOnMaintenance(in change: inout RosterChange, at time: ClusterTime) {
+        var renames: [(former: String, new: String)] = []
         let leaving = change.removed.compactMap { id in
             roster.maintenance(of: id, at: time).flatMap { maintenance in
                 roster.position(of: id).map { (roster.targets[$0], id, maintenance) }
@@ -88,6 +89,7 @@ extension ClusterHealthView {
                     roster.maintenance(of: row.id, at: time) == nil
                 else { continue }
                 change.maintained.append(RosterChange.Maintained(target: row.id, maintenance: heritage.maintenance))
+                if let former = roster.position(of: heritage.from) { renames.append((roster.targets[former].name, target.name)) }
             }
         }
         for ((position, id), twin) in zip(roster.ids(ofAdded: change).enumerated(), roster.twins(ofAdded: change)) {
@@ -99,7 +101,10 @@ extension ClusterHealthView {
                 }
             guard let maintenance = former, maintenance.holds(at: time) else { continue }
             change.maintained.append(RosterChange.Maintained(target: id, maintenance: maintenance))
+            if let twin { renames.append((roster.targets[twin].name, change.added[position].name)) }
         }
+        let schedule: MaintenanceSchedule = (change.schedule ?? roster.schedule).following(renames)
+        if schedule != roster.schedule { change.schedule = schedule }
     }
 }
 

@@ -27,7 +27,10 @@ enum PlannedTruth {
                 return plan.isRecurring && exemption < plan.start && labels.allSatisfy(target.labels.contains)
             }
             guard let maintenance = roster.maintenance(of: row.id, at: round.clusterTime) else {
-                let plan: MaintenancePlan? = running.first { $0.chosen.contains(row.id) && exemption < $0.start }
+                let name: UInt64 = MaintenanceSchedule.checksum(of: target.name)
+                let plan: MaintenancePlan? = running.first {
+                    ($0.subject == .target(target.name) || $0.chosen.contains(name)) && exemption < $0.start
+                }
                 if let window = windows.first ?? plan { throw fail("\(target.name) is left out of \(window)", round) }
                 continue
             }

@@ -1,13 +1,14 @@
 "use strict";
-// Maintenance that has not begun.
+// Planned maintenance that is not over.
 /* global $, el, patch, span, moment, targetAddress */
 /* exported showPlanned, plannedFor */
 
 /** A window's later occurrences would bury what is special. */
 const soonest = plans => plans.filter((plan, at) =>
-  !plan.recurring || at === plans.findIndex(other => other.recurring && other.title === plan.title && other.reason === plan.reason));
+  !plan.recurring || plan.begun ||
+  at === plans.findIndex(other => other.recurring && !other.begun && other.title === plan.title && other.reason === plan.reason));
 
-const plannedTime = ({ start, end }, now) =>
+const plannedTime = ({ start, end, begun }, now) => begun ? `running until ${moment(end, now)}` :
   `${moment(start, now)} (in ${span(Date.parse(start) - now)}), for ${span(Date.parse(end) - Date.parse(start))}`;
 
 function showPlanned({ planned_maintenance: plans = [] }, now) {
@@ -23,6 +24,6 @@ function showPlanned({ planned_maintenance: plans = [] }, now) {
 /** The next maintenance of a target or node, in words. */
 function plannedFor(target, kind, { planned_maintenance: plans = [] }, now) {
   const hasLabels = labels => kind === "target" && Object.entries(labels).every(([name, value]) => (name === "member" ? target.name : target.labels[name]) === value);
-  const plan = plans.find(({ member, target: name, labels }) => labels ? hasLabels(labels) : (member || name) === target.name);
+  const plan = plans.find(({ member, target: name, labels, begun }) => !begun && (labels ? hasLabels(labels) : (member || name) === target.name));
   return plan && `${plannedTime(plan, now)}: ${plan.reason}`;
 }
