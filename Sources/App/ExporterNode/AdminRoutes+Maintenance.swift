@@ -49,7 +49,8 @@ extension AdminRoutes {
                 switch chosen {
                 // A running plan would take the member back.
                 case .member(let member): cancel + (running.contains { $0.given == member.maintenance } ? [] : [chosen.command(nil)])
-                case .targets: [chosen.command(nil)] + cancel
+                // The plan of a name may also hold the target that had this name before.
+                case .targets: [chosen.command(nil)] + (request.queryValue("member") == nil ? cancel : [])
                 }
             var outcome: OperatorOutcome = .done(nil)
             for command in commands { if case .done = outcome { outcome = await driver.request(command, within: budget(of: request)) } }

@@ -161,15 +161,24 @@ def test_plans_outlast_a_restart_of_all_nodes(cleanup, tmp_path, start_cluster, 
     wait_for(lambda: planned(cluster), ["targets with team=db"])
     assert "is cancelled" in cluster.succeed("maintenance", "off", "--planned", "--label", "team=db")
     wait_for(lambda: planned(cluster), [])
-    assert "nothing is planned for db1" in cluster.run("maintenance", "off", "--planned", "db1").stderr
+    assert "no plan from --at is waiting for db1" in cluster.run("maintenance", "off", "--planned", "db1").stderr
     cluster.wait_for({"db1": "maintenance", "web": "up"})
 
     # A running plan is ended by its labels, also when no target has them any more.
     write_targets(tmp_path, targets, db1={"team": "other"})
     wait_for(lambda: cluster.targets()["db1"]["labels"]["team"], "other")
     cluster.wait_for({"db1": "maintenance", "web": "up"})
-    cluster.succeed("maintenance", "off", "--label", "team=db")
+    assert "has ended" in cluster.succeed("maintenance", "off", "--label", "team=db")
     cluster.wait_for({"db1": "up", "web": "up"})
+
+    # A machine is swapped during its plan. Taking the new one out leaves the old one in.
+    eventually(lambda: plan("web"))
+    cluster.wait_for({"db1": "up", "web": "maintenance"})
+    write_targets(tmp_path, {"old": targets["web"], "web": Target(cleanup)})
+    cluster.wait_for({"old": "maintenance", "web": "maintenance"})
+    cluster.succeed("maintenance", "off", "web")
+    cluster.wait_for({"old": "maintenance", "web": "up"})
+    assert [item["title"] for item in status(cluster)["planned_maintenance"]] == ["web"]
 
 
 def test_nodes_say_when_their_files_differ_and_one_file_is_enough(cleanup, tmp_path, start_cluster):

@@ -190,6 +190,42 @@ private func list(_ racks: KeyValuePairs<String, String>) -> RosterCommand {
         #expect(leader.reasons == [:])
     }
 
+    @Test mutating func similarNamesShareNeitherAPlanNorAnExemption() throws {
+        try leader.take(list(["db-rack1-n09": "r1", "db-rack9-n02": "r9"]))
+        try leader.take(.plan(plan(rack("r1"), 0..<100)))
+        #expect(leader.reasons == ["db-rack1-n09": "planned"])
+        try leader.take(.windows([window(.labels([]), 0..<200)]))
+        try leader.take(.maintain(["db-rack1-n09"], nil))
+        #expect(leader.reasons == ["db-rack9-n02": "window"])
+    }
+
+    @Test mutating func offHoldsForARenamedTarget() throws {
+        try leader.take(.windows([window(.labels([]), 0..<200)]))
+        try leader.take(.maintain(["c"], nil))
+        try leader.take(.apply(TargetList([RosterFixture.target("a"), RosterFixture.target("new", address: "c:80")]), at: "a"))
+        #expect(leader.reasons == ["a": "window"])
+    }
+
+    @Test mutating func aSuccessorWithItsOwnMaintenanceJoinsThePlan() throws {
+        let successor = RosterFixture.target("new", address: "c:80")
+        try leader.take(.apply(TargetList([RosterFixture.target("c", rack: "r2"), successor]), at: "a"))
+        try leader.maintain("new", until: 50)
+        try leader.take(.plan(plan(rack("r2"), 0..<200)))
+        try leader.take(.apply(TargetList([successor]), at: "a"))
+        leader.reach(50)
+        #expect(leader.reasons == ["new": "planned"])
+    }
+
+    @Test func aFullPlanForgetsOnlyNamesThatAreGone() {
+        let names = (0..<TargetList.maximumTargets).map { "10.20.\($0 / 254).\($0 % 254 + 1):9100" }
+        var full = plan(.labels([]), 0..<200)
+        (full.given, full.chosen) = (Membership.Maintenance(endMilliseconds: 1, reason: ""), NameKey.all(of: names))
+        #expect(full.chosen.count == names.count)
+        let listed = names.dropFirst() + ["new"]
+        let next = MaintenanceSchedule(plans: [full]).following([(names[0], "new")], listed: Array(listed))
+        #expect(next.plans[0].chosen == NameKey.all(of: Array(listed)))
+    }
+
     @Test mutating func plansWithTheSameEndAndReasonKeepTheirOwnTargets() throws {
         for name in ["a", "b"] { try leader.take(.plan(plan(.target(name), 0..<200))) }
         try leader.take(.cancel([leader.view.roster.schedule.plans[0]]))

@@ -45,6 +45,19 @@ import Testing
         #expect(world.view.uptime?.encodedDeparted == [])
     }
 
+    /// These two have the same checksum in a stored track.
+    @Test(arguments: [false, true]) mutating func similarNamesKeepTheirOwnHistoryAndMaintenance(atOnce: Bool) throws {
+        let (one, other) = (named("db-rack1-n09"), RosterFixture.target("db-rack9-n02"))
+        try apply([one])
+        maintain(world.view.roster.lastID)
+        if !atOnce { try apply([]) }
+        try apply([other])
+        #expect(world.totals() == UptimeTotals() && reason == nil)
+        try apply([])
+        try apply([one])
+        #expect(world.totals() == UptimeTotals(up: day) && reason == "work")
+    }
+
     @Test mutating func aRenameKeepsBoth() throws {
         maintain(world.view.roster.lastID)
         var change = RosterChange()

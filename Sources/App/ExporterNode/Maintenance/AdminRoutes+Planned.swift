@@ -56,7 +56,7 @@ extension AdminRoutes {
         case .failure(let refusal): return try refused(refusal)
         case .success(let chosen):
             let meant: String = labels(of: request).map { "the " + Documents.title(of: $0) } ?? chosen.name
-            return try answer(.refused("nothing is planned for \(meant)" + hint(about: chosen, in: view)), done: "")
+            return try answer(.refused("no plan from --at is waiting for \(meant)" + hint(about: chosen, in: view)), done: "")
         }
     }
 
@@ -76,7 +76,8 @@ extension AdminRoutes {
         let outcome: OperatorOutcome = await driver.request(.changeRoster(.cancel(plans)), within: budget(of: request))
         let first: Timestamp = Timestamp(milliseconds: plans[0].start.milliseconds)
         let what: String = plans.count == 1 ? "the maintenance planned for \(first) is" : "\(plans.count) planned maintenances are"
-        return try answer(outcome, done: "\(what) cancelled")
+        let ended: String = "the maintenance that began at \(first) has ended, for all that were in it"
+        return try answer(outcome, done: plans[0].given == nil ? "\(what) cancelled" : ended)
     }
 
     /// For the end of a refusal: how to cancel what is planned for a group that these targets are in.

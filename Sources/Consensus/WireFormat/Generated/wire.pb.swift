@@ -1290,7 +1290,7 @@ nonisolated struct WireMaintenancePlan: Sendable {
   /// Clears the value of `given`. Subsequent reads from it will return its default value.
   mutating func clearGiven() {self._given = nil}
 
-  /// Checksums of the names that a plan has chosen, ascending. A recurring one has none.
+  /// Keys of the names that a plan has chosen, ascending. A recurring one has none.
   var chosen: [UInt64] = []
 
   var unknownFields = SwiftProtobuf.UnknownStorage()
@@ -1314,7 +1314,7 @@ nonisolated struct WireMaintenanceSchedule: Sendable {
 
   var plans: [WireMaintenancePlan] = []
 
-  /// Checksums of the names of targets, ascending. The plans that began no later than the time leave each alone.
+  /// Keys of the names of targets, ascending. The plans that began no later than the time leave each alone.
   var exempt: [UInt64] = []
 
   var exemptStartWallMilliseconds: [Int64] = []

@@ -12,7 +12,7 @@ public struct MaintenancePlan: Equatable, Sendable {
     public var isRecurring: Bool
     /// The maintenance that it has given, by which its targets are recognised; nil before its start.
     public var given: Membership.Maintenance?
-    /// Checksums of the names that it has chosen, ascending; empty for an occurrence.
+    /// The `NameKey`s of the targets that it has chosen, ascending; empty for an occurrence.
     public var chosen: [UInt64] = []
 
     public enum Subject: Equatable, Sendable {
@@ -43,15 +43,9 @@ public struct MaintenancePlan: Equatable, Sendable {
     public func covers(_ target: Target) -> Bool { subject.covers(target) }
 
     /// Whether the target is in it while it runs, exemptions aside.
-    public func includes(_ target: Target) -> Bool { includes(target, checksum: MaintenanceSchedule.checksum(of: target.name)) }
+    public func includes(_ target: Target) -> Bool { includes(target, key: NameKey.of(target.name)) }
 
-    func includes(_ target: Target, checksum: UInt64) -> Bool { isRecurring ? covers(target) : chosen.position(of: checksum) != nil }
-
-    /// Adds names. Beyond the limit, former ones give way.
-    mutating func choose(_ names: [String]) {
-        let added: [UInt64] = MaintenanceSchedule.checksums(of: names).filter { chosen.position(of: $0) == nil }
-        chosen = (added + chosen).prefix(TargetList.maximumTargets).sorted()
-    }
+    func includes(_ target: Target, key: UInt64) -> Bool { isRecurring ? covers(target) : chosen.position(of: key) != nil }
 
     /// Whether both are the same, whether or not they have begun.
     func isSame(as other: MaintenancePlan) -> Bool {

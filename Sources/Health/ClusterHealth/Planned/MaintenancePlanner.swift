@@ -65,10 +65,10 @@ public struct MaintenancePlanner: Equatable, Sendable {
         change.maintained = zip(roster.rows, roster.targets).compactMap { row, target in
             let current: Membership.Maintenance? = roster.maintenance(of: row.id, at: time)
             guard current.map(given.contains) ?? true else { return nil }
-            let (exemption, name): (WallTime?, UInt64) = (after.exemption(of: target), MaintenanceSchedule.checksum(of: target.name))
+            let (exemption, key): (WallTime?, UInt64) = (after.exemption(of: target), NameKey.of(target.name))
             let next: Membership.Maintenance? = running.first { plan in
                 if let exemption, plan.start <= exemption { return false }
-                return plan.includes(target, checksum: name)
+                return plan.includes(target, key: key)
             }?.given
             return next == current ? nil : RosterChange.Maintained(target: row.id, maintenance: next)
         }
@@ -89,8 +89,9 @@ public struct MaintenancePlanner: Equatable, Sendable {
             next.chosen = []
         } else if !plan.isRecurring, plan.given == nil {
             // A named target may be away at the start.
-            if case .target(let name) = plan.subject { next.choose([name]) }
-            next.choose(view.roster.targets.filter(plan.covers).map(\.name))
+            let names: [String] =
+                if case .target(let name) = plan.subject { [name] } else { view.roster.targets.filter(plan.covers).map(\.name) }
+            next.chosen = NameKey.all(of: names)
         }
         return next
     }

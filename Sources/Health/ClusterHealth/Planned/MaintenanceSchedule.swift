@@ -3,7 +3,7 @@ import RaftCore
 /// The maintenance that is planned or running, as a part of the replicated view.
 ///
 /// Replicas only store it. `MaintenancePlanner` on the leader carries it out, as ordinary maintenance of members and targets.
-/// It knows targets by checksums of their names, because a target gets a new ID when it moves or returns.
+/// It knows targets by the keys of their names, because a target gets a new ID when it moves or returns.
 public struct MaintenanceSchedule: Equatable, Sendable {
     /// Ascending by start.
     public var plans: [MaintenancePlan]
@@ -12,7 +12,7 @@ public struct MaintenanceSchedule: Equatable, Sendable {
 
     /// An operator has ended a target's maintenance, so the plans that were running then leave it alone.
     public struct Exemption: Equatable, Sendable {
-        /// A checksum.
+        /// A `NameKey`.
         public var name: UInt64
         /// Of the last plan that it holds for.
         public var start: WallTime
@@ -63,38 +63,43 @@ public struct MaintenanceSchedule: Equatable, Sendable {
     /// With targets taken out of the running plans.
     func exempting(_ targets: [Target]) -> MaintenanceSchedule {
         guard let start = plans.last(where: { $0.given != nil })?.start else { return self }
-        let names: [UInt64] = Self.checksums(of: targets.map(\.name))
-        let added: [Exemption] = names.map { Exemption(name: $0, start: start) }
-        let kept: ArraySlice<Exemption> = exemptions.filter { names.position(of: $0.name) == nil }.prefix(
-            TargetList.maximumTargets - added.count)
-        return MaintenanceSchedule(plans: plans, exemptions: (kept + added).sorted { $0.name < $1.name })
+        return adding(NameKey.all(of: targets.map(\.name)).map { Exemption(name: $0, start: start) })
     }
 
-    /// With each new name in the plans that have chosen the former one.
-    func following(_ renames: [(former: String, new: String)]) -> MaintenanceSchedule {
-        var next: MaintenanceSchedule = self
-        for position in plans.indices where !plans[position].chosen.isEmpty {
-            let meant: [String] = renames.filter { plans[position].chosen.position(of: Self.checksum(of: $0.former)) != nil }.map(\.new)
-            if !meant.isEmpty { next.plans[position].choose(meant) }
+    /// With each new name wherever the former one is chosen or exempt.
+    ///
+    /// - Parameter listed: all names after the change. A plan that would grow beyond the limit forgets the others.
+    func following(_ renames: [(former: String, new: String)], listed: @autoclosure () -> [String]) -> MaintenanceSchedule {
+        guard plans.contains(where: { $0.given != nil }) else { return self }
+        let keys: [(former: UInt64, new: UInt64)] = renames.filter { $0.former != $0.new }.map { (NameKey.of($0), NameKey.of($1)) }
+        var next: MaintenanceSchedule = adding(
+            keys.compactMap { former, new in
+                exemptions.position(of: former, by: \.name).map { Exemption(name: new, start: exemptions[$0].start) }
+            })
+        var present: [UInt64]?
+        for (position, plan) in plans.enumerated() {
+            let added: [UInt64] = keys.filter { plan.chosen.position(of: $0.former) != nil }.map(\.new)
+            guard !added.isEmpty else { continue }
+            next.plans[position].chosen = NameKey.distinct(plan.chosen + added)
+            guard next.plans[position].chosen.count > TargetList.maximumTargets else { continue }
+            let kept: [UInt64] = present ?? NameKey.all(of: listed())
+            present = kept
+            next.plans[position].chosen.removeAll { kept.position(of: $0) == nil }
         }
         return next
     }
 
     /// The plans that began at this time or earlier leave the target alone; nil when all may cover it.
     public func exemption(of target: Target) -> WallTime? {
-        exemptions.isEmpty ? nil : exemptions.position(of: Self.checksum(of: target.name), by: \.name).map { exemptions[$0].start }
+        exemptions.isEmpty ? nil : exemptions.position(of: NameKey.of(target.name), by: \.name).map { exemptions[$0].start }
     }
 
-    public static func checksum(of name: String) -> UInt64 {
-        var checksum: WordChecksum = WordChecksum(purpose: 0x6578_656d_7074)
-        checksum.add(Array(name.utf8))
-        return checksum.value
-    }
-
-    /// Ascending, each once.
-    static func checksums(of names: [String]) -> [UInt64] {
-        let all: [UInt64] = names.map(checksum).sorted()
-        return all.indices.filter { $0 == 0 || all[$0 - 1] != all[$0] }.map { all[$0] }
+    /// - Parameter added: of different names. They replace those of their names, and beyond the limit also others.
+    private func adding(_ added: [Exemption]) -> MaintenanceSchedule {
+        let names: [UInt64] = added.map(\.name).sorted()
+        let all: ArraySlice<Exemption> = (added + exemptions.filter { names.position(of: $0.name) == nil }).prefix(
+            TargetList.maximumTargets)
+        return MaintenanceSchedule(plans: plans, exemptions: all.sorted { $0.name < $1.name })
     }
 
     /// A running occurrence keeps its start when its times change, because exemptions go by the start.

@@ -9,6 +9,8 @@ struct Succession {
     private var twins: [(new: TargetID, old: TargetID)] = []
     /// Ascending.
     private var leftInMaintenance: [RosterChange.Maintained] = []
+    /// Ascending.
+    private var removed: [(id: TargetID, key: UInt64)] = []
 
     init() {}
 
@@ -20,6 +22,7 @@ struct Succession {
             change.removed.position(of: item.target) != nil && item.maintenance?.holds(at: time) == true
                 && !roster.schedule.plans.contains { $0.given == item.maintenance }
         }
+        removed = change.removed.compactMap { id in roster.position(of: id).map { (id, NameKey.of(roster.targets[$0].name)) } }
         twins = zip(roster.ids(ofAdded: change), roster.twins(ofAdded: change)).compactMap { id, twin in
             twin.map { (id, roster.rows[$0].id) }
         }
@@ -27,6 +30,8 @@ struct Succession {
 
     /// The IDs are raw values, as the history has them.
     func twin(of id: UInt64) -> UInt64? { twins.position(of: id, by: { UInt64($0.new.rawValue) }).map { UInt64(twins[$0].old.rawValue) } }
+
+    func nameKey(ofRemoved id: UInt64) -> UInt64? { removed.position(of: id, by: { UInt64($0.id.rawValue) }).map { removed[$0].key } }
 
     func maintenance(ofRemoved id: UInt64) -> Membership.Maintenance? {
         leftInMaintenance.position(of: id, by: { UInt64($0.target.rawValue) }).flatMap { leftInMaintenance[$0].maintenance }
@@ -46,6 +51,10 @@ extension Roster {
             left[group] -= 1
             return true
         }
+    }
+
+    fileprivate func names(after change: RosterChange) -> [String] {
+        zip(rows, targets).filter { change.removed.position(of: $0.0.id) == nil }.map(\.1.name) + change.added.map(\.name)
     }
 
     fileprivate func ids(ofAdded change: RosterChange) -> [TargetID] {
@@ -85,14 +94,14 @@ extension ClusterHealthView {
             }
             for (row, target) in zip(roster.rows, roster.targets) where change.removed.position(of: row.id) == nil {
                 // An older twin is no successor.
-                guard let heritage = index.group(of: target).flatMap({ inherited[$0] }), heritage.from < row.id,
-                    roster.maintenance(of: row.id, at: time) == nil
-                else { continue }
-                change.maintained.append(RosterChange.Maintained(target: row.id, maintenance: heritage.maintenance))
+                guard let heritage = index.group(of: target).flatMap({ inherited[$0] }), heritage.from < row.id else { continue }
                 if let former = roster.position(of: heritage.from) { renames.append((roster.targets[former].name, target.name)) }
+                guard roster.maintenance(of: row.id, at: time) == nil else { continue }
+                change.maintained.append(RosterChange.Maintained(target: row.id, maintenance: heritage.maintenance))
             }
         }
         for ((position, id), twin) in zip(roster.ids(ofAdded: change).enumerated(), roster.twins(ofAdded: change)) {
+            if let twin { renames.append((roster.targets[twin].name, change.added[position].name)) }
             let former: Membership.Maintenance? =
                 if let twin {
                     roster.maintenance(of: roster.rows[twin].id, at: time)
@@ -101,9 +110,8 @@ extension ClusterHealthView {
                 }
             guard let maintenance = former, maintenance.holds(at: time) else { continue }
             change.maintained.append(RosterChange.Maintained(target: id, maintenance: maintenance))
-            if let twin { renames.append((roster.targets[twin].name, change.added[position].name)) }
         }
-        let schedule: MaintenanceSchedule = (change.schedule ?? roster.schedule).following(renames)
+        let schedule: MaintenanceSchedule = (change.schedule ?? roster.schedule).following(renames, listed: roster.names(after: change))
         if schedule != roster.schedule { change.schedule = schedule }
     }
 }

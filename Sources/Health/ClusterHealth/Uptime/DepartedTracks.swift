@@ -49,16 +49,16 @@ struct DepartedTracks: Equatable, Sendable {
     var coverage: UInt64 { entries.reduce(0) { $0 &+ UInt64($1.lifetime) } }
 
     /// - Parameter now: the position on the timeline.
-    func entry(named checksum: UInt64, now: Int64) -> Entry? {
-        entries.position(of: checksum, by: \.track.nameChecksum).flatMap { entries[$0].isKept(at: now) ? entries[$0] : nil }
+    func entry(named keys: [UInt64], now: Int64) -> Entry? {
+        keys.compactMap { entries.position(of: $0, by: \.track.nameChecksum) }.map { entries[$0] }.first { $0.isKept(at: now) }
     }
 
     /// Adds those that leave, and forgets those that have expired or whose names are present again.
     ///
     /// - Complexity: O(n log n)
-    mutating func update(adding leaving: [Entry], present: [UptimeTrack], now: Int64) {
+    mutating func update(adding leaving: [Entry], arrived: [UInt64], now: Int64) {
         guard !entries.isEmpty || !leaving.isEmpty else { return }
-        let names = present.map(\.nameChecksum).sorted()
+        let names = arrived.sorted()
         entries = (entries + leaving).filter { $0.isKept(at: now) && names.position(of: $0.track.nameChecksum) == nil }
         if entries.count > DepartedTracks.maximumCount {
             let lifetimes = entries.map(\.lifetime).sorted(by: >)

@@ -57,7 +57,7 @@ public struct UptimeLedger: Equatable, Sendable {
 
     /// The maintenance that a departed target was in when it left.
     func maintenance(ofDeparted name: String) -> Membership.Maintenance? {
-        departed.entry(named: UptimeLedger.checksum(of: name), now: timeline.now)?.maintenance
+        departed.entry(named: UptimeLedger.keys(of: name), now: timeline.now)?.maintenance
     }
 
     /// Takes the states after a round.
@@ -76,13 +76,14 @@ public struct UptimeLedger: Equatable, Sendable {
         }
         let timeline = timeline
         if !tracks.elementsEqual(readings, by: { $0.id == $1.id }) {
-            let leaving = match(readings, succession, name: name).map { track in
+            let (gone, arrived): ([UptimeTrack], [UInt64]) = match(readings, succession, name: name)
+            let leaving = gone.map { track in
                 var track = track
                 track.enter(.noData, isUp: nil, reason: "", at: timeline.now, wall: wall)
                 compact(&track, on: timeline)
                 return DepartedTracks.Entry(track: track, maintenance: succession.maintenance(ofRemoved: track.id))
             }
-            departed.update(adding: leaving, present: tracks, now: timeline.now)
+            departed.update(adding: leaving, arrived: arrived, now: timeline.now)
         }
         for (index, reading) in readings.enumerated() {
             let state = UptimeTrack.State(isUp: reading.isUp, isInMaintenance: reading.isInMaintenance)
@@ -94,28 +95,39 @@ public struct UptimeLedger: Equatable, Sendable {
 
     /// Gives each reading its track: its own, that of a predecessor, or a new one.
     ///
-    /// - Returns: the tracks whose IDs are gone.
-    private mutating func match(_ readings: [Reading], _ succession: Succession, name: (Int) -> String) -> [UptimeTrack] {
-        let gone = tracks.filter { readings.position(of: $0.id, by: \.id) == nil }.sorted { $0.nameChecksum < $1.nameChecksum }
+    /// - Returns: the tracks whose IDs are gone, and the keys of the names with new IDs.
+    private mutating func match(
+        _ readings: [Reading], _ succession: Succession, name: (Int) -> String
+    ) -> (gone: [UptimeTrack], arrived: [UInt64]) {
+        var gone: [UptimeTrack] = tracks.filter { readings.position(of: $0.id, by: \.id) == nil }
+        for index in gone.indices { gone[index].nameChecksum = succession.nameKey(ofRemoved: gone[index].id) ?? gone[index].nameChecksum }
+        gone.sort { $0.nameChecksum < $1.nameChecksum }
+        var arrived: [UInt64] = []
         tracks = readings.enumerated().map { index, reading in
             if let own = tracks.position(of: reading.id, by: \.id) { return tracks[own] }
-            let checksum = UptimeLedger.checksum(of: name(index))
+            let (checksum, keys): (UInt64, [UInt64]) = (UptimeLedger.checksum(of: name(index)), UptimeLedger.keys(of: name(index)))
+            arrived += keys
             let twin = succession.twin(of: reading.id).flatMap { tracks.position(of: $0, by: \.id) }.map { tracks[$0] }
-            let former = gone.position(of: checksum, by: \.nameChecksum).map { gone[$0] } ?? predecessor(named: checksum, or: twin)
+            let moved: Int? = keys.compactMap { gone.position(of: $0, by: \.nameChecksum) }.first
+            let former = moved.map { gone[$0] } ?? predecessor(named: keys, or: twin)
             guard var track = former else { return UptimeTrack(id: reading.id, nameChecksum: checksum, at: timeline.now) }
             (track.id, track.nameChecksum) = (reading.id, checksum)
             return track
         }
-        return gone
+        return (gone, arrived)
     }
 
     /// After a rename and back, the twin has the namesake's past and the time between too.
-    private func predecessor(named checksum: UInt64, or twin: UptimeTrack?) -> UptimeTrack? {
-        guard let namesake = departed.entry(named: checksum, now: timeline.now)?.track else { return twin }
+    private func predecessor(named keys: [UInt64], or twin: UptimeTrack?) -> UptimeTrack? {
+        guard let namesake = departed.entry(named: keys, now: timeline.now)?.track else { return twin }
         guard let twin, twin.spans.start <= max(namesake.spans.start, timeline.now - UptimeTimeline.retention) else { return namesake }
         return twin
     }
 
+    /// A track that leaves gets its `NameKey`. It keeps its checksum where the name is not at hand, as for a node.
+    private static func keys(of name: String) -> [UInt64] { [NameKey.of(name), checksum(of: name)] }
+
+    /// What present tracks store, because version 0.1.0 goes by it. Similar names can share it.
     private static func checksum(of name: String) -> UInt64 {
         var checksum = WordChecksum(purpose: 0x7570_7469_6d65)
         checksum.add(Array(name.utf8))

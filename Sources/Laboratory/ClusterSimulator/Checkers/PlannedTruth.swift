@@ -27,7 +27,7 @@ enum PlannedTruth {
                 return plan.isRecurring && exemption < plan.start && labels.allSatisfy(target.labels.contains)
             }
             guard let maintenance = roster.maintenance(of: row.id, at: round.clusterTime) else {
-                let name: UInt64 = MaintenanceSchedule.checksum(of: target.name)
+                let name: UInt64 = NameKey.of(target.name)
                 let plan: MaintenancePlan? = running.first {
                     ($0.subject == .target(target.name) || $0.chosen.contains(name)) && exemption < $0.start
                 }
