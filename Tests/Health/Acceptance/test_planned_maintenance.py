@@ -138,6 +138,7 @@ def test_plans_outlast_a_restart_of_all_nodes(cleanup, tmp_path, start_cluster, 
     assert [item["name"] for item in json.loads(cluster.succeed("maintenance", "list", "--json"))] == ["c", "db1"]
     listed = json.loads(cluster.succeed("maintenance", "list", "--planned", "--json"))
     assert {item["title"]: item["begun"] for item in listed} == {"targets with team=db": True, "c": True, "web": False}
+    assert [item["target"] for item in listed if not item["begun"]] == ["web"]
 
     cluster.succeed("maintenance", "off", "c")
     wait_for(lambda: [item["name"] for item in json.loads(cluster.succeed("maintenance", "list", "--json"))], ["db1"])

@@ -36,6 +36,16 @@ import Testing
         }
     }
 
+    @Test func aTargetThatItsOwnPlanHasNotChosenIsFound() {
+        var plan = MaintenancePlan(
+            subject: .target("s00"), start: WallTime(milliseconds: 10_000), end: WallTime(milliseconds: 20_000), reason: "")
+        plan.given = given
+        var (view, change) = (ClusterHealthView(), RosterChange())
+        (change.added, change.schedule) = ([Target(name: "s00", address: "s00:80")], MaintenanceSchedule(plans: [plan]))
+        _ = view.apply(round(at: 0, change))
+        #expect(throws: Violation.self) { try PlannedTruth.proposed(round(at: 15), view) }
+    }
+
     @Test func roundsThatLeaveAPlanUndoneAreFound() {
         let (byHand, late) = (Membership.Maintenance(endMilliseconds: 30_000, reason: "work"), round(at: 20))
         var takeover = RosterChange()
