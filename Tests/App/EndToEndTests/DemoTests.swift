@@ -111,7 +111,7 @@ private func withDemo(_ flags: String = "", _ body: (Terminal) async throws -> V
     do {
         try await body(terminal)
     } catch {
-        throw HarnessError("\(error)\n\(terminal.process.log.suffix(3_000))")
+        throw HarnessError("\(error)\n\(terminal.story)")
     }
     #expect(try FileManager.default.contentsOfDirectory(atPath: folder).filter { $0.hasPrefix("quorum-demo-") }.isEmpty)
     for web in [port, port + 10, port + 20] {
@@ -136,8 +136,11 @@ private struct Terminal {
     init(_ command: String, folder: String, environment: [String: String]) throws {
         let pipe = folder + "/keyboard"
         guard unsafe mkfifo(pipe, 0o600) == 0 else { throw HarnessError("cannot make \(pipe)") }
+        // A terminal is a session, and Linux may schedule a whole session as it does one thread that is outside any (`sched(7)`, autogroup).
+        // So this one gets the weight of 28 threads, where that is permitted, or the other tests would starve it.
+        let weight = "(echo -15 >/proc/self/autogroup) 2>/dev/null"
         // At the end it shows how the terminal was left.
-        let line = "stty cols 150; trap : INT; \(command) && stty -a"
+        let line = "\(weight); stty cols 150; trap : INT; \(command) && stty -a"
         process = try NodeProcess(
             executable: "/bin/sh", arguments: ["-c", "exec script -qefc \"\(line)\" /dev/null < \(pipe)"],
             environment: environment, logPath: folder + "/screen")
@@ -146,17 +149,24 @@ private struct Terminal {
 
     func type(_ keys: String) throws { try keyboard.write(contentsOf: Data(keys.utf8)) }
 
-    /// What it has shown, without colours and movements of the cursor.
-    private var text: String { process.log.replacing(/\u{1B}\[[?0-9;]*[A-Za-z]/, with: "") }
+    /// The demo's events with their times, and its last picture.
+    var story: String {
+        let lines = process.log.replacing(/\u{1B}\[[?0-9;]*[A-Za-z]/, with: "").split(whereSeparator: \.isNewline)
+        let events = lines.filter { $0.starts(with: /[0-9.]+ s:/) }
+        return (Array(events.suffix(30)) + lines.suffix(25)).joined(separator: "\n")
+    }
 
+    /// Colours surround whole lines, so they never part the expected text.
     func shows(_ expected: String, within limit: Duration = .hangLimit) async throws {
-        _ = try await eventually("\"\(expected)\" on the screen", within: limit) { text.contains(expected) ? true : nil }
+        _ = try await eventually("\"\(expected)\" on the screen", within: limit, every: .milliseconds(200)) {
+            process.log.contains(expected) ? true : nil
+        }
     }
 
     /// - Returns: the group in the last match.
     func shows(_ pattern: Regex<(Substring, Substring)>) async throws -> String {
-        try await eventually("a line as expected on the screen", within: .hangLimit) {
-            text.matches(of: pattern).last.map { String($0.output.1) }
+        try await eventually("a line as expected on the screen", within: .hangLimit, every: .milliseconds(200)) {
+            process.log.matches(of: pattern).last.map { String($0.output.1) }
         }
     }
 }
