@@ -102,7 +102,7 @@ simulate:
 
 test-prometheus3: .build-prometheus3/usr/bin/promtool test-bundle
 	@$(call require,python3)
-	PATH="$(abspath $(<D)):$$PATH" $(RUN_TESTS) '^AlertRuleTests\.'
+	PATH="$(abspath $(<D)):$$PATH" $(RUN_TESTS) '^AlertRuleTests\.|/ServerNotifications/'
 
 .build-prometheus3/usr/bin/promtool:
 	Tests/Support/unpack-debian-packages.sh .build-prometheus3 sid prometheus promtool prometheus-alertmanager

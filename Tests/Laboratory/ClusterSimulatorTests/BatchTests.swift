@@ -17,14 +17,14 @@ import Testing
 
     /// Killed in the middle, a batch has done in the end what one that ran through has: the hashes' sum shows that each seed was counted
     /// once.
-    @Test func aKilledBatchGoesOnAndCountsEverySeedOnce() async throws {
+    @Test func aKilledBatchGoesOnAndCountsEverySeedOnce() throws {
         let folder = try temporaryFolder()
         let batch = ["--seeds", "1..20", "--events", "1500", "--unmeasured", "--state"]
         let whole = folder.appending(path: "whole").path()
         #expect(try run(batch + [whole]).status == 0)
         let parts = folder.appending(path: "parts").path()
         let process = try start(batch + [parts])
-        try await progress(of: process, in: parts)
+        try progress(of: process, in: parts)
         kill(process.processIdentifier, SIGKILL)
         process.waitUntilExit()
         let done = try runs(in: parts)
@@ -104,10 +104,10 @@ import Testing
         return (process.terminationStatus, output)
     }
 
-    /// Waits until the state says that some of it is done.
-    private func progress(of process: Process, in path: String) async throws {
+    /// Waits until the state says that some of it is done. It keeps its thread, because behind other tests it could miss the whole batch.
+    private func progress(of process: Process, in path: String) throws {
         let deadline = ContinuousClock.now + .seconds(120)
-        while ContinuousClock.now < deadline, process.isRunning, try runs(in: path) == 0 { try await Task.sleep(for: .milliseconds(20)) }
+        while ContinuousClock.now < deadline, process.isRunning, try runs(in: path) == 0 { Thread.sleep(forTimeInterval: 0.02) }
     }
 
     private func runs(in path: String) throws -> Int {

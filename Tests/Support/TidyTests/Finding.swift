@@ -1,3 +1,5 @@
+import Foundation
+
 /// What a rule has to say about a place.
 struct Finding: Equatable, CustomStringConvertible {
     let path: String
@@ -19,23 +21,27 @@ typealias Rule = (SourceFile) -> [Finding]
 
 extension SourceFile {
     /// A finding for each line of the code (comments and strings apart) in which the pattern occurs.
-    func findings(of pattern: Regex<AnyRegexOutput>, _ message: String) -> [Finding] {
-        findings(of: pattern, in: codeLines, message)
-    }
+    func findings(of pattern: NSRegularExpression, _ message: String) -> [Finding] { findings(of: pattern, in: code, message) }
 
     /// The same over the whole text.
-    func textFindings(of pattern: Regex<AnyRegexOutput>, _ message: String) -> [Finding] {
-        findings(of: pattern, in: text.split(separator: "\n", omittingEmptySubsequences: false), message)
-    }
+    func textFindings(of pattern: NSRegularExpression, _ message: String) -> [Finding] { findings(of: pattern, in: text, message) }
 
-    private func findings(of pattern: Regex<AnyRegexOutput>, in lines: [Substring], _ message: String) -> [Finding] {
-        lines.enumerated().compactMap { at, line in line.contains(pattern) ? Finding(self, line: at + 1, message) : nil }
+    private func findings(of pattern: NSRegularExpression, in text: String, _ message: String) -> [Finding] {
+        func occurs(in text: String) -> Bool { pattern.firstMatch(in: text, range: NSRange(text.startIndex..., in: text)) != nil }
+        guard occurs(in: text) else { return [] }
+        return text.split(separator: "\n", omittingEmptySubsequences: false).enumerated().compactMap { at, line in
+            occurs(in: String(line)) ? Finding(self, line: at + 1, message) : nil
+        }
     }
 }
 
 /// A pattern from text that stands in this target: a mistake in it ends the test at once, and says so.
 ///
-/// `\b` is between a letter and anything else; by default it would not see one in `Clock.now`.
-func pattern(_ text: String) -> Regex<AnyRegexOutput> {
-    do { return try Regex(text).wordBoundaryKind(.simple) } catch { fatalError("the pattern \(text) is none: \(error)") }
+/// Swift's own `Regex` is too slow for all lines of the project.
+func pattern(_ text: String) -> NSRegularExpression {
+    do {
+        return try NSRegularExpression(pattern: text, options: .anchorsMatchLines)
+    } catch {
+        fatalError("the pattern \(text) is none: \(error)")
+    }
 }
