@@ -78,19 +78,23 @@ import WireFormat
         }
         let a = try quietNode()
         _ = try await a.start()
-        a.transport.setPeers([server.endpoint, PeerEndpoint(name: "c", address: "\(TestNode.freshHost()):9")])
-        // The other one is dead, and dialled after the usual waits.
-        var position = 0
-        for _ in 0..<10 {
-            position = try await a.events.await("c refused", from: position) { if case .dialRefused = $0 { true } else { false } }
-        }
-        let ends = a.events.all.count {
+        let isEnd: @Sendable (TestEvent) -> Bool = {
             switch $0 {
             case .linkClosed, .dialFailed: true
             default: false
             }
         }
-        #expect(ends > 0 && ends < 40)
+        a.transport.setPeers([server.endpoint])
+        let first = try await a.events.await("the first end", where: isEnd)
+        // The other one is dead, and dialled after the usual waits.
+        a.transport.setPeers([server.endpoint, PeerEndpoint(name: "c", address: "\(TestNode.freshHost()):9")])
+        var refusals = [first]
+        for count in 0..<10 {
+            refusals.append(
+                try await a.events.await("c refused", from: refusals[count]) { if case .dialRefused = $0 { true } else { false } })
+        }
+        #expect(a.events.all[refusals[1]..<refusals[10]].count(where: isEnd) < 40)
+        try await a.events.await("another end", from: refusals[10], where: isEnd)
         await TestNode.shutdown([a])
         try await server.close()
     }
