@@ -130,7 +130,7 @@ test-notifications: test-bundle .build-prometheus3/usr/bin/promtool $(PYTHON_REA
 	QUORUM_MEASURE_NOTIFICATIONS=1 $(RUN_TESTS) aNotificationArrivesWithin90Seconds
 
 # The last commit that users may run. Before you change a format, name the commit before your change.
-FORMER ?= ace37b2
+FORMER ?= 69e8d82
 FORMER_FOLDER = .build-former/$(shell git rev-parse --verify --quiet $(FORMER)^0)
 
 # Two minutes once both programs are built. The former one is kept for the next time.
