@@ -89,6 +89,7 @@ func wireSample(_ sample: HealthSample) -> WireHealthSample {
     wire.featureLevel = sample.featureLevel
     if let digest = sample.modulesDigest { wire.modulesDigest = digest }
     if let digest = sample.windowsDigest { wire.windowsDigest = digest }
+    (wire.reachesAlertmanager, wire.handedOver) = (sample.reachesAlertmanager, sample.hasHandedOver)
     return wire
 }
 
@@ -105,6 +106,7 @@ func readSample(_ wire: WireHealthSample, _ field: String) throws(WireFormatErro
         raft: wire.hasRaft ? readCounters(wire.raft) : nil, featureLevel: wire.featureLevel)
     if wire.hasModulesDigest { sample.modulesDigest = wire.modulesDigest }
     if wire.hasWindowsDigest { sample.windowsDigest = wire.windowsDigest }
+    (sample.reachesAlertmanager, sample.hasHandedOver) = (wire.reachesAlertmanager, wire.handedOver)
     sample.extra = extra(of: wire)
     return sample
 }

@@ -18,6 +18,10 @@ public struct HealthSample: Equatable, Sendable {
     public var modulesDigest: UInt64?
     /// A checksum of the member's recurring windows; nil when it has no maintenance file.
     public var windowsDigest: UInt64?
+    /// Whether an Alertmanager takes the member's posts.
+    public var reachesAlertmanager: Bool = false
+    /// Whether the member has recently given up its leadership because it reached no Alertmanager.
+    public var hasHandedOver: Bool = false
     /// Fields of a later version, encoded: they are kept as they came, here and in each part.
     public var extra: [UInt8] = []
 

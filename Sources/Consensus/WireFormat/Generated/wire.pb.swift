@@ -3328,6 +3328,17 @@ nonisolated struct WireHealthSample: @unchecked Sendable {
   /// Clears the value of `windowsDigest`. Subsequent reads from it will return its default value.
   mutating func clearWindowsDigest() {_uniqueStorage()._windowsDigest = nil}
 
+  var reachesAlertmanager: Bool {
+    get {_storage._reachesAlertmanager}
+    set {_uniqueStorage()._reachesAlertmanager = newValue}
+  }
+
+  /// Recently, as a leader that reached no Alertmanager.
+  var handedOver: Bool {
+    get {_storage._handedOver}
+    set {_uniqueStorage()._handedOver = newValue}
+  }
+
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
   nonisolated struct Resources: Sendable {
@@ -8582,7 +8593,7 @@ nonisolated extension WireViewSnapshot.StoredTransition: SwiftProtobuf.Message, 
 
 nonisolated extension WireHealthSample: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".HealthSample"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}measured_at_milliseconds\0\u{1}version\0\u{1}stopping\0\u{3}degraded_reasons\0\u{1}resources\0\u{1}raft\0\u{3}feature_level\0\u{3}modules_digest\0\u{3}windows_digest\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}measured_at_milliseconds\0\u{1}version\0\u{1}stopping\0\u{3}degraded_reasons\0\u{1}resources\0\u{1}raft\0\u{3}feature_level\0\u{3}modules_digest\0\u{3}windows_digest\0\u{3}reaches_alertmanager\0\u{3}handed_over\0")
 
   fileprivate class _StorageClass {
     var _measuredAtMilliseconds: Int64 = 0
@@ -8594,6 +8605,8 @@ nonisolated extension WireHealthSample: SwiftProtobuf.Message, SwiftProtobuf._Me
     var _featureLevel: UInt32 = 0
     var _modulesDigest: UInt64? = nil
     var _windowsDigest: UInt64? = nil
+    var _reachesAlertmanager: Bool = false
+    var _handedOver: Bool = false
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -8613,6 +8626,8 @@ nonisolated extension WireHealthSample: SwiftProtobuf.Message, SwiftProtobuf._Me
       _featureLevel = source._featureLevel
       _modulesDigest = source._modulesDigest
       _windowsDigest = source._windowsDigest
+      _reachesAlertmanager = source._reachesAlertmanager
+      _handedOver = source._handedOver
     }
   }
 
@@ -8640,6 +8655,8 @@ nonisolated extension WireHealthSample: SwiftProtobuf.Message, SwiftProtobuf._Me
         case 7: try { try decoder.decodeSingularUInt32Field(value: &_storage._featureLevel) }()
         case 8: try { try decoder.decodeSingularFixed64Field(value: &_storage._modulesDigest) }()
         case 9: try { try decoder.decodeSingularFixed64Field(value: &_storage._windowsDigest) }()
+        case 10: try { try decoder.decodeSingularBoolField(value: &_storage._reachesAlertmanager) }()
+        case 11: try { try decoder.decodeSingularBoolField(value: &_storage._handedOver) }()
         default: break
         }
       }
@@ -8679,6 +8696,12 @@ nonisolated extension WireHealthSample: SwiftProtobuf.Message, SwiftProtobuf._Me
       try { if let v = _storage._windowsDigest {
         try visitor.visitSingularFixed64Field(value: v, fieldNumber: 9)
       } }()
+      if _storage._reachesAlertmanager != false {
+        try visitor.visitSingularBoolField(value: _storage._reachesAlertmanager, fieldNumber: 10)
+      }
+      if _storage._handedOver != false {
+        try visitor.visitSingularBoolField(value: _storage._handedOver, fieldNumber: 11)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -8697,6 +8720,8 @@ nonisolated extension WireHealthSample: SwiftProtobuf.Message, SwiftProtobuf._Me
         if _storage._featureLevel != rhs_storage._featureLevel {return false}
         if _storage._modulesDigest != rhs_storage._modulesDigest {return false}
         if _storage._windowsDigest != rhs_storage._windowsDigest {return false}
+        if _storage._reachesAlertmanager != rhs_storage._reachesAlertmanager {return false}
+        if _storage._handedOver != rhs_storage._handedOver {return false}
         return true
       }
       if !storagesAreEqual {return false}
