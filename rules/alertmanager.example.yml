@@ -1,4 +1,4 @@
-# An Alertmanager configuration to copy from: each problem is one notification, and none waits behind another.
+# An Alertmanager configuration to copy from: each problem is one notification, and none waits behind one of another kind.
 # Fill in the receivers.
 
 # A title and a text for receivers that have their own layout, such as chat and mail.
@@ -8,28 +8,36 @@ templates:
 route:
   # Warnings: for the next working day.
   receiver: tickets
-  group_by: [cluster, job, alertname]
+  # Only the alerts that a cluster posts itself have its ID. It keeps them apart from those of Prometheus and of other clusters.
+  group_by: [cluster, job, quorum_cluster_id, alertname]
   group_wait: 1m
   group_interval: 5m
   repeat_interval: 1d
   routes:
-    # Targets. Those that fail within a minute of each other have the same label `incident`, so a rack that dies is one group. Its title
-    # names the labels that all of them share.
-    - matchers: [alertname=~"QuorumServerDown|QuorumMostServersDown"]
+    # Targets that do not respond, and QuorumMostServersDown, which has no reason. Those that fail within a minute of each other have the
+    # same label `incident`, so a rack that dies is one group.
+    - matchers: [alertname=~"QuorumServerDown|QuorumMostServersDown", reason=~"silent|unreachable|refused|closed|"]
       receiver: pager
-      # Only the alerts that a cluster posts itself have its ID. It keeps them apart from those of Prometheus and of other clusters.
       group_by: [cluster, job, quorum_cluster_id, incident]
       # Not a multiple of the rules' 5 s, so that an update does not leave while only some alerts of an evaluation have arrived.
       group_wait: 7s
       group_interval: 1m
       repeat_interval: 4h
-      routes:
+      routes: &owners
         # Targets whose list gives them a lower severity.
         - matchers: [severity=~"warning|info|none"]
           receiver: tickets
           repeat_interval: 1d
         # Add a route for each owner, by any label of the target list. Each owner gets one group for each incident.
         # - {matchers: [team="db"], receiver: db-pager}
+    # Targets that fail otherwise, as with status 503, with the same owners. They do not wait for the next update about a deploy or a rack.
+    - matchers: [alertname="QuorumServerDown"]
+      receiver: pager
+      group_by: [cluster, job, quorum_cluster_id, incident]
+      group_wait: 7s
+      group_interval: 1m
+      repeat_interval: 4h
+      routes: *owners
     # QuorumNodeDown has said it already, or the voter is in maintenance.
     - matchers: [alertname="QuorumAtRisk"]
       receiver: nobody
@@ -61,14 +69,15 @@ receivers:
   - name: pager
     # webhook_configs:
     #   - url: http://127.0.0.1:8080/pager
-  - name: tickets
     # slack_configs:
     #   - api_url: https://…
-    #     channel: "#monitoring"
+    #     channel: "#on-call"
     #     send_resolved: true
     #     title: '{{ template "quorum.title" . }}'
     #     title_link: '{{ template "quorum.link" . }}'
     #     text: '{{ template "quorum.text" . }}'
+  # For warnings. It takes the same settings, such as another channel.
+  - name: tickets
   - name: watchdog
   - name: heartbeat
     # webhook_configs: [{url: "https://switch.example/quorum", send_resolved: false}]
@@ -80,7 +89,8 @@ inhibit_rules:
     target_matchers: [alertname=~"Quorum.+", alertname!~"QuorumServerDown|QuorumMostServersDown", severity="warning"]
     equal: [cluster, job]
   - source_matchers: [alertname=~"QuorumNodeDown|QuorumServerDown"]
-    target_matchers: [alertname=~"Quorum.+", severity="warning"]
+    # Before Alertmanager 0.30, thousands of alerts that match both sides of a rule make it slow.
+    target_matchers: [alertname=~"Quorum.+", alertname!="QuorumServerDown", severity="warning"]
     equal: [cluster, job, member]
   - source_matchers: [alertname="QuorumServersUnwatched"]
     target_matchers: [alertname=~"QuorumResolverFailing|QuorumProberImpaired|QuorumProberOverloaded|QuorumServersNotProbed"]

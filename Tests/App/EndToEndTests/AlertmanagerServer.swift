@@ -68,7 +68,9 @@ final class AlertmanagerServer: Sendable {
             "rules/alertmanager.example.yml",
             [
                 ("    # webhook_configs:\n    #   - url: http://127.0.0.1:8080/pager", "    webhook_configs:\n      - url: \(hook)/pager"),
-                ("    # slack_configs:", "    slack_configs:"), ("    #   - api_url: https://…", "      - api_url: \(hook)/tickets"),
+                // The example of a chat becomes that of the tickets.
+                ("  - name: tickets\n", ""), ("    # slack_configs:", "  - name: tickets\n    slack_configs:"),
+                ("    #   - api_url: https://…", "      - api_url: \(hook)/tickets"),
                 ("    #     ", "        "),
                 ("  - name: watchdog\n", "  - name: watchdog\n    webhook_configs:\n      - url: \(hook)/watchdog\n"),
                 ("group_interval: 1m", "group_interval: 2s"), ("group_wait: 1m", "group_wait: 5s"),
