@@ -11,9 +11,10 @@ public struct AlertRules: Sendable {
     private let sender: AlertSender
     /// Ascending by subject.
     private var entries: [Entry] = []
+    private var annotator: AlertAnnotator = AlertAnnotator()
 
     private struct Entry {
-        let alert: Alert
+        var alert: Alert
         /// What the alert of a target was made from. Making thousands anew for each view would cost too much.
         var source: (target: Target, title: String)?
     }
@@ -37,7 +38,12 @@ public struct AlertRules: Sendable {
         guard let time = view.clusterTime else { return entries = [] }
         let all: [Entry] = members(view, at: time) + targets(RosterOverview(view.roster, at: time), titles, at: time)
         entries = all.sorted { $0.alert.precedes($1.alert) }
+        annotator.observe(view, titles: titles, firing: firing)
+        for position in entries.indices { entries[position].alert = annotator.annotated(entries[position].alert) }
     }
+
+    /// An alert that no longer fires, with the same labels and the annotations of its end, by the latest view.
+    public func resolved(_ alert: Alert) -> Alert { annotator.resolved(alert, isReplaced: entry(about: alert.subject) != nil) }
 
     private func entry(about subject: Alert.Subject) -> Entry? {
         let position: Int = entries.firstPosition { $0.alert.subject < subject }

@@ -22,7 +22,7 @@ extension AlertSender {
                 "incident": outage.incident, "severity": severity.isEmpty ? "critical" : severity,
             ], listed: target.labels,
             texts: [
-                "title": title, "summary": "\(isAddress ? title : "\(title) at \(outage.address)") is down: \(cause)",
+                "title": title.plain, "summary": "\(isAddress ? title : "\(title) at \(outage.address)") is down: \(cause)".plain,
                 "description": advice, "page_url": "\(url)/?target=\(Words.percentEncoded(target.name))",
             ])
     }

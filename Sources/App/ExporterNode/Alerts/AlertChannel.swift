@@ -102,7 +102,9 @@ struct AlertChannel {
             guard let current = service.leader.current, current.term == term else { return }
             offered = current.firing
             let postings: [Outbox.Posting] = current.firing.map(outbox.postings) ?? []
-            let batch: ArraySlice<Outbox.Posting> = postings.prefix(Self.batchSize)
+            let batch: [Outbox.Posting] = postings.prefix(Self.batchSize).map {
+                $0.isFiring ? $0 : Outbox.Posting(service.leader.resolved($0.alert), isFiring: false)
+            }
             update { $0.queued = UInt64(postings.count) }
             try await client.post(batch + [Outbox.Posting(sender.heartbeat, isFiring: true)])
             outbox.accepted(batch, at: SystemClock.moment().monotonic)

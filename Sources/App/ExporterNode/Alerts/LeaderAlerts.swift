@@ -73,5 +73,7 @@ final class LeaderAlerts: Sendable {
         }
     }
 
+    func resolved(_ alert: Alert) -> Alert { state.withLock { $0?.rules.resolved(alert) } ?? alert }
+
     func resign() { state.withLock { $0 = nil } }
 }

@@ -86,7 +86,8 @@ struct BothPathsTests {
         for seconds in [120, 300] {
             for name in Self.names {
                 let expected = (firing[seconds] ?? []).filter { $0.name == name }.map { alert in
-                    var texts = values(alert.annotations, without: name == .mostServersDown ? ["description"] : [])
+                    let own: [String] = ["down_since", "failed_group", "failed_group_size"]
+                    var texts = values(alert.annotations, without: own + (name == .mostServersDown ? ["description"] : []))
                     if name == .serverDown { texts["external_labels"] = "" }
                     return [
                         "exp_labels": values(alert.labels, without: ["alertname", "sender", "quorum_cluster_id"]), "exp_annotations": texts,

@@ -1,0 +1,116 @@
+import ClusterHealth
+import StatusDocuments
+
+// Why an alert has ended. Alertmanager replaces an alert's annotations by those of its resolve.
+extension AlertAnnotator {
+    /// The values of the annotation `outcome`.
+    private enum Outcome: String {
+        case recovered, maintenance, removed, down, unknown
+    }
+
+    private struct Ending {
+        let outcome: Outcome
+        /// A sentence without its full stop.
+        let text: String
+        var upSince: WallTime?
+        var seconds: Int64?
+
+        init(_ outcome: Outcome, _ text: String) { (self.outcome, self.text) = (outcome, text) }
+
+        /// - Parameter start: nil when it is not known.
+        init(recoveryOf name: String, from start: WallTime?, to end: WallTime) {
+            // Whole seconds, so that it is the difference of the two times as they are shown. A new leader's clock may be behind.
+            let seconds: Int64? = start.flatMap { $0 <= end ? end.milliseconds / 1_000 - $0.milliseconds / 1_000 : nil }
+            self.init(.recovered, "\(name) recovered" + (seconds.map { " after \(Words.span(seconds: Double($0)))" } ?? ""))
+            (upSince, self.seconds) = (end, seconds)
+        }
+    }
+
+    /// The alerts about warnings, each with what a target is when it has ended.
+    private static let warnings: [(name: String, kind: TargetWarnings, relief: String)] = [
+        ("QuorumServerUnreliable", .unreliable, "is no longer unreliable"), ("QuorumServerSlow", .slow, "is no longer slow"),
+        ("QuorumServerPartial", .partial, "is no longer lost by some probers"),
+        ("QuorumServerCertificateEnds", .certificate, "no longer has a certificate warning"),
+    ]
+
+    /// The same labels, with the annotations of the alert's end. It has none where the view says nothing about it.
+    ///
+    /// - Parameter isReplaced: whether an alert with the same name and member fires.
+    func resolved(_ alert: Alert, isReplaced: Bool) -> Alert {
+        let end: Ending? = view.clusterTime == nil ? nil : ending(of: alert, isReplaced: isReplaced)
+        return alert.setting([
+            "outcome": end?.outcome.rawValue, "resolution": end?.text, "up_since": end?.upSince?.alertLabel,
+            "duration": end?.seconds.map { Words.span(seconds: Double($0)) }, "duration_seconds": end?.seconds.map { String($0) },
+        ])
+    }
+
+    private func ending(of alert: Alert, isReplaced: Bool) -> Ending? {
+        if alert.name == .serverDown { return ending(ofTarget: alert, isReplaced: isReplaced) }
+        if alert.name == .nodeDown { return ending(ofMember: alert) }
+        if alert.name == .mostServersDown { return endingOfMost }
+        guard let warning = Self.warnings.first(where: { $0.name == alert.subject.name }) else { return nil }
+        return ending(ofWarning: alert, warning.kind, relief: warning.relief)
+    }
+
+    private func ending(ofTarget alert: Alert, isReplaced: Bool) -> Ending {
+        let name: String = title(of: alert)
+        guard let position = position(of: alert) else { return Ending(.removed, "\(name) was removed from the targets") }
+        let (row, start): (TargetRow, WallTime?) = (view.roster.rows[position], start(of: alert))
+        guard let isUp = row.isUp, !row.hasNoData, !view.roster.isBlind else {
+            return Ending(.unknown, "\(name) \(states[position] == .maintenance ? "is in maintenance, and " : "")has no data")
+        }
+        if isUp {
+            // A resolve that comes late can find the target up after a second outage.
+            let outages: [Outage] = view.uptime?.targets.outages(of: UInt64(row.id.rawValue)) ?? []
+            let isOnly: Bool = outages.count { $0.end.map { Self.isLater($0, than: start) } ?? true } <= 1
+            return Ending(recoveryOf: name, from: isOnly ? start : nil, to: row.sinceWall)
+        }
+        if states[position] == .maintenance { return Ending(.maintenance, "\(name) is in maintenance, but still down") }
+        if Self.isLater(row.sinceWall, than: start) { return Ending(.down, "\(name) is down again") }
+        return Ending(.down, "\(name) is still down" + (isReplaced ? ", and now alerts with other labels" : ""))
+    }
+
+    private func ending(ofMember alert: Alert) -> Ending {
+        let name: String = "Member \(alert.subject.member)"
+        guard let row = member(of: alert) else { return Ending(.removed, "\(name) was removed from the cluster") }
+        return switch row.state {
+        case .up, .degraded: Ending(recoveryOf: name, from: start(of: alert), to: row.sinceWall)
+        case .maintenance: Ending(.maintenance, "\(name) is in maintenance")
+        case .down: Ending(.down, "\(name) is down")
+        case .suspect: Ending(.unknown, "\(name) is no longer down, but not all members reach it")
+        case .unknown: Ending(.unknown, "\(name) has no data")
+        }
+    }
+
+    private var endingOfMost: Ending? {
+        func count(_ state: TargetState) -> Int { states.count { $0 == state } }
+        let (down, unknown, all): (Int, Int, Int) = (count(.down), count(.unknown), states.count - count(.maintenance))
+        if down > 0 { return Ending(.down, "\(down) of \(all) targets \(down == 1 ? "is" : "are") still down") }
+        guard all > 0, unknown == 0 else { return nil }
+        if all < states.count { return Ending(.maintenance, "All targets are up or in maintenance") }
+        return Ending(.recovered, "All targets are up")
+    }
+
+    private func ending(ofWarning alert: Alert, _ kind: TargetWarnings, relief: String) -> Ending? {
+        let name: String = title(of: alert)
+        guard let position = position(of: alert) else { return Ending(.removed, "\(name) was removed from the targets") }
+        let isRaised: Bool = view.roster.warnings.item(of: view.roster.rows[position].id)?.kinds.contains(kind) ?? false
+        return switch states[position] {
+        case .up, .flapping: isRaised ? nil : Ending(.recovered, "\(name) \(relief)")
+        case .maintenance: Ending(.maintenance, "\(name) is in maintenance")
+        case .down: Ending(.down, "\(name) is down")
+        case .unknown: Ending(.unknown, "\(name) has no data")
+        }
+    }
+
+    private func start(of alert: Alert) -> WallTime? {
+        (alert.annotations.value(of: "down_since") ?? alert.labels.value(of: "since")).flatMap { text in
+            Timestamp("\(text.prefix(10))T\(text.dropFirst(11).prefix(8))Z").map { WallTime(milliseconds: $0.milliseconds) }
+        }
+    }
+
+    /// An alert has its start to the second.
+    private static func isLater(_ time: WallTime, than start: WallTime?) -> Bool {
+        start.map { time.milliseconds >= $0.milliseconds + 1_000 } ?? false
+    }
+}

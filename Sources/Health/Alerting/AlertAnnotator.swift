@@ -1,0 +1,88 @@
+import ClusterHealth
+import StatusDocuments
+
+/// Adds to alerts what only the view knows, as annotations. rules/README.md lists them.
+///
+///     annotator.observe(view, titles: titles, firing: alerts)
+///     annotator.annotated(alert)
+///     annotator.resolved(formerAlert, isReplaced: false)
+///
+/// An alert that changes is posted again. So no annotation counts the targets that are down, and none has seconds that run.
+struct AlertAnnotator: Sendable {
+    private(set) var view: ClusterHealthView = ClusterHealthView()
+    /// At the positions of the targets. Empty before the first round.
+    private(set) var states: [TargetState] = []
+    private var titles: [String] = []
+    /// The positions of the targets, ascending by name.
+    private var byName: [Int] = []
+    /// Made when an outage first needs it.
+    private var groups: FailedGroups?
+    private var blamesGroups: Bool = false
+
+    /// - Complexity: O(targets + labels of those that are down), unless the list has changed.
+    mutating func observe(_ new: ClusterHealthView, titles: [String], firing: [Alert]) {
+        let targets: [Target] = new.roster.targets
+        // Arrays that share their storage compare in constant time.
+        if targets != view.roster.targets { (byName, groups) = (targets.indices.sorted { targets[$0].name < targets[$1].name }, nil) }
+        (view, self.titles) = (new, titles)
+        states = new.clusterTime.map { RosterOverview(new.roster, at: $0).states } ?? []
+        // When most targets are down, so are most of each rack, and no rack is the cause.
+        blamesGroups =
+            !firing.isEmpty && states.count { $0 == .down } >= FailedGroups.fewest
+            && !firing.contains { $0.subject.name == Alert.Name.mostServersDown.rawValue }
+        guard blamesGroups else { return }
+        if groups == nil { groups = FailedGroups(targets) }
+        groups?.count(states)
+    }
+
+    /// The same alert with its start and its failed group. Without data, it stays as it is.
+    func annotated(_ alert: Alert) -> Alert {
+        if alert.subject.name == Alert.Name.nodeDown.rawValue {
+            guard let row = member(of: alert), row.state == .down else { return alert }
+            return alert.setting(["down_since": row.sinceWall.alertLabel])
+        }
+        guard alert.subject.name == Alert.Name.serverDown.rawValue, let position = position(of: alert), states[position] == .down else {
+            return alert
+        }
+        let group: FailedGroups.Group? = blamesGroups ? groups?.group(ofTargetAt: position) : nil
+        return alert.setting([
+            "down_since": alert.annotations.value(of: "down_since") ?? start(of: alert, view.roster.rows[position]),
+            "failed_group": group?.name, "failed_group_size": group.map { String($0.size) },
+        ])
+    }
+
+    /// In a mass failure, the label `since` is the incident's start, and not the target's own.
+    private func start(of alert: Alert, _ row: TargetRow) -> String? {
+        let since: String? = alert.labels.value(of: "since")
+        return since == row.incident?.alertLabel ? row.sinceWall.alertLabel : since
+    }
+
+    func position(of alert: Alert) -> Int? {
+        byName.position(of: alert.subject.member) { view.roster.targets[$0].name }.map { byName[$0] }
+    }
+
+    func member(of alert: Alert) -> MemberRow? { view.rows.map(\.value).first { $0.name == alert.subject.member } }
+
+    /// A target that has left keeps the title of its alert.
+    func title(of alert: Alert) -> String {
+        (position(of: alert).map { titles[$0] } ?? alert.annotations.value(of: "title") ?? alert.subject.member).plain
+    }
+}
+
+extension Alert {
+    /// With these annotations, and without those that are nil. It shares this one's storage if nothing changes.
+    func setting(_ texts: KeyValuePairs<String, String?>) -> Alert {
+        if texts.allSatisfy({ annotations.value(of: $0.key) == $0.value }) { return self }
+        let others: [Target.Label] = annotations.filter { old in !texts.contains { $0.key == old.name } }
+        return Alert(labels: labels, annotations: others + [Target.Label](texts))
+    }
+}
+
+extension String {
+    /// On one line, with a space for control and direction characters, as `rules/alertmanager.tmpl` shows it.
+    var plain: String {
+        guard utf8.contains(where: { $0 < 0x20 || $0 > 0x7E }) else { return self }
+        let parts: [Substring.UnicodeScalarView] = unicodeScalars.split { $0.isControl || $0.properties.isBidiControl }
+        return parts.map { String($0) }.joined(separator: " ")
+    }
+}

@@ -1,0 +1,58 @@
+import ClusterHealth
+
+/// The labels that explain an outage, such as a rack without power: more than half of their targets are down.
+struct FailedGroups: Sendable {
+    /// Ascending by label.
+    private var groups: [Group] = []
+    /// Positions in `groups`, at the positions of the targets.
+    private var memberships: [[Int]]
+
+    struct Group: Sendable {
+        /// Such as `rack r7`.
+        let name: String
+        let size: Int
+        fileprivate var down: Int = 0
+
+        /// As on the page: a group that is down as a whole beats a larger one around it.
+        fileprivate var weight: Double { Double((down - 1) * down) / Double(size) }
+    }
+
+    /// Two that are down may share a label by chance.
+    static let fewest: Int = 3
+
+    /// - Complexity: O(n log n) for n labels of all targets, so keep the value while the list stays.
+    init(_ targets: [Target]) {
+        memberships = Array(repeating: [], count: targets.count)
+        var all: [(label: Target.Label, position: Int)] = []
+        for (position, target) in targets.enumerated() {
+            for label in target.labels where !label.isSetting && label.name != "severity" { all.append((label, position)) }
+        }
+        all.sort { ($0.label.name, $0.label.value) < ($1.label.name, $1.label.value) }
+        var start: Int = 0
+        while start < all.count {
+            let label: Target.Label = all[start].label
+            let end: Int = all[start...].firstIndex { $0.label != label } ?? all.count
+            // A label that all targets have says nothing.
+            if end - start >= Self.fewest, end - start < targets.count, !label.value.isEmpty {
+                for item in all[start..<end] { memberships[item.position].append(groups.count) }
+                groups.append(Group(name: "\(label.name) \(label.value)".plain, size: end - start))
+            }
+            start = end
+        }
+    }
+
+    /// - Parameter states: at the positions of the targets.
+    mutating func count(_ states: [TargetState]) {
+        for group in groups.indices { groups[group].down = 0 }
+        for position in states.indices where states[position] == .down {
+            for group in memberships[position] { groups[group].down += 1 }
+        }
+    }
+
+    /// The one that explains best why a target is down, if any does.
+    func group(ofTargetAt position: Int) -> Group? {
+        memberships[position].lazy.map { groups[$0] }.filter { $0.down >= Self.fewest && 2 * $0.down > $0.size }.max {
+            $0.weight < $1.weight
+        }
+    }
+}
