@@ -65,7 +65,8 @@ let coreTargets: [Target] = [
         name: "ScrapeRendering", dependencies: ["ClusterHealth", "Exposition", "MetricCatalog", "RaftCore", "Zlib"],
         path: "Sources/Metrics/ScrapeRendering", swiftSettings: hot),
     .testTarget(
-        name: "AlertRuleTests", dependencies: ["Alerting", "ClusterHealth", "Exposition", "MetricCatalog", "RaftCore", "TestSupport"],
+        name: "AlertRuleTests",
+        dependencies: ["Alerting", "ClusterHealth", "Exposition", "MetricCatalog", "RaftCore", "StatusDocuments", "TestSupport"],
         path: "Tests/Metrics/AlertRuleTests"),
     .testTarget(name: "ExpositionTests", dependencies: ["Exposition", "TestSupport"], path: "Tests/Metrics/ExpositionTests"),
     .testTarget(

@@ -55,7 +55,7 @@ class Alertmanager:
                         f"--web.listen-address={self.address}", *flags]
         directory.mkdir()
         shutil.copy(ROOT / "rules/alertmanager.tmpl", directory)
-        hook = f"    webhook_configs: [{{url: '{webhook.url}'}}]\n"
+        hook = f"    webhook_configs: [{{url: '{webhook.url}'}}]\n" if webhook else ""
         hooks = {f"  - name: {name}\n": f"  - name: {name}\n{hook}" for name in ["pager", "heartbeat"]}
         (directory / "routes.yml").write_text(bundled("rules/alertmanager.example.yml", changes | hooks))
         self.start()

@@ -1,0 +1,132 @@
+import Alerting
+import RaftCore
+import TestSupport
+import Testing
+
+@Suite(.needs("amtool")) struct ChatMessageTests {
+    private func messages(_ night: inout Night, isBare: Bool = false) throws -> [[String]] {
+        try night.notify().map { try Claims.check($0, in: night, isBare: isBare).words }
+    }
+
+    /// Every fourth night has only the annotations of Prometheus and of version 0.2.0.
+    @Test(arguments: UInt64(1)...8) func eachClaimAboutOverlappingOutagesIsTrue(seed: UInt64) throws {
+        var (night, random, count): (Night, RandomSource, Int) = (Night(), RandomSource(seed: seed), 0)
+        func number(below limit: Int) -> Int { Int(random.next() % UInt64(limit)) }
+        for step in 1...24 {
+            let (one, rack): (Int, Int) = (number(below: 30), 6 * number(below: 5))
+            let down: [Int] = night.servers.indices.filter { night.servers[$0].isDown }
+            let some: [Int] = down.filter { _ in number(below: 3) == 0 }
+            switch number(below: 12) {
+            case 0...3: night.fail([one], Claims.reasons[number(below: 4)])
+            case 4, 5: night.fail(rack..<rack + 6, Claims.reasons[2 + number(below: 2)])
+            case 6, 7: night.repair(some)
+            case 8: night.repair(down)
+            case 9: for position in some { night.servers[position].isInMaintenance = true }
+            case 10: for position in some { night.servers[position].isListed = false }
+            default: night.changeLeader()
+            }
+            try night.wait(15)
+            if step % 4 == 0 { count += try messages(&night, isBare: seed % 4 == 0).count }
+        }
+        #expect(count >= 3)
+    }
+
+    @Test func aTargetThatJoinsHasItsOwnStartAndAdviceAndTheRecoveredOneIsNamed() throws {
+        var night: Night = Night()
+        night.fail([0], "silent")
+        try night.wait(40)
+        _ = night.notify()
+        night.fail([7], "refused")
+        try night.wait(20)
+        night.repair([0])
+        try night.wait(10)
+        #expect(
+            try messages(&night) == [
+                [
+                    "t07 at t07:22 is down: connection refused", "Down since \(Night.time(40))", "Start the service.",
+                    "Labels: rack r1, switch sw1", "t00 recovered after 1 min, at \(Night.time(60))",
+                ]
+            ])
+        night.servers[7].isInMaintenance = true
+        try night.wait(10)
+        #expect(
+            try messages(&night) == [["t07 is in maintenance, but still down", "Went down at \(Night.time(40)): connection refused"]])
+    }
+
+    @Test func aTitleBlamesALabelOnlyWhileMostOfItsTargetsAreDown() throws {
+        var night: Night = Night()
+        func title(after change: (inout Night) -> Void) throws -> String? {
+            change(&night)
+            try night.wait(30)
+            return try messages(&night).last?.first
+        }
+        #expect(try title { $0.fail([0, 6, 12, 18, 19], "refused") } == "5 targets are down: t00, t06, t12 and 2 more")
+        #expect(try title { $0.repair(0..<30) } == "5 targets recovered")
+        #expect(try title { $0.fail([0, 1, 2, 6, 7, 8, 12, 13, 14, 18, 19, 20, 21], "silent") } == "13 targets are down: switch sw1")
+        #expect(try title { $0.fail([29], "refused") } == "14 targets are down, 13 of them in switch sw1")
+        #expect(try title { $0.repair([29]) } == "13 targets are down: switch sw1")
+        #expect(try title { $0.repair(0..<18) } == "4 targets are down: rack r3")
+        #expect(try title { $0.repair([18]) } == "3 targets are down: t19, t20, t21")
+    }
+
+    @Test func aTargetThatIsDownAgainOrHasOtherLabelsHasNotRecovered() throws {
+        var night: Night = Night()
+        night.fail([0, 1], "silent")
+        try night.wait(30)
+        _ = night.notify()
+        night.repair([0])
+        try night.wait(5)
+        night.fail([0], "silent")
+        try night.wait(30)
+        #expect(try messages(&night).joined().allSatisfy { !$0.contains("recovered") })
+        let former: [Alert] = night.rules.firing
+        night.servers[1].labels["team"] = "db"
+        night.repair([0])
+        night.fail([0], "refused")
+        try night.wait(5)
+        let words: [String?] = former.map { ChatMessage.Item(night.rules.resolved($0), isFiring: false).annotations["resolution"] }
+        #expect(words == ["t00 is down again", "t01 is still down, and now alerts with other labels"])
+    }
+
+    @Test func anAlertIsNotPostedAgainForEachTargetThatComesOrGoes() throws {
+        var night: Night = Night()
+        night.fail(0..<5, "silent")
+        try night.wait(30)
+        let former: [Alert] = night.rules.firing
+        night.fail([5, 9], "silent")
+        try night.wait(600)
+        #expect(Array(night.rules.firing.prefix(5)) == former)
+    }
+
+    @Test(arguments: [true, false]) func namesAndLabelsStayText(isFiring: Bool) throws {
+        var night: Night = Night()
+        let text: String = "a\u{1B}[2J\r\nb\u{202E}c\u{2067}\u{200F}d\u{2028}\u{85}<!channel> ü"
+        for number in 0..<4 { night.servers[number].labels = ["quorum_title": text, "room": text] }
+        night.fail(0..<4, "silent")
+        try night.wait(30)
+        let items: [ChatMessage.Item] = night.rules.firing.map { ChatMessage.Item($0, isFiring: isFiring) }
+        #expect(items[0].annotations["title"] == "a [2J b c d <!channel> ü")
+        // Prometheus passes a title on as it is.
+        var raw: ChatMessage.Item = items[0].bare
+        raw.annotations.merge(["title": text, "summary": "\(text) is down: \(text)"]) { $1 }
+        var warning: ChatMessage.Item = raw
+        warning.labels["alertname"] = "QuorumServerSlow"
+        for group in [items, [raw], [raw, items[1]], [raw] + items.dropFirst().map(\.bare), [warning, items[1]]] {
+            let words: [String] = try ChatMessage(group).words.filter { $0.contains("[2J") }
+            #expect(!words.isEmpty && words.allSatisfy { $0.contains(#/a \[2J +b c d < !channel> ü/#) }, "\(words)")
+        }
+    }
+
+    @Test func anImportedTargetHasItsURLOnce() throws {
+        var night: Night = Night()
+        let url: String = "https://shop.example/health"
+        night.servers[0].labels = ["quorum_title": url, "instance": url, "team": "web"]
+        night.fail([0], "status 503")
+        try night.wait(30)
+        #expect(
+            try ChatMessage(night.notify()[0]).words == [
+                "\(url) is down: it responds with status 503", "Down since \(Night.time(0))", "The log of the service says why.",
+                "Labels: team web",
+            ])
+    }
+}
