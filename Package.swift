@@ -48,6 +48,9 @@ let coreTargets: [Target] = [
         name: "Alerting", dependencies: ["ClusterHealth", "RaftCore", "Redaction", "StatusDocuments"], path: "Sources/Health/Alerting",
         swiftSettings: hot),
     .testTarget(
+        name: "AlertingTests", dependencies: ["Alerting", "ClusterHealth", "RaftCore", "StatusDocuments", "TestSupport"],
+        path: "Tests/Health/AlertingTests"),
+    .testTarget(
         name: "ClusterHealthTests", dependencies: ["ClusterHealth", "HealthTwin", "ProbeScheduling", "RaftCore"],
         path: "Tests/Health/ClusterHealthTests"),
 

@@ -1008,6 +1008,20 @@ groups:
             While the leader reaches no Alertmanager, pages depend on Prometheus.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumalertmanagerfailing{{ end }}'
 
+      - alert: QuorumAlertsUnconfirmed
+        expr: |
+          min by (cluster, job, alertmanager) (last_over_time(quorum_alertmanager_confirmed[2m])) == 0
+          unless
+          min by (cluster, job, alertmanager) (last_over_time(quorum_alertmanager_up[2m])) == 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Alertmanager {{ $labels.alertmanager }} does not confirm all alerts of cluster {{ or $labels.cluster $labels.job }}
+          description: |-
+            Pages still leave. But it cannot be read, or it lacks warnings or resolves. `quorum-exporter status` on each node says which.
+          runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumalertsunconfirmed{{ end }}'
+
       - alert: QuorumAlertSettingsDiffer
         # A node without --alert.alertmanager lacks the metric.
         expr: |

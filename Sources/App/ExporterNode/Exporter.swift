@@ -338,7 +338,7 @@ public enum Exporter {
         let sampling = SamplingService(
             driver: driver, runner: ProbeRunner(folder: configuration.storagePath), board: board,
             storage: StorageWatch(store, logger: logger), interval: configuration.health.interval,
-            measuresResources: configuration.health.reportsResources, modules: modules, windows: windows)
+            measuresResources: configuration.health.reportsResources, modules: modules, windows: windows, deliveries: alerts?.board)
         var all: [any Service] = [
             DriverService(driver: driver, store: store, recorder: recorder), TransportService(transport: transport),
             WatcherService(watcher: watcher), WaitingService(driver: driver, logger: logger), sampling, web, admin, reload,

@@ -67,6 +67,7 @@ struct SamplingService: Service {
     let measuresResources: Bool
     var modules = ActiveModules()
     var windows: ActiveWindows = ActiveWindows()
+    var deliveries: DeliveryBoard?
 
     func run() async throws {
         await cancelWhenGracefulShutdown {
@@ -86,6 +87,7 @@ struct SamplingService: Service {
             measuredAt: SystemClock.wall(), version: BuildInfo.version, degradedReasons: await storage.degradedReasons())
         sample.modulesDigest = modules.current.digest
         sample.windowsDigest = windows.content?.sharedDigest
+        deliveries?.describe(in: &sample)
         guard measuresResources else { return sample }
         let round = await runner.measure()
         board.post(round)

@@ -13,7 +13,7 @@ public struct AlertsCommand: ParsableCommand {
             abstract: "Sends a test alert to each Alertmanager of the running node.",
             discussion: """
                 The alert is critical, so it pages, and resolves after a minute. Prints where each Alertmanager routes it and the \
-                leader's heartbeat. Exits with 1 if one does not accept it, or lacks the heartbeat.
+                leader's heartbeat. Exits with 1 if one does not list it, would tell nobody, or lacks the heartbeat.
                 """)
 
         @OptionGroup var options: NodeOptions
@@ -23,22 +23,9 @@ public struct AlertsCommand: ParsableCommand {
             let node: AskedNode = try options.node()
             let outcome: HTTPOutcome = HTTPFetch.all([node.request("/api/v1/alerts/test", method: "POST")], within: 30)[0]
             let document: AlertingDocument = try Administration.document(AlertingDocument.self, outcome, of: node)
-            print(json ? try OutputOptions.json(document) : Self.lines(document).joined(separator: "\n"))
-            if document.alertmanagers.contains(where: { $0.error != nil || $0.heartbeatReceivers == nil }) { throw ExitCode.failure }
-        }
-
-        static func lines(_ document: AlertingDocument) -> [String] {
-            let rows: [[String]] = document.alertmanagers.map { one in
-                let heartbeat: String = one.heartbeatReceivers?.joined(separator: ",") ?? (one.error == nil ? "missing" : "-")
-                return [one.url, one.testReceivers?.joined(separator: ",") ?? "-", heartbeat, one.error ?? "accepted"].map(\.printable)
-            }
-            let table: [String] = TextColumns.lines([["ALERTMANAGER", "TEST GOES TO", "HEARTBEAT GOES TO", "RESULT"]] + rows)
-            if document.alertmanagers.contains(where: { $0.error == nil && $0.heartbeatReceivers == nil }) {
-                return table + [
-                    "", "Where the heartbeat is missing, no leader posts: there is none, or it lacks the flag or a connection.",
-                ]
-            }
-            return table + (document.settingsDiffer ? ["", "The leader does not send alerts with this node's settings."] : [])
+            let text: AlertTestText = AlertTestText(document: document)
+            print(json ? try OutputOptions.json(document) : text.lines.joined(separator: "\n"))
+            if !text.hasPassed { throw ExitCode.failure }
         }
     }
 }

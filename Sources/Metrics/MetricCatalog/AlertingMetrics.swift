@@ -8,6 +8,7 @@ public struct AlertingFacts: Equatable, Sendable {
     public struct Alertmanager: Equatable, Sendable {
         let url: String
         public var isUp: Bool = true
+        public var isConfirmed: Bool = true
         public var errors: UInt64 = 0
         public var sent: UInt64 = 0
         public var queued: UInt64 = 0
@@ -31,8 +32,13 @@ extension Catalog {
             "quorum_alert_settings_differ", help: "Whether the leader's heartbeat in Alertmanager shows other settings, or is missing",
             .value { $0.alerting?.settingsDiffer }),
         .gauge(
-            "quorum_alertmanager_up", help: "0 once this node's requests to the Alertmanager have failed for 15 seconds, otherwise 1",
+            "quorum_alertmanager_up",
+            help: "0 once the Alertmanager has refused the heartbeat or a critical alert for 15 seconds, or twice not listed it",
             byAlertmanager { $0.isUp }),
+        .gauge(
+            "quorum_alertmanager_confirmed",
+            help: "0 while the Alertmanager is not up, cannot be read, or lacks warnings or resolves that it was sent",
+            byAlertmanager { $0.isConfirmed }),
         .counter("quorum_alertmanager_errors_total", help: "Failed requests to the Alertmanager", byAlertmanager { $0.errors }),
         .counter(
             "quorum_alertmanager_alerts_sent_total",

@@ -7,6 +7,8 @@ public struct FetchedResponse: Sendable {
     public let status: Int
     /// The header `Date`.
     public let date: String?
+    /// Where a redirect leads that was not followed.
+    fileprivate let location: String?
     /// Decompressed.
     public var body: [UInt8] { content.bytes }
     /// It counts against the budget while the caller reads it.
@@ -20,26 +22,57 @@ public struct FetchError: Error, CustomStringConvertible {
     public var isShortOfMemory = false
 }
 
-/// Requests a URL on a thread of its own, with gzip if the server has it.
+/// One for the process, so that its resolver keeps a name's last good addresses while the name server fails.
+private let downloads: OneOffProbes = OneOffProbes()
+
+/// Requests a URL, with gzip if the server has it.
 ///
 /// - Parameters:
-///   - json: the body of a POST; nil for a GET.
+///   - json: the body of a POST; nil for a GET. A redirect never turns a POST into a GET, and never takes it to another server.
 ///   - limit: bytes of the decompressed body.
 public func fetch(
     _ url: String, posting json: [UInt8]? = nil, options: HTTPClientOptions, limit: Int, timeout: Duration
 ) async throws(FetchError) -> FetchedResponse {
     guard let parsed = HTTPURL(url) else { throw FetchError(description: "the address is no valid http or https URL") }
+    var request: HTTPRequest = HTTPRequest(parsed)
+    guard let json else { return try await fetch(request, options: options, limit: limit, timeout: timeout) }
+    (request.method, request.body) = ("POST", json)
+    request.headers["Content-Type"] = "application/json"
+    return try await fetchKeepingMethod(request, options: options, limit: limit, timeout: timeout)
+}
+
+private func fetchKeepingMethod(
+    _ first: HTTPRequest, options: HTTPClientOptions, limit: Int, timeout: Duration
+) async throws(FetchError) -> FetchedResponse {
+    let deadline: ContinuousClock.Instant = .now + timeout
+    var (request, single, redirect): (HTTPRequest, HTTPClientOptions, String) = (first, options, "")
+    single.followsRedirects = false
+    for _ in 0...RedirectChain.maximumRedirects {
+        let response: FetchedResponse
+        do {
+            response = try await fetch(request, options: single, limit: limit, timeout: max(deadline - .now, .milliseconds(1)))
+        } catch {
+            throw FetchError(description: redirect + error.description, isShortOfMemory: error.isShortOfMemory)
+        }
+        guard let location = response.location else { return response }
+        guard let url = request.url.resolving(location) else { throw FetchError(description: "it redirects to no valid URL") }
+        // A path or a query may hold a token.
+        redirect = "it redirects to \(url.origin): "
+        guard options.followsRedirects, response.status != 303, url.isSameServer(as: first.url) else {
+            throw FetchError(description: redirect + "a \(first.method) does not follow that; give the final URL")
+        }
+        (request.url, request.authority) = (url, url.authority)
+    }
+    throw FetchError(description: redirect + "too many redirects")
+}
+
+private func fetch(
+    _ request: HTTPRequest, options: HTTPClientOptions, limit: Int, timeout: Duration
+) async throws(FetchError) -> FetchedResponse {
     var client = HTTPClient(options)
     client.leavesLookupToProxy = true
     guard client.hasValidProxies else { throw FetchError(description: "the proxy is no valid http, https or socks5 URL") }
-    var request: HTTPRequest = HTTPRequest(parsed)
-    if let json {
-        (request.method, request.body) = ("POST", json)
-        request.headers["Content-Type"] = "application/json"
-    }
-    let probes = OneOffProbes()
-    let result = await probes.run(client.download(request, limit: limit, timeout: timeout))
-    await onOwnThread(probes.stop)
+    let result = await downloads.run(client.download(request, limit: limit, timeout: timeout))
     guard let response = result.metrics as? FetchedResponse else {
         throw FetchError(description: result.detail, isShortOfMemory: result.obstacle == Download.shortage)
     }
@@ -77,7 +110,8 @@ private struct Download: ResponseHandler {
         if let failure { return transfer.run.fail(failure) }
         guard !transfer.body.exceedsLimit else { return transfer.run.fail(.bodyTooLarge(limit: limit)) }
         guard let content = transfer.body.content else { return transfer.run.giveUp(Download.shortage) }
-        transfer.run.metrics = FetchedResponse(status: head.status, date: head.headers["Date"], content: content)
+        transfer.run.metrics = FetchedResponse(
+            status: head.status, date: head.headers["Date"], location: RedirectChain.location(of: head), content: content)
         transfer.run.succeed()
     }
 }

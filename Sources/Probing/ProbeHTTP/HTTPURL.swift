@@ -41,6 +41,11 @@ public struct HTTPURL: Equatable, Sendable {
         return port.map { name + ":" + String($0) } ?? name
     }
 
+    /// A step up to TLS may change the port.
+    func isSameServer(as known: HTTPURL) -> Bool {
+        known.host.lowercased() == host.lowercased() && (isSecure == known.isSecure ? port == known.port : isSecure)
+    }
+
     /// Whether a `Location` has its own host.
     static func namesHost(_ reference: String) -> Bool {
         reference.utf8.starts(with: "//".utf8) || Address.scheme(of: Array(reference.utf8)[...]) != nil

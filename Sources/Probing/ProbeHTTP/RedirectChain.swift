@@ -28,13 +28,10 @@ struct RedirectChain {
         return location
     }
 
-    /// Whether `request` goes to the server that the configuration is meant for. A step up to TLS may change the port.
+    /// Whether `request` goes to the server that the configuration is meant for.
     private var isAtFirstServer: Bool {
         guard !isAtFirstAddress else { return true }
-        let url = request.url
-        return [first.url, HTTPURL(first.url.scheme + "://" + first.authority) ?? first.url].contains { known in
-            known.host.lowercased() == url.host.lowercased() && (url.isSecure == known.isSecure ? url.port == known.port : url.isSecure)
-        }
+        return [first.url, HTTPURL(first.url.scheme + "://" + first.authority) ?? first.url].contains(where: request.url.isSameServer)
     }
 
     /// The name for the TLS handshake of `request`.

@@ -6,22 +6,31 @@ public struct AlertingDocument: Codable, Equatable, Sendable {
 
     public struct Alertmanager: Codable, Equatable, Sendable {
         public var url: String
-        /// Why it accepts no alerts; absent while it does.
+        /// Why the heartbeat or a critical alert does not arrive.
         public var error: String?
+        /// What else is wrong, while pages still leave.
+        public var warning: String?
         /// Only after a test.
         public var testReceivers: [String]?
         /// Only after a test, and absent when it has no heartbeat.
         public var heartbeatReceivers: [String]?
+        /// Only after a test: those of both kinds that send nothing. Absent when its configuration cannot be read.
+        public var emptyReceivers: [String]?
+        /// Only after a test: whether the test alert is silenced or inhibited.
+        public var isTestSuppressed: Bool?
 
         enum CodingKeys: String, CodingKey {
-            case url, error
+            case url, error, warning
             case testReceivers = "test_receivers"
             case heartbeatReceivers = "heartbeat_receivers"
+            case emptyReceivers = "empty_receivers"
+            case isTestSuppressed = "test_suppressed"
         }
 
-        public init(url: String, error: String? = nil) {
+        public init(url: String, error: String? = nil, warning: String? = nil) {
             self.url = url
             self.error = error
+            self.warning = warning
         }
     }
 
@@ -50,6 +59,11 @@ extension HeadlineDocument {
                 : "\(failing.count) of \(all) Alertmanagers \(failing.count == 1 ? "accepts" : "accept") no alerts from \(node)."
             let causes: [String] = failing.map { "\($0.url): \($0.error ?? "")." }
             headline = headline.warning(title, cause: causes.joined(separator: " "), runbook: "QuorumAlertmanagerFailing")
+        }
+        let doubts: [String] = alerting.alertmanagers.compactMap { one in one.warning.map { "\(one.url): \($0)." } }
+        if !doubts.isEmpty {
+            headline = headline.warning(
+                "Not all alerts from \(node) are confirmed.", cause: doubts.joined(separator: " "), runbook: "QuorumAlertsUnconfirmed")
         }
         guard alerting.settingsDiffer else { return headline }
         return headline.warning(

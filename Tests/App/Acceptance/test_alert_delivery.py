@@ -123,14 +123,12 @@ def test_alerts_have_the_time_of_their_alertmanager(cleanup, start_cluster):
     assert began + offset - 1 < datetime.fromisoformat(posted[0]["endsAt"]).timestamp() - 20 < time.time() + offset + 1
 
 
-def test_a_batch_that_is_always_refused_hands_over_to_the_rules(cleanup, tmp_path, start_cluster):
+def test_an_alert_that_is_always_refused_hands_over_to_the_rules(cleanup, tmp_path, start_cluster):
     accepted = set()
 
     class Picky(Webhook.Handler):
         def do_GET(self):
-            self.send_response(200)
-            self.end_headers()
-            self.wfile.write(b"[]")
+            self.send_error(503)
 
         def do_POST(self):
             members = {alert["labels"].get("member") for alert in json.loads(self.rfile.read(int(self.headers["Content-Length"])))}
@@ -145,7 +143,7 @@ def test_a_batch_that_is_always_refused_hands_over_to_the_rules(cleanup, tmp_pat
                             "--alert.alertmanager=http://{}:{}".format(*server.server_address), names="a")
 
     def gives_up():
-        assert "t100" in accepted and cluster.metrics()["quorum_alerts_delivering"] == 0
+        assert len(accepted - {None}) == 599 and cluster.metrics()["quorum_alerts_delivering"] == 0
     eventually(gives_up)
     assert "413" in cluster.run("status").stdout
 

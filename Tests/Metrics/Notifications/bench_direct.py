@@ -5,6 +5,7 @@ The times of rules and routes are the bundled ones. Exits with 1 if a goal is mi
 
 import argparse
 import json
+import os
 import socket
 import statistics
 import sys
@@ -16,6 +17,7 @@ from pathlib import Path
 from types import SimpleNamespace
 
 from alertmanagers import Alertmanager, Target, ThreeMachines, Webhook, start_prometheus, watch
+from broken_paths import alertmanager_is_busy, leader_is_cut_off, name_server_dies
 from programs import HOST, Cluster, eventually, free_addresses, start
 
 LABELS = "--alert.label=job=quorum,cluster=demo"
@@ -76,6 +78,11 @@ def mass_failure(stack, directory, options):
     return seconds, counts == [10_001] and elections == 0, f"alerts in each notification: {counts}; {elections} elections"
 
 
+def broken_path(stack, directory, options, scenario):
+    result = scenario(stack, directory, options.binary, {"group_wait: 7s": "group_wait: 2s"}, options.alertmanager)
+    return result[0] if isinstance(result, tuple) else result, True, "no hold, group_wait 2s; one death"
+
+
 def measure(options, title, goal, case, *flags, **settings):
     with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as name, ExitStack() as stack:
         seconds, is_right, note = case(stack, Path(name), options, *flags, **settings)
@@ -98,6 +105,9 @@ def main():
         ("the same, and a second Alertmanager hangs", 10, deaths, ["--alert.for=0s"], {"group_wait": "2s", "one_hangs": True}),
         ("the leader and its Alertmanager die too", 80, machines, [], {}),
     ]
+    if os.geteuid() == 0:
+        cases += [("the name server dies with the target", 10, broken_path, [name_server_dies], {}),
+                  ("the leader alone reaches no Alertmanager", 37, broken_path, [leader_is_cut_off], {})]
     with ThreadPoolExecutor(len(cases)) as pool:
         running = []
         for title, goal, case, flags, settings in cases:
@@ -106,6 +116,7 @@ def main():
             time.sleep(3)
         results = [one.result() for one in running]
     results.append(measure(options, "10,000 targets at once", None, mass_failure))
+    results.append(measure(options, "Alertmanager holds 4,000 warnings", 22, broken_path, alertmanager_is_busy))
     sys.exit(0 if all(results) else 1)
 
 

@@ -48,7 +48,8 @@ class Webhook(http.server.ThreadingHTTPServer):
 
 
 class Alertmanager:
-    def __init__(self, stack, directory, webhook, changes=HURRIED, flags=("--cluster.listen-address=",), address=None, program=None):
+    def __init__(self, stack, directory, webhook, changes=HURRIED, flags=("--cluster.listen-address=",), address=None, program=None,
+                 receivers=("pager", "heartbeat")):
         self.stack, self.directory, self.address = stack, directory, address or free_addresses(1)[0]
         self.url = f"http://{self.address}"
         self.command = [program or "prometheus-alertmanager", "--config.file=routes.yml", "--storage.path=data",
@@ -56,7 +57,7 @@ class Alertmanager:
         directory.mkdir()
         shutil.copy(ROOT / "rules/alertmanager.tmpl", directory)
         hook = f"    webhook_configs: [{{url: '{webhook.url}'}}]\n" if webhook else ""
-        hooks = {f"  - name: {name}\n": f"  - name: {name}\n{hook}" for name in ["pager", "heartbeat"]}
+        hooks = {f"  - name: {name}\n": f"  - name: {name}\n{hook}" for name in receivers}
         (directory / "routes.yml").write_text(bundled("rules/alertmanager.example.yml", changes | hooks))
         self.start()
 

@@ -5,13 +5,13 @@ import Logging
 import NodeReplica
 import RaftCore
 import ServiceLifecycle
+import WireFormat
 
 /// Posts the cluster's alerts to Alertmanager. docs/alerting.md describes the protocol.
 struct AlertService: Service {
     let settings: NodeConfiguration.Alerts
     let board: DeliveryBoard
-    let leader: LeaderAlerts
-    let logger: Logger
+    private let logger: Logger
     private let driver: NodeDriver
     private let documents: Documents
 
@@ -22,7 +22,6 @@ struct AlertService: Service {
     init?(_ settings: NodeConfiguration.Alerts, driver: NodeDriver, documents: Documents, logger: Logger) {
         guard !settings.alertmanagers.isEmpty else { return nil }
         (self.settings, self.driver, self.documents, self.logger) = (settings, driver, documents, logger)
-        leader = LeaderAlerts(channels: settings.alertmanagers.count)
         board = DeliveryBoard(urls: settings.alertmanagers)
     }
 
@@ -30,30 +29,40 @@ struct AlertService: Service {
         if let summary = settings.summary { logger.info("\(summary)") }
         await cancelWhenGracefulShutdown {
             await withDiscardingTaskGroup { group in
-                for position in settings.alertmanagers.indices {
-                    group.addTask {
-                        var channel: AlertChannel = AlertChannel(self, position: position)
-                        await channel.run()
-                    }
-                }
+                group.addTask { await AlertChannel(settings, board: board).run() }
                 await followView()
             }
         }
     }
 
     private func followView() async {
-        var differed: Bool = false
+        var log: DeliveryLog = DeliveryLog(logger)
         while !Task.isCancelled {
-            if driver.snapshot.status.role != .leader {
-                leader.resign()
-            } else if let sender, case .proven(let snapshot) = await driver.prove(within: .seconds(2)) {
-                leader.confirm(snapshot, titles: documents.titleCache.titles(of: snapshot.view.roster).all, sender: sender)
+            if let sender {
+                let standing: Delivery.Standing = Delivery.Standing(
+                    sender: sender, isLeader: driver.snapshot.status.role == .leader, hasView: hasView,
+                    unreachedWithoutView: unreachedWithoutView)
+                board.with { $0.observe(standing, at: $1) }
+                if standing.isLeader { await lead() }
             }
-            let differs: Bool = board.settingsDiffer
-            if differs, !differed { logger.warning("the leader does not send alerts with this node's settings: compare the --alert flags") }
-            differed = differs
+            log.note(board.document, alarmed: board.with { delivery, _ in delivery.alarmed })
             do { try await Task.sleep(for: .milliseconds(500)) } catch { return }
         }
+    }
+
+    private func lead() async {
+        let startedAt: MonotonicInstant = SystemClock.moment().monotonic
+        guard case .proven(let snapshot) = await driver.prove(within: .seconds(2)) else { return }
+        let check: LeadershipCheck = LeadershipCheck(term: snapshot.status.term, index: snapshot.appliedIndex, startedAt: startedAt)
+        let titles: [String] = documents.titleCache.titles(of: snapshot.view.roster).all
+        let successor: NodeID? = board.with { delivery, now in
+            delivery.lead(check, at: now) { $0.evaluate(snapshot.view, titles: titles) }
+            return delivery.successor(of: snapshot.status.id, in: snapshot.view, at: now)
+        }
+        guard let successor else { return }
+        let name: String = snapshot.view.rows[successor]?.name ?? ""
+        logger.warning("no Alertmanager responds to this node, and one responds to \(name), so it hands the leadership over")
+        _ = await driver.request(.transferLeadership(successor), within: .seconds(5))
     }
 
     /// Nil until this node belongs to a cluster.
@@ -66,14 +75,13 @@ struct AlertService: Service {
         return sender
     }
 
-    var hasView: Bool {
+    private var hasView: Bool {
         let snapshot: ReplicaSnapshot = driver.snapshot
         return snapshot.caughtUp
             && !documents.isStale(documents.age(of: snapshot, at: SystemClock.moment()), serveLimit: snapshot.serveLimit)
     }
 
-    /// The members that this node does not reach. Nil unless it has lacked a view for longer than an election or a start takes.
-    var unreachedWithoutView: [String]? {
+    private var unreachedWithoutView: [String]? {
         let (snapshot, now): (ReplicaSnapshot, Moment) = (driver.snapshot, SystemClock.moment())
         let running: Duration = now.monotonic - documents.startedAt.monotonic
         let age: Duration = snapshot.caughtUp ? documents.age(of: snapshot, at: now) ?? running : running

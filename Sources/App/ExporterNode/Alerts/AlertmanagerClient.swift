@@ -1,33 +1,22 @@
 import Alerting
 import ClusterHealth
+import DocumentFiles
 import ExporterConfiguration
 import Foundation
-import HealthProbes
 import ProbeHTTP
 import ProbeOptions
 import RaftCore
 import StatusDocuments
 
-/// Requests to one Alertmanager's API.
-///
-/// Alerts are stamped by Alertmanager's own clock, which its responses show. By another clock, a heartbeat could arrive expired, a resolve
-/// be ignored as not yet due, and a new alert skip `group_wait`.
+/// Requests to one Alertmanager's API. Copies may be used at the same time.
 struct AlertmanagerClient {
+    typealias Failure = DeliveryFailure
+
     let url: String
-    private let settings: NodeConfiguration.Alerts
+    private let options: AlertmanagerOptions
     private let timeout: Duration
-    private let lane: BlockingLane = BlockingLane(name: "alertmanager", timeout: .seconds(10))
-    private var options: (value: HTTPClientOptions, until: ContinuousClock.Instant)?
-    /// The `Date` of the last response, which is up to a second early, and when that arrived.
-    private var clock: (milliseconds: Int64, at: ContinuousClock.Instant)?
-
-    /// The text has no secrets.
-    struct Failure: Error { let text: String }
-
-    struct Listed {
-        let alert: Alert
-        let receivers: [String]
-    }
+    /// The `Date` of the last response, if it had a valid one.
+    private(set) var date: WallTime?
 
     private struct Document: Codable {
         let labels: [String: String]
@@ -35,42 +24,58 @@ struct AlertmanagerClient {
         var startsAt: String?
         var endsAt: String?
         var receivers: [Receiver]?
-    }
+        var status: Status?
 
-    private struct Receiver: Codable { let name: String }
+        struct Receiver: Codable { let name: String }
+        struct Status: Codable { let state: String? }
+    }
 
     private static let path: String = "/api/v2/alerts"
     private static let maximumResponseBytes: Int = 128 << 20
 
     init(url: String, settings: NodeConfiguration.Alerts, timeout: Duration) {
-        (self.url, self.settings, self.timeout) = (url, settings, timeout)
+        (self.url, options, self.timeout) = (url, AlertmanagerOptions(settings), timeout)
+    }
+
+    mutating func perform(_ action: DeliveryRequest.Action) async -> DeliveryOutcome {
+        do {
+            switch action {
+            case .read(let sender, let name): return .listed(try await alerts(of: sender, named: name))
+            case .post(let postings):
+                try await post(postings)
+                return .accepted(date: date)
+            }
+        } catch {
+            return .failed(error)
+        }
     }
 
     /// The cluster's alerts that are not resolved, silenced ones included.
-    mutating func alerts(of sender: AlertSender, named name: Alert.Name? = nil) async throws(Failure) -> [Listed] {
+    mutating func alerts(of sender: AlertSender, named name: Alert.Name? = nil) async throws(Failure) -> [ListedAlert] {
         let matchers: [String] = sender.matchers + (name.map { [#"alertname="\#($0.rawValue)""#] } ?? [])
-        let body: [UInt8] = try await request("?" + matchers.map { "filter=" + Words.percentEncoded($0) }.joined(separator: "&"))
+        let query: String = matchers.map { "filter=" + Words.percentEncoded($0) }.joined(separator: "&")
+        let body: [UInt8] = try await request(Self.path + "?" + query)
         func labels(_ values: [String: String]?) -> [Target.Label] { values?.map { Target.Label(name: $0, value: $1) } ?? [] }
         do {
-            return try JSONDecoder().decode([Document].self, from: Data(body)).map {
-                Listed(
-                    alert: Alert(labels: labels($0.labels), annotations: labels($0.annotations)), receivers: $0.receivers?.map(\.name) ?? []
-                )
+            return try JSONDecoder().decode([Document].self, from: Data(body)).map { document in
+                var listed: ListedAlert = ListedAlert(
+                    Alert(labels: labels(document.labels), annotations: labels(document.annotations)),
+                    startsAt: document.startsAt.flatMap { Timestamp($0) }.map { WallTime(milliseconds: $0.milliseconds) })
+                (listed.receivers, listed.isSuppressed) = (document.receivers?.map(\.name) ?? [], document.status?.state == "suppressed")
+                return listed
             }
         } catch {
             throw Failure(text: "its response is no list of alerts")
         }
     }
 
-    mutating func post(_ postings: [Outbox.Posting]) async throws(Failure) {
-        let now: Int64 =
-            clock.map { $0.milliseconds + $0.at.duration(to: .now).wholeNanoseconds / 1_000_000 } ?? SystemClock.wall().milliseconds
-        func time(in seconds: Int64) -> String { Timestamp(milliseconds: now + seconds * 1_000).description }
+    mutating func post(_ postings: [Posting]) async throws(Failure) {
+        func text(_ time: WallTime) -> String { Timestamp(milliseconds: time.milliseconds).description }
         func values(_ labels: [Target.Label]) -> [String: String] { Dictionary(labels.map { ($0.name, $0.value) }) { first, _ in first } }
-        let documents: [Document] = postings.map { posting in
+        let documents: [Document] = postings.map {
             Document(
-                labels: values(posting.alert.labels), annotations: values(posting.alert.annotations),
-                startsAt: time(in: posting.isFiring ? 1 : 0), endsAt: time(in: posting.isFiring ? 1 + Self.seconds(for: posting.alert) : 0))
+                labels: values($0.alert.labels), annotations: values($0.alert.annotations), startsAt: text($0.startsAt),
+                endsAt: text($0.endsAt))
         }
         let body: [UInt8]
         do {
@@ -78,57 +83,57 @@ struct AlertmanagerClient {
         } catch {
             throw Failure(text: "the alerts cannot be encoded")
         }
-        _ = try await request("", posting: body)
+        // Alertmanager's own response is empty.
+        guard try await request(Self.path, posting: body).first(where: { $0 > 32 }) != UInt8(ascii: "<") else {
+            throw Failure(text: "it responds with a web page; a proxy may want a login")
+        }
     }
 
-    /// How long an alert fires unless it is sent again.
-    private static func seconds(for alert: Alert) -> Int64 { alert.name == .heartbeat ? 20 : alert.name == .test ? 60 : 3_600 }
+    /// The receivers that send nothing. Nil when its configuration cannot be read.
+    mutating func emptyReceivers() async -> [String]? {
+        struct Status: Decodable {
+            struct Configuration: Decodable { let original: String }
+            let config: Configuration
+        }
+        func entries(_ node: ListNode) -> [ListEntry] { if case .map(let entries) = node.content { entries } else { [] } }
+        func items(_ node: ListNode) -> [ListNode] { if case .list(let items) = node.content { items } else { [] } }
+        let root: ListNode
+        do {
+            let status: Status = try JSONDecoder().decode(Status.self, from: Data(try await request("/api/v2/status")))
+            root = try YAMLList.read(Array(status.config.original.utf8)).root
+        } catch {
+            return nil
+        }
+        guard let receivers = entries(root).last(where: { $0.key == "receivers" }) else { return nil }
+        return items(receivers.value).map(entries).compactMap { receiver in
+            guard case .text(let name)? = receiver.last(where: { $0.key == "name" })?.value.content else { return nil }
+            return receiver.contains { $0.key.hasSuffix("_configs") && !items($0.value).isEmpty } ? nil : name
+        }
+    }
 
-    private mutating func request(_ query: String, posting body: [UInt8]? = nil) async throws(Failure) -> [UInt8] {
-        let client: HTTPClientOptions = try await currentOptions()
+    mutating func request(_ path: String, posting body: [UInt8]? = nil) async throws(Failure) -> [UInt8] {
+        let client: HTTPClientOptions = try await options.current()
         let response: FetchedResponse
         do {
-            response = try await fetch(
-                url + Self.path + query, posting: body, options: client, limit: Self.maximumResponseBytes, timeout: timeout)
+            response = try await fetch(url + path, posting: body, options: client, limit: Self.maximumResponseBytes, timeout: timeout)
         } catch {
-            options = nil
+            options.doubt()
             throw Failure(text: error.description)
         }
+        date = response.date.flatMap(Timestamp.init(httpDate:)).map { WallTime(milliseconds: $0.milliseconds) }
         guard response.status == 200 else {
-            options = nil
+            options.doubt()
             let hint: String =
                 switch response.status {
                 case 401, 403: "; check --alert.alertmanager-config-file"
                 case 404: "; the URL has to end before \(Self.path)"
                 default: ""
                 }
-            throw Failure(text: "it responds with status \(response.status)" + hint)
+            throw Failure(
+                text: "it responds with status \(response.status)" + hint, isAboutContent: [400, 413, 422].contains(response.status),
+                date: date)
         }
-        // Without a valid header, this node's clock has to do.
-        clock = response.date.flatMap(Timestamp.init(httpDate:)).map { ($0.milliseconds, .now) }
         return response.body
-    }
-
-    /// Read every minute and after a failure, so that tokens and certificates can rotate.
-    private mutating func currentOptions() async throws(Failure) -> HTTPClientOptions {
-        if let options, options.until > .now { return options.value }
-        guard case .returned(let read, _) = await lane.run({ [settings] in Result { try settings.client() } }) else {
-            throw Failure(text: "this node is too slow to read --alert.alertmanager-config-file")
-        }
-        switch read {
-        case .failure(let error): throw Failure(text: "\(error)")
-        case .success(let value):
-            options = (value, .now + .seconds(60))
-            return value
-        }
-    }
-}
-
-extension NodeConfiguration.Alerts {
-    /// Waits for the disk.
-    func client() throws(OptionError) -> HTTPClientOptions {
-        guard let clientFile else { return HTTPClientOptions() }
-        return try HTTPClientOptions(file: clientFile)
     }
 }
 

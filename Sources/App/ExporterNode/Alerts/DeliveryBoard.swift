@@ -1,63 +1,45 @@
+import Alerting
+import ClusterHealth
 import MetricCatalog
+import NodeReplica
+import RaftCore
 import StatusDocuments
 import Synchronization
 
-/// How each Alertmanager responds to this node, for the metrics, the status and the other channels.
+/// Holds the node's `Delivery`, and shows it to the metrics, the status and the sample.
 final class DeliveryBoard: Sendable {
     private let urls: [String]
-    private let states: Mutex<[State]>
-
-    struct State {
-        /// The start of the first request since the last success.
-        var waitingSince: ContinuousClock.Instant?
-        var error: String?
-        /// When it last showed the leader's heartbeat.
-        var heartbeatAt: ContinuousClock.Instant?
-        /// Whether the leader sends there with this node's settings; nil while that is not known.
-        var hasOwnSettings: Bool?
-        var errors: UInt64 = 0
-        var sent: UInt64 = 0
-        var queued: UInt64 = 0
-
-        /// Set once it has lasted longer than a restart of Alertmanager.
-        var lastingError: String? { waitingSince.flatMap { $0 + .seconds(15) <= .now ? error ?? "it does not respond" : nil } }
-    }
+    private let delivery: Mutex<Delivery>
 
     init(urls: [String]) {
         self.urls = urls
-        states = Mutex(urls.map { _ in State() })
+        delivery = Mutex(Delivery(alertmanagers: urls.count, at: SystemClock.moment().monotonic))
     }
 
-    @discardableResult
-    func update(_ position: Int, _ change: (inout State) -> Void) -> State {
-        states.withLock { states in
-            change(&states[position])
-            return states[position]
-        }
+    /// The clock is read under the lock, so that time never goes back between two calls.
+    func with<Value: Sendable>(_ body: (inout Delivery, _ now: MonotonicInstant) -> Value) -> Value {
+        delivery.withLock { body(&$0, SystemClock.moment().monotonic) }
     }
 
-    /// It outlasts one request that times out.
-    var hasHeartbeat: Bool { all.compactMap(\.heartbeatAt).contains { $0 + .seconds(12) > .now } }
-
-    var settingsDiffer: Bool {
-        let known: [Bool] = all.compactMap(\.hasOwnSettings)
-        return !known.isEmpty && !known.contains(true)
-    }
+    func describe(in sample: inout HealthSample) { with { $0.describe(in: &sample, at: $1) } }
 
     var facts: AlertingFacts {
-        let alertmanagers: [AlertingFacts.Alertmanager] = zip(urls, all).map { url, state in
+        let (reports, settingsDiffer): ([DeliveryReport], Bool) = state
+        let alertmanagers: [AlertingFacts.Alertmanager] = zip(urls, reports).map { url, report in
             var facts: AlertingFacts.Alertmanager = AlertingFacts.Alertmanager(url: url)
-            (facts.isUp, facts.errors, facts.sent, facts.queued) = (state.lastingError == nil, state.errors, state.sent, state.queued)
+            (facts.isUp, facts.isConfirmed) = (report.error == nil, report.error == nil && report.warning == nil)
+            (facts.errors, facts.sent, facts.queued) = (report.errors, report.sent, report.queued)
             return facts
         }
         return AlertingFacts(alertmanagers: alertmanagers, settingsDiffer: settingsDiffer)
     }
 
     var document: AlertingDocument {
-        AlertingDocument(
-            alertmanagers: zip(urls, all).map { AlertingDocument.Alertmanager(url: $0, error: $1.lastingError) },
+        let (reports, settingsDiffer): ([DeliveryReport], Bool) = state
+        return AlertingDocument(
+            alertmanagers: zip(urls, reports).map { AlertingDocument.Alertmanager(url: $0, error: $1.error, warning: $1.warning) },
             settingsDiffer: settingsDiffer)
     }
 
-    private var all: [State] { states.withLock { $0 } }
+    private var state: ([DeliveryReport], Bool) { with { ($0.reports(at: $1), $0.settingsDiffer(at: $1)) } }
 }

@@ -43,6 +43,11 @@ extension Timeline {
             $0.fires(Alert("QuorumNoLeader"))
             $0.notifies(of: 120, Alert("QuorumNoLeader"))
         },
+        Timeline("unconfirmed", "Alertmanager takes posts and cannot be read, so the rules only warn.", minutes: 10, delivering) {
+            $0.at(60) { $0.servers.set(.down, ["r1-1"]) }
+            $0.at(60) { $0.change { $0.further.merge(["quorum_alertmanager_up": 1, "quorum_alertmanager_confirmed": 0]) { $1 } } }
+            $0.fires(Alert("QuorumAlertsUnconfirmed"))
+        },
         Timeline("leader-without-flag", "Only the followers have the flag, and one of them reaches no Alertmanager.", delivering) {
             $0.worlds[0].change({ $0.name == "a" }) { node in
                 node.further["quorum_alerts_delivering"] = nil
@@ -50,6 +55,7 @@ extension Timeline {
             }
             $0.at(60) { $0.servers.set(.down, ["r1-1"]) }
             $0.at(60) { $0.change({ $0.name == "b" }) { $0.further["quorum_alertmanager_up"] = 0 } }
+            $0.at(60) { $0.change({ $0.name == "b" }) { $0.further["quorum_alertmanager_confirmed"] = 0 } }
             $0.fires(Alert("QuorumServerDown", member: "r1-1"), Alert("QuorumAlertSettingsDiffer"), Alert("QuorumAlertmanagerFailing"))
             $0.notifies(of: 60, Alert("QuorumServerDown", member: "r1-1"))
         },

@@ -1,0 +1,45 @@
+import Alerting
+import ExporterConfiguration
+import HealthProbes
+import ProbeOptions
+import Synchronization
+
+/// The content of `--alert.alertmanager-config-file`. It is read every minute and after a failure, so that tokens and certificates can
+/// rotate. While it cannot be read, the last good content holds.
+final class AlertmanagerOptions: Sendable {
+    private let settings: NodeConfiguration.Alerts
+    private let lane: BlockingLane = BlockingLane(name: "alertmanager", timeout: .seconds(2))
+    private let known: Mutex<(value: HTTPClientOptions, until: ContinuousClock.Instant)?> = Mutex(nil)
+
+    init(_ settings: NodeConfiguration.Alerts) { self.settings = settings }
+
+    func current() async throws(DeliveryFailure) -> HTTPClientOptions {
+        guard settings.clientFile != nil else { return HTTPClientOptions() }
+        // At the start, another request may be reading it.
+        for _ in 0..<40 {
+            let former: (value: HTTPClientOptions, until: ContinuousClock.Instant)? = known.withLock { $0 }
+            if let former, former.until > .now { return former.value }
+            let outcome: BlockingLane.Outcome<Result<HTTPClientOptions, any Error>> = await lane.run { [settings] in
+                Result { try settings.client() }
+            }
+            if case .returned(.success(let value), _) = outcome {
+                known.withLock { $0 = (value, .now + .seconds(60)) }
+                return value
+            }
+            if let former { return former.value }
+            if case .returned(.failure(let error), _) = outcome { throw DeliveryFailure(text: "\(error)") }
+            do { try await Task.sleep(for: .milliseconds(50)) } catch { break }
+        }
+        throw DeliveryFailure(text: "this node is too slow to read --alert.alertmanager-config-file")
+    }
+
+    func doubt() { known.withLock { $0?.until = .now } }
+}
+
+extension NodeConfiguration.Alerts {
+    /// Waits for the disk.
+    func client() throws(OptionError) -> HTTPClientOptions {
+        guard let clientFile else { return HTTPClientOptions() }
+        return try HTTPClientOptions(file: clientFile)
+    }
+}

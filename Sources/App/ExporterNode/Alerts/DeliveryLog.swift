@@ -1,0 +1,35 @@
+import Logging
+import StatusDocuments
+
+/// Logs each change of how alerts arrive, once.
+struct DeliveryLog {
+    private let logger: Logger
+    private var former: AlertingDocument?
+    private var formerlyAlarmed: [Int] = []
+
+    init(_ logger: Logger) { self.logger = logger }
+
+    /// - Parameter alarmed: positions of the Alertmanagers that this node tells that there is no leader.
+    mutating func note(_ document: AlertingDocument, alarmed: [Int]) {
+        for (position, one) in document.alertmanagers.enumerated() {
+            let before: AlertingDocument.Alertmanager? = former?.alertmanagers[position]
+            if let error = one.error, before?.error == nil {
+                logger.warning("the Alertmanager \(one.url) accepts no alerts: \(error)")
+            } else if one.error == nil, before?.error != nil {
+                logger.info("the Alertmanager \(one.url) accepts alerts again")
+            }
+            if let warning = one.warning, before?.warning == nil {
+                logger.warning("the Alertmanager \(one.url): \(warning)")
+            } else if one.warning == nil, one.error == nil, before?.warning != nil {
+                logger.info("the Alertmanager \(one.url) confirms all alerts again")
+            }
+            if alarmed.contains(position), !formerlyAlarmed.contains(position) {
+                logger.warning("no leader posts to the Alertmanager \(one.url), so this node pages")
+            }
+        }
+        if document.settingsDiffer, former?.settingsDiffer != true {
+            logger.warning("the leader does not send alerts with this node's settings: compare the --alert flags")
+        }
+        (former, formerlyAlarmed) = (document, alarmed)
+    }
+}

@@ -1,0 +1,31 @@
+public import ClusterHealth
+public import RaftCore
+
+/// Stamps alerts by one Alertmanager's clock, as its responses show it.
+///
+/// By another clock, a heartbeat could arrive expired, a resolve be ignored as not yet due, and a new alert skip `group_wait`.
+public struct AlertmanagerClock: Sendable {
+    private let date: WallTime
+    private let readAt: MonotonicInstant
+
+    /// - Parameter date: of a response that has just arrived, so up to a second early.
+    public init(_ date: WallTime, at now: MonotonicInstant) { (self.date, readAt) = (date, now) }
+
+    /// It fires until it expires, unless it is sent again.
+    public func firing(_ alert: Alert, at now: MonotonicInstant) -> Posting {
+        let seconds: Int64 = alert.name == .heartbeat ? 20 : alert.name == .test ? 60 : 3_600
+        return Posting(alert, startsAt: time(1, from: now), endsAt: time(1 + seconds, from: now))
+    }
+
+    /// Dated back, because the `Date` may be that of a proxy whose clock is ahead.
+    ///
+    /// - Parameter ignored: how often Alertmanager has kept the alert after a resolve. Each time dates it further back, up to two days.
+    public func resolved(_ alert: Alert, ignored: Int, at now: MonotonicInstant) -> Posting {
+        let end: WallTime = time(-(5 << (3 * min(ignored, 5))), from: now)
+        return Posting(alert, startsAt: end, endsAt: end)
+    }
+
+    private func time(_ seconds: Int64, from now: MonotonicInstant) -> WallTime {
+        WallTime(milliseconds: date.milliseconds + (now - readAt).wholeNanoseconds / 1_000_000 + seconds * 1_000)
+    }
+}

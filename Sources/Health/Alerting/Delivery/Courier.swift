@@ -1,0 +1,191 @@
+import ClusterHealth
+import RaftCore
+
+/// All that this node asks of one Alertmanager. It has three kinds of request, and none waits for another:
+///
+/// - The **pulse** is a post every few seconds: the leader's heartbeat, or no alert. It shows whether posts are accepted, and the clock.
+/// - **Batches** carry the alerts.
+/// - **Reads** show what has really arrived, what others have posted, and whether Alertmanager has restarted.
+struct Courier: Sendable {
+    var poster: Poster = Poster()
+    private(set) var pulse: Routine = Routine()
+    private(set) var read: Routine = Routine()
+    private(set) var heartbeat: Heartbeat = Heartbeat()
+    private(set) var errors: UInt64 = 0
+    private(set) var sent: UInt64 = 0
+    /// When Alertmanager itself has last responded.
+    private(set) var respondedAt: MonotonicInstant?
+    private var clock: AlertmanagerClock?
+    private var lastNumber: UInt64 = 0
+    /// Nil when the next read should list everything.
+    private var listedAt: MonotonicInstant?
+    /// Pulses have failed, and no read has shown since whether that was a restart.
+    private var mayHaveRestarted: Bool = false
+
+    /// A request that is repeated for ever, one at a time.
+    struct Routine: Sendable {
+        var flight: (number: UInt64, startedAt: MonotonicInstant)?
+        /// Nil for at once.
+        var dueAt: MonotonicInstant?
+        var trouble: Trouble?
+        /// The first and the last of the successes since the last failure.
+        var worked: ClosedRange<MonotonicInstant>?
+
+        func isDue(at now: MonotonicInstant) -> Bool { flight == nil && dueAt.map { $0 <= now } ?? true }
+
+        fileprivate mutating func land(failure: String?, startedAt: MonotonicInstant, at now: MonotonicInstant) {
+            trouble = failure.map { Trouble($0, since: startedAt, after: trouble) }
+            (flight, worked) = (nil, failure == nil ? min(worked?.lowerBound ?? now, now)...now : nil)
+        }
+    }
+
+    /// What is known of the leader's heartbeat there.
+    struct Heartbeat: Sendable {
+        /// As the last read that succeeded has shown it.
+        var listed: ListedAlert?
+        /// Until when that read counts as a sign of a leader. It outlasts one request that times out.
+        var countsUntil: MonotonicInstant?
+        /// Since when reads succeed without one, while this node has a view.
+        var missingSince: MonotonicInstant?
+        /// This node's own, since a read has last missed it.
+        var acceptedAt: MonotonicInstant?
+        /// Whether the read in flight has to show this node's own.
+        var isExpected: Bool = false
+        var misses: Int = 0
+    }
+
+    /// What the node needs from Alertmanager.
+    enum Duty: Sendable {
+        case lead
+        /// With a view.
+        case follow
+        /// Without a view, it looks for a leader's heartbeat more often.
+        case look
+        /// It has paged that there is no leader, and keeps the former one's alerts alive.
+        case standIn
+    }
+
+    static let interval: Duration = .seconds(5)
+
+    /// Starts with an empty outbox, and reads at once. The responses to former requests are ignored.
+    mutating func begin() {
+        (poster, listedAt, mayHaveRestarted) = (Poster(), nil, false)
+        (pulse.dueAt, read.dueAt, read.flight) = (nil, nil, nil)
+        (heartbeat.acceptedAt, heartbeat.misses, heartbeat.missingSince) = (nil, 0, nil)
+    }
+
+    /// The next read comes at once, and lists everything.
+    mutating func readAgain() { (listedAt, read.dueAt) = (nil, nil) }
+
+    // MARK: Requests
+
+    /// - Parameter mayPost: false holds the batches back.
+    mutating func requests(to position: Int, _ duty: Duty, _ sender: AlertSender, mayPost: Bool, at now: MonotonicInstant)
+        -> [DeliveryRequest]
+    {
+        var requests: [DeliveryRequest] = []
+        func add(_ action: DeliveryRequest.Action) -> UInt64 {
+            lastNumber += 1
+            requests.append(DeliveryRequest(alertmanager: position, action: action, number: lastNumber))
+            return lastNumber
+        }
+        if pulse.isDue(at: now) {
+            let beat: Posting? = duty == .lead ? clock?.firing(sender.heartbeat, at: now) : nil
+            pulse.flight = (add(.post(beat.map { [$0] } ?? [])), now)
+            pulse.dueAt = now + Self.interval
+        }
+        poster.renewIfDue(at: now)
+        if mayPost, let clock, case let batch = poster.nextBatch(number: lastNumber + 1, at: now), !batch.isEmpty {
+            let postings: [Posting] = batch.map {
+                $0.isFiring ? clock.firing($0.alert, at: now) : clock.resolved($0.alert, ignored: $0.misses, at: now)
+            }
+            _ = add(.post(postings))
+        }
+        if read.isDue(at: now) {
+            let isOverdue: Bool = listedAt.map { $0 + Poster.renewalInterval <= now } ?? true
+            let listsAll: Bool = (duty == .lead || duty == .standIn) && (isOverdue || poster.isIdle && poster.outbox.awaitsConfirmation)
+            read.flight = (add(.read(sender, only: listsAll ? nil : .heartbeat)), now)
+            heartbeat.isExpected = heartbeat.acceptedAt.map { now < $0 + Self.interval * 2 } ?? false
+        }
+        return requests
+    }
+
+    // MARK: Responses
+
+    /// How a read of all alerts has ended.
+    enum Listing: Sendable {
+        /// Those that the outbox does not know.
+        case found([Alert])
+        case failed
+    }
+
+    mutating func finish(
+        _ request: DeliveryRequest, _ outcome: DeliveryOutcome, _ duty: Duty, at now: MonotonicInstant, wall: WallTime
+    ) -> Listing? {
+        var (failure, listed): (DeliveryFailure?, [ListedAlert]?) = (nil, nil)
+        switch outcome {
+        case .accepted(let date):
+            // The first pulse had no heartbeat, because the clock was not known.
+            if clock == nil, duty == .lead { pulse.dueAt = nil }
+            clock = AlertmanagerClock(date ?? wall, at: now)
+        case .listed(let alerts): listed = alerts
+        case .failed(let cause):
+            (failure, errors) = (cause, errors + 1)
+            if clock == nil, cause.isAboutContent { clock = AlertmanagerClock(cause.date ?? wall, at: now) }
+        }
+        if failure?.isAboutContent ?? true { respondedAt = now }
+        switch request.action {
+        case .post(let postings):
+            if let flight = pulse.flight, flight.number == request.number {
+                finishPulse(failure?.text, hadHeartbeat: !postings.isEmpty, startedAt: flight.startedAt, at: now)
+            } else if let count = poster.finish(request.number, failure: failure?.text, isAway: pulse.trouble != nil, at: now) {
+                if failure == nil { sent += UInt64(count) }
+            }
+            return nil
+        case .read(_, let only):
+            guard let flight = read.flight, flight.number == request.number else { return nil }
+            finishRead(listed, failure?.text, duty, startedAt: flight.startedAt, at: now)
+            guard only == nil else { return nil }
+            guard let listed else { return .failed }
+            listedAt = now
+            return .found(poster.outbox.readBack(listed.map(\.alert).filter(\.isLasting), startedAt: flight.startedAt))
+        }
+    }
+
+    private mutating func finishPulse(_ failure: String?, hadHeartbeat: Bool, startedAt: MonotonicInstant, at now: MonotonicInstant) {
+        if failure == nil, pulse.trouble != nil {
+            poster.recovered(at: now)
+            mayHaveRestarted = true
+            readAgain()
+        }
+        if failure == nil, hadHeartbeat { heartbeat.acceptedAt = now }
+        pulse.land(failure: failure, startedAt: startedAt, at: now)
+    }
+
+    private mutating func finishRead(
+        _ listed: [ListedAlert]?, _ failure: String?, _ duty: Duty, startedAt: MonotonicInstant, at now: MonotonicInstant
+    ) {
+        // With thousands of alerts, any read can cost Alertmanager many seconds of CPU time, which it needs to notify.
+        let pause: Duration = max(duty == .look || duty == .standIn ? .seconds(1) : Self.interval, (now - startedAt) * 5)
+        read.land(failure: failure, startedAt: startedAt, at: now)
+        read.dueAt = now + pause
+        defer { mayHaveRestarted = false }
+        guard let listed else {
+            if mayHaveRestarted { poster.outbox.restarted(at: now) }
+            return heartbeat.missingSince = nil
+        }
+        let seen: ListedAlert? = listed.first { $0.alert.name == .heartbeat }
+        // The next heartbeat may have come before this read, but then it has another start.
+        if duty == .lead, let former = heartbeat.listed, former.startsAt != seen?.startsAt {
+            poster.outbox.restarted(at: now)
+            listedAt = nil
+        }
+        heartbeat.listed = seen
+        heartbeat.missingSince = seen == nil && duty == .follow ? heartbeat.missingSince ?? now : nil
+        if seen != nil {
+            (heartbeat.countsUntil, heartbeat.misses) = (now + pause + DeliveryRequest.timeout + .seconds(1), 0)
+        } else if heartbeat.isExpected {
+            (heartbeat.misses, heartbeat.acceptedAt, pulse.dueAt) = (heartbeat.misses + 1, nil, nil)
+        }
+    }
+}

@@ -1,0 +1,171 @@
+public import ClusterHealth
+public import RaftCore
+
+/// Decides all that a node says to its Alertmanagers. It reads no clock, so the simulation runs what production runs.
+///
+/// The host has four duties:
+///
+/// 1. Twice a second, call `observe`. On a leader, also check the leadership, and call `lead` if that passes.
+/// 2. After any other call, and several times a second, start all `requests` at once.
+/// 3. Call `finish` for each.
+/// 4. After `lead`, transfer the leadership to a `successor`, if there is one. Put `describe` into the node's sample.
+public struct Delivery: Sendable {
+    private var couriers: [Courier]
+    private var standing: Standing?
+    private var leader: LeaderAlerts?
+    /// This node's `QuorumNoLeader` and the former leader's alerts, while it stands in; for each Alertmanager.
+    private var standIns: [[Alert]]
+    private var handover: Handover
+
+    /// What a node knows of its cluster.
+    public struct Standing: Sendable {
+        public let sender: AlertSender
+        /// By its own belief, which `lead` confirms.
+        public let isLeader: Bool
+        public let hasView: Bool
+        /// The members that it does not reach. Nil unless it has lacked a view for longer than an election or a start takes.
+        public let unreachedWithoutView: [String]?
+
+        public init(sender: AlertSender, isLeader: Bool, hasView: Bool, unreachedWithoutView: [String]?) {
+            (self.sender, self.isLeader, self.hasView, self.unreachedWithoutView) = (sender, isLeader, hasView, unreachedWithoutView)
+        }
+    }
+
+    /// A leader that was deposed or frozen stops sending after this.
+    private static let confirmationLasts: Duration = .seconds(3)
+
+    public init(alertmanagers: Int, at now: MonotonicInstant) {
+        couriers = Array(repeating: Courier(), count: alertmanagers)
+        standIns = Array(repeating: [], count: alertmanagers)
+        handover = Handover(at: now)
+    }
+
+    // MARK: Inputs
+
+    public mutating func observe(_ standing: Standing, at now: MonotonicInstant) {
+        self.standing = standing
+        // A leader that has not been confirmed for so long is in the place of any other node without a view.
+        if leader != nil, !standing.isLeader || !standing.hasView && standing.unreachedWithoutView != nil {
+            leader = nil
+            handover.lostLeadership(at: now)
+            for position in couriers.indices { couriers[position].begin() }
+        }
+        guard leader == nil else { return }
+        let hasLeader: Bool = standing.hasView || couriers.contains { $0.heartbeat.countsUntil.map { now < $0 } ?? false }
+        for position in couriers.indices {
+            if hasLeader {
+                standDown(at: position, at: now)
+            } else if let unreached = standing.unreachedWithoutView {
+                standIn(at: position, with: standing.sender.noLeader(unreached: unreached), at: now)
+            }
+        }
+    }
+
+    /// Takes a leadership check that has passed.
+    ///
+    /// - Parameter evaluate: hands the check's view to the rules. It is not called for a view that they have had.
+    public mutating func lead(_ check: LeadershipCheck, at now: MonotonicInstant, evaluate: (inout AlertRules) -> Void) {
+        guard let standing else { return }
+        if leader?.term != check.term {
+            leader = LeaderAlerts(term: check.term, sender: standing.sender, alertmanagers: couriers.count, at: now)
+            for position in couriers.indices {
+                let alarm: [Alert] = couriers[position].poster.outbox.records.map(\.alert).filter { $0.name == .noLeader }
+                couriers[position].begin()
+                couriers[position].poster.outbox.hold(alarm, haveArrived: true, at: now)
+                standIns[position] = []
+            }
+        }
+        guard let found = leader?.confirm(check, at: now, evaluate: evaluate), let leader, let firing = leader.firing else { return }
+        for position in couriers.indices {
+            for one in found { couriers[position].poster.outbox.hold(one.alerts, haveArrived: one.alertmanager == position, at: now) }
+            couriers[position].poster.outbox.update(firing, at: now) { leader.rules.resolved($0) }
+        }
+    }
+
+    public mutating func requests(at now: MonotonicInstant) -> [DeliveryRequest] {
+        guard let sender = standing?.sender else { return [] }
+        return couriers.indices.flatMap { position in
+            let duty: Courier.Duty = duty(at: position, at: now)
+            let mayPost: Bool = leader.map { duty == .lead && $0.firing != nil } ?? true
+            return couriers[position].requests(to: position, duty, sender, mayPost: mayPost, at: now)
+        }
+    }
+
+    /// - Parameter wall: stands in for a missing `Date`.
+    public mutating func finish(_ request: DeliveryRequest, _ outcome: DeliveryOutcome, at now: MonotonicInstant, wall: WallTime) {
+        let position: Int = request.alertmanager
+        // A late confirmation must not hide a restart from the leader.
+        let duty: Courier.Duty = leader == nil ? duty(at: position, at: now) : .lead
+        guard let listing = couriers[position].finish(request, outcome, duty, at: now, wall: wall) else { return }
+        leader?.take(listing, from: position, at: now)
+        // Missing data resolves nothing, and this node's copy of the view may be old. So it renews what the last leader has left.
+        guard duty == .standIn, couriers[position].heartbeat.listed == nil, case .found(let left) = listing else { return }
+        standIns[position] = LeaderAlerts.distinct(standIns[position] + left)
+        couriers[position].poster.outbox.update(standIns[position], at: now) { $0 }
+    }
+
+    /// The follower to which this leader should hand over, because no Alertmanager responds to it. Call it right after `lead`.
+    public mutating func successor(of own: NodeID, in view: ClusterHealthView, at now: MonotonicInstant) -> NodeID? {
+        handover.successor(of: own, in: view, respondedAt: couriers.compactMap(\.respondedAt).max(), at: now)
+    }
+
+    // MARK: What others learn
+
+    /// Tells the leader whether this node could page in its place.
+    public func describe(in sample: inout HealthSample, at now: MonotonicInstant) {
+        sample.reachesAlertmanager = couriers.contains { Handover.isSteady($0.pulse.worked, at: now) }
+        sample.hasHandedOver = handover.isRecent(at: now)
+    }
+
+    public func reports(at now: MonotonicInstant) -> [DeliveryReport] { couriers.map { DeliveryReport($0, at: now) } }
+
+    /// The Alertmanagers that this node tells that there is no leader.
+    public var alarmed: [Int] { standIns.indices.filter { !standIns[$0].isEmpty } }
+
+    /// Whether this follower sees that the leader sends with other settings, or not at all.
+    public func settingsDiffer(at now: MonotonicInstant) -> Bool {
+        guard leader == nil, let sender = standing?.sender else { return false }
+        let agreements: [Bool] = couriers.filter { $0.read.trouble == nil }.compactMap { courier in
+            if let listed = courier.heartbeat.listed { return sender.hasSettings(of: listed.alert) }
+            return courier.heartbeat.missingSince.flatMap { now - $0 > Courier.interval * 4 ? false : nil }
+        }
+        return !agreements.isEmpty && !agreements.contains(true)
+    }
+
+    // MARK: Without a leader
+
+    private func duty(at position: Int, at now: MonotonicInstant) -> Courier.Duty {
+        if let leader, now < leader.confirmedAt + Self.confirmationLasts { return .lead }
+        return !standIns[position].isEmpty ? .standIn : standing?.hasView == true ? .follow : .look
+    }
+
+    /// Also when it cannot read, and so would not see a leader's heartbeat: a needless page beats a lost one.
+    private mutating func standIn(at position: Int, with alarm: Alert, at now: MonotonicInstant) {
+        if standIns[position].isEmpty {
+            // After a restart of Alertmanager, a leader needs one interval to post its heartbeat again, and this node a read to see it.
+            guard let worked = couriers[position].pulse.worked, now - worked.lowerBound > Courier.interval + .seconds(2) else { return }
+            couriers[position].readAgain()
+        }
+        guard !standIns[position].contains(alarm) else { return }
+        standIns[position] = LeaderAlerts.distinct([alarm] + standIns[position])
+        couriers[position].poster.outbox.update(standIns[position], at: now) { $0 }
+    }
+
+    private mutating func standDown(at position: Int, at now: MonotonicInstant) {
+        guard !standIns[position].isEmpty else { return }
+        standIns[position] = []
+        couriers[position].poster.outbox.forget { $0.name != .noLeader }
+        couriers[position].poster.outbox.update([], at: now) { $0 }
+    }
+}
+
+/// A leadership check that has passed, and the view that it has returned.
+public struct LeadershipCheck: Sendable {
+    let term: Term
+    let index: LogIndex
+    let startedAt: MonotonicInstant
+
+    public init(term: Term, index: LogIndex, startedAt: MonotonicInstant) {
+        (self.term, self.index, self.startedAt) = (term, index, startedAt)
+    }
+}

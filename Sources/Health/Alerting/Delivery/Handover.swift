@@ -1,0 +1,49 @@
+import ClusterHealth
+import RaftCore
+
+/// Decides when a leader that cannot page gives way to a follower that can.
+struct Handover: Sendable {
+    private let startedAt: MonotonicInstant
+    private var attempts: Int = 0
+    private var attemptedAt: MonotonicInstant?
+    private var succeededAt: MonotonicInstant?
+
+    /// Between two handovers in a cluster, so that a network that comes and goes causes few elections.
+    private static let pause: Duration = .seconds(600)
+    private static let silence: Duration = .seconds(20)
+    private static let attemptLasts: Duration = .seconds(10)
+
+    init(at now: MonotonicInstant) { startedAt = now }
+
+    /// Whether a follower's pulses make it a successor. When Alertmanager leaves or returns for all nodes, the leader must not hand over.
+    /// So this ends before the leader's `silence` does, and begins only after the leader has had time for a request of its own.
+    static func isSteady(_ worked: ClosedRange<MonotonicInstant>?, at now: MonotonicInstant) -> Bool {
+        guard let worked else { return false }
+        return worked.lowerBound + DeliveryRequest.timeout + .seconds(2) <= now && now < worked.upperBound + Courier.interval * 2
+    }
+
+    func isRecent(at now: MonotonicInstant) -> Bool { succeededAt.map { now < $0 + Self.pause } ?? false }
+
+    /// - Parameter respondedAt: when any Alertmanager has last responded to this node.
+    mutating func successor(of own: NodeID, in view: ClusterHealthView, respondedAt: MonotonicInstant?, at now: MonotonicInstant) -> NodeID?
+    {
+        guard (respondedAt ?? startedAt) + Self.silence <= now, !isRecent(at: now), !isAttempting(at: now) else { return nil }
+        // The sample of a member that is down stays as it was.
+        let others: [(id: NodeID, value: MemberRow)] = view.rows.filter { $0.id != own && $0.value.isUp == true }
+        guard !others.contains(where: { $0.value.sample?.hasHandedOver == true }) else { return nil }
+        let able: [NodeID] = others.filter { _, row in
+            guard row.role == .voter, let sample = row.sample else { return false }
+            return sample.reachesAlertmanager && !sample.stopping && sample.degradedReasons.isEmpty
+        }.map(\.id)
+        guard !able.isEmpty else { return nil }
+        // A transfer that fails is tried with the next one.
+        (attempts, attemptedAt) = (attempts + 1, now)
+        return able[(attempts - 1) % able.count]
+    }
+
+    mutating func lostLeadership(at now: MonotonicInstant) {
+        if isAttempting(at: now) { succeededAt = now }
+    }
+
+    private func isAttempting(at now: MonotonicInstant) -> Bool { attemptedAt.map { now < $0 + Self.attemptLasts } ?? false }
+}

@@ -1,0 +1,84 @@
+import ClusterHealth
+import RaftCore
+
+/// The alerts that fire, while this node leads. All Alertmanagers get the same, because peers with different alerts notify in turn.
+struct LeaderAlerts: Sendable {
+    let term: Term
+    private(set) var rules: AlertRules
+    /// Sorted by identity. Nil until the Alertmanagers have had their chance to say which alerts a former leader has left.
+    private(set) var firing: [Alert]?
+    private(set) var confirmedAt: MonotonicInstant
+    /// Further alerts about an outage, from a leader that could not read the first. Resolving one would say that the outage is over.
+    private var twins: [Alert] = []
+    private var found: [Found] = []
+    private var unread: [Int]
+    private var waitsUntil: MonotonicInstant
+    private var evaluated: LogIndex?
+
+    /// Alerts that an Alertmanager lists, and that this leader has not sent there.
+    struct Found: Sendable {
+        let alerts: [Alert]
+        let alertmanager: Int
+        let readAt: MonotonicInstant
+    }
+
+    init(term: Term, sender: AlertSender, alertmanagers: Int, at now: MonotonicInstant) {
+        (self.term, rules, unread) = (term, AlertRules(sender), Array(0..<alertmanagers))
+        (confirmedAt, waitsUntil) = (now, now + DeliveryRequest.timeout)
+    }
+
+    mutating func take(_ listing: Courier.Listing, from alertmanager: Int, at now: MonotonicInstant) {
+        unread.removeAll { $0 == alertmanager }
+        guard case .found(let alerts) = listing else { return }
+        // The first to respond may have restarted, so the others get a moment too.
+        waitsUntil = min(waitsUntil, now + .seconds(2))
+        found.removeAll { $0.alertmanager == alertmanager }
+        if !alerts.isEmpty { found.append(Found(alerts: alerts, alertmanager: alertmanager, readAt: now)) }
+    }
+
+    /// Takes a leadership check that has passed.
+    ///
+    /// What was read after the check began waits for the next one, because it may be a successor's alert that this view does not support.
+    ///
+    /// - Returns: what it has decided about, or nil if the outboxes need no update.
+    mutating func confirm(_ check: LeadershipCheck, at now: MonotonicInstant, evaluate: (inout AlertRules) -> Void) -> [Found]? {
+        confirmedAt = now
+        let ripe: [Found] = found.filter { $0.readAt <= check.startedAt }
+        if firing == nil, now < waitsUntil, !unread.isEmpty { return nil }
+        if firing == nil, now < waitsUntil + .seconds(5), ripe.count < found.count { return nil }
+        guard evaluated != check.index || !ripe.isEmpty else { return nil }
+        found.removeAll { $0.readAt <= check.startedAt }
+        evaluated = check.index
+        let others: [Alert] = ripe.flatMap(\.alerts)
+        if !others.isEmpty { rules.adopt(Self.latestOfEachSubject(others)) }
+        evaluate(&rules)
+        let own: [Alert] = rules.firing
+        twins = Self.distinct((twins + others).compactMap { $0.twin(among: own) })
+        let all: [Alert] = twins.isEmpty ? own : Self.distinct(own + twins)
+        guard all != firing || !ripe.isEmpty else { return nil }
+        firing = all
+        return ripe
+    }
+
+    /// An Alertmanager that was away may still have the alert of an earlier outage.
+    private static func latestOfEachSubject(_ alerts: [Alert]) -> [Alert] {
+        let sorted: [Alert] = alerts.sorted { ($0.subject, $1.incident) < ($1.subject, $0.incident) }
+        return sorted.indices.filter { $0 == 0 || sorted[$0 - 1].subject != sorted[$0].subject }.map { sorted[$0] }
+    }
+
+    static func distinct(_ alerts: [Alert]) -> [Alert] {
+        let sorted: [Alert] = alerts.sorted { $0.precedes($1) }
+        return sorted.indices.filter { $0 == 0 || sorted[$0 - 1].labels != sorted[$0].labels }.map { sorted[$0] }
+    }
+}
+
+extension Alert {
+    fileprivate var incident: String { labels.value(of: "incident") ?? "" }
+
+    /// These labels with the current texts, if one of the sorted alerts is about the same outage under other labels.
+    fileprivate func twin(among firing: [Alert]) -> Alert? {
+        let position: Int = firing.firstPosition { $0.subject < subject }
+        guard position < firing.count, case let own = firing[position], own.subject == subject, own.labels != labels else { return nil }
+        return own.incident == incident || subject.member.isEmpty ? Alert(labels: labels, annotations: own.annotations) : nil
+    }
+}

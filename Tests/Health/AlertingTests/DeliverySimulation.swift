@@ -1,0 +1,264 @@
+import Alerting
+import ClusterHealth
+import RaftCore
+
+/// Three nodes with production's `Delivery` and `AlertRules`, two Alertmanagers, and all that can happen between them.
+///
+/// Times are milliseconds since the start. Consensus is not simulated: the leader has the true view.
+struct DeliverySimulation {
+    /// What stands between the nodes and one Alertmanager.
+    enum Condition: CaseIterable {
+        case healthy, stopped, loses, delays
+        /// A proxy turns each POST into a GET, whose status is 200.
+        case redirects
+        case redirectsAndRefusesReads, refusesReads, hasSlowReads, refusesLargePosts, refusesOneTarget, dropsBeyondLimit
+
+        var isReadable: Bool { [.healthy, .redirects, .refusesLargePosts, .refusesOneTarget, .dropsBeyondLimit].contains(self) }
+
+        func accepts(_ member: String) -> Bool {
+            [.healthy, .refusesReads, .hasSlowReads, .refusesLargePosts].contains(self) || self == .refusesOneTarget && member != "t0"
+        }
+    }
+
+    struct Server {
+        var model = AlertmanagerModel()
+        var condition = Condition.healthy
+        /// Of the condition, or the last restart.
+        var changedAt: Int64 = 0
+        let clockAhead: Int64
+        /// How far a proxy's `Date` is ahead of that.
+        let dateAhead: Int64
+    }
+
+    struct Node {
+        var delivery: Delivery
+        var boot = 0
+        var isCutOff = false
+        /// Of that, or the last restart.
+        var changedAt: Int64 = 0
+    }
+
+    struct Subject {
+        let name: String
+        let isCritical: Bool
+        var isListed = true
+        var downSince: Int64?
+        var changedAt: Int64 = 0
+        var reason = "refused"
+    }
+
+    struct Flight {
+        let request: DeliveryRequest
+        let node: Int
+        let boot: Int
+        let term: UInt64
+        /// Nil when it is lost, or has arrived.
+        var arrivesAt: Int64?
+        var timesOutAt: Int64?
+        var response: (at: Int64, outcome: DeliveryOutcome)?
+    }
+
+    static let step: Int64 = 250
+    static let hold: Int64 = 10_000
+    private static let epoch: Int64 = 1_800_000_000_000
+
+    private var random: RandomSource
+    private(set) var now: Int64 = 0
+    private(set) var servers: [Server] = []
+    private(set) var nodes: [Node] = []
+    private(set) var targets = (0..<9).map { Subject(name: "t\($0)", isCritical: $0 % 3 != 2) }
+    private(set) var leader: Int? = 0
+    private(set) var term: UInt64 = 1
+    /// Also when there has been no leader since.
+    private(set) var leaderSince: Int64 = 0
+    private var electionAt: Int64?
+    /// It does not know yet that it has been replaced.
+    private var deposed: (node: Int, until: Int64)?
+    private var flights: [Flight] = []
+    var checks = DeliveryChecks()
+
+    init(seed: UInt64) {
+        random = RandomSource(seed: seed)
+        servers = (0..<2).map { _ in Server(clockAhead: pick([0, 0, -7_200_000, 7_200_000]), dateAhead: pick([0, 0, 2_000, 90_000])) }
+        nodes = (0..<3).map { _ in Node(delivery: Delivery(alertmanagers: 2, at: instant)) }
+    }
+
+    var instant: MonotonicInstant { MonotonicInstant(nanoseconds: now * 1_000_000) }
+
+    func clock(of server: Int) -> Int64 { Self.epoch + now + servers[server].clockAhead }
+
+    /// The second in which an alert's outage began, which identifies it.
+    func outage(of alert: Alert) -> Int64? {
+        let parts = alert["incident"].dropFirst(11).prefix(8).split(separator: ":").compactMap { Int64($0) }
+        return parts.count == 3 ? (parts[0] * 3_600 + parts[1] * 60 + parts[2]) * 1_000 - Self.epoch % 86_400_000 : nil
+    }
+
+    mutating func run(minutes: Int64) {
+        while now < minutes * 60_000, checks.violations.isEmpty {
+            now += Self.step
+            if now % 1_000 == 0 { disturb() }
+            moveFlights()
+            for node in nodes.indices {
+                if now % 500 == 0 { inform(node) }
+                for request in nodes[node].delivery.requests(at: instant) { start(request, from: node) }
+            }
+            if now % 1_000 == 0 { check { $0.look(at: $1) } }
+        }
+    }
+
+    // MARK: The world
+
+    private mutating func disturb() {
+        for position in targets.indices where now - targets[position].changedAt > 5_000 {
+            if chance(once: 30) { targets[position].reason = pick(["refused", "silent", "closed"]) }
+            // Slowly enough not to count as flapping.
+            guard chance(once: targets[position].downSince == nil ? 200 : 120) else { continue }
+            let ends = targets[position].downSince != nil
+            (targets[position].downSince, targets[position].changedAt) = (ends ? nil : now, now)
+            targets[position].isListed = !ends || !chance(once: 5)
+        }
+        for position in servers.indices {
+            let changes = chance(once: 150)
+            guard changes || chance(once: 500) else { continue }
+            if !changes || servers[position].condition == .stopped { servers[position].model.restart() }
+            if changes { servers[position].condition = chance(once: 4) ? .healthy : pick(Condition.allCases) }
+            servers[position].model.limit = servers[position].condition == .dropsBeyondLimit ? 2 : nil
+            servers[position].changedAt = now
+        }
+        for node in nodes.indices {
+            if chance(once: nodes[node].isCutOff ? 90 : 900) {
+                (nodes[node].isCutOff, nodes[node].changedAt) = (!nodes[node].isCutOff, now)
+            }
+            guard chance(once: 1_200) else { continue }
+            (nodes[node].delivery, nodes[node].changedAt) = (Delivery(alertmanagers: 2, at: instant), now)
+            nodes[node].boot += 1
+            checks.restarted(node)
+            if leader == node { loseLeader(for: 2_000) }
+        }
+        if let former = leader, chance(once: 250) {
+            let isQuorumLost = chance(once: 4)
+            loseLeader(for: isQuorumLost ? 100_000 : 1_000)
+            deposed = (former, now + 3_000)
+        }
+        if let electionAt, electionAt <= now { elect(pick([0, 1, 2])) }
+    }
+
+    private mutating func loseLeader(for span: Int64) { (leader, leaderSince, electionAt) = (nil, now, now + span) }
+
+    private mutating func elect(_ node: Int) {
+        (leader, leaderSince, electionAt, term) = (node, now, nil, term + 1)
+        check { $0.elected(in: $1) }
+    }
+
+    private mutating func inform(_ node: Int) {
+        var sender = AlertSender(clusterName: "c", clusterID: "1f", member: "n\(node)", url: "http://n\(node)")
+        sender.hold = .milliseconds(Self.hold)
+        let without = leader == nil ? now - leaderSince : 0
+        let isLeader = leader == node || deposed.map { $0.node == node && now < $0.until } ?? false
+        nodes[node].delivery.observe(
+            Delivery.Standing(
+                sender: sender, isLeader: isLeader, hasView: without < 3_000, unreachedWithoutView: without < 20_000 ? nil : []),
+            at: instant)
+        guard leader == node, let view else { return }
+        let (instant, titles) = (instant, targets.filter(\.isListed).map(\.name))
+        let passed = LeadershipCheck(term: Term(term), index: LogIndex(UInt64(now / 1_000)), startedAt: instant)
+        nodes[node].delivery.lead(passed, at: instant) { $0.evaluate(view, titles: titles) }
+        guard let successor = nodes[node].delivery.successor(of: NodeID(UInt64(node + 1)), in: view, at: instant) else { return }
+        check { $0.handedOver(by: node, in: $1) }
+        elect(Int(successor.rawValue) - 1)
+    }
+
+    private var view: ClusterHealthView? {
+        func time(_ at: Int64) -> ClusterTime { ClusterTime(milliseconds: UInt64(at)) }
+        func wall(_ at: Int64) -> WallTime { WallTime(milliseconds: Self.epoch + at) }
+        var members = NodeMap<MemberRow>()
+        for (number, node) in nodes.enumerated() {
+            var (row, sample) = (
+                MemberRow(name: "n\(number)", role: .voter, address: "", webURL: ""), HealthSample(measuredAt: wall(now), version: "")
+            )
+            node.delivery.describe(in: &sample, at: instant)
+            (row.state, row.isUp, row.sample) = (.up, true, sample)
+            members[NodeID(UInt64(number + 1))] = row
+        }
+        let listed = targets.enumerated().filter(\.element.isListed)
+        let rows = listed.map { number, target in
+            TargetRow(
+                id: TargetID(UInt32(number + 1)), isUp: target.downSince == nil,
+                problem: target.downSince == nil ? nil : TargetProblem(.malformed, reason: target.reason), since: time(target.changedAt),
+                sinceWall: wall(target.changedAt), timesUp: 0, timesDown: 0, changeWeight: 0, changedAt: time(now),
+                incident: target.downSince.map(wall), hasNoData: false)
+        }
+        let definitions = listed.map { _, target in
+            Target(
+                name: target.name, address: target.name + ":22",
+                labels: target.isCritical ? [] : [.init(name: "severity", value: "warning")])
+        }
+        let roster = Roster(
+            rows: rows, targets: definitions, lastID: TargetID(UInt32(targets.count)), list: nil, files: NodeMap(), maintained: [],
+            isBlind: false, events: [], revision: 0, chain: 0)
+        return roster.map {
+            ClusterHealthView(membership: nil, rows: members, clusterTime: time(now), wallTime: wall(now), transitions: [], roster: $0)
+        }
+    }
+
+    // MARK: The network
+
+    private mutating func start(_ request: DeliveryRequest, from node: Int) {
+        check { $0.started(request, in: $1) }
+        let condition = servers[request.alertmanager].condition
+        var flight = Flight(request: request, node: node, boot: nodes[node].boot, term: leader == node ? term : 0, timesOutAt: now + 10_000)
+        let isLost = nodes[node].isCutOff || condition == .loses && chance(once: 4)
+        flight.arrivesAt = isLost ? nil : now + (condition == .delays ? Int64(random.number(below: 13_000)) : 0)
+        flights.append(flight)
+    }
+
+    private mutating func moveFlights() {
+        for position in flights.indices {
+            var flight = flights[position]
+            if let arrivesAt = flight.arrivesAt, arrivesAt <= now {
+                (flight.arrivesAt, flight.response) = (nil, respond(to: flight))
+            }
+            if let timesOutAt = flight.timesOutAt, min(timesOutAt, flight.response?.at ?? .max) <= now {
+                let outcome = flight.response.flatMap { $0.at <= timesOutAt ? $0.outcome : nil } ?? .failed(.init(text: "timed out"))
+                if flight.boot == nodes[flight.node].boot {
+                    nodes[flight.node].delivery.finish(flight.request, outcome, at: instant, wall: WallTime(milliseconds: 0))
+                }
+                flight.timesOutAt = nil
+            }
+            flights[position] = flight
+        }
+        flights.removeAll { $0.arrivesAt == nil && $0.timesOutAt == nil }
+    }
+
+    private mutating func respond(to flight: Flight) -> (at: Int64, outcome: DeliveryOutcome)? {
+        let position = flight.request.alertmanager
+        let (condition, clock) = (servers[position].condition, clock(of: position))
+        let date = WallTime(milliseconds: (clock + servers[position].dateAhead) / 1_000 * 1_000)
+        func status(_ code: Int) -> (Int64, DeliveryOutcome) {
+            (now, code == 200 ? .accepted(date: date) : .failed(.init(text: "status \(code)", isAboutContent: code < 500, date: date)))
+        }
+        guard condition != .stopped else { return (now, .failed(.init(text: "connection refused"))) }
+        switch flight.request.action {
+        case .read(_, let name):
+            if condition == .refusesReads || condition == .redirectsAndRefusesReads { return status(503) }
+            return (now + (condition == .hasSlowReads ? 34_000 : 0), .listed(servers[position].model.list(only: name, at: clock)))
+        case .post(let postings):
+            if condition == .redirects || condition == .redirectsAndRefusesReads { return status(200) }
+            if condition == .refusesLargePosts, postings.count > 2 { return status(413) }
+            if condition == .refusesOneTarget, postings.contains(where: { $0.alert["member"] == "t0" }) { return status(422) }
+            let code = servers[position].model.post(postings, at: clock)
+            check { $0.arrived(postings, at: position, term: flight.term, in: $1) }
+            return condition == .loses && chance(once: 4) ? nil : status(code)
+        }
+    }
+
+    private mutating func check(_ body: (inout DeliveryChecks, DeliverySimulation) -> Void) {
+        var changed = checks
+        body(&changed, self)
+        checks = changed
+    }
+
+    private mutating func chance(once bound: UInt64) -> Bool { random.number(below: bound) == 0 }
+
+    private mutating func pick<Value>(_ values: [Value]) -> Value { values[Int(random.number(below: UInt64(values.count)))] }
+}

@@ -1,0 +1,105 @@
+import ClusterHealth
+import RaftCore
+import Testing
+
+@testable import Alerting
+
+struct OutboxTests {
+    private func at(_ seconds: Double) -> MonotonicInstant { MonotonicInstant(nanoseconds: Int64(seconds * 1e9)) }
+
+    private func words(_ batch: [Outbox.Record]) -> [String] { batch.map { ($0.isFiring ? "" : "-") + $0.alert["member"] } }
+
+    /// Sends all that is owed, and returns the requests.
+    private func drain(_ outbox: inout Outbox, at seconds: Double = 0, refusing: ([Outbox.Record]) -> Bool = { _ in false }) -> [[String]] {
+        var accepted: [[String]] = []
+        for _ in 0..<100 {
+            let batch = outbox.takeBatch(at: at(seconds), newerThan: nil)
+            if batch.isEmpty { break }
+            if refusing(batch) {
+                outbox.failed(batch, "refused", startedAt: at(seconds), at: at(seconds))
+            } else {
+                outbox.accepted(batch, at: at(seconds))
+                accepted.append(words(batch))
+            }
+        }
+        return accepted
+    }
+
+    private func outbox(_ firing: [Alert]...) -> Outbox {
+        var outbox = Outbox()
+        for alerts in firing {
+            _ = drain(&outbox)
+            outbox.update(alerts, at: at(0)) { $0 }
+        }
+        return outbox
+    }
+
+    @Test func criticalAlertsGoBeforeWarningsAndResolvesAfterWhatFires() {
+        var outbox = outbox([Alert("b"), Alert("c")], [Alert("a", severity: "warning"), Alert("c", summary: "new"), Alert("d")])
+        #expect(drain(&outbox) == [["d", "c", "-b"], ["a"]])
+        #expect(drain(&outbox) == [])
+        outbox.renew(at: at(0))
+        #expect(drain(&outbox) == [["c", "d"], ["a"]])
+    }
+
+    @Test(arguments: [(300, ["b", "-a"]), (301, ["b"])]) func aRestartRepeatsTheLatestResolves(seconds: Double, repeated: [String]) {
+        var outbox = outbox([Alert("a")], [Alert("b")], [Alert("b")])
+        outbox.restarted(at: at(seconds))
+        #expect(drain(&outbox, at: seconds) == [repeated])
+    }
+
+    @Test func onlyAlertsThatHaveArrivedAreOwedAResolveForEver() {
+        var outbox = outbox([Alert("a")], [Alert("a"), Alert("b")])
+        outbox.update([], at: at(0)) { $0 }
+        outbox.renew(at: at(301))
+        #expect(drain(&outbox, at: 301) == [["-a"]])
+    }
+
+    @Test func aRequestStaysBelowTheLimitOfNginx() {
+        var outbox = outbox((100..<620).map { Alert("t\($0)", summary: String(repeating: "x", count: 2_500)) })
+        let counts = drain(&outbox).map(\.count)
+        #expect(counts.reduce(0, +) == 520 && counts.allSatisfy { $0 * 2_700 < 1 << 20 })
+    }
+
+    @Test func anAlertThatIsAlwaysRefusedHoldsBackNoOther() {
+        var outbox = outbox((100..<700).map { Alert("t\($0)") })
+        #expect(drain(&outbox) { $0.contains { $0.alert["member"] == "t321" } }.joined().count == 599)
+        #expect(words(outbox.records.filter { $0.trouble != nil }) == ["t321"])
+    }
+
+    @Test func aReadSaysNothingAboutLaterPosts() {
+        var outbox = outbox([Alert("a")])
+        _ = drain(&outbox, at: 2)
+        #expect(outbox.readBack([Alert("b")], startedAt: at(1)) == [Alert("b")])
+        #expect(drain(&outbox, at: 3) == [])
+        #expect(outbox.readBack([], startedAt: at(3)) == [])
+        #expect(drain(&outbox, at: 3) == [["a"]])
+    }
+
+    @Test func onlyANewCriticalAlertOvertakesABatchThatHangs() {
+        var poster = Poster()
+        poster.outbox.update((100..<700).map { Alert("t\($0)") }, at: at(0)) { $0 }
+        #expect(poster.nextBatch(number: 1, at: at(0)).count == 500)
+        poster.outbox.update(poster.outbox.records.map(\.alert) + [Alert("u", severity: "warning"), Alert("v")], at: at(2)) { $0 }
+        #expect(words(poster.nextBatch(number: 2, at: at(2))) == ["v"])
+        #expect(poster.nextBatch(number: 3, at: at(9)).isEmpty)
+    }
+
+    @Test func slowReadsAreMadeLessOften() throws {
+        var (courier, reads) = (Courier(), [Int]())
+        let sender = AlertSender(clusterName: "c", clusterID: "1f", member: "a", url: "")
+        var pending: (request: DeliveryRequest, until: Int)?
+        for second in 0..<130 {
+            if let (request, until) = pending, until == second {
+                _ = courier.finish(
+                    request, .failed(DeliveryFailure(text: "")), .follow, at: at(Double(second)), wall: WallTime(milliseconds: 0))
+            }
+            for request in courier.requests(to: 0, .follow, sender, mayPost: true, at: at(Double(second))) {
+                guard case .read = request.action else { continue }
+                reads.append(second)
+                pending = (request, second + 10)
+            }
+        }
+        #expect(reads == [0, 60, 120])
+    }
+}
