@@ -217,8 +217,8 @@ let otherTargets: [Target] = [
     .target(
         name: "StatusPage", path: "Sources/Web/StatusPage",
         resources: [
-            "arrows.js", "details.js", "feed.js", "filters.js", "grid.js", "history.js", "list.js", "members.js", "page.css", "page.html",
-            "page.js", "planned.js", "report.js", "target.js", "targets.js", "tools.js", "uptime.js",
+            "arrows.js", "details.js", "feed.js", "filters.js", "findings.js", "grid.js", "history.js", "list.js", "members.js",
+            "page.css", "page.html", "page.js", "planned.js", "report.js", "target.js", "targets.js", "tools.js", "uptime.js",
         ].map { .embedInCode("Resources/\($0)") }),
     .target(
         name: "WebSecurity",

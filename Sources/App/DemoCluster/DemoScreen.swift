@@ -17,7 +17,7 @@ struct DemoScreen {
         let rows = zip(table, picture.nodes).map { line, node in
             "  " + colour.text(line, level: level(of: picture.state(of: node.member.name)?.state))
         }
-        return [headline(picture), ""] + rows + [""] + serversLine(picture) + [leaderLine(picture)] + hints(picture)
+        return [headline(picture)] + findings(picture) + [""] + rows + [""] + serversLine(picture) + [leaderLine(picture)] + hints(picture)
     }
 
     /// The same on one line, for output that is not a terminal.
@@ -32,6 +32,10 @@ struct DemoScreen {
     private func headline(_ picture: DemoPicture) -> String {
         guard let headline = picture.headline else { return "Starting three nodes…" }
         return colour.bold(colour.text(headline.line.printable, level: headline.level))
+    }
+
+    private func findings(_ picture: DemoPicture) -> [String] {
+        (picture.headline?.others ?? []).map { colour.text($0.title.printable, level: $0.level) }
     }
 
     private func leaderLine(_ picture: DemoPicture) -> String {

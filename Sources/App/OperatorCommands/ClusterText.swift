@@ -17,14 +17,14 @@ struct ClusterText {
         let head = ["MEMBER", "STATE", "ROLE", "NOTE"]
         let rows = members.map { [$0.member, lastingState(of: $0), role(of: $0), note(on: $0)] }
         let below = rows.isEmpty && servers.isEmpty ? [] : [""]
-        return headline + table(head, rows) + servers + below + [origin, leader, guide, log, connections].compactMap { $0?.printable }
+        return headline(withOthers: true) + table(head, rows) + servers + below + [origin, leader, guide, log, connections].compactMap { $0?.printable }
             + sources + alerting
     }
 
     /// For `members list`: one word for the state, so that programs can read the columns.
     var list: [String] {
         let head = ["MEMBER", "ROLE", "STATE", "ADDRESS", "WEB", "ID"]
-        return headline + table(head, members.map { [$0.member, role(of: $0), state(of: $0), $0.address, $0.webURL, $0.id] })
+        return headline(withOthers: false) + table(head, members.map { [$0.member, role(of: $0), state(of: $0), $0.address, $0.webURL, $0.id] })
     }
 
     private var sources: [String] { (status.targetSources ?? []).map { "Targets from \($0.line)".printable } }
@@ -41,9 +41,10 @@ struct ClusterText {
         return [""] + (view?.isStale == false ? text.summary(summary, targets) : [text.lastKnown(summary)])
     }
 
-    private var headline: [String] {
+    private func headline(withOthers: Bool) -> [String] {
         guard let headline = status.headline else { return [] }
-        return [colour.bold(colour.text(headline.line.printable, level: headline.level)), ""]
+        let others: [String] = (withOthers ? headline.others ?? [] : []).map { colour.text($0.line.printable, level: $0.level) }
+        return [colour.bold(colour.text(headline.line.printable, level: headline.level))] + others + [""]
     }
 
     /// In the order of the headline's concerns, then the others by name.

@@ -77,8 +77,10 @@ struct TargetsText {
     private func note(on target: TargetDocument) -> String {
         let maintenance = target.maintenance.map { "Until \($0.until): \($0.reason)." }
         let reason = target.reason.map(Words.reason).map { target.maintenance == nil ? $0 : "Down: \($0)" } ?? target.detail
-        let address = target.address == target.title ?? target.name ? nil : target.address
-        let place = [address, target.labels.text].compactMap { $0 }.filter { !$0.isEmpty }.joined(separator: " ")
+        let title: String = target.title ?? target.name
+        let address: String? = title == target.address || title.hasPrefix(target.address + " (") ? nil : target.address
+        let labels: [LabelsDocument.Label] = target.labels.labels.filter { $0.value != title && $0.value != target.address }
+        let place = [address, LabelsDocument(labels.map { ($0.name, $0.value) }).text].compactMap { $0 }.filter { !$0.isEmpty }.joined(separator: " ")
         let warnings: String? = target.warnings?.map(WarningDocument.words).joined(separator: ", ")
         return [maintenance, [reason, warnings, place].compactMap { $0 }.filter { !$0.isEmpty }.joined(separator: ", ")]
             .compactMap { $0 }.filter { !$0.isEmpty }.joined(separator: " ")

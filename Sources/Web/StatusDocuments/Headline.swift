@@ -10,6 +10,7 @@ extension HeadlineDocument {
             .withModules(of: status)
             .withWindows(of: status)
             .with(alerting: status.alerting, of: status.node.member)
+            .joinedIfWell
     }
 }
 
@@ -27,13 +28,20 @@ private struct Headline {
         if status.members.isEmpty { return waiting }
         if view.isStale ?? false, isStarting, status.leader == nil || isLeader { return starting }
         if view.isStale ?? false { return status.leader == nil ? noLeader : isLeader ? leaderCutOff : behind }
-        if status.leader == nil {
-            return HeadlineDocument(level: "warning", title: "The members are electing a new leader.", concerns: concerns)
-        }
-        if isLeader, !status.isServing {
-            return HeadlineDocument(level: "warning", title: "\(own) leads, and waits for a majority to confirm it.", concerns: concerns)
-        }
-        return members.with(status.targets)
+        if status.leader == nil { return unconfirmed("The members are electing a new leader.") }
+        if isLeader, !status.isServing { return unconfirmed("\(own) leads, and waits for a majority to confirm it.") }
+        // Users notice a target that is down, and not a member. But a member's warning may explain those of the targets.
+        let isFirst: (FindingDocument) -> Bool = { $0.level == "critical" || $0.level == "ok" }
+        let (targets, members): ([FindingDocument], [FindingDocument]) = (targets, members)
+        let all: [FindingDocument] = targets.filter(isFirst) + members + targets.filter { !isFirst($0) }
+        return HeadlineDocument(all[0], concerns: concerns).adding(Array(all.dropFirst()))
+    }
+
+    private var targets: [FindingDocument] { status.targets.map { TargetsHeadline(targets: $0).findings } ?? [] }
+
+    /// The view is still recent, so its problems stay. Nothing is called well.
+    private func unconfirmed(_ title: String) -> HeadlineDocument {
+        HeadlineDocument(level: "warning", title: title, concerns: concerns).adding(targets.filter { $0.level != "ok" } + memberTroubles)
     }
 
     // MARK: Without a view
@@ -141,30 +149,41 @@ private struct Headline {
     /// Whether another store answers in the place of a member's.
     private func hasLostStore(_ id: String) -> Bool { status.peers.contains { $0.id == id && $0.hasLostStore == true } }
 
-    private var members: HeadlineDocument {
-        let count = view.members.count
-        guard let worst = troubles.first?.trouble else { return allUp(count) }
-        let names = troubles.filter { $0.trouble == worst }.map(\.member.member)
-        if worst == .unknown, names.count == count {
-            return HeadlineDocument(level: "unknown", title: "The members have not reported yet.", concerns: concerns)
-        }
-        let noun = count == 1 ? "member" : "members"
-        let title = "\(names.count) of \(count) \(noun) \(worst.predicate(isPlural: names.count > 1)): \(Words.short(names))."
-        return HeadlineDocument(level: worst.level, title: title, detail: spareLeft, concerns: concerns, runbook: worst.runbook)
+    /// At least one. The worst says how many more may fail.
+    private var members: [FindingDocument] {
+        var found: [FindingDocument] = memberTroubles
+        guard !found.isEmpty else { return [allUp(view.members.count)] }
+        if found[0].level != "unknown" { found[0].detail = spareLeft }
+        return found
     }
 
-    private func allUp(_ count: Int) -> HeadlineDocument {
+    /// One for each kind, worst first.
+    private var memberTroubles: [FindingDocument] {
+        let count: Int = view.members.count
+        let noun: String = count == 1 ? "member" : "members"
+        return Trouble.allCases.compactMap { trouble in
+            let names: [String] = troubles.filter { $0.trouble == trouble }.map(\.member.member)
+            if names.isEmpty { return nil }
+            if trouble == .unknown, names.count == count {
+                return FindingDocument(level: "unknown", title: "The members have not reported yet.")
+            }
+            let title: String = "\(names.count) of \(count) \(noun) \(trouble.predicate(isPlural: names.count > 1)): \(Words.short(names))."
+            return FindingDocument(level: trouble.level, title: title, runbook: trouble.runbook)
+        }
+    }
+
+    private func allUp(_ count: Int) -> FindingDocument {
         let title =
             count == 1 ? "\(own) is up. It is the only member." : count == 2 ? "Both members are up." : "All \(count) members are up."
         let spare = spare
         switch (voters.count, spare) {
-        case (...1, _): return HeadlineDocument(level: "ok", title: title)
-        case (2, _): return HeadlineDocument(level: "ok", title: title, detail: "Both are needed: two voters have no failure tolerance.")
+        case (...1, _): return FindingDocument(level: "ok", title: title)
+        case (2, _): return FindingDocument(level: "ok", title: title, detail: "Both are needed: two voters have no failure tolerance.")
         case (_, 0):
-            return HeadlineDocument(
+            return FindingDocument(
                 level: "warning", title: title, detail: "No failure tolerance left: too few of them hold the log.", runbook: "QuorumNoSpare"
             )
-        default: return HeadlineDocument(level: "ok", title: title, detail: "\(spare) of them may fail without harm.")
+        default: return FindingDocument(level: "ok", title: title, detail: "\(spare) of them may fail without harm.")
         }
     }
 

@@ -6,7 +6,7 @@
 public struct HeadlineDocument: Codable, Equatable, Sendable {
     /// The worst state found: `ok`, `notice` (maintenance), `warning`, `critical`, or `unknown` while this node cannot tell.
     public var level: String
-    /// One sentence.
+    /// One sentence, about the worst finding.
     public var title: String
     /// What follows from it or what to do; absent when there is nothing to add.
     public var detail: String?
@@ -14,9 +14,11 @@ public struct HeadlineDocument: Codable, Equatable, Sendable {
     public var concerns: [ConcernDocument]
     /// The alert whose section in the runbooks says what to do; absent when there is none.
     public var runbook: String?
+    /// The other findings, worst first; absent when there is none.
+    public var others: [FindingDocument]?
 
     /// The keys as written.
-    enum CodingKeys: String, CodingKey { case level, title, detail, concerns, runbook }
+    enum CodingKeys: String, CodingKey { case level, title, detail, concerns, runbook, others }
 
     public init(level: String, title: String, detail: String? = nil, concerns: [ConcernDocument] = [], runbook: String? = nil) {
         self.level = level
@@ -27,7 +29,7 @@ public struct HeadlineDocument: Codable, Equatable, Sendable {
     }
 
     /// Title and detail in one line.
-    public var line: String { detail.map { "\(title) \($0)" } ?? title }
+    public var line: String { worst.line }
 }
 
 /// A member that is not simply up.

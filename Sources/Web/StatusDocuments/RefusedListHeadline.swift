@@ -10,14 +10,4 @@ extension HeadlineDocument {
         let cause = first + (first.hasSuffix("?") ? "" : ".") + (errors.count > 1 ? " The log has more errors." : "")
         return warning("\(file) is refused.", cause: cause, runbook: runbook)
     }
-
-    /// Adds a warning. An outage stays in the title.
-    func warning(_ title: String, cause: String, runbook: String) -> HeadlineDocument {
-        guard level == "warning" || level == "critical" else {
-            return HeadlineDocument(level: "warning", title: title, detail: "\(cause) \(line)", concerns: concerns, runbook: runbook)
-        }
-        var joined = self
-        joined.detail = [detail, title, cause].compactMap { $0 }.joined(separator: " ")
-        return joined
-    }
 }

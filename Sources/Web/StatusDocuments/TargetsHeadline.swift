@@ -1,51 +1,58 @@
-/// The watched servers in one sentence.
+/// What there is to say about the targets.
 struct TargetsHeadline {
     let targets: TargetsSummaryDocument
 
     private var counts: TargetCountsDocument { targets.counts }
     private var servers: String { counts.total == 1 ? "target" : "targets" }
 
-    /// Nil when no server is watched.
-    var document: HeadlineDocument? {
-        guard var headline else { return nil }
-        let parts: [String] = [targets.obstacle.map(Words.sentence)].compactMap { $0 } + (targets.warnings ?? []).map(\.sentence)
-        if !parts.isEmpty { headline.detail = parts.joined(separator: " ") }
-        if targets.obstacle != nil { headline.runbook = headline.runbook ?? "QuorumServersNotProbed" }
-        return headline
-    }
-
-    private var headline: HeadlineDocument? {
-        guard counts.total > 0 else { return nil }
+    /// One for each kind of problem, or one that all are up. None without targets.
+    var findings: [FindingDocument] {
+        guard counts.total > 0 else { return [] }
         if targets.isBlind {
             let title = "Too few probers are ready, so the state of the \(Words.number(counts.total)) \(servers) is unknown."
-            return HeadlineDocument(level: "critical", title: title, runbook: "QuorumServersUnwatched")
+            return [FindingDocument(level: "critical", title: title, detail: obstacle, runbook: "QuorumServersUnwatched")]
         }
-        if counts.down > 0 {
-            return HeadlineDocument(level: "critical", title: down, runbook: isMostDown ? "QuorumMostServersDown" : "QuorumServerDown")
-        }
-        if counts.flapping > 0 {
-            return HeadlineDocument(
-                level: "warning", title: part(counts.flapping, "is flapping", "are flapping"),
-                runbook: "QuorumServerFlapping")
-        }
-        if counts.unknown > 0, counts.unknown == counts.total - counts.maintenance {
-            return HeadlineDocument(level: "unknown", title: "The \(Words.number(counts.total)) \(servers) have no data.")
-        }
-        if let warned = counts.warning, warned > 0 {
-            let unknown: String = counts.unknown > 0 ? ", and \(Words.number(counts.unknown)) no data" : ""
-            let title: String = part(warned, "has a warning", "have warnings", unknown)
-            return HeadlineDocument(level: "warning", title: title, runbook: targets.warnings?.first?.runbook)
-        }
-        if counts.unknown > 0 {
-            return HeadlineDocument(level: "notice", title: part(counts.unknown, "has no data", "have no data"))
-        }
-        if counts.maintenance > 0 {
-            return HeadlineDocument(level: "notice", title: part(counts.maintenance, "is in maintenance", "are in maintenance"))
-        }
+        let problems: [FindingDocument] = [outage, flapping, warnings, noData, maintenance].compactMap { $0 }
+        guard problems.isEmpty else { return problems }
         let all =
             counts.total == 1
             ? "The target is" : counts.total == 2 ? "Both targets are" : "All \(Words.number(counts.total)) targets are"
-        return HeadlineDocument(level: "ok", title: "\(all) up.")
+        return [FindingDocument(level: "ok", title: "\(all) up.")]
+    }
+
+    private var obstacle: String? { targets.obstacle.map(Words.sentence) }
+
+    private var outage: FindingDocument? {
+        guard counts.down > 0 else { return nil }
+        return FindingDocument(level: "critical", title: down, runbook: isMostDown ? "QuorumMostServersDown" : "QuorumServerDown")
+    }
+
+    private var flapping: FindingDocument? {
+        guard counts.flapping > 0 else { return nil }
+        return FindingDocument(
+            level: "warning", title: part(counts.flapping, "is flapping", "are flapping"), runbook: "QuorumServerFlapping")
+    }
+
+    private var warnings: FindingDocument? {
+        guard let warned = counts.warning, warned > 0 else { return nil }
+        return FindingDocument(
+            level: "warning", title: part(warned, "has a warning", "have warnings"),
+            detail: targets.warnings?.map(\.sentence).joined(separator: " "), runbook: targets.warnings?.first?.runbook)
+    }
+
+    private var noData: FindingDocument? {
+        let runbook: String? = obstacle.map { _ in "QuorumServersNotProbed" }
+        guard counts.unknown > 0 else { return obstacle.map { FindingDocument(level: "notice", title: $0, runbook: runbook) } }
+        let isAll: Bool = counts.unknown == counts.total - counts.maintenance
+        let title: String =
+            counts.unknown == counts.total && counts.total > 1
+            ? "The \(Words.number(counts.total)) targets have no data." : part(counts.unknown, "has no data", "have no data")
+        return FindingDocument(level: isAll ? "unknown" : "notice", title: title, detail: obstacle, runbook: runbook)
+    }
+
+    private var maintenance: FindingDocument? {
+        guard counts.maintenance > 0 else { return nil }
+        return FindingDocument(level: "notice", title: part(counts.maintenance, "is in maintenance", "are in maintenance"))
     }
 
     /// As in the alert rules.
@@ -70,27 +77,11 @@ struct TargetsHeadline {
         return ", \(share) of them in \(first.label) \(Words.list(groups.map(\.value)))"
     }
 
+    /// As many as fit on two lines of a phone.
     private var names: String {
-        counts.down > targets.down.count ? "" : ": \((targets.downTitles ?? targets.down).joined(separator: ", "))"
-    }
-}
-
-extension HeadlineDocument {
-    /// One sentence about members and watched servers: the worse of the two comes first.
-    func with(_ targets: TargetsSummaryDocument?) -> HeadlineDocument {
-        guard let targets, let servers = TargetsHeadline(targets: targets).document else { return self }
-        let levels = ["ok", "notice", "unknown", "warning", "critical"]
-        func rank(_ headline: HeadlineDocument) -> Int { levels.firstIndex(of: headline.level) ?? 0 }
-        var joined = self
-        let isWorse = runbook == "QuorumNodeDown" && servers.runbook == "QuorumMostServersDown"
-        if level != "ok", rank(self) >= rank(servers), !isWorse {
-            joined.detail = servers.level == "ok" ? detail : [detail, servers.line].compactMap { $0 }.joined(separator: " ")
-            return joined
-        }
-        joined.level = servers.level
-        joined.title = servers.title
-        joined.detail = [servers.detail, line].compactMap { $0 }.joined(separator: " ")
-        joined.runbook = servers.runbook ?? runbook
-        return joined
+        guard counts.down <= targets.down.count else { return "" }
+        let titles: [String] = (targets.downTitles ?? targets.down).map(Words.shortened)
+        let fitting: Int = titles.indices.count { titles[...$0].joined(separator: ", ").count <= 50 }
+        return ": " + Words.short(titles, atMost: fitting)
     }
 }

@@ -23,7 +23,7 @@ public struct WarningDocument: Codable, Equatable, Sendable {
 
     /// Such as `Slow: shop, api and 4 more.` Long titles lose their middle, so that all kinds fit on a phone.
     var sentence: String {
-        let shown: [String] = titles.prefix(3).map { $0.count > 40 ? "\($0.prefix(27))…\($0.suffix(12))" : $0 }
+        let shown: [String] = titles.prefix(3).map(Words.shortened)
         let more: String = count > shown.count ? " and \(Words.number(count - shown.count)) more" : ""
         return Words.sentence("\(WarningDocument.words(kind)): \(shown.joined(separator: ", "))\(more)")
     }

@@ -24,6 +24,9 @@ public enum Words {
         return names.prefix(limit).joined(separator: ", ") + " and \(names.count - limit) more"
     }
 
+    /// At most 40 characters: a longer title loses its middle.
+    static func shortened(_ title: String) -> String { title.count > 40 ? "\(title.prefix(27))…\(title.suffix(12))" : title }
+
     /// A value of the label `reason`, as the page says it.
     public static func reason(_ label: String) -> String {
         label == "silent" ? "timed out" : label == "name server silent" ? "DNS timed out" : label

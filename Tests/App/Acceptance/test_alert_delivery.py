@@ -86,8 +86,7 @@ def test_an_alertmanager_that_hangs_is_named_and_the_other_one_pages(cleanup, tm
         states = [metrics[f'quorum_alertmanager_{name}{{alertmanager="{url}"}}'] for url in [hanging, good]
                   for name in ["up", "alerts_queued"]]
         assert (states, metrics["quorum_alerts_delivering"]) == ([0, 1, 1, 0], 1)
-        headline = json.loads(cluster.get("/api/v1/status"))["headline"]
-        assert f"1 of 2 Alertmanagers accepts no alerts from a. {hanging}: " in headline["detail"]
+        assert f"1 of 2 Alertmanagers accepts no alerts from a. {hanging}: " in cluster.run("status").stdout
         assert f"the Alertmanager {hanging} accepts no alerts" in cluster.log()
     eventually(is_named)
     result = cluster.run("alerts", "test")

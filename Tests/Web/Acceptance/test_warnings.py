@@ -84,9 +84,11 @@ def page(stack, cluster, tmp_path_factory):
 def test_the_page_is_amber_and_its_first_screen_has_every_cause(page, name, size, theme):
     browser, url = page
     browser.open(url, size, theme)
-    causes = r"isolated from the targets: c\..*No failure tolerance left.*Unreliable: Web shop.*Slow: http.*probers: branch.*expiring: www"
-    browser.wait(text("#banner"), re.compile(causes, re.S))
-    browser.wait(f"{each('#targets .state')}.sort()", ["certificate", "partial", "slow", "unreliable"])
+    browser.wait(text("#banner"), re.compile(r"isolated from the targets: c\..*No failure tolerance left", re.S))
+    browser.wait(text("#findings"), re.compile("4 of 10 targets have warnings"))
+    browser.value("document.querySelector('#findings summary').click()")
+    browser.wait(text("#findings"), re.compile("Unreliable: Web shop.*Slow: http.*probers: branch.*expiring: www"))
+    browser.wait(f"{each('#targets .note')}.length", 4)
     browser.wait(f"{each('.cells [data-mark=warning]')}.length", 4)
     browser.wait(f"{each('#ranked tr')}.length", 10)
     assert browser.value("document.body.dataset.level") == "warning"

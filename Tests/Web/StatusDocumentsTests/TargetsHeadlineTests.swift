@@ -45,7 +45,7 @@ import Testing
     @Test func `the rack in which most are down is named`() {
         let one = headline(summary(23, [rack("r7", down: 20, of: 40)]))
         #expect(one.title == "23 of 10,000 targets are down, 20 of them in rack r7.")
-        #expect(one.level == "critical" && one.detail == well)
+        #expect(one.level == "critical" && one.detail == nil && one.others?.map(\.line) == [well])
         #expect(headline(summary(20, [rack("r7", down: 20, of: 40)])).title == "20 of 10,000 targets are down, all of them in rack r7.")
         let two = [rack("r7", down: 20, of: 20), rack("r9", down: 19, of: 20), rack("r1", down: 3, of: 5)]
         #expect(headline(summary(42, two)).title == "42 of 10,000 targets are down, 39 of them in rack r7 and r9.")
@@ -60,7 +60,8 @@ import Testing
 
     @Test func `the worse of members and servers comes first`() {
         let both = headline(summary(1, names: ["db1"]), memberDown: true)
-        #expect(both.line == "1 of 3 members is down: b. No failure tolerance left. 1 of 10,000 targets is down: db1.")
+        #expect(both.line == "1 of 10,000 targets is down: db1." && both.runbook == "QuorumServerDown")
+        #expect(both.others?.map(\.line) == ["1 of 3 members is down: b. No failure tolerance left."])
         #expect(headline(summary(0), memberDown: true).line == "1 of 3 members is down: b. No failure tolerance left.")
         #expect(headline(summary(0)).line == "All 10,000 targets are up. " + well)
         #expect(headline(summary(0)).level == "ok")
@@ -82,7 +83,7 @@ import Testing
 
     @Test func `a mass failure comes before a member that is down`() {
         let both = headline(TargetsSummaryDocument(counts: TargetCountsDocument(down: 20)), memberDown: true)
-        #expect(both.title == "All 20 targets are down." && both.line.contains("1 of 3 members is down"))
+        #expect(both.title == "All 20 targets are down." && both.others?.map(\.title) == ["1 of 3 members is down: b."])
     }
 
     @Test func `servers that this node cannot probe have the reason, whatever comes first`() {
@@ -90,14 +91,53 @@ import Testing
         var targets = TargetsSummaryDocument(counts: TargetCountsDocument(unknown: 2))
         targets.obstacle = obstacle
         let unknown = headline(targets)
-        #expect(unknown.line == "The 2 targets have no data. The kernel does not permit icmp probes. " + well)
+        #expect(unknown.line == "The 2 targets have no data. The kernel does not permit icmp probes.")
         #expect(unknown.runbook == "QuorumServersNotProbed")
         targets.counts = TargetCountsDocument(down: 1, unknown: 1)
         let down = headline(targets, memberDown: true)
+        #expect(down.others?.last?.line == "1 of 2 targets has no data. The kernel does not permit icmp probes.")
+        #expect(down.others?.map(\.runbook) == ["QuorumNodeDown", "QuorumServersNotProbed"])
+    }
+
+    private var troubled: (status: StatusDocument, view: ViewDocument) {
+        var (status, view): (StatusDocument, ViewDocument) = members
+        status.targets = TargetsSummaryDocument(
+            counts: TargetCountsDocument(up: 20, down: 2, maintenance: 1, flapping: 1), down: ["api", "db1"])
+        status.targets?.counts.warning = 3
+        status.targets?.warnings = [WarningDocument(kind: "slow", count: 3, titles: ["x", "y", "z"])]
+        status.targetSources = [TargetSourceDocument(name: "http://b:9090", error: "connection refused")]
+        status.moduleFileErrors = ["modules.yml:3: unknown key"]
+        (view.members[1].state, view.members[1].isUp, view.members[2].isFlapping) = ("down", false, true)
+        return (status, view)
+    }
+
+    @Test func `the headline is about the worst problem, and each other one is a row`() {
+        let found: HeadlineDocument = HeadlineDocument(troubled.status, troubled.view)
+        #expect(found.line == "2 of 23 targets are down: api, db1.")
         #expect(
-            down.line.hasSuffix("No failure tolerance left. 1 of 2 targets is down. The kernel does not permit icmp probes."),
-            "\(down.line)")
-        #expect(down.runbook == "QuorumNodeDown")
+            found.others?.map(\.line) == [
+                "1 of 3 members is down: b. No failure tolerance left.", "1 of 3 members is flapping: c.", "1 of 23 targets is flapping.",
+                "3 of 23 targets have warnings. Slow: x, y, z.", "The target source http://b:9090 is stale. Cause: connection refused.",
+                "The module file of a is refused. modules.yml:3: unknown key.", "1 of 23 targets is in maintenance.",
+            ])
+    }
+
+    @Test func `targets that are down stay first through an election, but not when the quorum is lost`() {
+        var (status, view): (StatusDocument, ViewDocument) = troubled
+        status.leader = nil
+        let electing: HeadlineDocument = HeadlineDocument(status, view)
+        #expect(electing.title == "2 of 23 targets are down: api, db1.")
+        #expect(electing.others?.prefix(2).map(\.line) == ["1 of 3 members is down: b.", "The members are electing a new leader."])
+        view.isStale = true
+        let lost: HeadlineDocument = HeadlineDocument(status, view)
+        #expect(lost.runbook == "QuorumNoLeader")
+        #expect(lost.others?.map(\.runbook) == ["QuorumTargetSourceStale", "QuorumModuleFileRefused"])
+    }
+
+    @Test func `long titles do not fill the headline`() {
+        let urls: [String] = (1...3).map { "https://shop.example/" + String(repeating: "a", count: 200) + "/\($0)" }
+        #expect(
+            headline(summary(3, names: urls)).title == "3 of 10,000 targets are down: https://shop.example/aaaaaa…aaaaaaaaaa/1 and 2 more.")
     }
 
     @Test(arguments: [(0, "0"), (999, "999"), (1_000, "1,000"), (1_234_567, "1,234,567"), (-1_000, "-1,000"), (-100, "-100")])

@@ -56,6 +56,7 @@ function show() {
   banner(level, title, detail || "");
   $("guide").hidden = !runbook;
   if (runbook) $("guide").firstChild.href = `runbooks#${runbook.toLowerCase()}`;
+  showFindings(status.headline);
   document.title = `${signs[level]?.[0] || "?"} ${title.replace(/\.$/, "")} · ${status.cluster.name}`;
   const seen = view.round_at ? Date.parse(view.round_at) : Date.now();
   const now = seen + age;
@@ -115,7 +116,7 @@ function watchSilence() {
   banner("unknown", `${name} does not respond.`,
     `The last response came ${span(silence())} ago.`.replace(/^.*$/, text => answer ? text : ""),
     ...links, links.length ? "." : "");
-  $("guide").hidden = true;
+  $("guide").hidden = $("others").hidden = true;
   document.title = `? ${name} does not respond`;
   $("main").classList.add("old");
   say($("source"), "");

@@ -115,26 +115,28 @@ function showTarget(row, target, now) {
   row.item.dataset.level = targetStates[state]?.level || "unknown";
   say(row.name, titleOf(target));
   row.name.href = targetAddress(target.name);
-  say(row.tags, shownLabels(target).map(([name, value]) => `${name} ${value}`).join(" · "));
-  say(row.state, state === "warning" ? target.warnings.join(", ") : targetStates[state]?.word || state);
+  const labels = shownLabels(target).filter(([, value]) => value !== titleOf(target) && value !== target.address);
+  say(row.tags, labels.map(([name, value]) => `${name} ${value}`).join(" · "));
+  say(row.state, state === "warning" ? "up" : targetStates[state]?.word || state);
   say(row.since, target.since && state !== "maintenance" && state !== "warning" ? `for ${span(now - Date.parse(target.since))}` : "");
   say(row.note, [
     maintenance(target), state === "flapping" && "It goes up and down again and again.",
     state === "maintenance" && target.reason && "It is down.", causeText(target), warningText(target),
   ].filter(Boolean).join(" "));
-  say(row.numbers, [target.address !== titleOf(target) && target.address, phaseText(target.phases || [])].filter(Boolean).join(" · "));
+  say(row.numbers, [!isAddressInTitle(target) && target.address, phaseText(target.phases || [])].filter(Boolean).join(" · "));
   return row.item;
 }
 
-/** The majority's reason and this node's detail, which often starts with the same words. */
+/** The majority's reason and this node's detail, which often has the same words. */
 function causeText({ reason, detail }) {
   const text = reasonText(reason);
   if (!text || !detail) return text || detail ? sentence(text || detail) : "";
-  return sentence(detail.toLowerCase().startsWith(text.toLowerCase()) ? detail : `${text}: ${detail}`);
+  return sentence(detail.toLowerCase().includes(text.toLowerCase()) ? detail : `${text}: ${detail}`);
 }
 
 const stateOf = ({ state, flapping, warnings }) => state !== "up" ? state : flapping ? "flapping" : warnings ? "warning" : state;
 const titleOf = target => target.title ?? target.name;
+const isAddressInTitle = target => titleOf(target) === target.address || titleOf(target).startsWith(`${target.address} (`);
 const warningText = ({ warnings = [] }) => warnings.map(kind => warningTexts[kind] || sentence(kind)).join(" ");
 /** Those that start with `quorum_` are settings. */
 const shownLabels = target => Object.entries(target.labels).filter(([name]) => !name.startsWith("quorum_"));

@@ -1,0 +1,40 @@
+"use strict";
+// One row for each problem that the headline is not about. A tap opens its cause and its runbook.
+/* global $, el, say, patch, arrange, signs, answer */
+/* exported showFindings */
+
+/** More rows would push the first target off a phone's screen. */
+const firstFindings = 5;
+let showsAllFindings = false;
+/** By kind, so that a row stays open while its numbers change. */
+let findingRows = new Map();
+
+function showFindings({ others = [] }) {
+  const findings = others.filter(finding => finding.level !== "ok");
+  const count = showsAllFindings || findings.length <= firstFindings ? findings.length : firstFindings - 1;
+  const former = findingRows;
+  findingRows = new Map();
+  for (const finding of findings.slice(0, count)) {
+    const key = finding.runbook && !findingRows.has(finding.runbook) ? finding.runbook : finding.title;
+    const row = former.get(key) || el("li");
+    row.dataset.level = finding.level;
+    patch(row, [findingContent(finding)]);
+    findingRows.set(key, row);
+  }
+  arrange($("findings"), [...findingRows.values()]);
+  say($("more-findings"), count < findings.length ? `Show ${findings.length - count} more` : "");
+  $("others").hidden = findings.length === 0;
+}
+
+function findingContent({ level, title, detail, runbook }) {
+  const line = [el("b", "", (signs[level] || signs.unknown)[0]), el("span", "", title)];
+  if (!detail && !runbook) return el("div", "finding", ...line);
+  const guide = runbook && Object.assign(el("a", "", "What to do"), { href: `runbooks#${runbook.toLowerCase()}` });
+  return el("details", "", el("summary", "finding", ...line), el("p", "", detail && `${detail} `, guide));
+}
+
+$("more-findings").addEventListener("click", () => {
+  showsAllFindings = true;
+  showFindings(answer.status.headline);
+  $("findings").children[firstFindings - 1]?.querySelector("summary")?.focus();
+});
