@@ -218,7 +218,8 @@ let otherTargets: [Target] = [
         name: "StatusPage", path: "Sources/Web/StatusPage",
         resources: [
             "arrows.js", "details.js", "feed.js", "filters.js", "findings.js", "grid.js", "history.js", "list.js", "members.js",
-            "page.css", "page.html", "page.js", "planned.js", "report.js", "target.js", "targets.js", "tools.js", "uptime.js",
+            "page.css", "page.html", "page.js", "planned.js", "report.js", "silences.js", "target.js", "targets.js", "tools.js",
+            "uptime.js",
         ].map { .embedInCode("Resources/\($0)") }),
     .target(
         name: "WebSecurity",
@@ -248,8 +249,8 @@ let otherTargets: [Target] = [
             "Addresses", "Alerting", "CCommit", "Certificates", "ClusterHealth", "ClusterRecovery", "ClusterTransport", "DocumentFiles",
             "ExporterConfiguration", "Exposition", "HealthProbes", "LogStorage", "MaintenanceCalendar", "MetricCatalog", "MetricsServer",
             "NameResolution", "NodeReplica", "ProbeHTTP", "ProbeKinds", "ProbeOptions", "ProbeRuntime", "PrometheusTargets", "PublicPage",
-            "RaftCore", "Redaction", "ScrapeRendering", "StatusDocuments", "StatusPage", "TargetProbes", "WatchList", "WebSecurity",
-            "WireFormat", "Zlib", logging, nioConcurrencyHelpers, nioCore, nioPosix, serviceLifecycle, unixSignals,
+            "RaftCore", "Redaction", "RegularExpressions", "ScrapeRendering", "StatusDocuments", "StatusPage", "TargetProbes", "WatchList",
+            "WebSecurity", "WireFormat", "Zlib", logging, nioConcurrencyHelpers, nioCore, nioPosix, serviceLifecycle, unixSignals,
         ], path: "Sources/App/ExporterNode", resources: [.embedInCode("Resources/runbooks.md")]),
     .target(
         name: "OperatorCommands",
@@ -281,7 +282,8 @@ let otherTargets: [Target] = [
     .testTarget(
         name: "ExporterNodeTests",
         dependencies: [
-            "Certificates", "ClusterHealth", "ClusterTransport", "DocumentFiles", "ExporterConfiguration", "ExporterNode", "Exposition",
+            "Alerting", "Certificates", "ClusterHealth", "ClusterTransport", "DocumentFiles", "ExporterConfiguration", "ExporterNode",
+            "Exposition",
             "HealthProbes", "LogStorage", "MetricCatalog", "MetricsServer", "NodeReplica", "ProbeRuntime", "PublicPage", "RaftCore",
             "ScrapeRendering", "StatusDocuments", "TargetProbes", "TestSupport", "WatchList", "WebSecurity", "WireFormat", logging,
             nioConcurrencyHelpers, nioCore, nioHTTP1, nioPosix, serviceLifecycle, unixSignals,

@@ -29,7 +29,8 @@ extension AdminRoutes {
         let maintenance = Membership.Maintenance(endMilliseconds: now.milliseconds + wanted.seconds * 1_000, reason: wanted.reason)
         let outcome = await driver.request(chosen.command(maintenance), within: budget(of: request))
         let end = view.end(of: maintenance).map { " until \(Timestamp(milliseconds: $0.milliseconds))" } ?? ""
-        return try answer(outcome, done: "\(chosen.name) \(chosen.isPlural ? "are" : "is") in maintenance\(end)")
+        let note: String = note(onMaintaining: chosen, in: view).map { "; " + $0 } ?? ""
+        return try answer(outcome, done: "\(chosen.name) \(chosen.isPlural ? "are" : "is") in maintenance\(end)\(note)")
     }
 
     /// Ends a running maintenance, or else cancels the planned ones.

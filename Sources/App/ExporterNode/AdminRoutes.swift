@@ -22,6 +22,7 @@ struct AdminRoutes: Sendable {
     /// The values of `--watch.prometheus`.
     var polledSources: [String] = []
     var alerts: AlertService?
+    var silences: SilenceService?
 
     /// The most a request waits, whatever its client would.
     static let maximumBudget = Duration.seconds(60)
@@ -41,7 +42,7 @@ struct AdminRoutes: Sendable {
             Route(.post, "/api/v1/leadership", handler: transfer),
             Route(.get, "/api/v1/backup", handler: backup),
             Route(.post, "/api/v1/alerts/test", handler: testAlerts),
-        ] + targetRoutes
+        ] + targetRoutes + silenceRoutes
     }
 
     /// Takes in a node that waits at an address: the store of such a node has no cluster yet.

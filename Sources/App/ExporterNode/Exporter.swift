@@ -276,6 +276,7 @@ public enum Exporter {
             startPatience: max(.seconds(10), configuration.raft.electionTimeout * 4),
             explainer: TargetExplainer(modules: modules, watcher: watcher))
         let alerts: AlertService? = AlertService(configuration.alerts, driver: driver, documents: documents, logger: logger)
+        let silences: SilenceService? = alerts.map { SilenceService($0, driver: driver, titles: documents.titleCache, logger: logger) }
         let facts = NodeFactsSource(
             clusterName: configuration.cluster.name, webURL: own.webURL, store: store, transport: transport, security: security,
             telemetry: telemetry, probes: board, log: log.output, reloader: reload.reloader, member: own.name, isStopping: isStopping,
@@ -285,7 +286,7 @@ public enum Exporter {
             driver: driver, facts: facts, renderer: ScrapeRenderer(), documents: documents, telemetry: telemetry,
             telemetryPath: configuration.web.telemetryPath, proofBudget: configuration.raft.electionTimeout,
             exportsLatency: configuration.watch.exportsLatency,
-            polledSources: configuration.prometheus.servers)
+            polledSources: configuration.prometheus.servers, silences: silences?.board)
         var limits = WebLimits()
         limits.requests = configuration.web.maximumRequests
         let probe =
@@ -328,7 +329,7 @@ public enum Exporter {
                 + AdminRoutes(
                     driver: driver, clusterName: configuration.cluster.name, listensForMembers: listensForMembers,
                     provesNames: configuration.cluster.tls != nil,
-                    modules: modules, polledSources: configuration.prometheus.servers, alerts: alerts
+                    modules: modules, polledSources: configuration.prometheus.servers, alerts: alerts, silences: silences
                 ).routes
                 + [reload.reloader.route(isAllowed: true)], limits: AdminRoutes.limits, logger: logger,
             onListening: {
@@ -364,6 +365,7 @@ public enum Exporter {
             all.append(try PublicSite(driver: driver, documents: documents, logger: logger).server(at: "\(address)") { ports.opened() })
         }
         if let alerts { all.append(alerts) }
+        if let silences { all.append(silences) }
         all.append(HandoverService(driver: driver, isStopping: isStopping, logger: logger))
         var group = ServiceGroupConfiguration(
             services: all.map {

@@ -23,6 +23,7 @@ struct WebRoutes: Sendable {
     var exportsLatency = true
     /// The values of `--watch.prometheus`.
     var polledSources: [String] = []
+    var silences: SilenceBoard?
 
     var routes: [Route] {
         [
@@ -168,6 +169,7 @@ struct WebRoutes: Sendable {
         facts.modules.describe(in: &document, view: snapshot.view)
         facts.windows.describe(in: &document, view: snapshot.view)
         document.alerting = facts.deliveries?.document
+        if let silenced = silences?.summary.documents, !silenced.isEmpty { document.silences = silenced }
         // Last: it names the nodes that are waited for.
         let now = SystemClock.moment()
         document.headline = HeadlineDocument(
@@ -200,7 +202,10 @@ struct WebRoutes: Sendable {
         }
         let snapshot = driver.snapshot
         let age = documents.age(of: snapshot, at: SystemClock.moment())
-        return try json(documents.targets(snapshot.view, question, age: age, serveLimit: snapshot.serveLimit))
+        var document: TargetsDocument = documents.targets(snapshot.view, question, age: age, serveLimit: snapshot.serveLimit)
+        let ids: [String: [String]] = silences?.summary.ids ?? [:]
+        for position in document.targets.indices { document.targets[position].silences = ids[document.targets[position].name] }
+        return try json(document)
     }
 
     private func page(_ request: WebRequest) -> WebResponse {

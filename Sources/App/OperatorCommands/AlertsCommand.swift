@@ -4,7 +4,8 @@ import StatusDocuments
 /// `quorum-exporter alerts`.
 public struct AlertsCommand: ParsableCommand {
     public static let configuration: CommandConfiguration = CommandConfiguration(
-        commandName: "alerts", abstract: "Tests the way of alerts to Alertmanager.", subcommands: [Test.self])
+        commandName: "alerts", abstract: "Silences alerts, and tests their way to Alertmanager.",
+        subcommands: [Silence.self, Unsilence.self, Test.self])
 
     public init() {}
 

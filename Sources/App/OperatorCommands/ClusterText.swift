@@ -17,14 +17,15 @@ struct ClusterText {
         let head = ["MEMBER", "STATE", "ROLE", "NOTE"]
         let rows = members.map { [$0.member, lastingState(of: $0), role(of: $0), note(on: $0)] }
         let below = rows.isEmpty && servers.isEmpty ? [] : [""]
-        return headline(withOthers: true) + table(head, rows) + servers + below + [origin, leader, guide, log, connections].compactMap { $0?.printable }
-            + sources + alerting
+        return headline(withOthers: true) + table(head, rows) + servers + silences + below
+            + [origin, leader, guide, log, connections].compactMap { $0?.printable } + sources + alerting
     }
 
     /// For `members list`: one word for the state, so that programs can read the columns.
     var list: [String] {
         let head = ["MEMBER", "ROLE", "STATE", "ADDRESS", "WEB", "ID"]
-        return headline(withOthers: false) + table(head, members.map { [$0.member, role(of: $0), state(of: $0), $0.address, $0.webURL, $0.id] })
+        return headline(withOthers: false)
+            + table(head, members.map { [$0.member, role(of: $0), state(of: $0), $0.address, $0.webURL, $0.id] })
     }
 
     private var sources: [String] { (status.targetSources ?? []).map { "Targets from \($0.line)".printable } }
@@ -39,6 +40,15 @@ struct ClusterText {
         guard let summary = status.targets, summary.counts.total > 0 else { return [] }
         let text = TargetsText(colour: colour, nowMilliseconds: nowMilliseconds)
         return [""] + (view?.isStale == false ? text.summary(summary, targets) : [text.lastKnown(summary)])
+    }
+
+    private var silences: [String] {
+        let rows: [[String]] = (status.silences ?? []).map { silence in
+            let missing: String = silence.missingIn.map { " (still notifying: \($0.joined(separator: ", ")))" } ?? ""
+            return [silence.subject, silence.alerts.joined(separator: ","), silence.author, "\(silence.until)", silence.reason + missing]
+        }
+        let head: [String] = ["SILENCED", "ALERTS", "BY", "UNTIL", "REASON"]
+        return rows.isEmpty ? [] : [""] + TextColumns.lines([head] + rows.map { $0.map(\.printable) })
     }
 
     private func headline(withOthers: Bool) -> [String] {

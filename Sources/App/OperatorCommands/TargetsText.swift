@@ -80,7 +80,8 @@ struct TargetsText {
         let title: String = target.title ?? target.name
         let address: String? = title == target.address || title.hasPrefix(target.address + " (") ? nil : target.address
         let labels: [LabelsDocument.Label] = target.labels.labels.filter { $0.value != title && $0.value != target.address }
-        let place = [address, LabelsDocument(labels.map { ($0.name, $0.value) }).text].compactMap { $0 }.filter { !$0.isEmpty }.joined(separator: " ")
+        let place = [address, LabelsDocument(labels.map { ($0.name, $0.value) }).text].compactMap { $0 }.filter { !$0.isEmpty }.joined(
+            separator: " ")
         let warnings: String? = target.warnings?.map(WarningDocument.words).joined(separator: ", ")
         return [maintenance, [reason, warnings, place].compactMap { $0 }.filter { !$0.isEmpty }.joined(separator: ", ")]
             .compactMap { $0 }.filter { !$0.isEmpty }.joined(separator: " ")

@@ -28,16 +28,22 @@ private let downloads: OneOffProbes = OneOffProbes()
 /// Requests a URL, with gzip if the server has it.
 ///
 /// - Parameters:
+///   - method: instead of GET, for a request without a body. A redirect treats it like a POST.
 ///   - json: the body of a POST; nil for a GET. A redirect never turns a POST into a GET, and never takes it to another server.
 ///   - limit: bytes of the decompressed body.
 public func fetch(
-    _ url: String, posting json: [UInt8]? = nil, options: HTTPClientOptions, limit: Int, timeout: Duration
+    _ url: String, method: String? = nil, posting json: [UInt8]? = nil, options: HTTPClientOptions, limit: Int, timeout: Duration
 ) async throws(FetchError) -> FetchedResponse {
     guard let parsed = HTTPURL(url) else { throw FetchError(description: "the address is no valid http or https URL") }
     var request: HTTPRequest = HTTPRequest(parsed)
-    guard let json else { return try await fetch(request, options: options, limit: limit, timeout: timeout) }
-    (request.method, request.body) = ("POST", json)
-    request.headers["Content-Type"] = "application/json"
+    if let json {
+        (request.method, request.body) = ("POST", json)
+        request.headers["Content-Type"] = "application/json"
+    } else if let method {
+        request.method = method
+    } else {
+        return try await fetch(request, options: options, limit: limit, timeout: timeout)
+    }
     return try await fetchKeepingMethod(request, options: options, limit: limit, timeout: timeout)
 }
 

@@ -4,7 +4,8 @@ extension HeadlineDocument {
     ///   - view: the same node's view, proven or not.
     ///   - isStarting: whether the node has started so recently that it need not know a leader yet.
     public init(_ status: StatusDocument, _ view: ViewDocument, isStarting: Bool = false) {
-        self = Headline(status: status, view: view, isStarting: isStarting).document
+        self =
+            Headline(status: status, view: view, isStarting: isStarting).document
             .with(sources: status.targetSources ?? [])
             .with(listErrors: status.targetListErrors ?? [], of: status.node.member)
             .withModules(of: status)

@@ -50,10 +50,12 @@ public struct StatusDocument: Codable, Equatable, Sendable {
     public var plannedMaintenance: [PlannedMaintenanceDocument]?
     /// Absent without `--alert.alertmanager`.
     public var alerting: AlertingDocument?
+    /// Ascending by their end; absent when nothing is silenced.
+    public var silences: [SilenceDocument]?
 
     /// The keys as written.
     enum CodingKeys: String, CodingKey {
-        case headline, node, cluster, version, role, term, leader, peers, members, targets, alerting
+        case headline, node, cluster, version, role, term, leader, peers, members, targets, alerting, silences
         case startedAt = "started_at"
         case commitIndex = "commit_index"
         case appliedIndex = "applied_index"

@@ -66,10 +66,13 @@ public struct TargetDocument: Codable, Equatable, Sendable {
     public var transitions: [TransitionCountDocument]
     /// Present while an operator has put it aside.
     public var maintenance: MaintenanceDocument?
+    /// The IDs of those in the status that cover its alerts; absent when there is none.
+    public var silences: [String]?
 
     /// The keys as written.
     enum CodingKeys: String, CodingKey {
         case name, title, address, probe, module, detail, phases, labels, state, since, reason, warnings, transitions, maintenance
+        case silences
         case isUp = "up"
         case isFlapping = "flapping"
     }

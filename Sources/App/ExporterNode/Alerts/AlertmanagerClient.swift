@@ -111,11 +111,12 @@ struct AlertmanagerClient {
         }
     }
 
-    mutating func request(_ path: String, posting body: [UInt8]? = nil) async throws(Failure) -> [UInt8] {
+    mutating func request(_ path: String, method: String? = nil, posting body: [UInt8]? = nil) async throws(Failure) -> [UInt8] {
         let client: HTTPClientOptions = try await options.current()
         let response: FetchedResponse
         do {
-            response = try await fetch(url + path, posting: body, options: client, limit: Self.maximumResponseBytes, timeout: timeout)
+            response = try await fetch(
+                url + path, method: method, posting: body, options: client, limit: Self.maximumResponseBytes, timeout: timeout)
         } catch {
             options.doubt()
             throw Failure(text: error.description)

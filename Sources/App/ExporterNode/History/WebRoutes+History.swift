@@ -34,6 +34,7 @@ extension WebRoutes {
             return try json(ErrorDocument(error: "not_found", message: message), status: 404)
         }
         (document.ageSeconds, document.isStale, document.isBlind) = freshness
+        document.target.silences = silences?.summary.ids[document.target.name]
         return try json(document)
     }
 

@@ -68,6 +68,7 @@ function show() {
   $("legend").hidden = $("scale").hidden || !hasGap;
   $("raft").hidden = status.members.length === 0;
   showTargets(answer);
+  showSilences(status, now);
   showPlanned(status, now);
   showEvents(record, now);
   showDetails(answer);

@@ -2,6 +2,7 @@
 // The page of one target or node, at `?target=NAME`. Its banner says why it is down, since when, from where and how often.
 /* global $, el, say, patch, span, ago, moment, plural, milliseconds, sentence, reasonText, phaseText, maintenance, targetStates, stateOf */
 /* global titleOf, warningText, shownLabels, Feed, answer, clusterNow, banner, signs, silence, patience, drawHistory, plannedFor */
+/* global silenceLines */
 /* exported subject, requestSubject */
 
 const subject = new URLSearchParams(location.search).get("target");
@@ -51,7 +52,7 @@ function verdict({ target, stale, blind, kind, probers, history }, now) {
   return [
     level, target.state === "unknown" ? `The state of ${title} is unknown.` : `${title} is ${predicate}.`, maintenance(target),
     cause && sentence(cause), warningText(target), since && `${lead} ${since}`, whence(probers),
-    outages && `${plural(outages[0], "outage")} in 24 hours, ${outages[3]} in 90 days.`,
+    outages && `${plural(outages[0], "outage")} in 24 hours, ${outages[3]} in 90 days.`, ...silenceLines(target, now),
   ];
 }
 

@@ -37,7 +37,11 @@ function showTargets({ status, view }) {
   const isTrouble = hasTargets && (view.stale || status.headline.concerns.length > 0);
   const successor = $(isTrouble ? "all" : "ranking");
   if ($("nodes").nextElementSibling !== successor) successor.before($("nodes"));
-  latest = hasTargets ? { summary, isStale: view.stale, version: JSON.stringify([summary.revision, summary.counts, view.stale]) } : null;
+  // Silences belong below the problems, and not below the grid.
+  const predecessor = $(hasTargets ? "found" : "servers");
+  if (predecessor.nextElementSibling !== $("silenced")) predecessor.after($("silenced"));
+  const version = hasTargets && JSON.stringify([summary.revision, summary.counts, view.stale, status.silences]);
+  latest = hasTargets ? { summary, isStale: view.stale, version } : null;
   refreshTargets();
 }
 
@@ -122,6 +126,7 @@ function showTarget(row, target, now) {
   say(row.note, [
     maintenance(target), state === "flapping" && "It goes up and down again and again.",
     state === "maintenance" && target.reason && "It is down.", causeText(target), warningText(target),
+    target.silences && "Silenced.",
   ].filter(Boolean).join(" "));
   say(row.numbers, [!isAddressInTitle(target) && target.address, phaseText(target.phases || [])].filter(Boolean).join(" · "));
   return row.item;

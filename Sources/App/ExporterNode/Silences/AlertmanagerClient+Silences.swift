@@ -1,0 +1,92 @@
+import Alerting
+import ClusterHealth
+import Foundation
+import StatusDocuments
+
+extension AlertmanagerClient {
+    /// An Alertmanager's place among its peers, which share silences.
+    struct Gossip: Decodable, Sendable {
+        let name: String?
+        let peers: [Peer]?
+
+        struct Peer: Decodable, Sendable { let name: String }
+
+        func reaches(_ other: Gossip?) -> Bool { peers?.contains { $0.name == other?.name } ?? false }
+    }
+
+    private struct Status: Decodable { let cluster: Gossip? }
+
+    private struct Labelled: Decodable { let labels: [String: String] }
+
+    private struct Stored: Codable {
+        var id: String?
+        var status: State?
+        let matchers: [Silence.Matcher]
+        let startsAt: String
+        let endsAt: String
+        let createdBy: String
+        let comment: String
+
+        struct State: Codable { let state: String }
+    }
+
+    /// Those that are active.
+    mutating func silences() async throws(Failure) -> [Silence] {
+        // Older versions ignore the parameters.
+        try await read([Stored].self, "/api/v2/silences?expired=false&pending=false").compactMap { one in
+            guard one.status?.state == "active", let id = one.id, let start = Timestamp(withOffset: one.startsAt),
+                let end = Timestamp(withOffset: one.endsAt)
+            else { return nil }
+            return Silence(id: id, matchers: one.matchers, author: one.createdBy, comment: one.comment, start: start, end: end)
+        }
+    }
+
+    mutating func gossip() async throws(Failure) -> Gossip? { try await read(Status.self, "/api/v2/status").cluster }
+
+    /// The labels of the alerts of all clusters and of their rules, silenced ones included.
+    mutating func quorumAlerts() async throws(Failure) -> [Alert] {
+        try await read([Labelled].self, "/api/v2/alerts?filter=" + Words.percentEncoded(#"alertname=~"Quorum.+""#)).map { one in
+            Alert(labels: one.labels.map { Target.Label(name: $0, value: $1) }, annotations: [])
+        }
+    }
+
+    mutating func create(_ silence: Silence) async throws(Failure) {
+        // Alertmanager moves a start in the past to its present. One in its future would leave a gap.
+        let stored: Stored = Stored(
+            matchers: silence.matchers, startsAt: "2000-01-01T00:00:00.000Z", endsAt: silence.end.description, createdBy: silence.author,
+            comment: silence.comment)
+        let body: [UInt8]
+        do {
+            body = Array(try JSONEncoder().encode(stored))
+        } catch {
+            throw Failure(text: "the silence cannot be encoded")
+        }
+        _ = try await request("/api/v2/silences", posting: body)
+    }
+
+    /// Posting it again cannot end it at once, because Alertmanager refuses an end in its past.
+    mutating func expire(_ id: String) async throws(Failure) {
+        _ = try await request("/api/v2/silence/" + Words.percentEncoded(id), method: "DELETE")
+    }
+
+    private mutating func read<Body: Decodable>(_ type: Body.Type, _ path: String) async throws(Failure) -> Body {
+        let body: [UInt8] = try await request(path)
+        do {
+            return try JSONDecoder().decode(type, from: Data(body))
+        } catch {
+            throw Failure(text: "its response to \(path.prefix { $0 != "?" }) is not Alertmanager's")
+        }
+    }
+}
+
+extension Timestamp {
+    /// Also reads `2026-03-01T14:30:05.250+02:00`, because Alertmanager 0.25 keeps the offset that a silence came with.
+    init?(withOffset text: String) {
+        guard let offset = text.suffix(6).wholeMatch(of: /([+-])([0-9]{2}):([0-9]{2})/) else {
+            self.init(text)
+            return
+        }
+        guard let local = Timestamp(text.dropLast(6) + "Z"), let hours = Int64(offset.2), let minutes = Int64(offset.3) else { return nil }
+        self.init(milliseconds: local.milliseconds - (offset.1 == "+" ? 1 : -1) * (60 * hours + minutes) * 60_000)
+    }
+}

@@ -1,0 +1,37 @@
+import Alerting
+import ClusterHealth
+import Synchronization
+
+/// The silences that this node has last read, and what they cover.
+actor SilenceBoard {
+    private let urls: [String]
+    /// Nil for an Alertmanager that does not respond.
+    private var listings: [[Silence]?]
+    /// The revision of the targets and the time of the last match; nil after a listing has changed.
+    private var matched: (revision: UInt64, at: ContinuousClock.Instant)?
+    /// Outside the actor, so that no request waits for a match.
+    private nonisolated let latest: Mutex<SilenceSummary> = Mutex(SilenceSummary())
+
+    /// Members change without a new revision.
+    private static let matchLasts: Duration = .seconds(5)
+
+    init(urls: [String]) { (self.urls, listings) = (urls, urls.map { _ in nil }) }
+
+    nonisolated var summary: SilenceSummary { latest.withLock { $0 } }
+
+    func record(_ silences: [Silence]?, of position: Int) {
+        if listings[position] != silences { (listings[position], matched) = (silences, nil) }
+    }
+
+    func match(_ view: ClusterHealthView, sender: AlertSender, titles cache: TitleCache) {
+        if let matched, matched.revision == view.roster.revision, matched.at + Self.matchLasts > .now { return }
+        let read: [(url: String, silences: [Silence])] = zip(urls, listings).compactMap { url, silences in silences.map { (url, $0) } }
+        var summary: SilenceSummary = SilenceSummary()
+        if read.contains(where: { !$0.silences.isEmpty }) {
+            summary = SilenceSummary(
+                read, alerts: sender.expectedAlerts(in: view), cluster: sender.ownOrRules, title: cache.titles(of: view.roster).title(of:))
+        }
+        latest.withLock { $0 = summary }
+        matched = (view.roster.revision, .now)
+    }
+}

@@ -1,0 +1,58 @@
+import Alerting
+import ExporterConfiguration
+import Logging
+import NodeReplica
+import ServiceLifecycle
+
+/// Reads the silences of each Alertmanager on every node, apart from the posting of alerts.
+///
+/// It matches them against the view, because listing alerts costs an old Alertmanager far more than listing silences.
+struct SilenceService: Service {
+    let board: SilenceBoard
+    let alerts: AlertService
+    private let driver: NodeDriver
+    private let titles: TitleCache
+    private let logger: Logger
+
+    private static let interval: Duration = .seconds(5)
+    /// More than a restart of Alertmanager causes.
+    private static let lastingFailures: Int = 6
+
+    init(_ alerts: AlertService, driver: NodeDriver, titles: TitleCache, logger: Logger) {
+        (self.alerts, self.driver, self.titles, self.logger) = (alerts, driver, titles, logger)
+        board = SilenceBoard(urls: alerts.settings.alertmanagers)
+    }
+
+    func run() async throws {
+        await cancelWhenGracefulShutdown {
+            await withDiscardingTaskGroup { group in
+                for position in alerts.settings.alertmanagers.indices { group.addTask { await read(position) } }
+                while !Task.isCancelled {
+                    await match()
+                    do { try await Task.sleep(for: .seconds(1)) } catch { return }
+                }
+            }
+        }
+    }
+
+    func match() async {
+        if let sender = alerts.sender { await board.match(driver.snapshot.view, sender: sender, titles: titles) }
+    }
+
+    private func read(_ position: Int) async {
+        let url: String = alerts.settings.alertmanagers[position]
+        var client: AlertmanagerClient = AlertmanagerClient(url: url, settings: alerts.settings, timeout: .seconds(10))
+        var failures: Int = 0
+        while !Task.isCancelled {
+            do {
+                await board.record(try await client.silences(), of: position)
+                failures = 0
+            } catch {
+                await board.record(nil, of: position)
+                failures += 1
+                if failures == Self.lastingFailures { logger.warning("cannot read the silences of \(url): \(error.text)") }
+            }
+            do { try await Task.sleep(for: Self.interval) } catch { return }
+        }
+    }
+}

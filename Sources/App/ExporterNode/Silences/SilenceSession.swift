@@ -1,0 +1,95 @@
+import Alerting
+import ClusterHealth
+import ExporterConfiguration
+import RaftCore
+import StatusDocuments
+
+/// One command's requests to all Alertmanagers.
+///
+/// Peers share silences, so only the first of them is changed, and the others once the change has failed to arrive in time.
+struct SilenceSession {
+    private(set) var alertmanagers: [Alertmanager]
+
+    struct Alertmanager: Sendable {
+        fileprivate var client: AlertmanagerClient
+        fileprivate var gossip: AlertmanagerClient.Gossip?
+        fileprivate var millisecondsAhead: Int64 = 0
+        /// When the command began. Nil when it did not respond.
+        fileprivate(set) var silences: [Silence]?
+        fileprivate(set) var alerts: [Alert] = []
+        fileprivate(set) var error: String?
+
+        var url: String { client.url }
+        /// Its time in milliseconds.
+        var now: Int64 { SystemClock.wall().milliseconds + millisecondsAhead }
+    }
+
+    private static let timeout: Duration = .seconds(4)
+    /// Up to 0.29, Alertmanager needs many seconds to list thousands of alerts.
+    private static let alertsTimeout: Duration = .seconds(30)
+    private static let gossipTimeout: Duration = .seconds(3)
+
+    init(_ settings: NodeConfiguration.Alerts, readsAlerts: Bool) async {
+        alertmanagers = await withTaskGroup(of: (Int, Alertmanager).self) { group in
+            for (position, url) in settings.alertmanagers.enumerated() {
+                group.addTask { (position, await Self.survey(url, settings, readsAlerts: readsAlerts)) }
+            }
+            var found: [(Int, Alertmanager)] = []
+            for await one in group { found.append(one) }
+            return found.sorted { $0.0 < $1.0 }.map(\.1)
+        }
+    }
+
+    var errors: [String] { alertmanagers.compactMap { one in one.error.map { "\(one.url): \($0)" } } }
+
+    var hasFailedEverywhere: Bool { alertmanagers.allSatisfy { $0.error != nil } }
+
+    /// Carries out each Alertmanager's plan, and tells the board the result.
+    mutating func change(_ board: SilenceBoard, _ plan: (Alertmanager, [Silence]) -> SilencePlan) async {
+        var changed: [AlertmanagerClient.Gossip] = []
+        for position in alertmanagers.indices {
+            var one: Alertmanager = alertmanagers[position]
+            guard let before = one.silences else { continue }
+            var left: SilencePlan = plan(one, before)
+            guard !left.isEmpty else { continue }
+            do throws(AlertmanagerClient.Failure) {
+                let deadline: ContinuousClock.Instant = .now + Self.gossipTimeout
+                let isPeer: Bool = changed.contains { $0.reaches(one.gossip) }
+                while isPeer, !left.isEmpty, .now < deadline {
+                    do { try await Task.sleep(for: .milliseconds(200)) } catch { break }
+                    left.subtract(changesFrom: before, to: try await one.client.silences())
+                }
+                for silence in left.creations { try await one.client.create(silence) }
+                for id in left.endings { try await one.client.expire(id) }
+                if let gossip = one.gossip { changed.append(gossip) }
+                await board.record(try await one.client.silences(), of: position)
+            } catch {
+                one.error = error.text
+            }
+            alertmanagers[position] = one
+        }
+    }
+
+    private static func survey(_ url: String, _ settings: NodeConfiguration.Alerts, readsAlerts: Bool) async -> Alertmanager {
+        var one: Alertmanager = Alertmanager(client: AlertmanagerClient(url: url, settings: settings, timeout: timeout))
+        do throws(AlertmanagerClient.Failure) {
+            let silences: [Silence] = try await one.client.silences()
+            one.millisecondsAhead = one.client.date.map { $0.milliseconds - SystemClock.wall().milliseconds } ?? 0
+            if readsAlerts {
+                var patient: AlertmanagerClient = AlertmanagerClient(url: url, settings: settings, timeout: alertsTimeout)
+                one.alerts = try await patient.quorumAlerts()
+            }
+            one.silences = silences
+        } catch {
+            one.error = error.text
+            return one
+        }
+        do {
+            one.gossip = try await one.client.gossip()
+        } catch {
+            // A proxy may hide the status, which has the configuration. A second copy of a silence does no harm.
+            one.gossip = nil
+        }
+        return one
+    }
+}

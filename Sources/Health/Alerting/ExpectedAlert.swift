@@ -1,0 +1,86 @@
+public import ClusterHealth
+import RaftCore
+import Redaction
+
+/// An alert that a view gives cause for, from the cluster or from the rules. Every node can tell these without asking Alertmanager.
+///
+/// It may not fire yet, and a firing one keeps the `reason` that it started with.
+public struct ExpectedAlert: Equatable, Sendable {
+    public let name: String
+    /// Empty for `QuorumMostServersDown`.
+    public let member: String
+    /// Prometheus may add more to the alerts of the rules.
+    public let labels: [Target.Label]
+
+    public init(_ labels: [Target.Label]) {
+        (name, member, self.labels) = (labels.value(of: "alertname") ?? "", labels.value(of: "member") ?? "", labels)
+    }
+
+    /// Whether only the rules send it.
+    public var isWarning: Bool { Alert.Name(rawValue: name) == nil }
+
+    /// Whether it is about an outage that had begun by then.
+    public func began(by time: WallTime) -> Bool { labels.value(of: "since").map { $0 <= time.alertLabel } ?? false }
+}
+
+extension AlertSender {
+    /// The matcher's name and pattern that select this cluster's own alerts, and those of the rules, which have no such label.
+    public var ownOrRules: Target.Label { Target.Label(name: "quorum_cluster_id", value: clusterID + "|") }
+
+    /// - Complexity: O(targets)
+    public func expectedAlerts(in view: ClusterHealthView) -> [ExpectedAlert] {
+        guard let time = view.clusterTime else { return [] }
+        let overview: RosterOverview = RosterOverview(view.roster, at: time)
+        let members: [ExpectedAlert] = view.rows.flatMap { id, row -> [ExpectedAlert] in
+            if row.state == .down { return [expected(.nodeDown, ["member": row.name, "severity": "critical"])] }
+            let names: [String?] = [
+                row.flapping ? "QuorumMemberFlapping" : nil, row.state == .degraded ? "QuorumMemberDegraded" : nil,
+                view.roster.warnings.probers[id].map { _ in "QuorumProberImpaired" },
+            ]
+            return names.compactMap { $0.map { warning($0, of: row.name) } }
+        }
+        let targets: [ExpectedAlert] = overview.states.indices.flatMap { expectedAlerts(at: $0, overview) }
+        var rules: AlertRules = AlertRules(withoutHold)
+        if overview.count(.down) > overview.count(.up) { rules.evaluate(view, titles: view.roster.targets.map(\.name)) }
+        let most: [Alert] = rules.firing.filter { $0.name == .mostServersDown }
+        return members + targets + most.map { ExpectedAlert($0.labels) }
+    }
+
+    private var withoutHold: AlertSender {
+        var sender: AlertSender = self
+        sender.hold = .zero
+        return sender
+    }
+
+    private func expectedAlerts(at position: Int, _ overview: RosterOverview) -> [ExpectedAlert] {
+        let (state, warnings): (TargetState, TargetWarnings) = (overview.states[position], overview.warnings[position])
+        guard state != .maintenance, state != .up || !warnings.isEmpty else { return [] }
+        let (row, target): (TargetRow, Target) = (overview.roster.rows[position], overview.roster.targets[position])
+        guard row.isUp == false else {
+            let names: [(isRaised: Bool, name: String)] = [
+                (state == .flapping, "QuorumServerFlapping"), (warnings.contains(.unreliable), "QuorumServerUnreliable"),
+                (warnings.contains(.slow), "QuorumServerSlow"), (warnings.contains(.partial), "QuorumServerPartial"),
+                (warnings.contains(.certificate), "QuorumServerCertificateEnds"),
+            ]
+            return names.filter(\.isRaised).map { warning($0.name, of: target.name, listed: target.labels) }
+        }
+        let severity: String = target.labels.value(of: "severity") ?? ""
+        let own: KeyValuePairs<String, String?> = [
+            "member": target.name, "address": Redaction.text(target.address), "reason": (row.problem ?? .silent).label,
+            "since": row.sinceWall.alertLabel, "incident": (row.incident ?? row.sinceWall).alertLabel,
+            "severity": severity.isEmpty ? "critical" : severity,
+        ]
+        return [expected(.serverDown, own, listed: target.labels)]
+    }
+
+    private func expected(_ name: Alert.Name, _ own: KeyValuePairs<String, String?>, listed: [Target.Label] = []) -> ExpectedAlert {
+        ExpectedAlert(alert(name, own, listed: listed, texts: [:]).labels)
+    }
+
+    private func warning(_ name: String, of member: String, listed: [Target.Label] = []) -> ExpectedAlert {
+        let severity: String = listed.value(of: "severity").flatMap { ["info", "none"].contains($0) ? $0 : nil } ?? "warning"
+        let others: [Target.Label] = alert(.serverDown, ["member": member, "severity": severity], listed: listed, texts: [:]).labels
+            .filter { !["alertname", "sender", ownOrRules.name].contains($0.name) }
+        return ExpectedAlert(others + [Target.Label(name: "alertname", value: name)])
+    }
+}

@@ -1,0 +1,45 @@
+/// A silence in Alertmanager that covers alerts of this cluster. Copies in several Alertmanagers are one.
+public struct SilenceDocument: Codable, Equatable, Sendable {
+    /// Alertmanager's ID of one copy.
+    public var id: String
+    /// These two may come from anybody who reaches an Alertmanager.
+    public var author: String
+    public var reason: String
+    public var until: Timestamp
+    /// The names of the alerts that it covers.
+    public var alerts: [String] = []
+    /// How many targets and members it covers, and the titles of the first few.
+    public var count: Int = 0
+    public var titles: [String] = []
+    /// The Alertmanagers that respond and still notify; absent when there is none.
+    public var missingIn: [String]?
+
+    enum CodingKeys: String, CodingKey {
+        case id, author, reason, until, alerts, count, titles
+        case missingIn = "missing_in"
+    }
+
+    public init(id: String, author: String, reason: String, until: Timestamp) {
+        (self.id, self.author, self.reason, self.until) = (id, author, reason, until)
+    }
+
+    /// Such as `db1, db2 and 18 more`.
+    public var subject: String {
+        guard count > 0 else { return Words.list(alerts) }
+        return titles.joined(separator: ", ") + (count > titles.count ? " and \(Words.number(count - titles.count)) more" : "")
+    }
+}
+
+/// The response to a request that adds or ends silences.
+public struct SilenceOutcomeDocument: Codable, Equatable, Sendable {
+    /// What was done.
+    public var message: String
+    /// What follows from it.
+    public var notes: [String]
+    /// What was not done.
+    public var errors: [String]
+
+    public init(message: String, notes: [String], errors: [String]) {
+        (self.message, self.notes, self.errors) = (message, notes, errors)
+    }
+}

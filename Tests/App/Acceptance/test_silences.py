@@ -1,0 +1,240 @@
+"""Silences in real Alertmanagers, of which two are peers, and the page of a bad night. The tests share one outage, in this order."""
+
+import json
+import re
+import time
+from datetime import UTC, datetime, timedelta, timezone
+
+import pytest
+
+from alertmanagers import Alertmanager, Target, Webhook
+from browser import LAPTOP, PHONE, Browser, each, text
+from programs import HOST, Cluster, eventually, fetch, free_addresses
+
+RACK = ["db1", "db.2", "db|3"]
+MARKUP = "<img src=x onerror=alert(1)>" + "w" * 80
+
+
+class Night:
+    def __init__(self, stack, directory, binary):
+        self.directory, self.webhook = directory, Webhook(stack)
+        gossip = free_addresses(2)
+        peer = [f"--cluster.peer={address}" for address in gossip] + ["--cluster.peer-timeout=1s", "--cluster.settle-timeout=1s"]
+        flags = [[f"--cluster.listen-address={address}", *peer] for address in gossip] + [["--cluster.listen-address="]]
+        self.alertmanagers = [Alertmanager(stack, directory / f"am{at}", self.webhook, flags=own) for at, own in enumerate(flags)]
+        self.targets = {name: Target(stack) for name in [*RACK, "api", "web", "mail", "cache", "queue"]}
+        (directory / "targets.json").write_text(json.dumps([
+            {"targets": [target.address], "labels": {
+                "member": name, "rack": "r7" if name in RACK else "r1", "instance": target.address, "quorum_public": "true",
+                "quorum_title": name}}
+            for name, target in self.targets.items()]))
+        self.cluster = Cluster(
+            stack, directory, binary, "--watch.file=tcp=targets.json", "--watch.interval=1s", "--alert.for=0s", "--alert.label=cluster=one",
+            f"--web.public-listen-address={HOST}:0", *(f"--alert.alertmanager={one.url}" for one in self.alertmanagers))
+        self.cluster.wait_for(dict.fromkeys(self.targets, "up"))
+        eventually(self.are_peers)
+        self.browser, self.url = Browser(stack, directory), f"http://{self.cluster.web['a']}/"
+        self.kill(*RACK, "api")
+
+    def are_peers(self):
+        assert [len(json.loads(fetch(f"{one.url}/api/v2/status"))["cluster"]["peers"]) for one in self.alertmanagers[:2]] == [2, 2]
+
+    def kill(self, *names):
+        began = time.monotonic()
+        for name in names:
+            self.targets[name].kill()
+        for name in names:
+            self.webhook.wait_for("firing", "QuorumServerDown", name, after=began)
+
+        def have_all():
+            for one in self.alertmanagers:
+                assert set(names) <= {alert["labels"]["member"] for alert in one.alerts("QuorumServerDown")}
+        eventually(have_all)
+
+    def alerts(self, *words, name="a", status=0):
+        result = self.cluster.run("alerts", *words, name=name)
+        assert result.returncode == status, result.stdout + result.stderr
+        return result.stdout + result.stderr
+
+    def silence(self, *words, reason="on it", **options):
+        return self.alerts("silence", *words, "--for=2h", f"--reason={reason}", "--author=ann", **options)
+
+    def post(self, path, document, to=(0, 2)):
+        for at in to:
+            fetch(f"{self.alertmanagers[at].url}/api/v2/{path}", json.dumps(document).encode(), {"Content-Type": "application/json"})
+
+    def silence_by_hand(self, matchers, comment, to=(0, 2)):
+        now = datetime.now(timezone(timedelta(hours=2)))
+        self.post("silences", {
+            "matchers": [{"name": name, "value": value, "isRegex": "*" in value} for name, value in matchers.items()], "comment": comment,
+            "createdBy": "<b>bob</b>", "startsAt": now.isoformat(), "endsAt": (now + timedelta(hours=1)).isoformat()}, to)
+
+    def ids(self):
+        """Of the active silences, for each Alertmanager."""
+        return [[silence["id"] for silence in json.loads(fetch(f"{one.url}/api/v2/silences")) if silence["status"]["state"] == "active"]
+                for one in self.alertmanagers]
+
+    def expect_silenced(self, *expected):
+        """By Alertmanager's own account. An alert is its `member`, or else its name."""
+        def check():
+            for one in self.alertmanagers:
+                found = [alert["labels"] for alert in json.loads(fetch(f"{one.url}/api/v2/alerts")) if alert["status"]["silencedBy"]]
+                assert sorted(labels.get("member", labels["alertname"]) for labels in found) == sorted(expected)
+        eventually(check)
+
+    def expect_shown(self, *expected, name="a"):
+        def check():
+            silences = json.loads(self.cluster.get("/api/v1/status", name)).get("silences", [])
+            assert sorted((one["titles"], one["reason"], one.get("missing_in", [])) for one in silences) == sorted(expected)
+            return silences
+        return eventually(check)
+
+
+@pytest.fixture(scope="module")
+def night(stack, tmp_path_factory, binary):
+    night = Night(stack, tmp_path_factory.mktemp("night"), binary)
+    yield night
+    assert night.browser.errors == []
+
+
+def test_a_silence_is_shared_by_peers_shown_by_every_node_and_ends_with_its_outage(night):
+    output = night.silence("api", reason="disk ordered", name="b")
+    assert "QuorumServerDown of api: silenced until" in output and "sends no resolve" in output
+    one, peer, lone = night.ids()
+    assert len(one) == len(lone) == 1 and one == peer != lone
+    night.expect_silenced("api")
+    for name in "bac":
+        [shown] = night.expect_shown((["api"], "disk ordered", []), name=name)
+        assert re.search(r"\napi +QuorumServerDown +ann +\S+ +disk ordered\n", night.cluster.run("status", name=name).stdout)
+    assert timedelta(hours=1) < datetime.fromisoformat(shown["until"]) - datetime.now(UTC) <= timedelta(hours=2)
+    assert night.cluster.targets()["api"]["state"] == "down"
+    night.browser.open(night.url + "?target=api", PHONE)
+    night.browser.wait(text("#banner"), re.compile(r"api is down.*Silenced by ann until .*: disk ordered\.", re.S))
+    night.browser.picture("silenced-target")
+    public = "http://" + re.findall(r"serves the public status page.* listen=\"?([\d.:]+)", night.cluster.log())[-1]
+    assert not re.search("(?i)silence|disk ordered", fetch(f"{public}/status.json") + fetch(f"{public}/"))
+
+    night.targets["api"].start()
+
+    def is_resolved():
+        assert all(alert["labels"]["member"] != "api" for one in night.alertmanagers for alert in one.alerts("QuorumServerDown"))
+    eventually(is_resolved)
+    night.kill("api")
+    night.expect_silenced()
+    night.expect_shown()
+    assert "resolved" not in night.webhook.statuses("QuorumServerDown", "api")
+    night.alerts("unsilence", "api")
+    assert night.ids() == [[], [], []]
+
+
+def test_a_group_is_one_silence_from_which_a_target_can_leave(night):
+    assert "of 3 targets" in night.silence("--label=rack=r7", reason="first")
+    night.silence("--label=rack=r7", reason="no power", name="c")
+    assert [len(ids) for ids in night.ids()] == [1, 1, 1]
+    night.expect_silenced(*RACK)
+    assert night.alerts("unsilence", "db.2") == "ended the silence of db.2\n"
+    night.expect_silenced("db1", "db|3")
+    night.expect_shown((["db1", "db|3"], "no power", []))
+    night.alerts("unsilence", "--label=rack=r7")
+    night.expect_silenced()
+
+
+def test_alerts_from_prometheus_are_silenced_but_not_those_of_another_cluster(night):
+    [own] = [alert["labels"] for alert in night.alertmanagers[0].alerts("QuorumServerDown") if alert["labels"]["member"] == "api"]
+    scraped = {name: value for name, value in own.items() if name not in ["sender", "quorum_cluster_id"]} | {"replica": "p1"}
+    slow = {"alertname": "QuorumServerSlow", "member": "web", "cluster": "one"}
+    alerts = [scraped, slow, scraped | {"cluster": "two"}, slow | {"cluster": "two"}, own | {"quorum_cluster_id": "other"}]
+    night.post("alerts", [{"labels": labels} for labels in alerts], to=range(3))
+    night.silence("api")
+    assert "The next QuorumServerSlow in that time is silenced too" in night.silence("web")
+    night.expect_silenced("api", "api", "web")
+    night.expect_shown((["api", "web"], "on it", []))
+    night.alerts("unsilence", "--all")
+    night.expect_silenced()
+    past = {"startsAt": "2020-01-01T00:00:00Z", "endsAt": datetime.now(UTC).isoformat()}
+    night.post("alerts", [{"labels": labels} | past for labels in alerts], to=range(3))
+
+
+def test_a_mass_failure_is_silenced_with_the_last_of_its_targets(night):
+    night.kill("web")
+    night.webhook.wait_for("firing", "QuorumMostServersDown")
+    assert "QuorumMostServersDown still notifies" in night.silence("--label=rack=r7")
+    night.expect_silenced(*RACK)
+    night.silence("--label=rack=r1")
+    night.expect_silenced(*RACK, "api", "web", "QuorumMostServersDown")
+    assert night.expect_shown((["api", "db.2", "db1"], "on it", []))[0]["alerts"] == ["QuorumMostServersDown", "QuorumServerDown"]
+    night.alerts("unsilence", "web")
+    night.expect_silenced(*RACK, "api")
+    night.alerts("unsilence", "--all")
+    night.targets["web"].start()
+
+
+@pytest.mark.parametrize("words, error", [
+    ("silence mail --for=1h --reason=x", "no alert fires for mail"), ("silence nobody --for=1h --reason=x", "nobody"),
+    ("silence api --all --for=1h --reason=x", "give one of"), ("silence api --for=31d --reason=x", "--for"),
+    (f"silence api --for=1h --reason={'x' * 201}", "reason"), ("unsilence mail", "no silence covers mail"),
+], ids=["up", "unknown", "two choices", "long time", "long reason", "no silence"])
+def test_a_command_that_cannot_help_is_refused(night, words, error):
+    result = night.cluster.run("alerts", *words.split())
+    assert result.returncode != 0 and error in result.stderr, result.stderr
+
+
+def test_silences_made_in_alertmanager_are_shown_as_text_and_only_narrow_ones_are_ended(night):
+    night.silence_by_hand({"member": "db.*"}, f"{MARKUP}\n\x1b[2J", to=[0])
+    night.silence_by_hand({"member": "api"}, "narrow")
+    night.silence_by_hand({"alertname": "DiskFull"}, "not ours")
+    wide = (sorted(RACK), f"{MARKUP} \\u001b[2J", [night.alertmanagers[2].url])
+    shown = night.expect_shown(wide, (["api"], "narrow", []))
+    assert timedelta(0) < datetime.fromisoformat(shown[0]["until"]) - datetime.now(UTC) <= timedelta(hours=1)
+    status = night.cluster.run("status").stdout
+    assert "<b>bob</b>" in status and "still notifying" in status and "\x1b" not in status
+    night.browser.open(night.url, PHONE)
+    night.browser.wait(text("#silences"), re.compile(f"by <b>bob</b> until.*{re.escape(MARKUP)}.*Still notifying", re.S))
+    night.browser.wait(text("#targets"), re.compile(r"api.*Silenced\.", re.S))
+    assert night.browser.value("[document.images.length, document.documentElement.scrollWidth]") == [1, PHONE[0]]
+    night.browser.picture("silences-phone")
+    assert "end it in Alertmanager" in night.alerts("unsilence", "db1", status=1)
+    night.alerts("unsilence", "api")
+    night.expect_shown(wide)
+
+
+def test_maintenance_for_a_target_that_is_down_says_that_it_resolves_the_alert(night):
+    output = night.cluster.succeed("maintenance", "on", "api", "--for=1h", "--reason=x")
+    assert "it is down, so this resolves the alert" in output and "alerts silence" in output
+    night.cluster.succeed("maintenance", "off", "api")
+
+
+def test_when_a_machine_dies_the_other_alertmanagers_get_the_silence(night):
+    night.cluster.kill("c")
+    night.alertmanagers[0].process.kill()
+    dead, night.alertmanagers = night.alertmanagers[0], night.alertmanagers[1:]
+
+    def silence():
+        output = night.silence("c", reason="power supply", status=1)
+        assert "QuorumNodeDown of c: silenced" in output and dead.url in output
+    eventually(silence)
+    assert all(alert["status"]["silencedBy"] for one in night.alertmanagers for alert in one.alerts("QuorumNodeDown"))
+
+
+@pytest.mark.parametrize("name, size, theme", [("night-phone", PHONE, "light"), ("night", LAPTOP, "dark")])
+def test_with_six_kinds_of_trouble_the_first_problem_is_on_the_first_screen(night, name, size, theme):
+    cluster, browser = night.cluster, night.browser
+    if size == PHONE:
+        assert "alerts silence" not in cluster.succeed("maintenance", "on", "queue", "--for=1h", "--reason=upgrade")
+        cluster.kill("a")
+        (night.directory / "modules.yml").write_text("modules: {plain: {prober: tcp}}")
+        cluster.start("a", f"--watch.prometheus=http://{free_addresses(1)[0]}", "--probe.config-file=modules.yml")
+    browser.open(night.url, size, theme)
+    rows = ["1 of 3 members is down: c", "target source .* is stale", "modules of a differ", "1 of 3 Alertmanagers", "in maintenance"]
+    browser.wait(text("#findings"), re.compile(".*".join(rows), re.S))
+    browser.wait(text("#banner"), re.compile(r"^4 of 8 targets are down[^\n]*\.\s+What to do$"))
+    browser.wait(text("#targets"), re.compile("rack r7.*api.*refused", re.S))
+    browser.picture(name)
+    assert browser.value("$('targets').firstChild.getBoundingClientRect().bottom") <= size[1]
+    assert browser.value("document.documentElement.scrollWidth") == size[0]
+    [row] = [row for row in browser.value(each("#targets > li")) if row.startswith("api")]
+    assert row.count(night.targets["api"].address) == row.lower().count("refused") == 1, row
+    browser.value("document.querySelector('#findings summary').click()")
+    browser.wait(text("#findings"), re.compile("No failure tolerance left. What to do"))
+    lines = cluster.run("status").stdout.split("\n\n")[0].splitlines()
+    assert lines[0] == browser.value(text("#headline")) and len(lines) > len(rows)

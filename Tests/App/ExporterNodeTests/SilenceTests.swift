@@ -1,0 +1,111 @@
+import Alerting
+import ClusterHealth
+import StatusDocuments
+import Testing
+
+@testable import ExporterNode
+
+@Suite struct SilenceTests {
+    private let cluster: Target.Label = Target.Label(name: "quorum_cluster_id", value: "c1|")
+    private let first: String = "2026-03-01 12:00:00 UTC"
+    private let second: String = "2026-03-01 12:00:20 UTC"
+
+    private func labels(_ member: String, since: String, incident: String? = nil, name: String = "QuorumServerDown") -> [Target.Label] {
+        [
+            "alertname": name, "member": member, "since": since, "incident": incident ?? since, "reason": "refused", "rack": "r7",
+            "quorum_cluster_id": "c1",
+        ].filter { !$0.value.isEmpty }.map { Target.Label(name: $0, value: $1) }
+    }
+
+    /// Such as `member=~db.*`.
+    private func silence(_ texts: [String], comment: String = "why") throws -> Silence {
+        let matchers: [Silence.Matcher] = try texts.map { text in
+            let (_, name, kind, value) = try #require(text.wholeMatch(of: /(\w+)(=~|!~|!=|=)(.*)/)).output
+            return Silence.Matcher(name: String(name), value: String(value), isRegex: kind.hasSuffix("~"), isEqual: kind.hasPrefix("="))
+        }
+        let start: Timestamp = try #require(Timestamp("2026-03-01T12:00:30Z"))
+        return Silence(id: "s", matchers: matchers, author: "ann", comment: comment, start: start, end: start)
+    }
+
+    private func plan(_ alerts: [[Target.Label]], existing: [Silence] = []) throws -> SilencePlan {
+        SilencePlan(
+            silencing: alerts.map { Alert(labels: $0, annotations: []) }, as: try silence([]), cluster: cluster, existing: existing)
+    }
+
+    @Test func `a list of names matches those names only, also as a real pattern`() throws {
+        let alphabet: [Character] = Array(#"ab|\.+*?()[]{}^$-ü "#)
+        var state: UInt64 = 45
+        func next(_ limit: Int) -> Int {
+            state = state &* 6_364_136_223_846_793_005 &+ 1_442_695_040_888_963_407
+            return Int(state >> 33) % limit
+        }
+        for _ in 0..<200 {
+            let names: [String] = (0..<6).map { _ in String((0...next(3)).map { _ in alphabet[next(alphabet.count)] }) }
+            let listed: [String] = Array(names.prefix(3)) + ["z"]
+            let matcher: Silence.Matcher = Silence.Matcher("member", anyOf: listed)
+            #expect(matcher.literals == Set(listed).sorted())
+            let grouped: SilenceFilter = SilenceFilter(try silence(["member=~(\(matcher.value))"]))
+            for name in names { #expect(grouped.matches([Target.Label(name: "member", value: name)]) == listed.contains(name), "\(names)") }
+        }
+    }
+
+    @Test(arguments: [
+        (["member=~db.*"], true), (["member=~db"], false), (["member=~x|db\\d"], true), (["member!~db.*"], false), (["team="], true),
+        (["rack=r7", "member!=db2"], true), (["team=db"], false), (["member=~("], false), (["member!~("], false), ([], false),
+        (["alertname=DiskFull", "member=db1"], false), (["member=db1", "env=staging"], false), (["member=db1", "reason=silent"], false),
+        (["member=db1", "since=2026-03-01 12:00:20 UTC", "reason=silent", "replica=a"], true),
+        (["member=db1", "since=2026-03-01 12:00:20 UTC", "rack=r8"], false),
+        (["member=db1", "since=2026-03-01 12:00:20 UTC", "quorum_cluster_id=c2"], false),
+        (["member=db1", "since=2026-03-01 12:00:00 UTC"], true), (["member=db1", "since=2026-03-01 11:00:00 UTC"], false),
+    ]) func `a silence made in Alertmanager covers what it matches`(matchers: [String], covers: Bool) throws {
+        let alert: ExpectedAlert = ExpectedAlert(labels("db1", since: second, incident: first))
+        #expect(SilenceFilter(try silence(matchers)).covered(among: [alert]) == (covers ? [alert] : []))
+    }
+
+    @Test func `the next outage is not silenced, also in the same incident`() throws {
+        let alerts: [[Target.Label]] = [labels("db1", since: first), labels("db2", since: second, incident: first)]
+        let creations: [Silence] = try plan(alerts).creations
+        try #require(creations.count == 1)
+        let filter: SilenceFilter = SilenceFilter(creations[0])
+        #expect(alerts.allSatisfy(filter.matches) && filter.matches(alerts[0].filter { $0.name != cluster.name }))
+        let later: String = "2026-03-01 12:00:50 UTC"
+        for next in [labels("db1", since: later), labels("db1", since: later, incident: first), labels("db3", since: first)] {
+            #expect(!filter.matches(next) && filter.covered(among: [ExpectedAlert(next)]).isEmpty)
+        }
+    }
+
+    @Test func `thousands of targets are several silences, and one row`() throws {
+        let alerts: [[Target.Label]] = (0..<1_200).map { labels("t\($0)", since: first) }
+        let creations: [Silence] = try plan(alerts).creations
+        #expect(creations.map { $0.members?.count } == [500, 500, 200])
+        let summary: SilenceSummary = SilenceSummary(
+            [("one", creations), ("two", creations), ("three", Array(creations.dropLast()))], alerts: alerts.map(ExpectedAlert.init),
+            cluster: cluster, title: { $0.uppercased() })
+        #expect(summary.documents.map(\.subject) == ["T0, T1, T10 and 1,197 more"] && summary.documents.first?.missingIn == ["three"])
+    }
+
+    @Test func `silencing one of a group again leaves the others their silence`() throws {
+        let alerts: [[Target.Label]] = ["a", "b", "c"].map { labels($0, since: first) }
+        let existing: [Silence] = try plan(alerts).creations
+        let again: SilencePlan = try plan([alerts[1]], existing: existing + [try silence(["member=b"])])
+        #expect(again.creations.map(\.members) == [["b"], ["a", "c"]] && again.endings == ["s"])
+    }
+
+    @Test func `a silence that outlasts its alert stays in sight`() throws {
+        let creations: [Silence] = try plan([labels("c", since: "", name: "QuorumNodeDown"), labels("db1", since: first)]).creations
+        #expect(SilenceSummary([("one", creations)], alerts: [], cluster: cluster, title: { $0 }).documents.map(\.subject) == ["c"])
+    }
+
+    @Test func `a stranger's comment is one bounded line without credentials`() throws {
+        let comment: String = "see\nhttp://u:secret@h/ \u{1B}[2J\u{202E}x" + String(repeating: "\u{301}", count: 100_000)
+        let summary: SilenceSummary = SilenceSummary(
+            [("one", [try silence(["member=db1"], comment: comment)])], alerts: [ExpectedAlert(labels("db1", since: first))],
+            cluster: cluster, title: { $0 })
+        let reason: String = try #require(summary.documents.first?.reason)
+        #expect(reason.hasPrefix("see http://") && reason.contains(#"\u001b[2J\u202e"#) && !reason.contains("secret"))
+        #expect(reason.utf8.count < 1_000)
+    }
+
+    @Test(arguments: ["2026-03-01T12:30:05.250Z", "2026-03-01T14:30:05.250+02:00", "2026-03-01T03:00:05.250-09:30"])
+    func `times may have an offset`(text: String) { #expect(Timestamp(withOffset: text)?.description == "2026-03-01T12:30:05.250Z") }
+}
