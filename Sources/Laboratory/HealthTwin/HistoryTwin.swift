@@ -21,7 +21,10 @@ public struct HistoryTwin {
 
     private func row(of outcome: Bool) -> Int { outcomes.prefix { $0 == outcome }.count }
 
-    public mutating func ended(isAnswered: Bool) {
+    public mutating func maintenanceBegins() { returns = 0 }
+
+    public mutating func ended(isAnswered: Bool, isInMaintenance: Bool = false) {
+        if isAnswered, isInMaintenance { self = HistoryTwin() }
         if !isAnswered, isLost, outcomes.first == true, !isLimited {
             outcomes.insert(contentsOf: [true, false], at: 0)
             earlyFailures += 1

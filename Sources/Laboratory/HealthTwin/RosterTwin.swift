@@ -93,7 +93,8 @@ public struct RosterTwin {
 
     private mutating func judge(_ position: Int, _ problem: TargetProblem?, at time: ClusterTime, _ wall: WallTime) {
         let isUp = problem == nil
-        if let former = servers[position].isUp, former != isUp {
+        let isAside: Bool = servers[position].maintenance.map { $0.endMilliseconds > time.milliseconds } ?? false
+        if let former = servers[position].isUp, former != isUp, !isAside {
             let counts = servers[position].counts
             let faded = (time.milliseconds - (counts.changedAt ?? time.milliseconds)) / 120
             servers[position].counts.changes = counts.changes - min(counts.changes, faded) + 1_000

@@ -89,6 +89,18 @@ public struct Prober: Sendable {
         var failedSlowly = false
         /// Set while probes end without a result.
         var noResultSince: MonotonicInstant?
+        var isInMaintenance: Bool = false
+        /// When its last maintenance ended.
+        var releasedAt: MonotonicInstant?
+
+        /// Whether it was failing in a maintenance that has ended, and no probe has begun since.
+        var hasStaleFailure: Bool { history.stage != .reached && releasedAt.map { began < $0 } == true }
+
+        mutating func setMaintenance(_ isOn: Bool, at now: MonotonicInstant) {
+            guard isOn != isInMaintenance else { return }
+            isInMaintenance = isOn
+            if isOn { history.maintenanceBegins() } else { releasedAt = now }
+        }
     }
 
     public init(timing: RosterTiming, startedAt: MonotonicInstant, maximumAtOnce: Int = Prober.standardMaximumAtOnce) {
@@ -114,12 +126,13 @@ public struct Prober: Sendable {
     ///   - timings: at the same positions; nil when all targets are plain ones.
     ///   - thresholds: at the same positions; nil for the defaults.
     ///   - settings: what the timings follow from, for the leader.
+    ///   - maintained: the targets in maintenance, ascending. Their failures count neither for flapping nor for warnings.
     ///   - knownThrough: the greatest number of a target that this list takes into account.
     ///   - turn: the position of this place among the `places` that probe, from 0.
     /// - Complexity: O(n log n)
     public mutating func watch(
         _ wanted: [TargetID], timings: [TargetTiming]? = nil, thresholds: [WarningThresholds]? = nil, settings: ProberTiming? = nil,
-        knownThrough: TargetID, turn: Int, of places: Int, at now: MonotonicInstant, wall: WallTime
+        maintained: [TargetID] = [], knownThrough: TargetID, turn: Int, of places: Int, at now: MonotonicInstant, wall: WallTime
     ) {
         setWall(wall, at: now)
         let rhythms = ProbeRhythm.spread(timings ?? Array(repeating: timing.ofPlainTarget, count: wanted.count), turn: turn, of: places)
@@ -141,9 +154,16 @@ public struct Prober: Sendable {
             if old < ids.count, ids[old] == id {
                 kept.append(targets[old])
                 kept[position].rhythm = rhythm
-                if let due = dues[old] { queue.add(position, at: rhythm.interval < targets[old].rhythm.interval ? min(due, soon) : due) }
+                kept[position].setMaintenance(maintained.position(of: id) != nil, at: now)
+                guard var due = dues[old] else { continue }
+                if rhythm.interval < targets[old].rhythm.interval { due = min(due, soon) }
+                if kept[position].hasStaleFailure, rhythm.isLong {
+                    due = min(due, max(soon, kept[position].began.moved(byNanoseconds: rhythm.confirmation)))
+                }
+                queue.add(position, at: due)
             } else {
                 kept.append(Probed(rhythm: rhythm, regular: now, began: now, silentSince: now, disturbance: isFirst ? nil : disturbances))
+                kept[position].setMaintenance(maintained.position(of: id) != nil, at: now)
                 queue.add(position, at: soon)
             }
         }
@@ -220,9 +240,10 @@ public struct Prober: Sendable {
         if isIsolated, !wasIsolated { for other in qualities.indices { qualities[other].excuseLatestFailures() } }
         if isIsolated || wasIsolated { isolatedUntil = now }
         let isRegular: Bool = !targets[position].confirms
+        let isExcused: Bool = targets[position].isInMaintenance || isolatedUntil.map { began <= $0 } == true
         qualities[position].record(
             facts ?? ProbeFacts(duration: now - began), isSuccess: problem == nil, isRegular: isRegular,
-            isExcused: isolatedUntil.map { began <= $0 } ?? false, isLost: targets[position].history.stage == .lost, at: now)
+            isExcused: isExcused, isLost: targets[position].history.stage == .lost, at: now)
         return isRegular
     }
 
@@ -262,7 +283,11 @@ public struct Prober: Sendable {
             targets[position].history.failed(problem)
             targets[position].failedSlowly = now.nanoseconds - targets[position].began.nanoseconds > targets[position].rhythm.confirmation
         } else {
-            targets[position].history.answered()
+            if targets[position].isInMaintenance {
+                targets[position].history.answeredInMaintenance()
+            } else {
+                targets[position].history.answered()
+            }
             (targets[position].silentSince, targets[position].succeeded) = (now, targets[position].began)
         }
         let isSeen = problem?.isAnswer ?? true
@@ -332,7 +357,7 @@ public struct Prober: Sendable {
         let due: MonotonicInstant
         if targets[position].confirms {
             due = confirmation
-        } else if lacksResult, target.rhythm.isLong {
+        } else if lacksResult || target.hasStaleFailure, target.rhythm.isLong {
             due = target.rhythm.soon(after: confirmation, wallOffset: wallOffset)
         } else {
             // A target that refused an early probe and took a later one skips a slot. Otherwise each probe in its slot would be early.

@@ -6,7 +6,7 @@ import ClusterHealth
 /// - One that is lost again soon after it came back is unsteady. Each return makes the next change harder, up to 8 failures and 16 answers
 ///   in a row. So a target that loses packets ends in one state: in which one depends on how many it loses.
 /// - Two refused connections in a row always lose it, because packet loss refuses nothing.
-/// - After 64 answers in a row, that is forgotten.
+/// - After 64 answers in a row, that is forgotten. So it is in maintenance, where one answer brings a target back.
 /// - The probe after a lost target's answer comes early, and a rate limit may refuse it. So its failure only ends the early probes, and
 ///   leaves one answer standing. Status 429 or 503 and a refused connection are no packet loss, so after these each answer counts as 8.
 ///   Any other failure may be chance, so the early probes get a second try.
@@ -91,5 +91,12 @@ struct TargetHistory: Equatable, Sendable {
         case .failing, .wavering: if run >= failuresNeeded || isRefusedAgain { stage = .lost }
         case .lost: break
         }
+    }
+
+    mutating func maintenanceBegins() { returns = 0 }
+
+    mutating func answeredInMaintenance() {
+        self = TargetHistory()
+        answered()
     }
 }

@@ -28,7 +28,7 @@ struct TargetQuality: Sendable {
     private static let certificateMemory: Duration = .seconds(60)
 
     /// - Parameters:
-    ///   - isExcused: the prober's own network may be the cause of a failure.
+    ///   - isExcused: maintenance or the prober's own network may be the cause of a failure.
     ///   - isLost: by `TargetHistory`, after this probe.
     mutating func record(_ probe: ProbeFacts, isSuccess: Bool, isRegular: Bool, isExcused: Bool, isLost: Bool, at now: MonotonicInstant) {
         hasFailedLast = !isSuccess

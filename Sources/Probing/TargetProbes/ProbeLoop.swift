@@ -49,6 +49,7 @@ public final class ProbeLoop: Sendable {
 
     struct Order {
         var targets: [(TargetID, Target)]
+        var maintained: [TargetID]
         var knownThrough: TargetID
         var turn: Int
         var places: Int
@@ -93,11 +94,14 @@ public final class ProbeLoop: Sendable {
     ///
     /// - Parameters:
     ///   - targets: ascending by number.
+    ///   - maintained: those in maintenance, ascending.
     ///   - knownThrough: `Roster.lastID` of the roster that they come from.
     ///   - turn: the position of this node among the voters, from 0.
     ///   - places: how many voters there are.
-    public func watch(_ targets: [(TargetID, Target)], knownThrough: TargetID, turn: Int, of places: Int) {
-        changes.withLock { $0.order = Order(targets: targets, knownThrough: knownThrough, turn: turn, places: places) }
+    public func watch(_ targets: [(TargetID, Target)], maintained: [TargetID] = [], knownThrough: TargetID, turn: Int, of places: Int) {
+        changes.withLock {
+            $0.order = Order(targets: targets, maintained: maintained, knownThrough: knownThrough, turn: turn, places: places)
+        }
         applyChanges()
     }
 

@@ -68,7 +68,7 @@ final class ProbeScheduler {
         }
         prober.watch(
             ids, timings: timings, thresholds: new.targets.map { owner.settings.thresholds($0.1) }, settings: settings,
-            knownThrough: new.knownThrough, turn: new.turn, of: new.places, at: now, wall: wall)
+            maintained: new.maintained, knownThrough: new.knownThrough, turn: new.turn, of: new.places, at: now, wall: wall)
         tick()
     }
 

@@ -31,6 +31,17 @@ import WireFormat
         #expect(watched(effects).first?.places == 1)
     }
 
+    @Test func theProberLearnsWhenMaintenanceBeginsAndExpires() throws {
+        var tested = try loneNode()
+        tested.take(.ownList(one))
+        tested.pass(.seconds(1))
+        let end: UInt64 = try #require(tested.node.published.view.clusterTime).milliseconds + 5_000
+        let command: RosterCommand = .maintain(one.targets.map(\.name), Membership.Maintenance(endMilliseconds: end, reason: ""))
+        let effects: [NodeEffect] =
+            tested.take(.command(.changeRoster(command), ticket: 1, within: .seconds(5))) + tested.pass(.seconds(10))
+        #expect(watched(effects).map(\.maintained) == [[TargetID(1)], []])
+    }
+
     @Test func aListIsToldOnceAndAgainWhenItChanges() throws {
         var tested = try loneNode()
         tested.take(.ownList(one))

@@ -31,10 +31,10 @@ struct ProbedWorld {
     /// What the report says of a target; nil when it is reached.
     func stage(_ target: UInt32) -> TargetException.Stage? { report.exceptions.first { $0.target == TargetID(target) }?.stage }
 
-    mutating func watch(count: UInt32, turn: Int = 0, of places: Int = 1) {
+    mutating func watch(count: UInt32, maintained: [TargetID] = [], turn: Int = 0, of places: Int = 1) {
         prober.watch(
-            (0..<count).map { TargetID($0 + 1) }, timings: timings, knownThrough: TargetID(count), turn: turn, of: places, at: now,
-            wall: wall)
+            (0..<count).map { TargetID($0 + 1) }, timings: timings, maintained: maintained, knownThrough: TargetID(count), turn: turn,
+            of: places, at: now, wall: wall)
     }
 
     /// - Parameter after: called each time when probes have begun or ended; returns whether to go on.

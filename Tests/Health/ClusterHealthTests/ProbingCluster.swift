@@ -53,6 +53,15 @@ struct ProbingCluster {
         probers[number].watch(count: UInt32(leader.view.roster.rows.count), turn: number, of: leader.voters.count)
     }
 
+    /// Begins or ends the maintenance of the first target.
+    mutating func setMaintenance(_ isOn: Bool) throws {
+        try leader.change(.maintain(["t1"], isOn ? Membership.Maintenance(endMilliseconds: 1 << 40, reason: "") : nil))
+        let maintained: [TargetID] = leader.view.roster.targetsInMaintenance(at: ClusterTime(milliseconds: 0))
+        for number in probers.indices {
+            probers[number].watch(count: UInt32(leader.view.roster.rows.count), maintained: maintained, turn: number, of: probers.count)
+        }
+    }
+
     mutating func changeLeader() { leader.planner = RosterPlanner(leadingSince: leader.now, lastView: leader.now) }
 
     mutating func run(seconds: Double) {

@@ -60,7 +60,7 @@ final class TargetWatcher: Sendable {
     private func begin(_ order: WatchOrder, _ state: inout State) {
         guard let loop = loop(for: order, &state) else { return }
         let targets = zip(order.roster.rows, order.roster.targets).map { ($0.id, $1) }
-        loop.watch(targets, knownThrough: order.roster.lastID, turn: order.turn, of: order.places)
+        loop.watch(targets, maintained: order.maintained, knownThrough: order.roster.lastID, turn: order.turn, of: order.places)
     }
 
     /// Begins what could not begin before, such as when the process had no descriptor left.

@@ -102,7 +102,8 @@ extension Node {
         let voters = published.view.membership?.voters ?? []
         let turn = voters.firstIndex(of: own.id)
         let roster = turn == nil ? Roster() : published.view.roster
-        let order = WatchOrder(roster: roster, turn: turn ?? 0, places: max(1, voters.count))
+        var order = WatchOrder(roster: roster, turn: turn ?? 0, places: max(1, voters.count))
+        order.maintained = published.view.clusterTime.map(roster.targetsInMaintenance) ?? []
         guard !order.roster.rows.isEmpty || !watchOrder.roster.rows.isEmpty else { return }
         if !order.isSame(as: watchOrder) { emit(.watch(order)) }
         // Arrays that share their storage compare at once, so the newest order is kept even when it means the same.

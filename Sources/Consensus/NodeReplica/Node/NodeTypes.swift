@@ -162,12 +162,15 @@ public struct WatchOrder: Equatable, Sendable {
     /// The position of this node among the voters.
     public let turn: Int
     public let places: Int
+    /// The targets in maintenance, ascending.
+    public internal(set) var maintained: [TargetID] = []
 
-    /// Whether both have the same targets with the same timing and settings. Numbers are never used again, so the last one and their
-    /// count tell which.
+    /// Whether both have the same targets with the same timing, settings and maintenance. Numbers are never used again, so the last one
+    /// and their count tell which.
     func isSame(as other: WatchOrder) -> Bool {
         guard (roster.lastID, roster.rows.count, turn, places) == (other.roster.lastID, other.roster.rows.count, other.turn, other.places)
         else { return false }
+        guard maintained == other.maintained else { return false }
         return roster.targets == other.roster.targets
             || roster.targets.elementsEqual(other.roster.targets) {
                 $0.intervalMilliseconds == $1.intervalMilliseconds && $0.timeoutMilliseconds == $1.timeoutMilliseconds

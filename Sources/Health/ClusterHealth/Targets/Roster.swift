@@ -87,6 +87,11 @@ public struct Roster: Equatable, Sendable {
         return maintained.position(of: id, by: \.target).flatMap { maintained[$0].maintenance }.flatMap { $0.holds(at: time) ? $0 : nil }
     }
 
+    /// The targets that are in maintenance at a time, ascending.
+    public func targetsInMaintenance(at time: ClusterTime) -> [TargetID] {
+        maintained.compactMap { $0.maintenance?.holds(at: time) == true ? $0.target : nil }
+    }
+
     // MARK: Applying
 
     /// What a round did to the roster.
@@ -155,7 +160,9 @@ public struct Roster: Equatable, Sendable {
             guard let position = position(of: verdict.target) else { continue }
             // Service discovery adds targets all the time. Their first success would push the outages out of the events.
             let isRoutine = verdict.isUp && rows[position].isUp == nil && rows[position].isImported
-            rows[position].take(isUp: verdict.isUp, problem: verdict.problem, at: time, wallTime: wallTime)
+            let isInMaintenance: Bool = maintenance(of: verdict.target, at: time) != nil
+            rows[position].take(
+                isUp: verdict.isUp, problem: verdict.problem, isInMaintenance: isInMaintenance, at: time, wallTime: wallTime)
             rows[position].incident = verdict.isUp ? nil : incident
             checksum.add(UInt64(verdict.target.rawValue) << 32 | UInt64(verdict.problem?.code ?? 0))
             checksum.add(UInt64(rows[position].timesUp) << 32 | UInt64(rows[position].timesDown))

@@ -76,8 +76,12 @@ public struct TargetRow: Equatable, Sendable {
     }
 
     /// The places have agreed on another state.
-    mutating func take(isUp newState: Bool, problem newProblem: TargetProblem?, at time: ClusterTime, wallTime: WallTime) {
-        if isUp != nil, isUp != newState {
+    ///
+    /// - Parameter isInMaintenance: such a change does not count for flapping.
+    mutating func take(
+        isUp newState: Bool, problem newProblem: TargetProblem?, isInMaintenance: Bool, at time: ClusterTime, wallTime: WallTime
+    ) {
+        if isUp != nil, isUp != newState, !isInMaintenance {
             changeWeight = min(weight(at: time), 1_000_000) + 1_000
             changedAt = time
         }

@@ -18,14 +18,20 @@ enum PlaceRehearsal {
         var twins = servers.map { _ in HistoryTwin() }
         // Of a hundred probes, so many fail. It changes now and then.
         var failing = servers.map { _ in 0 as UInt64 }
+        var maintained: [TargetID] = []
         for step in 0..<1_500 {
             now = max(now, prober.nextDue)
+            if step % 100 == 99 {
+                maintained = maintained.isEmpty ? [servers[2]] : []
+                prober.watch(servers, maintained: maintained, knownThrough: TargetID(3), turn: 0, of: 3, at: now, wall: wall())
+                if !maintained.isEmpty { twins[2].maintenanceBegins() }
+            }
             for target in prober.takeDue(at: now, wall: wall()) {
                 let position = Int(target.rawValue) - 1
                 if random.number(below: 60) == 0 { failing[position] = random.element(of: [0, 0, 0, 10, 50, 90, 100]) }
                 let isAnswered = random.number(below: 100) >= failing[position]
                 prober.ended(target, isAnswered ? nil : .silent, at: now.moved(byNanoseconds: interval / 100))
-                twins[position].ended(isAnswered: isAnswered)
+                twins[position].ended(isAnswered: isAnswered, isInMaintenance: maintained.contains(target))
             }
             let report = prober.report(observer: NodeID(1), at: now.moved(byNanoseconds: interval / 100))
             guard report.isFit else { continue }

@@ -55,8 +55,8 @@ extension Simulator {
         let timings = order.roster.targets.map { targets.plan.timing(of: $0, on: slot) }
         targets.places[slot]?.servers = ids.indices.map { (ids[$0], TargetWorld.server(named: order.roster.targets[$0].name), timings[$0]) }
         targets.places[slot]?.prober.watch(
-            ids, timings: timings, thresholds: thresholds, settings: settings, knownThrough: order.roster.lastID, turn: order.turn,
-            of: order.places,
+            ids, timings: timings, thresholds: thresholds, settings: settings, maintained: order.maintained,
+            knownThrough: order.roster.lastID, turn: order.turn, of: order.places,
             at: moment.monotonic,
             wall: moment.wall)
         checkers.targets.opinions.watches(ids, from: slot)
