@@ -12,8 +12,9 @@
 # TARGETS are what the cluster probes. Their series have the label `role="target"`, and their rules have `server` in their names. If your
 # scrape configuration gives the nodes labels of their own, see the rule server:quorum_server_labels:checksum.
 #
-# ALERTS FROM THE CLUSTER. With --alert.alertmanager, the nodes post QuorumNoLeader, QuorumNodeDown, QuorumServerDown and
-# QuorumMostServersDown themselves. While they deliver, these rules start none of those, and end none early.
+# ALERTS FROM THE CLUSTER. With --alert.alertmanager, the nodes post QuorumNoLeader, QuorumNodeDown, QuorumServerDown,
+# QuorumMostServersDown and QuorumServersUnwatched themselves, and with --alert.warnings also QuorumProberImpaired and the warnings of
+# targets. While they deliver, these rules start none of those, and end none early.
 #
 # MISSING DATA RESOLVES NOTHING. Only the leader serves the view, so its `instance` changes, and at times there is none. The records drop
 # `instance`, and a record that reads itself holds its last value while the data is missing.
@@ -735,11 +736,18 @@ groups:
           )
 
       - alert: QuorumProberImpaired
-        expr: group by (cluster, job, member) (member:quorum_prober_warning:held) unless member:quorum_member:excused
+        expr: |
+          group by (cluster, job, member) (member:quorum_prober_warning:held) unless member:quorum_member:excused
+          unless on (cluster, job, member)
+          (
+            member:quorum_prober_warning:held and on (cluster, job) job:quorum_warnings:delivering == 1
+            unless on (cluster, job, member) ALERTS{alertname="QuorumProberImpaired",alertstate="firing"}
+          )
         for: 2m
         labels:
           severity: warning
         annotations:
+          title: "{{ $labels.member }}"
           summary: >-
             Prober {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} is
             {{ with printf "member:quorum_prober_warning:held{cluster=%q,job=%q,member=%q}" $labels.cluster $labels.job $labels.member
@@ -748,6 +756,9 @@ groups:
             It reaches almost no targets, or cannot keep up with its probes.
             If one more prober fails, there may be no data about the targets.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumproberimpaired{{ end }}'
+          page_url: >-
+            {{ with printf "job:quorum_page:info{cluster=%q,job=%q}" $labels.cluster $labels.job | query -}}
+            {{ . | first | label "url" }}/{{ end }}
 
       - alert: QuorumProberOverloaded
         expr: |
@@ -1075,6 +1086,20 @@ groups:
           or
           (job:quorum_servers:delivering and job:quorum_job:recent unless on (cluster, job) up == 1)
 
+      # --- 1 while the leader delivers warnings, and 0 while it delivers only its other alerts. Absent when it delivers nothing, and for
+      # version 0.2.0, which does not post QuorumServersUnwatched either. Held while no node serves the view.
+      - record: job:quorum_warnings:delivering
+        expr: |
+          (
+            max by (cluster, job) (quorum_alert_warnings_enabled and on (cluster, job, instance) instance:quorum_servers:view)
+            or
+            (
+              job:quorum_warnings:delivering
+              unless on (cluster, job) (quorum_view_term and on (cluster, job, instance) instance:quorum_servers:view)
+            )
+          )
+          and job:quorum_servers:delivering == 1
+
       # --- Whether too few probers are ready for a verdict. Held while no node serves the view.
       - record: job:quorum_servers:blind
         expr: |
@@ -1136,13 +1161,35 @@ groups:
             quorum_round_timestamp_seconds and on (cluster, job, instance) instance:quorum_servers:view
           )
 
-      # --- The incident in which most targets were lost, or later the last of them.
+      # --- Targets in maintenance, as 0. Afterwards, the time of the first scrape without it, for 25 seconds: it has ended
+      # before that scrape. Held while no node serves the view.
+      - record: server:quorum_server_maintenance:recent
+        expr: |
+          0 * group by (cluster, job, member) (
+            quorum_member_maintenance_info{role="target"} and on (cluster, job, instance) instance:quorum_servers:view
+          )
+          or
+          (server:quorum_server_maintenance:recent == 0) + on (cluster, job) group_left () job:quorum_round_timestamp_seconds:newest
+          or
+          (
+            server:quorum_server_maintenance:recent > on (cluster, job) group_left () (job:quorum_round_timestamp_seconds:newest - 25)
+            <= on (cluster, job) group_left () job:quorum_round_timestamp_seconds:newest
+          )
+          or
+          (
+            server:quorum_server_maintenance:recent and on (cluster, job) job:quorum_job:recent
+            unless on (cluster, job) job:quorum_round_timestamp_seconds:newest
+          )
+
+      # --- The incident in which most targets were lost, or later the last of them. A target that has moved while down is no later one.
       - record: job:quorum_servers:most_down_incident
         expr: |
           (
             job:quorum_servers:most_down_incident unless on (cluster, job)
             (
-              max by (cluster, job) (quorum_target_incident_timestamp_seconds) > job:quorum_servers:most_down_incident
+              max by (cluster, job) (
+                quorum_target_incident_timestamp_seconds unless on (cluster, job, member) server:quorum_server_down:held
+              ) > job:quorum_servers:most_down_incident
               and on (cluster, job) state:quorum_servers:last{state="up"} == 0
             )
             or
@@ -1169,11 +1216,12 @@ groups:
             )
           )
 
-      # --- Targets that have been down for half a minute; flapping ones, for five minutes. Value and labels then stay as they are until the
-      # target is up, in maintenance or removed. In a mass failure `since` is the start of the incident, for routes that group by it.
+      # --- Targets that have been down outside maintenance for half a minute; flapping ones, for five minutes. Value and labels then stay
+      # as they are until the target is up, in maintenance or removed, also when it gets another address. In a mass failure `since` is the
+      # start of the incident, for routes that group by it.
       - record: server:quorum_server_down:held
         expr: |
-          (server:quorum_server_down:held and on (cluster, job, member, address) server:quorum_server_down:newest)
+          (server:quorum_server_down:held and on (cluster, job, member) server:quorum_server_down:newest)
           or
           (
             server:quorum_server_down:held and on (cluster, job, member)
@@ -1197,6 +1245,7 @@ groups:
               server:quorum_server_down:newest > on (cluster, job) group_left () (job:quorum_round_timestamp_seconds:newest - 300)
               and on (cluster, job, member) quorum_member_flapping{role="target"}
             )
+            unless on (cluster, job, member) server:quorum_server_maintenance:recent
           )
           * on (cluster, job, member) group_left (incident, since)
           (
@@ -1207,11 +1256,12 @@ groups:
             count_values by (cluster, job, member) ("incident", server:quorum_server_down:incident)
           )
 
-      # --- Targets that are flapping. Held while no node serves the view.
+      # --- Targets that are flapping, outside maintenance. Held while no node serves the view.
       - record: server:quorum_server_flapping:held
         expr: |
           group by (cluster, job, member) (
             quorum_member_flapping{role="target"} and on (cluster, job, instance) instance:quorum_servers:view
+            unless on (cluster, job, instance, member) quorum_member_maintenance_info
           )
           or
           (
@@ -1219,12 +1269,10 @@ groups:
             unless on (cluster, job) (quorum_view_term and on (cluster, job, instance) instance:quorum_servers:view)
           )
 
-      # --- Targets with a warning. Held like those. Certificates have a rule of their own.
+      # --- Targets with a warning. Held like those.
       - record: server:quorum_server_warning:held
         expr: |
-          group by (cluster, job, member, kind) (
-            quorum_target_warning{kind!="certificate"} and on (cluster, job, instance) instance:quorum_servers:view
-          )
+          group by (cluster, job, member, kind) (quorum_target_warning and on (cluster, job, instance) instance:quorum_servers:view)
           or
           (
             server:quorum_server_warning:held and on (cluster, job) job:quorum_job:recent
@@ -1285,10 +1333,20 @@ groups:
             or server:quorum_server_down:newest and on (cluster, job, member) server:quorum_server:alerting
           )
 
-      # --- When each target that stays down went down, with its labels.
+      # --- When each target that stays down went down, with its labels. Its settings stay as they were at the start, because a label that
+      # changes would restart the alert.
       - record: server:quorum_server_down:lasting
         expr: |
-          0 * server:quorum_server_labels:checksum
+          (
+            0 * server:quorum_server_labels:checksum
+            * on (cluster, job, member) group_left (
+              quorum_title, quorum_public, quorum_group,
+              quorum_unreliable_failures, quorum_slow_above, quorum_partial_after, quorum_certificate_within
+            )
+            topk by (cluster, job, member) (1, server:quorum_server_down:lasting)
+            or on (cluster, job, member)
+            0 * server:quorum_server_labels:checksum
+          )
           + on (cluster, job, member) group_left (address, reason) server:quorum_server_down:held
 
       # --- Alerts about targets carry the labels of the target list, such as `team`, for the routes of Alertmanager.
@@ -1307,6 +1365,8 @@ groups:
           (
             max by (cluster, job) (server:quorum_server_down:lasting) >= job:quorum_servers:most_down_incident
             unless job:quorum_servers:delivering == 1
+            unless on (cluster, job)
+            (server:quorum_server_down:newest and on (cluster, job, member) server:quorum_server_maintenance:recent)
             or ALERTS{alertname="QuorumMostServersDown"}
           )
         labels:
@@ -1384,9 +1444,9 @@ groups:
       - alert: QuorumServersUnwatched
         # Too few probers are ready, or most targets are unknown because their probes have no result.
         expr: |
-          job:quorum_servers:blind == 1
-          or
           (
+            job:quorum_servers:blind == 1
+            or
             job:quorum_servers:count > 2 * sum by (cluster, job) (state:quorum_servers:last)
             and on (cluster, job)
             (
@@ -1394,6 +1454,7 @@ groups:
               or ALERTS{alertname="QuorumServersUnwatched",alertstate="firing"}
             )
           )
+          unless (job:quorum_warnings:delivering unless on (cluster, job) ALERTS{alertname="QuorumServersUnwatched",alertstate="firing"})
         for: 2m
         labels:
           severity: critical
@@ -1412,46 +1473,76 @@ groups:
             DNS lookups fail: check the resolver of the nodes.
             {{- end }}
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumserversunwatched{{ end }}'
+          page_url: >-
+            {{ with printf "job:quorum_page:info{cluster=%q,job=%q}" $labels.cluster $labels.job | query -}}
+            {{ . | first | label "url" }}/{{ end }}
 
   # These read a series of each target, and can wait.
   - name: quorum-servers
     interval: 1m
     rules:
-      # --- When the certificate of a target expires, in the last two weeks. Held while the leader has not seen the certificate of an HTTPS
-      # target, and while no node serves the view.
+      # --- When the certificate of a target expires, while the cluster warns of it. The date is from the leader's own probes, and is held
+      # while it has seen none, and while no node serves the view. Version 0.1.0 has no warnings, so two weeks count there.
       - record: server:quorum_server_certificate:held
         expr: |
           (
             max by (cluster, job, member) (
-              quorum_member_certificate_expiry_timestamp_seconds{role="target"} and on (cluster, job, instance) instance:quorum_view:newest
+              quorum_member_certificate_expiry_timestamp_seconds{role="target"} and on (cluster, job, instance) instance:quorum_servers:view
             )
-            or
-            (
-              server:quorum_server_certificate:held
-              and on (cluster, job, member) (quorum_target_labels_checksum or quorum_member_state{role="target",state!="up"})
-            )
-            or
-            (
-              server:quorum_server_certificate:held and on (cluster, job) job:quorum_job:recent
-              unless on (cluster, job) (quorum_view_term and on (cluster, job, instance) instance:quorum_view:newest)
-            )
-          ) < time() + 14 * 86400
+            or server:quorum_server_certificate:held
+          )
+          and on (cluster, job, member) server:quorum_server_warning:held{kind="certificate"}
+          or
+          max by (cluster, job, member) (
+            quorum_member_certificate_expiry_timestamp_seconds{role="target"} < time() + 14 * 86400
+            and on (cluster, job, instance)
+            (quorum_build_info{version=~"0[.][01][.].*"} and on (cluster, job, instance) instance:quorum_servers:view)
+          )
+          or
+          (
+            server:quorum_server_certificate:held and on (cluster, job) job:quorum_job:recent
+            unless on (cluster, job) (quorum_view_term and on (cluster, job, instance) instance:quorum_servers:view)
+          )
 
-      # --- The same, and the targets that are flapping, with their labels.
+      # --- The labels of targets that are flapping or have a warning. Their settings stay as they were when the first of these began.
+      - record: server:quorum_server_warning:labels
+        expr: |
+          (
+            0 * server:quorum_server_labels:checksum
+            * on (cluster, job, member) group_left (
+              quorum_title, quorum_public, quorum_group,
+              quorum_unreliable_failures, quorum_slow_above, quorum_partial_after, quorum_certificate_within
+            )
+            topk by (cluster, job, member) (1, server:quorum_server_warning:labels)
+            or on (cluster, job, member)
+            0 * server:quorum_server_labels:checksum
+          )
+          and on (cluster, job, member)
+          (server:quorum_server_warning:held or server:quorum_server_flapping:held or server:quorum_server_certificate:held)
+
+      # --- Those that are left to these rules.
+      - record: server:quorum_server_warning:undelivered
+        expr: |
+          group by (cluster, job, member) (server:quorum_server_warning:labels) unless on (cluster, job) job:quorum_warnings:delivering == 1
+
+      # --- The dates of certificates, and the targets that are flapping, with their labels.
       - record: server:quorum_server_certificate:ends
-        expr: 0 * server:quorum_server_labels:checksum + on (cluster, job, member) group_left () server:quorum_server_certificate:held
+        expr: server:quorum_server_warning:labels + on (cluster, job, member) group_left () server:quorum_server_certificate:held
       - record: server:quorum_server_flapping:newest
-        expr: 0 * server:quorum_server_labels:checksum + on (cluster, job, member) group_left () server:quorum_server_flapping:held
+        expr: server:quorum_server_warning:labels + on (cluster, job, member) group_left () server:quorum_server_flapping:held
 
       - alert: QuorumServerFlapping
         expr: |
           server:quorum_server_flapping:newest
           unless on (cluster, job, member) server:quorum_server_down:lasting
+          and on (cluster, job, member)
+          (server:quorum_server_warning:undelivered or ALERTS{alertname="QuorumServerFlapping",alertstate="firing"})
         for: 1m
         labels:
           severity: '{{ if eq $labels.severity "info" "none" }}{{ $labels.severity }}{{ else }}warning{{ end }}'
           quorum_display_name: ""
         annotations:
+          title: '{{ or $labels.quorum_display_name $labels.member }}'
           summary: "{{ or $labels.quorum_display_name $labels.member }} is flapping"
           description: |-
             Does its service exit again and again, or does its network lose packets?
@@ -1462,12 +1553,16 @@ groups:
             {{ . | first | label "url" }}/?target={{ urlquery $labels.member }}{{ end }}
 
       - alert: QuorumServerUnreliable
-        expr: server:quorum_server_labels:checksum and on (cluster, job, member) server:quorum_server_warning:held{kind="unreliable"}
+        expr: |
+          server:quorum_server_warning:labels and on (cluster, job, member) server:quorum_server_warning:held{kind="unreliable"}
+          and on (cluster, job, member)
+          (server:quorum_server_warning:undelivered or ALERTS{alertname="QuorumServerUnreliable",alertstate="firing"})
         for: 1m
         labels:
           severity: '{{ if eq $labels.severity "info" "none" }}{{ $labels.severity }}{{ else }}warning{{ end }}'
           quorum_display_name: ""
         annotations:
+          title: '{{ or $labels.quorum_display_name $labels.member }}'
           summary: "{{ or $labels.quorum_display_name $labels.member }} is unreliable"
           description: Its probes fail again and again, from most probers. Its page has the last failures.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumserverunreliable{{ end }}'
@@ -1476,12 +1571,16 @@ groups:
             {{ . | first | label "url" }}/?target={{ urlquery $labels.member }}{{ end }}
 
       - alert: QuorumServerSlow
-        expr: server:quorum_server_labels:checksum and on (cluster, job, member) server:quorum_server_warning:held{kind="slow"}
+        expr: |
+          server:quorum_server_warning:labels and on (cluster, job, member) server:quorum_server_warning:held{kind="slow"}
+          and on (cluster, job, member)
+          (server:quorum_server_warning:undelivered or ALERTS{alertname="QuorumServerSlow",alertstate="firing"})
         for: 1m
         labels:
           severity: '{{ if eq $labels.severity "info" "none" }}{{ $labels.severity }}{{ else }}warning{{ end }}'
           quorum_display_name: ""
         annotations:
+          title: '{{ or $labels.quorum_display_name $labels.member }}'
           summary: "{{ or $labels.quorum_display_name $labels.member }} is slow"
           description: Most of its responses take too long, from most probers. Its page shows which phase is slow.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumserverslow{{ end }}'
@@ -1490,12 +1589,16 @@ groups:
             {{ . | first | label "url" }}/?target={{ urlquery $labels.member }}{{ end }}
 
       - alert: QuorumServerPartial
-        expr: server:quorum_server_labels:checksum and on (cluster, job, member) server:quorum_server_warning:held{kind="partial"}
+        expr: |
+          server:quorum_server_warning:labels and on (cluster, job, member) server:quorum_server_warning:held{kind="partial"}
+          and on (cluster, job, member)
+          (server:quorum_server_warning:undelivered or ALERTS{alertname="QuorumServerPartial",alertstate="firing"})
         for: 1m
         labels:
           severity: '{{ if eq $labels.severity "info" "none" }}{{ $labels.severity }}{{ else }}warning{{ end }}'
           quorum_display_name: ""
         annotations:
+          title: '{{ or $labels.quorum_display_name $labels.member }}'
           summary: "{{ or $labels.quorum_display_name $labels.member }} is lost by some probers"
           description: The others reach it, so check the network between them. Its page names the probers.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumserverpartial{{ end }}'
@@ -1504,15 +1607,25 @@ groups:
             {{ . | first | label "url" }}/?target={{ urlquery $labels.member }}{{ end }}
 
       - alert: QuorumServerCertificateEnds
-        expr: server:quorum_server_certificate:ends - time()
-        for: 10m
+        # NaN until a leader has seen the certificate itself.
+        expr: |
+          (
+            server:quorum_server_certificate:ends - time()
+            or on (cluster, job, member)
+            NaN * server:quorum_server_warning:labels and on (cluster, job, member) server:quorum_server_warning:held{kind="certificate"}
+          )
+          and on (cluster, job, member)
+          (server:quorum_server_warning:undelivered or ALERTS{alertname="QuorumServerCertificateEnds",alertstate="firing"})
+        for: 1m
         labels:
           severity: '{{ if eq $labels.severity "info" "none" }}{{ $labels.severity }}{{ else }}warning{{ end }}'
           quorum_display_name: ""
         annotations:
+          title: '{{ or $labels.quorum_display_name $labels.member }}'
           summary: >-
             The certificate of {{ or $labels.quorum_display_name $labels.member }}
-            {{ if gt $value 0.0 }}expires in {{ humanizeDuration $value }}{{ else }}has expired{{ end }}
+            {{ if lt 0.0 $value }}expires in {{ humanizeDuration $value }}{{ else if le $value 0.0 }}has expired
+            {{- else }}expires soon, or has expired{{ end }}
           description: |-
             Clients that verify it refuse an expired certificate. Renew it.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumservercertificateends{{ end }}'

@@ -11,11 +11,13 @@ extension NodeConfiguration {
         public let hold: Duration
         /// No name twice.
         public let labels: [Target.Label]
+        public let sendsWarnings: Bool
 
         /// For `check-config` and the log; nil when this node sends nothing.
         public var summary: String? {
             let fixed: String = labels.isEmpty ? "no fixed labels" : labels.map { "\($0.name)=\"\($0.value)\"" }.joined(separator: " ")
-            return alertmanagers.isEmpty ? nil : "posts alerts to \(alertmanagers.joined(separator: ", ")), with \(fixed)"
+            let what: String = sendsWarnings ? "alerts and warnings" : "alerts"
+            return alertmanagers.isEmpty ? nil : "posts \(what) to \(alertmanagers.joined(separator: ", ")), with \(fixed)"
         }
 
         static func read(_ reader: inout SettingsReader) -> Alerts? {
@@ -33,8 +35,10 @@ extension NodeConfiguration {
                 }
                 labels.append(given.value)
             }
-            guard let hold = reader.value(of: OptionTable.alertFor) else { return nil }
-            return Alerts(alertmanagers: alertmanagers, clientFile: file, hold: hold.value, labels: labels)
+            let warnings: Located<Bool>? = reader.value(of: OptionTable.alertWarnings)
+            if let warnings, warnings.value, !isOn { reader.note(warnings.place, "true", "has no effect", allowed: needed) }
+            guard let hold = reader.value(of: OptionTable.alertFor), let warnings else { return nil }
+            return Alerts(alertmanagers: alertmanagers, clientFile: file, hold: hold.value, labels: labels, sendsWarnings: warnings.value)
         }
     }
 }
@@ -42,6 +46,7 @@ extension NodeConfiguration {
 extension OptionTable {
     static let alerts: [OptionDescription] = [
         alertmanager.description, alertmanagerConfigFile.description, alertFor.description, alertLabel.description,
+        alertWarnings.description,
     ]
 
     fileprivate static let alertmanager: ConfigurationOption<String> = ConfigurationOption(
@@ -57,6 +62,9 @@ extension OptionTable {
         "alert.label", "NAME=VALUE", .repeatable,
         help: "Label of all alerts, such as the `job` and `cluster` that Prometheus gives the nodes.",
         parse: label)
+    fileprivate static let alertWarnings: ConfigurationOption<Bool> = ConfigurationOption(
+        "alert.warnings", "", .boolean, default: "false",
+        help: "Posts the warnings of targets and probers too, once all members run version 0.3.0 or later.", parse: ValueParsers.boolean)
 
     private static func label(_ text: String) throws(ValueProblem) -> Target.Label {
         guard text.utf8.count <= 256, let match = text.wholeMatch(of: /([a-zA-Z_][a-zA-Z0-9_]*)=(\P{Cc}+)/) else {

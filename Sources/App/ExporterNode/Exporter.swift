@@ -275,13 +275,15 @@ public enum Exporter {
             own: own, clusterName: configuration.cluster.name, startedAt: startedAt, staleAfter: configuration.health.downAfter,
             startPatience: max(.seconds(10), configuration.raft.electionTimeout * 4),
             explainer: TargetExplainer(modules: modules, watcher: watcher))
-        let alerts: AlertService? = AlertService(configuration.alerts, driver: driver, documents: documents, logger: logger)
+        let alerts: AlertService? = AlertService(
+            configuration.alerts, driver: driver, documents: documents, watcher: watcher, logger: logger)
         let silences: SilenceService? = alerts.map { SilenceService($0, driver: driver, titles: documents.titleCache, logger: logger) }
         let facts = NodeFactsSource(
             clusterName: configuration.cluster.name, webURL: own.webURL, store: store, transport: transport, security: security,
             telemetry: telemetry, probes: board, log: log.output, reloader: reload.reloader, member: own.name, isStopping: isStopping,
             watcher: watcher, ownList: ownList, divergedAt: DivergenceMark.found(in: configuration.storagePath, logger: logger)?.at,
-            modules: modules, windows: windows, servesProbeRoute: configuration.web.allowsProbe, deliveries: alerts?.board)
+            modules: modules, windows: windows, servesProbeRoute: configuration.web.allowsProbe, deliveries: alerts?.board,
+            sendsWarnings: alerts?.settings.sendsWarnings)
         let routes = WebRoutes(
             driver: driver, facts: facts, renderer: ScrapeRenderer(), documents: documents, telemetry: telemetry,
             telemetryPath: configuration.web.telemetryPath, proofBudget: configuration.raft.electionTimeout,

@@ -1,3 +1,4 @@
+import Alerting
 import ClusterHealth
 import ClusterTransport
 import Exposition
@@ -34,6 +35,8 @@ struct NodeFactsSource: Sendable {
     var windows: ActiveWindows = ActiveWindows()
     var servesProbeRoute: Bool = false
     var deliveries: DeliveryBoard?
+    /// `--alert.warnings`; nil without an Alertmanager.
+    var sendsWarnings: Bool?
 
     /// Whether the node has caught up with the cluster and goes on: what `/-/ready` answers, and every document and metric that says so.
     func isReady(_ snapshot: ReplicaSnapshot) -> Bool { snapshot.caughtUp && !isStopping.isSet }
@@ -76,6 +79,7 @@ struct NodeFactsSource: Sendable {
             facts.proberHealth.maintenanceFilesDiffer = !windows.differingVoters(in: snapshot.view, own: member).isEmpty
         }
         facts.alerting = deliveries?.facts
+        facts.postsWarnings = sendsWarnings.map { $0 && snapshot.view.supportsWarningAlerts }
         facts.targetListDiffers = ownList.differ(from: snapshot.view.roster.list?.digest)
         return facts
     }

@@ -12,6 +12,7 @@ public struct AlertRules: Sendable {
     /// Ascending by subject.
     private var entries: [Entry] = []
     private var annotator: AlertAnnotator = AlertAnnotator()
+    private var warnings: WarningRules
 
     private struct Entry {
         var alert: Alert
@@ -20,8 +21,10 @@ public struct AlertRules: Sendable {
     }
 
     private static let flappingHold: Duration = .seconds(300)
+    /// How long the probers may need to find a target up that was repaired at the end of its maintenance.
+    private static let shortestHoldAfterMaintenance: Duration = .seconds(10)
 
-    public init(_ sender: AlertSender) { self.sender = sender }
+    public init(_ sender: AlertSender) { (self.sender, warnings) = (sender, WarningRules(sender)) }
 
     /// Sorted, as `Outbox` needs them.
     public var firing: [Alert] { entries.map(\.alert) }
@@ -34,9 +37,11 @@ public struct AlertRules: Sendable {
 
     /// - Parameter titles: at the positions of the targets.
     /// - Complexity: O(targets + alerts × log alerts)
-    public mutating func evaluate(_ view: ClusterHealthView, titles: [String]) {
+    public mutating func evaluate(_ view: ClusterHealthView, titles: [String], probes: @escaping OwnProbes.Lookup = { _, _ in nil }) {
         guard let time = view.clusterTime else { return entries = [] }
-        let all: [Entry] = members(view, at: time) + targets(RosterOverview(view.roster, at: time), titles, at: time)
+        let (overview, former): (RosterOverview, [Alert]) = (RosterOverview(view.roster, at: time), firing)
+        var all: [Entry] = members(view, at: time) + targets(overview, titles, history: view.uptime?.targets, at: time)
+        all += warnings.evaluate(view, overview, titles: titles, probes: probes, former: former).map { Entry(alert: $0) }
         entries = all.sorted { $0.alert.precedes($1.alert) }
         annotator.observe(view, titles: titles, firing: firing)
         for position in entries.indices { entries[position].alert = annotator.annotated(entries[position].alert) }
@@ -65,17 +70,20 @@ public struct AlertRules: Sendable {
         }
     }
 
-    private func targets(_ overview: RosterOverview, _ titles: [String], at time: ClusterTime) -> [Entry] {
+    private func targets(_ overview: RosterOverview, _ titles: [String], history: UptimeLedger?, at time: ClusterTime) -> [Entry] {
         let roster: Roster = overview.roster
         var kept: [(position: Int, entry: Entry)] = []
         var starting: [Int] = []
         var down: Int = overview.count(.down)
+        var isAnyJustReleased: Bool = false
         for (position, state) in overview.states.enumerated() where state == .down || state == .unknown {
             let (row, target): (TargetRow, Target) = (roster.rows[position], roster.targets[position])
             let hold: Duration = row.isFlapping(at: time) ? max(sender.hold, Self.flappingHold) : sender.hold
-            if let held = entry(.serverDown, target.name), let entry = keep(held, row, target, titles[position]) {
+            if let held = entry(.serverDown, target.name), let entry = keep(held, row, target, titles[position], history) {
                 kept.append((position, entry))
                 if state == .unknown { down += 1 }
+            } else if state == .down, isJustReleased(row, history) {
+                isAnyJustReleased = true
             } else if state == .down, .milliseconds(time.millisecondsSince(row.since)) >= hold {
                 starting.append(position)
             }
@@ -92,32 +100,48 @@ public struct AlertRules: Sendable {
         }
         let held: Entry? = entry(.mostServersDown)
         guard !roster.isBlind else { return kept.map(\.entry) + (held.flatMap { kept.isEmpty ? nil : [$0] } ?? []) }
-        guard isMost, let incident = massIncident(overview, alerting: kept.map(\.position), held: held, isAnyUp: up > 0) else {
-            return kept.map(\.entry)
-        }
+        guard isMost, held != nil || !isAnyJustReleased, let incident = massIncident(overview, alerting: kept, held: held, isAnyUp: up > 0)
+        else { return kept.map(\.entry) }
         let all: Int = roster.rows.count - overview.count(.maintenance)
         return kept.map(\.entry) + [Entry(alert: sender.mostServersDown(kept.map(\.entry.alert), down: down, of: all, incident: incident))]
     }
 
-    /// An alert keeps its cause and its times, and follows the target's labels. Nil when it is about an outage that has ended.
-    private func keep(_ held: Entry, _ row: TargetRow, _ target: Target, _ title: String) -> Entry? {
+    /// Whether a target was in maintenance within the hold. The history knows that under any leader.
+    private func isJustReleased(_ row: TargetRow, _ history: UptimeLedger?) -> Bool {
+        let milliseconds: Int64 = max(sender.hold, Self.shortestHoldAfterMaintenance).wholeNanoseconds / 1_000_000
+        return history.map { $0.totals(of: UInt64(row.id.rawValue), last: milliseconds).maintenance > 0 } ?? false
+    }
+
+    /// An alert keeps its address, cause, times and settings, and follows the other labels. Nil when its outage has ended.
+    private func keep(_ held: Entry, _ row: TargetRow, _ target: Target, _ title: String, _ history: UptimeLedger?) -> Entry? {
         guard let isUp = row.isUp else { return held }
         guard !isUp else { return nil }
         if let source = held.source, source == (target, title) { return held }
         let outage: AlertSender.Outage = AlertSender.Outage(of: held.alert)
-        guard outage.address == Redaction.text(target.address), outage.incident == row.incident?.alertLabel else { return nil }
-        return Entry(alert: sender.serverDown(target, title, outage), source: (target, title))
+        guard outage.incident == row.incident?.alertLabel || hasStayedDown(row, since: outage.since, history) else { return nil }
+        return Entry(alert: sender.serverDown(target.keepingSettings(of: held.alert), title, outage), source: (target, title))
+    }
+
+    /// A target that gets another address gets a new row and a new incident, but keeps its history.
+    private func hasStayedDown(_ row: TargetRow, since: String, _ history: UptimeLedger?) -> Bool {
+        guard let outages = history?.outages(of: UInt64(row.id.rawValue)), !outages.isEmpty else { return false }
+        return outages.allSatisfy { ($0.end?.alertLabel ?? since) <= since }
     }
 
     /// The incident in which most targets were lost, or later the last of them. Nil until a target of it alerts, so that the two share a
     /// notification.
-    private func massIncident(_ overview: RosterOverview, alerting: [Int], held: Entry?, isAnyUp: Bool) -> String? {
+    private func massIncident(_ overview: RosterOverview, alerting: [(position: Int, entry: Entry)], held: Entry?, isAnyUp: Bool) -> String?
+    {
         let rows: [TargetRow] = overview.roster.rows
-        guard let latestAlert = alerting.map({ rows[$0].sinceWall }).max() else { return nil }
-        let latest: WallTime? = rows.indices.compactMap { overview.states[$0] == .down ? rows[$0].incident : nil }.max()
+        guard let latestAlert = alerting.map({ rows[$0.position].sinceWall }).max() else { return nil }
+        var incidents: [WallTime?] = rows.indices.map { overview.states[$0] == .down ? rows[$0].incident : nil }
         guard let former = held?.alert.labels.value(of: "incident") else {
-            return latest.flatMap { $0 <= latestAlert ? $0.alertLabel : nil }
+            return incidents.compactMap { $0 }.max().flatMap { $0 <= latestAlert ? $0.alertLabel : nil }
         }
-        return isAnyUp ? former : max(former, latest?.alertLabel ?? former)
+        guard !isAnyUp else { return former }
+        // The row of a target that has moved has a later incident than its alert.
+        for (position, _) in alerting { incidents[position] = nil }
+        let alerted: [String] = alerting.compactMap { $0.entry.alert.labels.value(of: "incident") }
+        return (alerted + [former, incidents.compactMap { $0 }.max()?.alertLabel ?? former]).max()
     }
 }

@@ -9,6 +9,8 @@ public struct AlertSender: Equatable, Sendable {
     /// The operator's fixed labels. None has a name of `reservedLabels`.
     public var labels: [Target.Label] = []
     public var alertmanagers: [String] = []
+    /// Whether the operator wants the warnings of targets and probers too.
+    public var sendsWarnings: Bool = false
     let clusterName: String
     let clusterID: String
     let member: String
@@ -19,7 +21,7 @@ public struct AlertSender: Equatable, Sendable {
     public static let reservedLabels: [String] = [
         "alertname", "member", "address", "reason", "since", "incident", "severity", "sender", clusterIDLabel,
     ]
-    private static let clusterIDLabel: String = "quorum_cluster_id"
+    fileprivate static let clusterIDLabel: String = "quorum_cluster_id"
 
     public init(clusterName: String, clusterID: String, member: String, url: String) {
         self.clusterName = clusterName
@@ -32,7 +34,11 @@ public struct AlertSender: Equatable, Sendable {
     public var matchers: [String] { [#"sender="cluster""#, #"\#(Self.clusterIDLabel)="\#(clusterID)""#] }
 
     /// Whether the leader that has sent a heartbeat has the same settings.
-    public func hasSettings(of heartbeat: Alert) -> Bool { heartbeat.annotations.value(of: "settings") == checksum }
+    public func hasSettings(of heartbeat: Alert) -> Bool {
+        // Outside the checksum, which version 0.2.0 must find equal to its own.
+        let warnings: String? = heartbeat.annotations.value(of: "warnings")
+        return heartbeat.annotations.value(of: "settings") == checksum && (warnings == nil || warnings == "\(sendsWarnings)")
+    }
 
     private var checksum: String {
         var sum: WordChecksum = WordChecksum(purpose: 0x61_6c65_7274)
@@ -48,9 +54,9 @@ public struct AlertSender: Equatable, Sendable {
     func alert(
         _ name: Alert.Name, _ own: KeyValuePairs<String, String?>, listed: [Target.Label] = [], texts: KeyValuePairs<String, String?>
     ) -> Alert {
-        let taken: [String] = Self.reservedLabels + ["cluster", "job", "instance"]
         var all: [Target.Label] = [Target.Label](own)
         all += [Target.Label](["alertname": name.rawValue, "sender": "cluster", Self.clusterIDLabel: clusterID])
+        let taken: [String] = all.map(\.name) + ["cluster", "job", "instance"]
         for var label in listed where label.name != "severity" {
             if taken.contains(label.name) {
                 repeat { label.name = "exported_" + label.name } while listed.value(of: label.name) != nil
@@ -67,6 +73,17 @@ public struct AlertSender: Equatable, Sendable {
     }
 }
 
+extension Target {
+    /// With the settings that an alert about it began with, because other labels would make it another alert.
+    func keepingSettings(of alert: Alert?) -> Target {
+        guard let alert else { return self }
+        func isKept(_ label: Label) -> Bool { label.isSetting && label.name != AlertSender.clusterIDLabel }
+        var target: Target = self
+        target.labels = (labels.filter { !isKept($0) } + alert.labels.filter(isKept)).sorted { $0.name < $1.name }
+        return target
+    }
+}
+
 // MARK: Alerts that do not come from the view
 
 extension AlertSender {
@@ -74,7 +91,7 @@ extension AlertSender {
         alert(
             .heartbeat, ["severity": "none"],
             texts: [
-                "summary": "Cluster \(title) has a leader that delivers alerts", "settings": checksum,
+                "summary": "Cluster \(title) has a leader that delivers alerts", "settings": checksum, "warnings": "\(sendsWarnings)",
                 "description": "This alert always fires. If it stops arriving, the cluster or its Alertmanagers are down.",
             ])
     }

@@ -14,8 +14,11 @@ public enum FeatureLevel {
     /// Maintenance may be planned.
     public static let plans: UInt32 = 3
 
+    /// A leader continues the warnings that another has posted to Alertmanager. No entry needs this, so it never ends the way back.
+    public static let warningAlerts: UInt32 = 4
+
     /// The level of this program. Those before the first level tell 0.
-    public static let own = plans
+    public static let own = warningAlerts
 }
 
 extension RosterCommand {

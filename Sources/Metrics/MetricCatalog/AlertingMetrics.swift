@@ -32,6 +32,10 @@ extension Catalog {
             "quorum_alert_settings_differ", help: "Whether the leader's heartbeat in Alertmanager shows other settings, or is missing",
             .value { $0.alerting?.settingsDiffer }),
         .gauge(
+            "quorum_alert_warnings_enabled",
+            help: "Whether --alert.warnings is in effect; while the leader delivers, the bundled rules then leave warnings to it",
+            .value { $0.postsWarnings }),
+        .gauge(
             "quorum_alertmanager_up",
             help: "0 once the Alertmanager has refused the heartbeat or a critical alert for 15 seconds, or twice not listed it",
             byAlertmanager { $0.isUp }),

@@ -56,6 +56,8 @@ public struct NodeFacts: Sendable {
     public var targetListRefused: Bool?
     public var proberHealth = ProberHealthFacts()
     public var alerting: AlertingFacts?
+    /// Whether `--alert.warnings` is in effect; nil without an Alertmanager.
+    public var postsWarnings: Bool?
     /// This node's probes of targets; nil while it probes none.
     public var targetProbes: TargetProbeFacts?
     /// No target twice.

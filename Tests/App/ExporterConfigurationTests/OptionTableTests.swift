@@ -16,8 +16,8 @@ import Testing
                 "watch.file", "watch.interval", "watch.timeout", "watch.latency-metrics", "watch.unreliable-failures", "watch.slow-above",
                 "watch.partial-after", "watch.certificate-within", "watch.prometheus", "watch.prometheus-job",
                 "watch.prometheus-config-file", "watch.prometheus-interval", "probe.config-file", "maintenance.file",
-                "alert.alertmanager", "alert.alertmanager-config-file", "alert.for", "alert.label", "log.level", "log.format",
-                "debug.record", "config.file",
+                "alert.alertmanager", "alert.alertmanager-config-file", "alert.for", "alert.label", "alert.warnings", "log.level",
+                "log.format", "debug.record", "config.file",
             ])
     }
 

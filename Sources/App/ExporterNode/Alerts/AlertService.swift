@@ -14,14 +14,16 @@ struct AlertService: Service {
     private let logger: Logger
     private let driver: NodeDriver
     private let documents: Documents
+    private let watcher: TargetWatcher
 
     /// How long a node is without a view before it may page.
     private static let leaderTimeout: Duration = .seconds(20)
 
     /// Nil without an Alertmanager.
-    init?(_ settings: NodeConfiguration.Alerts, driver: NodeDriver, documents: Documents, logger: Logger) {
+    init?(_ settings: NodeConfiguration.Alerts, driver: NodeDriver, documents: Documents, watcher: TargetWatcher, logger: Logger) {
         guard !settings.alertmanagers.isEmpty else { return nil }
         (self.settings, self.driver, self.documents, self.logger) = (settings, driver, documents, logger)
+        self.watcher = watcher
         board = DeliveryBoard(urls: settings.alertmanagers)
     }
 
@@ -55,8 +57,9 @@ struct AlertService: Service {
         guard case .proven(let snapshot) = await driver.prove(within: .seconds(2)) else { return }
         let check: LeadershipCheck = LeadershipCheck(term: snapshot.status.term, index: snapshot.appliedIndex, startedAt: startedAt)
         let titles: [String] = documents.titleCache.titles(of: snapshot.view.roster).all
+        let probes: OwnProbes.Lookup = watcher.ownProbes
         let successor: NodeID? = board.with { delivery, now in
-            delivery.lead(check, at: now) { $0.evaluate(snapshot.view, titles: titles) }
+            delivery.lead(check, at: now) { $0.evaluate(snapshot.view, titles: titles, probes: probes) }
             return delivery.successor(of: snapshot.status.id, in: snapshot.view, at: now)
         }
         guard let successor else { return }
@@ -72,6 +75,7 @@ struct AlertService: Service {
             clusterName: documents.clusterName, clusterID: membership.clusterID.description, member: documents.own.name,
             url: documents.own.webURL)
         (sender.hold, sender.labels, sender.alertmanagers) = (settings.hold, settings.labels, settings.alertmanagers)
+        sender.sendsWarnings = settings.sendsWarnings
         return sender
     }
 

@@ -1,3 +1,4 @@
+import Alerting
 import ClusterHealth
 import MetricCatalog
 import NodeReplica
@@ -18,6 +19,15 @@ extension TargetWatcher {
                 reason: failure.problem.label, detail: failure.detail, ageMicroseconds: UInt64(clamping: age.wholeNanoseconds / 1_000))
         }
         return measurement
+    }
+
+    /// The measurements as they are now, for the figures in alerts.
+    var ownProbes: OwnProbes.Lookup {
+        { [measurements, thresholds = settings.thresholds] id, target in
+            guard let measurements, measurements.result(of: id) != nil else { return nil }
+            let expiry: WallTime? = measurements.certificateEnd(of: id).map { WallTime(milliseconds: $0 * 1_000) }
+            return OwnProbes(recent: measurements.recent(of: id), certificateExpiry: expiry, thresholds: thresholds(target))
+        }
     }
 
     /// Of the targets whose latest probe has succeeded and is fresh.

@@ -11,7 +11,7 @@ import TargetProbes
 
 /// Probes the watched servers for this node. It has a thread only once there is a server to watch.
 final class TargetWatcher: Sendable {
-    private let settings: ProbeLoop.Settings
+    let settings: ProbeLoop.Settings
     private let logger: Logger
     private let report: @Sendable (TargetReport) -> Void
     private let start: @Sendable (ProbeLoop) throws(ProbeLoopError) -> Void

@@ -6,13 +6,16 @@ import Testing
 
 /// The cluster's own alerts against the rules, on the same timelines.
 struct BothPathsTests {
-    private static let names: [Alert.Name] = [.serverDown, .mostServersDown, .nodeDown]
+    private static let names: [Alert.Name] = [.serverDown, .mostServersDown, .nodeDown, .serversUnwatched, .proberImpaired] + ofWarnings
+    private static let ofWarnings: [Alert.Name] = [.serverFlapping, .serverUnreliable, .serverSlow, .serverPartial, .certificateEnds]
 
     /// The alerts at every fifth second. Each leader starts with nothing but what the former one has left in Alertmanager.
     private func alerts(in timeline: Timeline) throws -> [Int: [Alert]] {
         var (world, steps) = (timeline.worlds[0], timeline.steps.sorted { $0.seconds < $1.seconds }[...])
         var sender = AlertSender(clusterName: "c", clusterID: "1f", member: "a", url: "http://a:10310")
         sender.labels = [Target.Label(name: "cluster", value: "demo"), Target.Label(name: "job", value: "quorum")]
+        sender.sendsWarnings = true
+        var former: ClusterHealthView?
         var (rules, leader, firing) = (AlertRules(sender), String?.none, [Int: [Alert]]())
         for seconds in stride(from: 0, through: timeline.minutes * 60, by: Timeline.grid) {
             while let step = steps.first, step.seconds <= seconds {
@@ -22,13 +25,17 @@ struct BothPathsTests {
                 steps.removeFirst()
             }
             world.advance(to: seconds)
-            if let (view, titles) = try world.view(at: seconds) {
+            if let (view, titles) = try world.view(at: seconds, after: former) {
+                former = view
                 if case let name = world.nodes.first(where: \.servesView)?.name, name != leader {
                     let left = rules.firing
                     (rules, leader) = (AlertRules(sender), name)
                     rules.adopt(left)
                 }
-                rules.evaluate(view, titles: titles)
+                let isProbed: Bool = world.nodes.contains { $0.servesView && $0.probesWithoutResult > 0 }
+                rules.evaluate(view, titles: titles) { _, _ in
+                    isProbed ? OwnProbes(recent: RecentProbes(), certificateExpiry: nil, thresholds: WarningThresholds()) : nil
+                }
             }
             firing[seconds] = rules.firing
         }
@@ -54,6 +61,60 @@ struct BothPathsTests {
         for (seconds, expected) in timeline.moments + timeline.notifications.map({ ($0.event + 35, $0.alerts) }) {
             #expect(firing[seconds - seconds % Timeline.grid]?.map(words).sorted() == words(expected), "at \(seconds) s")
         }
+    }
+
+    @Test(.needs("promtool")) func bothKeepTheSameLabelsThroughEdits() throws {
+        let world: World = World(voters: ["a", "b", "c"]).watching("r1", "r2")
+        let timeline = Timeline("edits", "Targets have all kinds of trouble, get other settings and move.", minutes: 9, world) {
+            $0.at(20) { world in
+                world.servers.set(.down, ["r1-1"])
+                world.servers.warnings = ["r1-2": ["slow", "partial"], "r1-3": ["unreliable", "certificate"]]
+                (world.servers.flapping, world.servers.probers) = (["r2-1"], ["c": "isolated"])
+                world.servers.labels = [
+                    "r1-1": ["quorum_title": "Old"], "r1-2": ["quorum_slow_above": "1s", "incident": "own", "severity": "critical"],
+                    "r1-3": ["severity": "info"],
+                ]
+            }
+            $0.at(200) { world in
+                world.servers.labels["r1-1"] = ["quorum_title": "New", "quorum_public": "true"]
+                world.servers.labels["r1-2"]?["quorum_slow_above"] = nil
+                world.servers.labels["r2-1"] = ["team": "db", "quorum_group": "Shop"]
+                world.servers.addresses["r1-1"] = "elsewhere:22"
+            }
+            $0.at(300) { $0.elect("b", term: 2) }
+            $0.at(360) { $0.servers.isBlind = true }
+        }
+        let firing: [Int: [Alert]] = try alerts(in: timeline)
+        #expect(firing[190]?.count == 7 && firing[530]?.count == 8)
+        let changed: [Alert]? = firing[190]?.filter { old in firing[530]?.contains { $0.labels == old.labels } != true }
+        #expect(changed?.map(\.name) == [.serverFlapping], "only a new owner makes a new alert")
+        var checks: [String] = ["    promql_expr_test:"]
+        for seconds in [190, 530] {
+            checks += [#"      - expr: ALERTS{cluster="demo"}"#, "        eval_time: \(seconds)s", "        exp_samples:"]
+            checks += (firing[seconds] ?? []).map { alert in
+                let labels = alert.labels.filter { !["sender", "quorum_cluster_id"].contains($0.name) }.map {
+                    #"\#($0.name)="\#($0.value)""#
+                }
+                return #"          - {value: 1, labels: 'ALERTS{alertstate="firing",\#(labels.joined(separator: ","))}'}"#
+            }
+        }
+        try withTemporaryFolder { folder in
+            let text = Timeline.text([timeline], rules: Repository.url("rules/quorum.rules.yml").path, every: 30, checks: checks)
+            try text.write(to: folder.appending(path: "test.yml"), atomically: true, encoding: .utf8)
+            let result = try Promtool.run(["test", "rules", "test.yml"], in: folder)
+            #expect(result.succeeded, "\(result.output)")
+        }
+    }
+
+    /// The cluster knows settings by their prefix, and PromQL only by name.
+    @Test func theRulesKeepEverySetting() throws {
+        let paths: [String] = ["Sources/Probing/WatchList", "Sources/App/ExporterNode/Public", "Sources/App/ExporterNode/Watching"].flatMap
+        {
+            Repository.paths(below: $0, ending: ".swift")
+        }
+        let settings: Set<Substring> = Set(try paths.flatMap { try Repository.text($0).matches(of: #/"(quorum_\w+)"/#).map(\.1) })
+        let lists = try Repository.text("rules/quorum.rules.yml").matches(of: #/group_left \((\s+quorum_title[^)]+)\)/#)
+        #expect(lists.map { Set($0.1.matches(of: #/\w+/#).map(\.0)) } == [settings, settings])
     }
 
     @Test(.needs("promtool")) func bothHaveTheSameLabelsAndTexts() throws {
@@ -84,7 +145,7 @@ struct BothPathsTests {
         }
         var tests: [[String: Any]] = []
         for seconds in [120, 300] {
-            for name in Self.names {
+            for name in [Alert.Name.serverDown, .mostServersDown, .nodeDown] {
                 let expected = (firing[seconds] ?? []).filter { $0.name == name }.map { alert in
                     let own: [String] = ["down_since", "failed_group", "failed_group_size"]
                     var texts = values(alert.annotations, without: own + (name == .mostServersDown ? ["description"] : []))

@@ -11,6 +11,11 @@ extension Timeline {
             Alert("QuorumMostServersDown"), Alert("QuorumNodeDown", member: "c"),
         ]
 
+    private static let warnings: [Alert] =
+        ["Unreliable", "Slow", "Partial", "CertificateEnds", "Flapping"].map { Alert("QuorumServer" + $0, member: "r1-1") } + [
+            Alert("QuorumProberImpaired", member: "c")
+        ]
+
     static let ofDelivery: [Timeline] = [
         Timeline("delivered", "The cluster pages for an outage and a lost quorum, also while scrapes fail.", minutes: 10, delivering) {
             $0.at(60) { $0.loseRackAndNode() }
@@ -33,6 +38,32 @@ extension Timeline {
             }
             for alert in outage + [Alert("QuorumAtRisk")] { $0.fires(alert) }
             $0.moments += [(170, []), (230, outage), (330, outage + [Alert("QuorumAtRisk")]), (420, [])]
+        },
+        Timeline("warnings-delivered", "The cluster posts warnings and its blindness, also while no leader is scraped.", delivering) {
+            $0.at(0) { $0.change { $0.further["quorum_alert_warnings_enabled"] = 1 } }
+            $0.at(60) { $0.warnOfEverything() }
+            $0.at(300) { $0.servers.isBlind = true }
+            $0.at(500) { $0.change({ $0.name == "a" }) { $0.answers = false } }
+            $0.at(590) { $0.change({ $0.name == "a" }) { $0.answers = true } }
+        },
+        Timeline("warnings-undelivered", "The rules take warnings and blindness over, and end none early.", delivering) {
+            $0.at(0) { $0.change { $0.further["quorum_alert_warnings_enabled"] = 1 } }
+            $0.at(60) { $0.warnOfEverything() }
+            $0.at(60) { $0.servers.isBlind = true }
+            $0.at(300) { $0.change { $0.further["quorum_alerts_delivering"] = 0 } }
+            $0.at(600) { $0.change { $0.further["quorum_alerts_delivering"] = 1 } }
+            let alerts: [Alert] = warnings + [Alert("QuorumServersUnwatched")]
+            for alert in alerts { $0.fires(alert) }
+            $0.moments = [(290, []), (500, alerts), (900, alerts)]
+        },
+        Timeline("warnings-not-enabled", "The cluster posts its blindness but no warnings. Then version 0.2.0 leads.", delivering) {
+            $0.at(0) { $0.change({ $0.name != "b" }) { $0.further["quorum_alert_warnings_enabled"] = 0 } }
+            $0.at(60) { $0.warnOfEverything() }
+            $0.at(60) { $0.servers.isBlind = true }
+            $0.at(500) { $0.elect("b", term: 2) }
+            let alerts: [Alert] = warnings + [Alert("QuorumServersUnwatched")]
+            for alert in alerts { $0.fires(alert) }
+            $0.moments = [(490, warnings), (700, alerts)]
         },
         Timeline("survivor-cannot-deliver", "The quorum is lost, and the survivor reaches no Alertmanager.", minutes: 10, delivering) {
             $0.at(120) {
@@ -63,6 +94,11 @@ extension Timeline {
 }
 
 extension World {
+    fileprivate mutating func warnOfEverything() {
+        (servers.warnings, servers.certificates) = (["r1-1": ["unreliable", "slow", "partial"]], ["r1-1": 86_400])
+        (servers.flapping, servers.probers) = (["r1-1"], ["c": "isolated"])
+    }
+
     fileprivate mutating func loseRackAndNode() {
         servers.set(.down, World.rack("r1"))
         kill("c")

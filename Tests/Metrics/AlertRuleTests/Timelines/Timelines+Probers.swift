@@ -27,7 +27,8 @@ extension Timeline {
         },
         Timeline("warnings", "Three targets and a prober have warnings, across a change of leader.", probing) {
             let targets = [("Unreliable", "r1-1"), ("Slow", "r1-2"), ("Partial", "r1-3")]
-            let alerts = targets.map { Alert("QuorumServer\($0)", member: $1) } + [Alert("QuorumProberImpaired", member: "c")]
+            let others: [Alert] = [Alert("QuorumProberImpaired", member: "c"), Alert("QuorumServerCertificateEnds", member: "r1-2")]
+            let alerts = targets.map { Alert("QuorumServer\($0)", member: $1) } + others
             $0.at(100) { world in
                 for (kind, name) in targets { world.servers.warnings[name] = [kind.lowercased()] }
                 world.servers.warnings["r1-2"]?.append("certificate")

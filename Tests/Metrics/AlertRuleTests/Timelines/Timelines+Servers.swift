@@ -43,6 +43,59 @@ extension Timeline {
             $0.firing(at: 840)
             $0.moments.append((1_000, down(["r2-1"])))
         },
+        Timeline(
+            "maintenance-ends", "Three servers are down when their maintenance ends. Two are back soon, one of them flapping.", watching
+        ) {
+            $0.at(100) { $0.servers.set(.maintenance(up: 0), World.rack("r1")) }
+            $0.at(100) { $0.servers.flapping = ["r1-2"] }
+            $0.at(295) { $0.servers.set(.down, World.rack("r1")) }
+            $0.at(295) { $0.servers.flapping = [] }
+            $0.at(305) { $0.elect("b", term: 2) }
+            $0.at(315) { $0.servers.set(.up, ["r1-1", "r1-2"]) }
+            $0.fires(Alert("QuorumServerDown", member: "r1-3"))
+            $0.firing(at: 320)
+            $0.notifies(of: 295, Alert("QuorumServerDown", member: "r1-3"))
+        },
+        Timeline(
+            "most-leave-maintenance", "One server is down for real. Most others are down for a moment after their maintenance.", watching
+        ) {
+            let aside: [String] = ["r1", "r2", "r3"].flatMap(World.rack)
+            $0.at(100) { $0.servers.set(.maintenance(up: 0), aside) }
+            $0.at(120) { $0.servers.set(.down, ["r4-1"]) }
+            $0.at(295) { $0.servers.set(.down, aside) }
+            $0.at(315) { $0.servers.set(.up, aside) }
+            $0.fires(Alert("QuorumServerDown", member: "r4-1"))
+        },
+        Timeline("server-settings", "A server that is down and a slow one get other settings, twice.", watching) {
+            $0.at(100) { $0.servers.set(.down, ["r1-1"]) }
+            $0.at(100) { $0.servers.warnings = ["r1-2": ["slow"]] }
+            for (seconds, labels) in [(400, ["quorum_slow_above": "3s", "quorum_title": "Shop"]), (700, ["quorum_title": "Store"])] {
+                $0.at(seconds) { $0.servers.labels = ["r1-1": labels, "r1-2": labels] }
+            }
+            $0.at(550) { $0.elect("b", term: 2) }
+            let alerts: [Alert] = down(["r1-1"]) + [Alert("QuorumServerSlow", member: "r1-2")]
+            for alert in alerts { $0.fires(alert) }
+            $0.moments = [(420, alerts), (900, alerts)]
+        },
+        Timeline("server-moves", "All servers are down, and one gets another dead address.", World(voters: ["a", "b", "c"]).watching("r1"))
+        {
+            $0.at(100) { $0.servers.set(.down, World.rack("r1")) }
+            $0.at(395) { $0.servers.set(.unknown, ["r1-1"]) }
+            $0.at(395) { $0.servers.addresses["r1-1"] = "elsewhere:22" }
+            $0.at(405) { $0.servers.set(.down, ["r1-1"]) }
+            $0.at(600) { $0.elect("b", term: 2) }
+            $0.at(900) { $0.servers.set(.up, World.rack("r1")) }
+            let alerts: [Alert] = down(World.rack("r1")) + [Alert("QuorumMostServersDown")]
+            for alert in alerts { $0.fires(alert) }
+            $0.moments = [(430, alerts), (700, alerts), (1_000, [])]
+        },
+        Timeline("certificate-thresholds", "One target warns 30 days ahead, one never, and one is in maintenance.", watching) {
+            $0.worlds[0].servers.certificates = ["r1-1": 20 * 86_400, "r1-2": 86_400, "r1-3": 86_400]
+            $0.worlds[0].servers.certificatesWithin = ["r1-1": 30 * 86_400, "r1-2": .min]
+            $0.worlds[0].servers.set(.maintenance(up: 1), ["r1-3"])
+            $0.fires(Alert("QuorumServerCertificateEnds", member: "r1-1"))
+            $0.firing(at: 180, Alert("QuorumServerCertificateEnds", member: "r1-1"))
+        },
         Timeline("server-removed", "A server that is down is taken out of the list.", watching) {
             $0.at(300) { $0.servers.set(.down, ["r1-1"]) }
             $0.at(600) { $0.servers.states["r1-1"] = nil }
@@ -147,7 +200,7 @@ extension Timeline {
             timeline.firing(at: 1_100, Alert("QuorumServerDown", member: "r1-1"))
         },
         Timeline("server-certificates", "One certificate ends in two weeks, another one has ended, and a node cannot judge.", watching) {
-            $0.worlds[0].servers.certificates = ["r1-1": 14 * 86_400 + 300, "r1-2": 100, "r1-3": 9_999_999]
+            $0.worlds[0].servers.certificates = ["r1-1": 14 * 86_400 + 840, "r1-2": 100, "r1-3": 9_999_999]
             $0.worlds[0].change { $0.further["quorum_place_fit"] = $0.name == "c" ? 0 : 1 }
             let expired = Alert("QuorumServerCertificateEnds", member: "r1-2")
             $0.fires(Alert("QuorumServerCertificateEnds", member: "r1-1"), expired, Alert("QuorumPlaceUnfit", node: "c"))

@@ -38,7 +38,7 @@ extension World {
     private func exposition(of node: Node) -> [String: Int] {
         let target = target(node)
         var series = [
-            "quorum_build_info{\(target),version=\"1.0.0\"}": 1,
+            "quorum_build_info{\(target),version=\"\(servers.hasOlderLeader ? "0.1.0" : "1.0.0")\"}": 1,
             "quorum_cluster_info{\(target),name=\"c\",id=\"\(id)\"}": 1,
             "quorum_node_info{\(target),member=\"\(node.replaces ?? node.name)\"}": 1,
             "quorum_web_info{\(target),url=\"http://\(node.name):10310\"}": 1,

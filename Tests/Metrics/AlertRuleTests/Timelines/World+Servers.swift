@@ -12,6 +12,10 @@ extension World {
         var probers: [String: String] = [:]
         /// When certificates end, in seconds since 1970.
         var certificates: [String: Int] = [:]
+        /// For how many seconds before that the probers warn, where it is not two weeks. Far below zero for `off`.
+        var certificatesWithin: [String: Int] = [:]
+        /// Where it is not the name with port 22.
+        var addresses: [String: String] = [:]
         /// Labels of the list besides `rack`, by target.
         var labels: [String: [String: String]] = [:]
         /// The start of a target's incident, where that is before it went down.
@@ -21,14 +25,25 @@ extension World {
         /// Whether the leader runs a version that exports neither incidents nor checksums.
         var hasOlderLeader = false
         private(set) var standings: [String: Standing] = [:]
+        private var expiring: Set<String> = []
 
         mutating func set(_ state: State, _ names: [String]) { for name in names { states[name] = state } }
 
         /// - Parameter wall: the time by the leader's clock.
         mutating func advance(to wall: Int) {
-            for (name, state) in states where standings[name]?.state != state { standings[name] = Standing(state: state, since: wall) }
+            for (name, state) in states where standings[name]?.state != state {
+                // Maintenance does not interrupt the verdict.
+                let isMaintenance: Bool = [state.name, standings[name]?.state.name].contains("maintenance")
+                let since: Int? = isMaintenance && standings[name]?.state.up == state.up ? standings[name]?.since : nil
+                standings[name] = Standing(state: state, since: since ?? wall)
+            }
+            expiring = Set(certificates.filter { $0.value - wall < certificatesWithin[$0.key] ?? 14 * 86_400 }.keys)
             standings = standings.filter { states[$0.key] != nil }
         }
+
+        func committedWarnings(of name: String) -> [String] { (warnings[name] ?? []) + (expiring.contains(name) ? ["certificate"] : []) }
+
+        func address(of name: String) -> String { addresses[name] ?? name + ":22" }
 
         /// What the leader says of them; nothing when there is no list.
         func exposition(_ target: String, nodeLabels: [String]) -> [String: Int] {
@@ -47,13 +62,14 @@ extension World {
                 series["quorum_member_state{\(own),state=\"\(state)\"}"] = 1
                 if let up { series["quorum_member_up{\(listed)}"] = up }
                 let reason = standing.state.reason ?? "silent"
-                if up == 0 { series["quorum_member_down_info{\(listed),reason=\"\(reason)\",address=\"\(name):22\"}"] = 1 }
+                if up == 0 { series["quorum_member_down_info{\(listed),reason=\"\(reason)\",address=\"\(address(of: name))\"}"] = 1 }
+                if isAside { series["quorum_member_maintenance_info{\(own),reason=\"work\"}"] = 1 }
                 if !isBlind, !isAside { series["quorum_member_state_since_timestamp_seconds{\(own)}"] = standing.since }
                 if flapping.contains(name) { series["quorum_member_flapping{\(own)}"] = 1 }
                 series["quorum_member_certificate_expiry_timestamp_seconds{\(own)}"] = hasSeenCertificates ? certificates[name] : nil
                 if hasOlderLeader { continue }
                 if up == 0 { series["quorum_target_incident_timestamp_seconds{\(own)}"] = incidents[name] ?? standing.since }
-                for kind in warnings[name] ?? [] { series["quorum_target_warning{\(own),kind=\"\(kind)\"}"] = 1 }
+                for kind in committedWarnings(of: name) where !isAside { series["quorum_target_warning{\(own),kind=\"\(kind)\"}"] = 1 }
                 if up == 0 || flapping.contains(name) || certificates[name] != nil || warnings[name] != nil {
                     let title = titles[name].map { ",quorum_display_name=\"\($0)\"" } ?? ""
                     let prefixed = pairs.map { ",label_\($0)=\"\($1)\"" }.joined() + title

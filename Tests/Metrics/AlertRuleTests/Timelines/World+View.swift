@@ -4,7 +4,9 @@ import Testing
 
 extension World {
     /// What the leader's scrape says, as the view behind it. Nil while nobody serves one.
-    func view(at seconds: Int) throws -> (view: ClusterHealthView, titles: [String])? {
+    ///
+    /// - Parameter former: the view before, whose history goes on.
+    func view(at seconds: Int, after former: ClusterHealthView? = nil) throws -> (view: ClusterHealthView, titles: [String])? {
         guard let seen = nodes.first(where: \.servesView)?.view, isCommitting else { return nil }
         func time(_ wall: Int) -> ClusterTime { ClusterTime(milliseconds: UInt64(max(0, wall - clockAhead)) * 1_000) }
         func wall(_ seconds: Int) -> WallTime { WallTime(milliseconds: Int64(seconds) * 1_000) }
@@ -17,6 +19,8 @@ extension World {
             row.state = MemberState.allCases.first { $0.label == standing.state.name } ?? .unknown
             (row.isUp, row.since) = (standing.state.up.map { $0 == 1 }, time(standing.since))
             row.downReason = DownReason.allCases.first { $0.label == standing.state.reason }
+            let level: UInt32 = olderMembers.contains(member.name) ? FeatureLevel.plans : FeatureLevel.own
+            row.sample = HealthSample(measuredAt: wall(seconds), version: "", featureLevel: level)
             rows[NodeID(UInt64(number + 1))] = row
         }
         let listed = rows.map { Membership.Member(id: $0, name: $1.name, role: $1.role, address: $1.address, webURL: "") }
@@ -26,29 +30,44 @@ extension World {
             let labels = (servers.labels[name] ?? [:]).merging(["rack": String(name.prefix { $0 != "-" })]) { $1 }.sorted {
                 $0.key < $1.key
             }
-            return Target(name: name, address: name + ":22", labels: labels.map { Target.Label(name: $0, value: $1) })
+            return Target(name: name, address: servers.address(of: name), labels: labels.map { Target.Label(name: $0, value: $1) })
         }
         let targetRows = standings.enumerated().map { number, item in
             let (name, standing) = item
             let reason = TargetProblem(.malformed, reason: standing.state.reason ?? "silent")
+            let isNew: Bool = standing.state.up == nil && standing.since == 0
             return TargetRow(
-                id: TargetID(UInt32(number + 1)), isUp: standing.state.up == 1, problem: standing.state.up == 0 ? reason : nil,
+                id: TargetID(UInt32(number + 1)), isUp: isNew ? nil : standing.state.up == 1,
+                problem: standing.state.up == 0 ? reason : nil,
                 since: time(standing.since), sinceWall: wall(standing.since), timesUp: 0, timesDown: 0,
                 changeWeight: servers.flapping.contains(name) ? 9_000 : 0, changedAt: now, incident: servers.incidents[name].map(wall),
-                hasNoData: standing.state.up == nil)
+                hasNoData: standing.state.up == nil && !isNew)
         }
         let maintained = zip(targetRows, standings).filter { $1.value.state.name == "maintenance" }.map { row, _ in
             RosterChange.Maintained(target: row.id, maintenance: Membership.Maintenance(endMilliseconds: 1 << 40, reason: ""))
         }
-        let roster = Roster(
+        var warnings: ClusterWarnings = ClusterWarnings()
+        warnings.targets = zip(targetRows, targets).compactMap { row, target in
+            let kinds = TargetWarnings(
+                TargetWarnings.kinds.filter { servers.committedWarnings(of: target.name).contains($0.label) }.map(\.kind))
+            return kinds.isEmpty ? nil : ClusterWarnings.Item(target: row.id, kinds: kinds, raisedAt: now)
+        }
+        for (node, row) in rows { warnings.probers[node] = ProberTrouble.allCases.first { $0.label == servers.probers[row.name] } }
+        let stored = Roster(
             rows: targetRows, targets: targets, lastID: TargetID(UInt32(targets.count)), list: nil, files: NodeMap(),
             maintained: maintained,
-            isBlind: servers.isBlind, events: [], revision: 0, chain: 0)
+            isBlind: servers.isBlind, events: [], revision: 0, chain: 0, warnings: warnings)
+        let roster: Roster = try #require(stored)
+        var recorder: ClusterHealthView = ClusterHealthView(
+            membership: nil, rows: NodeMap(), clusterTime: former?.clusterTime, wallTime: former?.wallTime, transitions: [], roster: roster,
+            uptime: former?.uptime)
+        var round: HealthRound = HealthRound(
+            clusterTime: now, wallTime: wall(seconds + clockAhead), ruleVersion: 0, settings: VerdictSettings())
+        round.roster = RosterRound()
+        _ = recorder.apply(round)
         let view = ClusterHealthView(
             membership: Membership(clusterID: ClusterID(high: 1, low: 1), members: listed), rows: rows, clusterTime: now,
-            wallTime: wall(seconds + clockAhead), transitions: [],
-            roster: try #require(roster)
-        )
+            wallTime: wall(seconds + clockAhead), transitions: [], roster: roster, uptime: recorder.uptime)
         return (view, targets.map { servers.titles[$0.name] ?? $0.name })
     }
 }

@@ -89,6 +89,8 @@ struct World {
     var servers = Servers()
     /// Labels that Prometheus gives to the nodes, each with a value of its own on every node.
     var nodeLabels: [String] = []
+    /// Members that run version 0.2.0.
+    var olderMembers: Set<String> = []
 
     /// Voters that are nodes and targets, the first of them leading, and members without an endpoint of their own.
     init(voters: [String], others: [String] = [], cluster: String? = "demo", job: String = "quorum", id: String = "1f", term: Int = 1) {

@@ -1,0 +1,130 @@
+public import ClusterHealth
+import RaftCore
+
+/// The part of `AlertRules` about the warnings of targets and probers, and about a cluster that has no data.
+///
+/// Each finding has to last before it alerts, as with `for` in a Prometheus rule. A new leader waits anew, unless the alert fires already.
+struct WarningRules: Sendable {
+    private let sender: AlertSender
+    /// Ascending by subject.
+    private var findings: [Finding] = []
+
+    private struct Finding {
+        let subject: Alert.Subject
+        var since: ClusterTime
+        /// What the alert of a target was made from. Its figures change once a minute, because each change is posted.
+        var source: (target: Target, title: String, minute: UInt64)?
+    }
+
+    /// What one evaluation works on.
+    private struct Moment {
+        let view: ClusterHealthView
+        let overview: RosterOverview
+        let time: ClusterTime
+        let wall: WallTime
+        let probes: OwnProbes.Lookup
+        /// The alerts that have fired so far, ascending by subject.
+        let former: [Alert]
+
+        func held(_ subject: Alert.Subject) -> Alert? { former.position(of: subject, by: \.subject).map { former[$0] } }
+
+        func isDown(_ position: Int) -> Bool {
+            held(Alert.Subject(name: Alert.Name.serverDown.rawValue, member: overview.roster.targets[position].name)) != nil
+        }
+    }
+
+    private typealias Result = (finding: Finding, alert: Alert?)
+
+    private static let names: [(kind: TargetWarnings, name: Alert.Name)] = [
+        (.unreliable, .serverUnreliable), (.slow, .serverSlow), (.partial, .serverPartial), (.certificate, .certificateEnds),
+    ]
+
+    /// Those of the rules, unless the operator wants quicker alerts. A start of all probers must not page, so that wait has a floor.
+    private var targetWait: Duration { min(sender.hold * 2, .seconds(60)) }
+    private var proberWait: Duration { targetWait * 2 }
+    private var unwatchedWait: Duration { max(proberWait, .seconds(30)) }
+
+    init(_ sender: AlertSender) { self.sender = sender }
+
+    /// - Parameter former: all alerts that have fired so far, sorted.
+    mutating func evaluate(
+        _ view: ClusterHealthView, _ overview: RosterOverview, titles: [String], probes: @escaping OwnProbes.Lookup, former: [Alert]
+    ) -> [Alert] {
+        guard let time = view.clusterTime, let wall = view.wallTime else { return [] }
+        let moment: Moment = Moment(view: view, overview: overview, time: time, wall: wall, probes: probes, former: former)
+        var results: [Result] = unwatched(at: moment).map { [$0] } ?? []
+        if sender.sendsWarnings, view.supportsWarningAlerts { results += probers(at: moment) + targets(titles, at: moment) }
+        findings = results.map(\.finding).sorted { $0.subject < $1.subject }
+        return results.compactMap(\.alert)
+    }
+
+    private func finding(_ name: Alert.Name, _ member: String, at moment: Moment) -> Finding {
+        let subject: Alert.Subject = Alert.Subject(name: name.rawValue, member: member)
+        return findings.position(of: subject, by: \.subject).map { findings[$0] } ?? Finding(subject: subject, since: moment.time)
+    }
+
+    private func isDue(_ finding: Finding, after wait: Duration, at moment: Moment) -> Bool {
+        .milliseconds(moment.time.millisecondsSince(finding.since)) >= wait || moment.held(finding.subject) != nil
+    }
+
+    private func unwatched(at moment: Moment) -> Result? {
+        let roster: Roster = moment.view.roster
+        guard !roster.rows.isEmpty, roster.isBlind || lacksMostData(at: moment) else { return nil }
+        var finding: Finding = finding(.serversUnwatched, "", at: moment)
+        // So that leader changes do not put the page off.
+        if roster.isBlind, let event = roster.events.last(where: { $0.kind == .blind }) {
+            finding.since = min(finding.since, event.clusterTime)
+        }
+        return (finding, isDue(finding, after: unwatchedWait, at: moment) ? sender.serversUnwatched(moment.view) : nil)
+    }
+
+    /// Targets that alert as down do not count, nor do new ones that wait for their first probe.
+    private func lacksMostData(at moment: Moment) -> Bool {
+        let (overview, roster): (RosterOverview, Roster) = (moment.overview, moment.view.roster)
+        let half: Int = (roster.rows.count - overview.count(.maintenance)) / 2
+        guard overview.count(.unknown) > half else { return false }
+        let unknown: [Int] = roster.rows.indices.filter { overview.states[$0] == .unknown && !moment.isDown($0) }
+        return unknown.count { roster.rows[$0].hasNoData || moment.probes(roster.rows[$0].id, roster.targets[$0]) != nil } > half
+    }
+
+    private func probers(at moment: Moment) -> [Result] {
+        moment.view.roster.warnings.probers.compactMap { node, trouble in
+            guard let row = moment.view.rows[node], row.isUp != false, row.state != .maintenance else { return nil }
+            let finding: Finding = finding(.proberImpaired, row.name, at: moment)
+            return (finding, isDue(finding, after: proberWait, at: moment) ? sender.proberImpaired(row.name, trouble) : nil)
+        }
+    }
+
+    private func targets(_ titles: [String], at moment: Moment) -> [Result] {
+        var results: [Result] = []
+        for (position, row) in moment.view.roster.rows.enumerated() where moment.overview.states[position] != .maintenance {
+            if row.isFlapping(at: moment.time), !moment.isDown(position) {
+                results.append(target(position, titles[position], .serverFlapping, at: moment))
+            }
+            for (kind, name) in Self.names where moment.overview.warnings[position].contains(kind) {
+                results.append(target(position, titles[position], name, at: moment))
+            }
+        }
+        return results
+    }
+
+    private func target(_ position: Int, _ title: String, _ name: Alert.Name, at moment: Moment) -> Result {
+        let (id, target): (TargetID, Target) = (moment.view.roster.rows[position].id, moment.view.roster.targets[position])
+        var finding: Finding = finding(name, target.name, at: moment)
+        guard isDue(finding, after: targetWait, at: moment) else { return (finding, nil) }
+        let (held, minute): (Alert?, UInt64) = (moment.held(finding.subject), moment.time.milliseconds / 60_000)
+        if let held, let source = finding.source, source == (target, title, minute) { return (finding, held) }
+        finding.source = (target, title, minute)
+        // The view has only the time of a target's latest warning.
+        let raisedAt: ClusterTime = min(finding.since, moment.view.roster.warnings.item(of: id)?.raisedAt ?? finding.since)
+        let age: Int64 = Int64(clamping: moment.time.millisecondsSince(raisedAt))
+        let facts: AlertSender.WarningFacts = AlertSender.WarningFacts(
+            raisedAt: WallTime(milliseconds: moment.wall.milliseconds &- age), now: moment.wall, probes: moment.probes(id, target))
+        return (finding, sender.warning(name, target, title, facts, continuing: held))
+    }
+}
+
+extension ClusterHealthView {
+    /// Whether every member would continue and resolve the alerts about warnings. Version 0.2.0 ignores them until they expire.
+    public var supportsWarningAlerts: Bool { member(below: FeatureLevel.warningAlerts) == nil }
+}

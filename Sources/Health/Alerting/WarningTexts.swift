@@ -1,0 +1,120 @@
+import ClusterHealth
+import RaftCore
+import StatusDocuments
+
+// The labels and texts of the alerts of `WarningRules`: those of `rules/quorum.rules.yml`, with the figures that the leader has.
+extension AlertSender {
+    struct WarningFacts {
+        let raisedAt: WallTime
+        let now: WallTime
+        let probes: OwnProbes?
+    }
+
+    /// - Parameter held: the alert so far, whose start and settings stay.
+    func warning(_ name: Alert.Name, _ target: Target, _ title: String, _ facts: WarningFacts, continuing held: Alert?) -> Alert {
+        let raisedAt: String = held?.annotations.value(of: "raised_at") ?? facts.raisedAt.alertLabel
+        let day: Substring = raisedAt.prefix(11)
+        let since: String = "since \(facts.now.alertLabel.hasPrefix(day) ? "" : day)\(raisedAt.dropFirst(11).prefix(5)) UTC"
+        var figure: String?
+        let (summary, advice): (String, String)
+        switch name {
+        case .serverSlow:
+            figure = facts.probes?.slowness
+            summary = "\(title) is slow\(figure.map { ": " + $0 } ?? ""), \(since)"
+            advice = "Most of its responses take too long, from most probers. Its page shows which phase is slow."
+        case .serverUnreliable:
+            figure = facts.probes?.failures
+            summary = "\(title) is unreliable\(figure.map { ": " + $0 } ?? ""), \(since)"
+            advice = "Its probes fail again and again, from most probers. Its page has the last failures."
+        case .serverPartial:
+            summary = "\(title) is lost by some probers, \(since)"
+            advice = "The others reach it, so check the network between them. Its page names the probers."
+        case .certificateEnds:
+            summary = "The certificate of \(title) \(facts.probes?.expiry(at: facts.now) ?? "expires soon, or has expired")"
+            advice = "Clients that verify it refuse an expired certificate. Renew it."
+        default:
+            summary = "\(title) is flapping"
+            advice = """
+                Does its service exit again and again, or does its network lose packets?
+                QuorumServerDown waits until it has been down for five minutes.
+                """
+        }
+        let severity: String = target.labels.value(of: "severity") ?? ""
+        return alert(
+            name, ["member": target.name, "severity": ["info", "none"].contains(severity) ? severity : "warning"],
+            listed: target.keepingSettings(of: held).labels,
+            texts: [
+                "title": title.plain, "summary": summary.plain,
+                "description": figure == nil ? advice : "\(advice)\nThe figure is from prober \(member).",
+                "page_url": "\(url)/?target=\(Words.percentEncoded(target.name))", "raised_at": name == .serverFlapping ? nil : raisedAt,
+            ])
+    }
+
+    func proberImpaired(_ name: String, _ trouble: ProberTrouble) -> Alert {
+        alert(
+            .proberImpaired, ["member": name, "severity": "warning"],
+            texts: [
+                "title": name, "summary": "Prober \(name) of cluster \(title) is \(trouble.words)", "page_url": url + "/",
+                "description": """
+                It reaches almost no targets, or cannot keep up with its probes.
+                If one more prober fails, there may be no data about the targets.
+                """,
+            ])
+    }
+
+    func serversUnwatched(_ view: ClusterHealthView) -> Alert {
+        let probers: [String] = view.rows.compactMap { node, row in
+            guard row.role == .voter else { return nil }
+            return (row.isUp == false ? "down" : view.roster.warnings.probers[node]?.words).map { "\(row.name) is \($0)" }
+        }
+        let cause: String =
+            view.roster.isBlind
+            ? "Too few probers are ready" + (probers.isEmpty ? "." : ": \(probers.sorted().joined(separator: ", ")).")
+            : "Most targets are unknown, because too few probers get a result. The log of each node says why."
+        return alert(
+            .serversUnwatched, ["severity": "critical"],
+            texts: [
+                "summary": "Cluster \(title) has no data about its targets", "page_url": url + "/",
+                "description": "\(cause)\nA target that fails now is not noticed.",
+            ])
+    }
+}
+
+extension ProberTrouble {
+    fileprivate var words: String { self == .notReady ? "not ready" : label }
+}
+
+// A majority raises a warning, and the leader may be outside it. So each figure is nil unless it supports the warning.
+extension OwnProbes {
+    fileprivate var slowness: String? {
+        guard let median = recent.latency, let limit = thresholds.slowAbove, median > limit else { return nil }
+        // Rounded up, so that it stays above the limit.
+        let unit: Int64 = median < .seconds(1) ? 1 : 100
+        let milliseconds: Int64 = (median.wholeNanoseconds - 1) / (unit * 1_000_000) * unit + unit
+        return "median \(Self.text(milliseconds: milliseconds)), above \(Self.text(milliseconds: limit.wholeNanoseconds / 1_000_000))"
+    }
+
+    fileprivate var failures: String? {
+        let failed: Int = recent.codes.count { $0 < 0 }
+        guard let limit = thresholds.unreliableFailures, failed * 3 >= limit else { return nil }
+        return "\(failed) of \(recent.codes.count { $0 != 0 }) probes failed"
+    }
+
+    fileprivate func expiry(at now: WallTime) -> String? {
+        guard let certificateExpiry, let limit = thresholds.certificateWithin else { return nil }
+        let left: Int64 = (certificateExpiry.milliseconds &- now.milliseconds) / 1_000
+        guard .seconds(left) < limit else { return nil }
+        return left > 0 ? "expires in \(Self.text(seconds: left))" : "expired \(Self.text(seconds: -left)) ago"
+    }
+
+    private static func text(milliseconds: Int64) -> String {
+        guard milliseconds >= 1_000 else { return "\(milliseconds) ms" }
+        return milliseconds % 1_000 == 0 ? "\(milliseconds / 1_000) s" : "\(Double(milliseconds) / 1_000) s"
+    }
+
+    private static func text(seconds: Int64) -> String {
+        let (unit, name): (Int64, String) = seconds >= 2 * 86_400 ? (86_400, "day") : seconds >= 7_200 ? (3_600, "hour") : (60, "minute")
+        let count: Int64 = max(1, (seconds + unit / 2) / unit)
+        return "\(count) \(name)\(count == 1 ? "" : "s")"
+    }
+}
