@@ -6,11 +6,11 @@ extension HeadlineDocument {
     public init(_ status: StatusDocument, _ view: ViewDocument, isStarting: Bool = false) {
         self =
             Headline(status: status, view: view, isStarting: isStarting).document
+            .with(alerting: status.alerting, of: status.node.member)
             .with(sources: status.targetSources ?? [])
             .with(listErrors: status.targetListErrors ?? [], of: status.node.member)
             .withModules(of: status)
             .withWindows(of: status)
-            .with(alerting: status.alerting, of: status.node.member)
             .joinedIfWell
     }
 }

@@ -39,8 +39,8 @@ public struct StatusPage: Sendable {
         ("targets.js", PackageResources.targets_js), ("filters.js", PackageResources.filters_js), ("grid.js", PackageResources.grid_js),
         ("uptime.js", PackageResources.uptime_js), ("list.js", PackageResources.list_js), ("target.js", PackageResources.target_js),
         ("report.js", PackageResources.report_js), ("planned.js", PackageResources.planned_js),
-        ("findings.js", PackageResources.findings_js),
-        ("silences.js", PackageResources.silences_js), ("page.js", PackageResources.page_js),
+        ("findings.js", PackageResources.findings_js), ("silences.js", PackageResources.silences_js),
+        ("page.js", PackageResources.page_js),
     ]
 
     /// Stands for the nonce; no text of the page contains it.

@@ -225,7 +225,7 @@ def test_with_six_kinds_of_trouble_the_first_problem_is_on_the_first_screen(nigh
         (night.directory / "modules.yml").write_text("modules: {plain: {prober: tcp}}")
         cluster.start("a", f"--watch.prometheus=http://{free_addresses(1)[0]}", "--probe.config-file=modules.yml")
     browser.open(night.url, size, theme)
-    rows = ["1 of 3 members is down: c", "target source .* is stale", "modules of a differ", "1 of 3 Alertmanagers", "in maintenance"]
+    rows = ["1 of 3 members is down: c", "1 of 3 Alertmanagers", "target source .* is stale", "modules of a differ", "in maintenance"]
     browser.wait(text("#findings"), re.compile(".*".join(rows), re.S))
     browser.wait(text("#banner"), re.compile(r"^4 of 8 targets are down[^\n]*\.\s+What to do$"))
     browser.wait(text("#targets"), re.compile("rack r7.*api.*refused", re.S))

@@ -4,7 +4,7 @@
 /* exported showFindings */
 
 /** More rows would push the first target off a phone's screen. */
-const firstFindings = 5;
+const firstFindings = 6;
 let showsAllFindings = false;
 /** By kind, so that a row stays open while its numbers change. */
 let findingRows = new Map();

@@ -13,7 +13,7 @@ function showSilences({ silences = [] }, now) {
     const more = count > titles.length ? ` and ${number(count - titles.length)} more` : "";
     return el("li", "",
       el("span", "state", (count > 0 ? titles : alerts).join(", ") + more), el("span", "quiet", silencedBy(silence, now)),
-      el("span", "what", reason), el("span", "what quiet", `${alerts.join(", ")}. ${stillNotifying(silence)}`));
+      el("span", "what", reason), el("span", "what quiet", [alerts.join(", "), stillNotifying(silence)].filter(Boolean).join(". ")));
   }));
 }
 
