@@ -1,4 +1,5 @@
 import ClusterHealth
+import Redaction
 import StatusDocuments
 
 // The labels and texts of the alerts about the view, in the words of `rules/quorum.rules.yml`.
@@ -12,7 +13,9 @@ extension AlertSender {
     }
 
     func serverDown(_ target: Target, _ title: String, _ outage: Outage) -> Alert {
-        let isAddress: Bool = title.contains("://") || title == outage.address || title.hasPrefix(outage.address + " (")
+        // The label keeps the address that the outage began at.
+        let address: String = Redaction.text(target.address)
+        let isAddress: Bool = title.contains("://") || title == address || title.hasPrefix(address + " (")
         let (cause, advice): (String, String) = Self.words(for: outage.reason)
         let severity: String = target.labels.value(of: "severity") ?? ""
         return alert(
@@ -22,7 +25,7 @@ extension AlertSender {
                 "incident": outage.incident, "severity": severity.isEmpty ? "critical" : severity,
             ], listed: target.labels,
             texts: [
-                "title": title.plain, "summary": "\(isAddress ? title : "\(title) at \(outage.address)") is down: \(cause)".plain,
+                "title": title.plain, "summary": "\(isAddress ? title : "\(title) at \(address)") is down: \(cause)".plain,
                 "description": advice, "page_url": "\(url)/?target=\(Words.percentEncoded(target.name))",
             ])
     }

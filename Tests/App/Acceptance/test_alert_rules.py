@@ -91,7 +91,8 @@ def test_one_outage_is_one_alert_through_settings_and_another_address(site):
     site.edit(dead=(f"{FAR}:1", {"quorum_title": "New", "quorum_slow_above": "3s"}))
     assert identity(site.alert("QuorumServerDown", lambda alert: alert["annotations"]["title"] == "New")) == identity(first)
     site.edit(dead=(f"{FAR}:2", {"quorum_title": "Moved"}))
-    assert identity(site.alert("QuorumServerDown", lambda alert: alert["annotations"]["title"] == "Moved")) == identity(first)
+    moved = site.alert("QuorumServerDown", lambda alert: f"Moved at {FAR}:2 " in alert["annotations"]["summary"])
+    assert identity(moved) == identity(first)
     Target(site.cluster.stack, f"{FAR}:2")
     site.webhook.wait_for("resolved", "QuorumServerDown", "dead")
     assert site.webhook.statuses("QuorumServerDown", "dead") == ["firing", "resolved"]
