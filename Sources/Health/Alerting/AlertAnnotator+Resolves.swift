@@ -27,32 +27,32 @@ extension AlertAnnotator {
     }
 
     /// The alerts about warnings, each with what a target is when it has ended.
-    private static let warnings: [(name: String, kind: TargetWarnings, relief: String)] = [
-        ("QuorumServerUnreliable", .unreliable, "is no longer unreliable"), ("QuorumServerSlow", .slow, "is no longer slow"),
-        ("QuorumServerPartial", .partial, "is no longer lost by some probers"),
-        ("QuorumServerCertificateEnds", .certificate, "no longer has a certificate warning"),
+    private static let warnings: [(name: Alert.Name, kind: TargetWarnings, relief: String)] = [
+        (.serverUnreliable, .unreliable, "is no longer unreliable"), (.serverSlow, .slow, "is no longer slow"),
+        (.serverPartial, .partial, "is no longer lost by some probers"),
+        (.certificateEnds, .certificate, "no longer has a certificate warning"),
     ]
 
     /// The same labels, with the annotations of the alert's end. It has none where the view says nothing about it.
     ///
-    /// - Parameter isReplaced: whether an alert with the same name and member fires.
-    func resolved(_ alert: Alert, isReplaced: Bool) -> Alert {
-        let end: Ending? = view.clusterTime == nil ? nil : ending(of: alert, isReplaced: isReplaced)
+    /// - Parameter successor: the alert with the same name and member that fires now.
+    func resolved(_ alert: Alert, successor: Alert?) -> Alert {
+        let end: Ending? = view.clusterTime == nil ? nil : ending(of: alert, successor: successor)
         return alert.setting([
             "outcome": end?.outcome.rawValue, "resolution": end?.text, "up_since": end?.upSince?.alertLabel,
             "duration": end?.seconds.map { Words.span(seconds: Double($0)) }, "duration_seconds": end?.seconds.map { String($0) },
         ])
     }
 
-    private func ending(of alert: Alert, isReplaced: Bool) -> Ending? {
-        if alert.name == .serverDown { return ending(ofTarget: alert, isReplaced: isReplaced) }
+    private func ending(of alert: Alert, successor: Alert?) -> Ending? {
+        if alert.name == .serverDown { return ending(ofTarget: alert, successor: successor) }
         if alert.name == .nodeDown { return ending(ofMember: alert) }
         if alert.name == .mostServersDown { return endingOfMost }
-        guard let warning = Self.warnings.first(where: { $0.name == alert.subject.name }) else { return nil }
+        guard let warning = Self.warnings.first(where: { $0.name == alert.name }) else { return nil }
         return ending(ofWarning: alert, warning.kind, relief: warning.relief)
     }
 
-    private func ending(ofTarget alert: Alert, isReplaced: Bool) -> Ending {
+    private func ending(ofTarget alert: Alert, successor: Alert?) -> Ending {
         let name: String = title(of: alert)
         guard let position = position(of: alert) else { return Ending(.removed, "\(name) was removed from the targets") }
         let (row, start): (TargetRow, WallTime?) = (view.roster.rows[position], start(of: alert))
@@ -66,8 +66,10 @@ extension AlertAnnotator {
             return Ending(recoveryOf: name, from: isOnly ? start : nil, to: row.sinceWall)
         }
         if states[position] == .maintenance { return Ending(.maintenance, "\(name) is in maintenance, but still down") }
-        if Self.isLater(row.sinceWall, than: start) { return Ending(.down, "\(name) is down again") }
-        return Ending(.down, "\(name) is still down" + (isReplaced ? ", and now alerts with other labels" : ""))
+        if let successor, successor.labels.value(of: "since") == alert.labels.value(of: "since") {
+            return Ending(.down, "\(name) is still down, and now alerts with other labels")
+        }
+        return Ending(.down, "\(name) is \(Self.isLater(row.sinceWall, than: start) ? "down again" : "still down")")
     }
 
     private func ending(ofMember alert: Alert) -> Ending {

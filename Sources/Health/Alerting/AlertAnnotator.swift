@@ -3,11 +3,11 @@ import StatusDocuments
 
 /// Adds to alerts what only the view knows, as annotations. rules/README.md lists them.
 ///
-///     annotator.observe(view, titles: titles, firing: alerts)
-///     annotator.annotated(alert)
-///     annotator.resolved(formerAlert, isReplaced: false)
+///     annotator.observe(view, overview, titles: titles, firing: alerts)
+///     annotator.annotated(alert, probes: probes)
+///     annotator.resolved(formerAlert, successor: nil)
 ///
-/// An alert that changes is posted again. So no annotation counts the targets that are down, and none has seconds that run.
+/// An alert that changes is posted again. So no annotation counts the targets that are down, and a figure changes once a minute.
 struct AlertAnnotator: Sendable {
     private(set) var view: ClusterHealthView = ClusterHealthView()
     /// At the positions of the targets. Empty before the first round.
@@ -20,23 +20,22 @@ struct AlertAnnotator: Sendable {
     private var blamesGroups: Bool = false
 
     /// - Complexity: O(targets + labels of those that are down), unless the list has changed.
-    mutating func observe(_ new: ClusterHealthView, titles: [String], firing: [Alert]) {
+    mutating func observe(_ new: ClusterHealthView, _ overview: RosterOverview, titles: [String], firing: [Alert]) {
         let targets: [Target] = new.roster.targets
         // Arrays that share their storage compare in constant time.
         if targets != view.roster.targets { (byName, groups) = (targets.indices.sorted { targets[$0].name < targets[$1].name }, nil) }
-        (view, self.titles) = (new, titles)
-        states = new.clusterTime.map { RosterOverview(new.roster, at: $0).states } ?? []
+        (view, states, self.titles) = (new, overview.states, titles)
         // When most targets are down, so are most of each rack, and no rack is the cause.
         blamesGroups =
-            !firing.isEmpty && states.count { $0 == .down } >= FailedGroups.fewest
+            !firing.isEmpty && overview.count(.down) >= FailedGroups.fewest
             && !firing.contains { $0.subject.name == Alert.Name.mostServersDown.rawValue }
         guard blamesGroups else { return }
         if groups == nil { groups = FailedGroups(targets) }
         groups?.count(states)
     }
 
-    /// The same alert with its start and its failed group. Without data, it stays as it is.
-    func annotated(_ alert: Alert) -> Alert {
+    /// The same alert with its start, its failed group and its exact cause. Without data, it stays as it is.
+    func annotated(_ alert: Alert, probes: OwnProbes.Lookup) -> Alert {
         if alert.subject.name == Alert.Name.nodeDown.rawValue {
             guard let row = member(of: alert), row.state == .down else { return alert }
             return alert.setting(["down_since": row.sinceWall.alertLabel])
@@ -45,9 +44,27 @@ struct AlertAnnotator: Sendable {
             return alert
         }
         let group: FailedGroups.Group? = blamesGroups ? groups?.group(ofTargetAt: position) : nil
-        return alert.setting([
+        return withExpiry(alert, at: position, probes).setting([
             "down_since": alert.annotations.value(of: "down_since") ?? start(of: alert, view.roster.rows[position]),
             "failed_group": group?.name, "failed_group_size": group.map { String($0.size) },
+        ])
+    }
+
+    /// Says when a refused certificate expired, while the leader's own probes see that.
+    private func withExpiry(_ alert: Alert, at position: Int, _ probes: OwnProbes.Lookup) -> Alert {
+        let reason: String = "certificate"
+        guard alert.labels.value(of: "reason") == reason, let now = view.wallTime else { return alert }
+        let expiry: WallTime? = probes(view.roster.rows[position].id, view.roster.targets[position])?.certificateExpiry
+        let cause: String? = expiry.flatMap {
+            $0 < now ? "its certificate expired \(OwnProbes.text(seconds: now.milliseconds / 1_000 - $0.milliseconds / 1_000)) ago" : nil
+        }
+        let (former, usual): (String?, (cause: String, advice: String)) = (
+            alert.annotations.value(of: "cause"), AlertSender.words(for: reason)
+        )
+        guard cause != former, let summary = alert.annotations.value(of: "summary") else { return alert }
+        return alert.setting([
+            "cause": cause, "summary": String(summary.dropLast((former ?? usual.cause).count)) + (cause ?? usual.cause),
+            "description": cause == nil ? usual.advice : "Renew it.",
         ])
     }
 

@@ -43,12 +43,12 @@ public struct AlertRules: Sendable {
         var all: [Entry] = members(view, at: time) + targets(overview, titles, history: view.uptime?.targets, at: time)
         all += warnings.evaluate(view, overview, titles: titles, probes: probes, former: former).map { Entry(alert: $0) }
         entries = all.sorted { $0.alert.precedes($1.alert) }
-        annotator.observe(view, titles: titles, firing: firing)
-        for position in entries.indices { entries[position].alert = annotator.annotated(entries[position].alert) }
+        annotator.observe(view, overview, titles: titles, firing: firing)
+        for position in entries.indices { entries[position].alert = annotator.annotated(entries[position].alert, probes: probes) }
     }
 
     /// An alert that no longer fires, with the same labels and the annotations of its end, by the latest view.
-    public func resolved(_ alert: Alert) -> Alert { annotator.resolved(alert, isReplaced: entry(about: alert.subject) != nil) }
+    public func resolved(_ alert: Alert) -> Alert { annotator.resolved(alert, successor: entry(about: alert.subject)?.alert) }
 
     private func entry(about subject: Alert.Subject) -> Entry? {
         let position: Int = entries.firstPosition { $0.alert.subject < subject }

@@ -80,7 +80,7 @@ extension AlertSender {
             ])
     }
 
-    private static func words(for reason: String) -> (cause: String, advice: String) {
+    static func words(for reason: String) -> (cause: String, advice: String) {
         let log: String = "The log of the service says why."
         return switch reason {
         case "silent": ("the probe timed out", "Check the machine and the network, including a shared uplink of the probers.")

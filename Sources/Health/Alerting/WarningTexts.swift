@@ -12,6 +12,7 @@ extension AlertSender {
 
     /// - Parameter held: the alert so far, whose start and settings stay.
     func warning(_ name: Alert.Name, _ target: Target, _ title: String, _ facts: WarningFacts, continuing held: Alert?) -> Alert {
+        let title: String = title.plain
         let raisedAt: String = held?.annotations.value(of: "raised_at") ?? facts.raisedAt.alertLabel
         let day: Substring = raisedAt.prefix(11)
         let since: String = "since \(facts.now.alertLabel.hasPrefix(day) ? "" : day)\(raisedAt.dropFirst(11).prefix(5)) UTC"
@@ -112,7 +113,7 @@ extension OwnProbes {
         return milliseconds % 1_000 == 0 ? "\(milliseconds / 1_000) s" : "\(Double(milliseconds) / 1_000) s"
     }
 
-    private static func text(seconds: Int64) -> String {
+    static func text(seconds: Int64) -> String {
         let (unit, name): (Int64, String) = seconds >= 2 * 86_400 ? (86_400, "day") : seconds >= 7_200 ? (3_600, "hour") : (60, "minute")
         let count: Int64 = max(1, (seconds + unit / 2) / unit)
         return "\(count) \(name)\(count == 1 ? "" : "s")"

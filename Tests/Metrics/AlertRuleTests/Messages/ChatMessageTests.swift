@@ -117,6 +117,26 @@ import Testing
         }
     }
 
+    @Test func anExpiredCertificateHasItsAgeWhichChangesOnceAMinuteAndNoLabel() throws {
+        var night: Night = Night()
+        night.certificateExpiry = -240
+        night.fail([0], "certificate")
+        try night.wait(60)
+        let words: [String] = try ChatMessage(night.notify()[0]).words
+        #expect(words.first == "t00 at t00:22 is down: its certificate expired 5 minutes ago" && words.contains("Renew it."))
+        var changes: Int = 0
+        for _ in 0..<36 {
+            let former: [Alert] = night.rules.firing
+            try night.wait(5)
+            if night.rules.firing != former { changes += 1 }
+        }
+        #expect(changes == 3 && night.notify().isEmpty)
+        night.certificateExpiry = 86_400
+        try night.wait(5)
+        let summary: String? = ChatMessage.Item(night.rules.firing[0], isFiring: true).annotations["summary"]
+        #expect(summary == "t00 at t00:22 is down: its certificate is not valid")
+    }
+
     @Test func anImportedTargetHasItsURLOnce() throws {
         var night: Night = Night()
         let url: String = "https://shop.example/health"

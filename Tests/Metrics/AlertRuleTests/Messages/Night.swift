@@ -25,6 +25,8 @@ struct Night {
     var servers: [Server] = (0..<30).map { number in
         Server(name: (number < 10 ? "t0" : "t") + "\(number)", labels: ["rack": "r\(number / 6)", "switch": number < 24 ? "sw1" : "sw2"])
     }
+    /// Of every target, as the leader's own probes see it, in seconds since 1970.
+    var certificateExpiry: Int?
     /// Seconds since 1970, within its first hour.
     private(set) var now: Int = 0
     private(set) var rules: AlertRules = AlertRules(Night.sender)
@@ -64,7 +66,11 @@ struct Night {
     mutating func wait(_ seconds: Int) throws {
         now += seconds
         let (former, view): ([Alert], ClusterHealthView) = (rules.firing, try view())
-        rules.evaluate(view, titles: view.roster.targets.map { target in target.labels.first(where: \.isSetting)?.value ?? target.name })
+        let titles: [String] = view.roster.targets.map { target in target.labels.first(where: \.isSetting)?.value ?? target.name }
+        let probes: OwnProbes = OwnProbes(
+            recent: RecentProbes(), certificateExpiry: certificateExpiry.map { WallTime(milliseconds: Int64($0) * 1_000) },
+            thresholds: WarningThresholds())
+        rules.evaluate(view, titles: titles) { _, _ in probes }
         wasMostDown = wasMostDown || rules.firing.contains { $0.name == .mostServersDown }
         for alert in rules.firing { post(ChatMessage.Item(alert, isFiring: true)) }
         for alert in former where !rules.firing.contains(where: { $0.labels == alert.labels }) {
