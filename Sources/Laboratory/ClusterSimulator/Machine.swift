@@ -1,3 +1,4 @@
+import ClusterHealth
 import NodeReplica
 import RaftCore
 import WireFormat
@@ -120,4 +121,21 @@ struct Machine {
     func hasSickDisk(at now: Int64) -> Bool { diskIsFull || diskStalledUntil > now }
 
     var hasProcess: Bool { state == .running || state == .frozen }
+
+    /// The next sample. Its numbers are as large as real ones, and differ enough to be replicated.
+    mutating func measure(at now: Int64) -> HealthSample {
+        sampleCount += 1
+        var resources: HealthSample.Resources = HealthSample.Resources()
+        resources.cpuUsageMillionths = UInt32((sampleCount * 37 + UInt64(slot) * 11) % 100) * 10_000
+        resources.load1Thousandths = sampleCount % 50 * 100
+        resources.memoryTotalBytes = 1 << 34
+        // The lowest bits carry the sample's number.
+        resources.memoryAvailableBytes = (8 + sampleCount % 7) << 30 | sampleCount
+        resources.bootTime = WallTime(milliseconds: 1_600_000_000_000 + Int64(slot))
+        resources.filesystems = [HealthSample.Filesystem(mountpoint: "/", sizeBytes: 1 << 40, availableBytes: sampleCount % 5 << 36)]
+        return HealthSample(measuredAt: clock.moment(at: now).wall, version: "simulated", resources: resources)
+    }
+
+    /// How many measurements it has made since a sample.
+    func age(of sample: HealthSample) -> Int { Int(sampleCount) - Int((sample.resources.memoryAvailableBytes ?? 0) & (1 << 30 - 1)) }
 }

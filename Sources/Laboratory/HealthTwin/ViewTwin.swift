@@ -1,7 +1,7 @@
 public import ClusterHealth
 public import RaftCore
 
-/// The replicated view written a second time, from the descriptions of its fields.
+/// The members' part of the replicated view, written a second time from the descriptions of its fields.
 ///
 ///     var twin = ViewTwin()
 ///     twin.apply(membership)
@@ -21,8 +21,6 @@ public struct ViewTwin {
     private var gaps: [Unwatched] = []
     private var unwatchedMilliseconds: UInt64 = 0
     private var floors = NodeMap<StoreFloor>()
-    /// Compared by itself, because it seldom changes.
-    public private(set) var roster = RosterTwin()
 
     public init() {}
 
@@ -41,7 +39,6 @@ public struct ViewTwin {
         }
         self.membership = membership
         links = amongMembers(links)
-        roster.apply(membership)
         for gone in floors.nodes where rows[gone] == nil { floors[gone] = nil }
     }
 
@@ -84,7 +81,6 @@ public struct ViewTwin {
             let known = floors[member] ?? floor
             floors[member] = StoreFloor(index: max(known.index, floor.index), term: max(known.term, floor.term))
         }
-        if let part = round.roster { roster.apply(part, at: ClusterTime(milliseconds: time), round.wallTime) }
         return news
     }
 

@@ -92,6 +92,7 @@ import Testing
         try cluster.change(.maintain(["t38"], Membership.Maintenance(endMilliseconds: 1 << 40, reason: "disk")))
         let overview = try overview(cluster)
         #expect(overview.explanation.map(\.label.value) == ["r3"])
+        #expect(overview.explanation.map { [$0.count(.down), $0.count(.maintenance), $0.total] } == [[7, 1, 10]])
         let left = overview.positions(overview.positions(matching: TargetFilter()), without: .down, of: overview.explanation)
         let shown = left.map { overview.roster.targets[$0].name }
         #expect(shown.first == "t38", "the worst comes first, as before")

@@ -57,7 +57,7 @@ import WireFormat
         func step(_ input: ReplicaInput, _ effects: [ReplicaEffect]) throws -> String? {
             try objection {
                 try checkers.answered(
-                    input, effects, by: Forged.a, from: level, to: level, node, local: MonotonicInstant(nanoseconds: 0), writing: nil)
+                    input, effects, by: Forged.a, to: level, node, local: MonotonicInstant(nanoseconds: 0), writing: nil)
             }
         }
         func refuse() throws -> String? {

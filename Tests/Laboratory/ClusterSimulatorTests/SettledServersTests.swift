@@ -1,7 +1,7 @@
-import ClusterHealth
 import RaftCore
 import Testing
 
+@testable import ClusterHealth
 @testable import ClusterSimulator
 
 /// Watched servers of a cluster in which nothing has happened for long enough: a state that the truth does not bear out is found.
@@ -20,17 +20,17 @@ import Testing
     }
 
     /// What all readers see, with another state of the first server.
-    private func roster(of simulator: Simulator, firstIsUp isUp: Bool?, isBlind: Bool = false) throws -> Roster {
+    private func roster(of simulator: Simulator, firstIsUp isUp: Bool?, isBlind: Bool = false, timesUp: UInt32 = 1) throws -> Roster {
         let shown = simulator.targets.shown
         let rows = shown.rows.enumerated().map { position, row in
             TargetRow(
                 id: row.id, isUp: position == 0 ? isUp : row.isUp, problem: position == 0 && isUp == false ? .silent : nil,
-                since: row.since, sinceWall: row.sinceWall, timesUp: 1, timesDown: 0, changeWeight: 0, changedAt: row.since)
+                since: row.since, sinceWall: row.sinceWall, timesUp: timesUp, timesDown: 0, changeWeight: 0, changedAt: row.since)
         }
         return try #require(
             Roster(
                 rows: rows, targets: shown.targets, lastID: shown.lastID, list: shown.list, files: shown.files, maintained: [],
-                isBlind: isBlind, events: [], revision: shown.revision, chain: shown.chain))
+                isBlind: isBlind, events: [], revision: shown.revision + 1, chain: shown.chain))
     }
 
     @Test func aServerThatIsReachedAndNotShownUpIsFound() throws {
@@ -42,6 +42,16 @@ import Testing
         }
         simulator.targets.shown = try roster(of: simulator, firstIsUp: true, isBlind: true)
         #expect(try objection { try simulator.checkSettledServers() } == "settled-servers")
+    }
+
+    @Test func aTargetsCounterThatFallsIsFound() throws {
+        let simulator: Simulator = try settled()
+        for (timesUp, expected) in [(UInt32(1), nil), (0, "transition-counters")] {
+            var view: ClusterHealthView = try #require(simulator.checkers.stateMachineSafety.view(at: simulator.newestApplied))
+            view.roster = try roster(of: simulator, firstIsUp: true, timesUp: timesUp)
+            var checker: TransitionCounters = simulator.checkers.transitionCounters
+            #expect(try objection { try checker.applied(simulator.newestApplied.next, view) } == expected)
+        }
     }
 
     @Test func aPlaceThatProbesOtherServersThanItsViewHasIsFound() throws {

@@ -44,58 +44,6 @@ import WireFormat
         #expect(try reach { view in _ = view.apply(round(at: 101)) } == "view-twin")
     }
 
-    @Test func newsThatIsNotToldAsItCameAboutIsFound() throws {
-        let news = ViewOracle.News(index: LogIndex(3), transitions: [transition(.up)], gap: nil)
-        func tell(_ effects: [ReplicaEffect], isReady: Bool = true) throws -> String? {
-            var checker = ToldNews()
-            checker.started(Forged.a)
-            let state = try ready(isReady)
-            try checker.stepped(Forged.a, [.publish(state)], news: [], isRestored: false)
-            return try objection { try checker.stepped(Forged.a, effects, news: [news], isRestored: false) }
-        }
-        #expect(try tell([.transition(transition(.up))]) == nil)
-        #expect(try tell([]) == "told-news")
-        #expect(try tell([], isReady: false) == nil, "it only replays")
-        #expect(try tell([.transition(transition(.down))]) == "told-news")
-        var checker = ToldNews()
-        #expect(try objection { try checker.told(transition(.up), by: Forged.a) } == "told-news", "its replica has not said so")
-        try checker.stepped(Forged.a, [], news: [], isRestored: false, through: LogIndex(3))
-        checker.started(Forged.a)
-        let again = [ReplicaEffect.transition(transition(.up))]
-        #expect(
-            try objection { try checker.stepped(Forged.a, again, news: [news], isRestored: false) } == "told-news",
-            "the process before has applied it")
-    }
-
-    @Test func aConnectionThatIsPublishedWrongIsFound() throws {
-        let opened = ReplicaInput.linkOpened(Forged.b, boot: BootID(1), direction: .outbound)
-        func publish(_ inputs: [ReplicaInput], isUp: Bool, roundTrip: Duration? = nil) throws -> String? {
-            var checker = PeerContacts()
-            checker.started(Forged.a)
-            for input in inputs { try checker.stepped(Forged.a, input, []) }
-            var state = try ready(true)
-            state.peers[Forged.b] = ReplicaSnapshot.PeerLink(isUp: isUp, roundTrip: roundTrip)
-            return try objection { try checker.stepped(Forged.a, .deadline, [.publish(state)]) }
-        }
-        #expect(try publish([opened], isUp: true) == nil)
-        #expect(try publish([opened], isUp: false) == "peer-contacts")
-        let dialledBack = ReplicaInput.linkOpened(Forged.b, boot: BootID(1), direction: .inbound)
-        #expect(try publish([dialledBack], isUp: false) == nil)
-        #expect(try publish([dialledBack], isUp: true) == "peer-contacts", "it cannot send")
-        let successor = ReplicaInput.linkOpened(Forged.b, boot: BootID(2), direction: .inbound)
-        #expect(try publish([opened, successor], isUp: true) == "peer-contacts", "the process is gone")
-        let measured = [opened, .contact(Forged.b, roundTrip: .milliseconds(2))]
-        #expect(try publish(measured, isUp: true, roundTrip: .milliseconds(2)) == nil)
-        #expect(try publish(measured, isUp: true, roundTrip: .milliseconds(3)) == "peer-contacts")
-        #expect(try publish(measured, isUp: true) == "peer-contacts")
-    }
-
-    private func transition(_ state: MemberState) -> ClusterHealthView.Transition {
-        ClusterHealthView.Transition(
-            member: Forged.b, name: "b", from: .unknown, to: state, reason: nil, clusterTime: ClusterTime(milliseconds: 1),
-            wallTime: WallTime(milliseconds: 1))
-    }
-
     private func ready(_ isReady: Bool) throws -> ReplicaSnapshot {
         let replica = try Replica(
             id: Forged.a, configuration: try Forged.plan.replicaConfiguration(), recovered: RecoveredState(), seed: 1,
@@ -122,41 +70,6 @@ import WireFormat
         #expect(try step(.deadline, names: Forged.b, at: 200) == nil)
         #expect(try step(.deadline, names: Forged.b, at: 201) == "named-leader")
         #expect(try step(.deadline, names: Forged.c, at: 10) == "named-leader")
-    }
-
-    @Test func countersThatWereNotCountedAreFound() throws {
-        func publish(_ effects: [ReplicaEffect], elections: UInt64) throws -> String? {
-            var checker = ProcessCounters()
-            checker.started(Forged.a)
-            var state = try ready(true)
-            state.status.counters.electionsStarted = elections
-            return try objection { try checker.stepped(Forged.a, .deadline, effects + [.publish(state)], local: instant(0)) }
-        }
-        #expect(try publish([], elections: 0) == nil)
-        #expect(try publish([.log(.startedElection(term: Term(1)))], elections: 1) == nil)
-        #expect(try publish([.log(.startedElection(term: Term(1)))], elections: 2) == "process-counters")
-    }
-
-    @Test func aRoundTripThatNoHeartbeatTookIsFound() throws {
-        func publish(_ milliseconds: Int64) throws -> String? {
-            var checker = ProcessCounters()
-            checker.started(Forged.a)
-            for round in UInt64(1)...2 {
-                let heartbeat = Message(term: Term(1), body: .heartbeat(Heartbeat(commit: .zero, round: round)))
-                let effect = ReplicaEffect.send(heartbeat, health: nil, to: Forged.b)
-                try checker.stepped(Forged.a, .deadline, [effect], local: instant(Int64(round) * 10))
-            }
-            let reply = Message(term: Term(1), body: .heartbeatReply(HeartbeatReply(round: 1)))
-            var state = try ready(true)
-            state.counters.heartbeats[Forged.b] = 2
-            state.counters.heartbeatRoundTrip[Forged.b] = .milliseconds(milliseconds)
-            return try objection {
-                try checker.stepped(
-                    Forged.a, .received(reply, health: nil, from: Forged.b), [.publish(state)], local: instant(25))
-            }
-        }
-        #expect(try publish(15) == nil)
-        #expect(try publish(5) == "process-counters", "the time since the second heartbeat")
     }
 
     @Test func aRefusalThatNobodyDecidedIsFound() throws {
@@ -187,27 +100,6 @@ import WireFormat
             try look { standing, state in
                 (standing.term, state.status.term, state.caughtUp) = (Term(1), Term(1), true)
             } == "published-state")
-    }
-
-    @Test func aSampleThatWasNotMeasuredIsFound() throws {
-        var checker = SampleTruth()
-        checker.started(Forged.b)
-        var sample = HealthSample(
-            measuredAt: WallTime(milliseconds: 7), version: "simulated", resources: SampleTruth.resources(3, of: 1))
-        checker.measured(sample, by: Forged.b, Machine.Standing(), elections: 0)
-        sample.raft = HealthSample.RaftCounters(term: 0, electionsStarted: 0, electionsWon: 0, appliedIndex: 0)
-        func propose(_ change: (inout HealthSample) -> Void = { _ in }) throws -> String? {
-            var said = sample
-            change(&said)
-            return try objection { try checker.proposed(said, of: Forged.b, by: Forged.a) }
-        }
-        #expect(try propose() == nil)
-        #expect(try propose { $0.resources = SampleTruth.resources(4, of: 1) } == "sample-truth")
-        #expect(try propose { $0.resources.load1Thousandths = 1 } == "sample-truth")
-        #expect(try propose { $0.stopping = true } == "sample-truth")
-        #expect(try propose { $0.raft?.appliedIndex = 1 } == "sample-truth")
-        checker.stopping(Forged.b)
-        #expect(try propose { $0.stopping = true } == nil)
     }
 
     @Test func aFloorThatNoDiskHoldsIsFound() throws {

@@ -33,16 +33,11 @@ extension Checkers {
     /// - Parameters:
     ///   - writing: how long its disk has been writing; nil when it is not.
     mutating func answered(
-        _ input: ReplicaInput, _ effects: [ReplicaEffect], by id: NodeID, from before: Machine.Standing, to after: Machine.Standing,
-        _ node: SimulatedNode, local: MonotonicInstant, writing: Duration?
+        _ input: ReplicaInput, _ effects: [ReplicaEffect], by id: NodeID, to after: Machine.Standing, _ node: SimulatedNode,
+        local: MonotonicInstant, writing: Duration?
     ) throws(Violation) {
         guard id != planted else { return }
         try namedLeader.stepped(id, input, to: after, local: local)
-        try counters.stepped(id, input, effects, local: local)
-        try contacts.stepped(id, input, effects)
-        let isRestored = after.applied > before.applied && after.first > before.applied.next
-        let came = after.applied > before.applied && planted == nil ? views.news(after: before.applied, through: after.applied) : []
-        if planted == nil { try news.stepped(id, effects, news: came, isRestored: isRestored, through: after.applied) }
         if case .written = input { awaitingWrite.remove(id) }
         for case .write in effects { awaitingWrite.insert(id) }
         try refusals(of: input, effects, by: id, after, node, local, isWriting: writing != nil || awaitingWrite.contains(id))

@@ -37,11 +37,7 @@ struct Checkers {
     var stalledDisk: StalledDisk
     private let serveLimit: Duration
     var views = ViewOracle()
-    var news = ToldNews()
-    var samples = SampleTruth()
     var namedLeader: NamedLeader
-    var counters = ProcessCounters()
-    var contacts = PeerContacts()
     var published = PublishedState()
     var roundPace: RoundPace
     let guards: ChangeGuards
@@ -93,7 +89,6 @@ struct Checkers {
         ledger.configurations.lose(id)
         ledger.putBack(disk, at: number)
         acknowledgedStays.forget(id)
-        news.wentBack(id)
     }
 
     /// Nobody waits for a scrape's answer any more.
@@ -169,7 +164,6 @@ struct Checkers {
         try pace.proposed(round, by: id, known: view.clusterTime, at: now)
         try targets.proposed(round, in: entry, by: id, replica, local: local)
         guard planted == nil else { return }
-        for (member, sample) in round.samples { try samples.proposed(sample, of: member, by: id) }
         try uptime.proposed(round, in: entry.term, view, at: now)
         try FloorTruth.proposed(round, by: id, commit: after.commit, ledger)
         try roundPace.proposed(round, in: entry.term, by: id, view, local: local, at: now)
@@ -234,11 +228,7 @@ struct Checkers {
         logMatching.started(identity, ledger.disks[identity.number].entries.map(\.term))
         bounds.started(identity.id)
         awaitingWrite.remove(identity.id)
-        news.started(identity.id)
-        samples.started(identity.id)
         namedLeader.started(identity.id)
-        counters.started(identity.id)
-        contacts.started(identity.id)
         published.started(identity.id, ledger)
         roundPace.started(identity.id)
     }

@@ -2,7 +2,7 @@ import RaftCore
 
 /// A cluster is founded of all its initial members and once: of a majority of them, two wiped disks out of three would found a second one.
 enum Founding {
-    /// - Parameter isReplaced: whether the founding node has met another incarnation of a founder since.
+    /// - Parameter isReplaced: whether the founding node is connected with another incarnation of a founder.
     static func check(
         _ founders: [Membership.Member], against initial: Membership, by id: NodeID, _ ledger: Ledger,
         isReplaced: (Membership.Member) -> Bool

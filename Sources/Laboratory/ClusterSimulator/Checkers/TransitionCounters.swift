@@ -1,7 +1,7 @@
 import ClusterHealth
 import RaftCore
 
-/// A member's transition counters and the cluster's time never fall, whoever leads.
+/// The transition counters of members and targets, and the cluster's time, never fall, whoever leads.
 struct TransitionCounters {
     private var latest: (index: LogIndex, view: ClusterHealthView)?
 
@@ -18,6 +18,12 @@ struct TransitionCounters {
             guard let old = before.view.rows[member], old.transitionsTo != row.transitionsTo else { continue }
             guard zip(old.transitionsTo, row.transitionsTo).allSatisfy({ $0 <= $1 }) else {
                 throw Violation("transition-counters", "transitions of \(row.name) fell at \(index)")
+            }
+        }
+        for row in view.roster.rows where view.roster.revision != before.view.roster.revision {
+            guard let old = before.view.roster.position(of: row.id).map({ before.view.roster.rows[$0] }) else { continue }
+            guard old.timesUp <= row.timesUp, old.timesDown <= row.timesDown else {
+                throw Violation("transition-counters", "transitions of \(row.id) fell at \(index)")
             }
         }
         latest = (index, view)

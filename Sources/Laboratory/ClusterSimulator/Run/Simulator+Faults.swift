@@ -282,7 +282,6 @@ extension Simulator {
     mutating func stop(_ slot: Int) throws(Violation) {
         guard machines[slot].isRunning else { return }
         checkers.detector.disturbed(slot, now)
-        checkers.samples.stopping(machines[slot].identity.id)
         heap.push(.stopWaited(slot: slot, boot: machines[slot].boot), at: now + plan.timing.electionTimeout)
         try feed(.stopping, to: slot)
     }

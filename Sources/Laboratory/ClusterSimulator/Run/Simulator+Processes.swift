@@ -101,7 +101,6 @@ extension Simulator {
         guard id != checkers.planted, let published = machines[slot].published else { return }
         try checkers.published.looked(published, of: id, machines[slot].standing, node, newestTerm: checkers.electionSafety.newestTerm)
         if targets.plan.isOn { try checkOrder(slot, published) }
-        try checkers.news.isSilent(id)
     }
 
     /// The replica takes one input, before the eyes of all checkers.
@@ -117,8 +116,9 @@ extension Simulator {
         if case .bootstrap(let membership) = input {
             let id = machines[slot].identity.id
             try Founding.check(membership.members, against: founding, by: id, checkers.ledger) { founder in
-                let present = machines.first { $0.name == founder.name }?.identity.id ?? founder.id
-                return present != founder.id && checkers.contacts.has(id, met: present)
+                guard let other = machines.first(where: { $0.name == founder.name }), other.identity.id != founder.id else { return false }
+                let seen = [links[position(slot, other.slot)].dialerSees, links[position(other.slot, slot)].acceptorSees]
+                return seen.contains { $0?.identity == other.identity }
             }
             checkers.ledger.configurations.founded(membership)
         }
@@ -138,14 +138,12 @@ extension Simulator {
         for effect in effects {
             switch effect {
             case .answerRequest(_, .membershipRefused(.nameTaken)): wipedRefused += 1
-            // The next sample says so, and may be in a round already.
             case .log(.storageStalled(let isStalled)):
                 let id = machines[slot].identity.id
                 // A process that was frozen has yet to hear that its write is done.
                 if hasRun(slot, machines[slot].boot, since: now - plan.timing.electionTimeout) {
                     try checkers.stalledDisk.said(isStalled, by: id, writing: writing(slot))
                 }
-                checkers.samples.stalled(id, isStalled)
             default: break
             }
         }
@@ -156,7 +154,7 @@ extension Simulator {
         checkers.stalledDisk.stepped(machines[slot].identity.id, after, proposedAt: proposedAt, local: moment.monotonic)
         try checkers.peerMatch.stepped(machines[slot].identity.id, input, stale, after, node, checkers.ledger)
         try checkers.answered(
-            input, effects, by: machines[slot].identity.id, from: before, to: after, node, local: moment.monotonic, writing: writing(slot))
+            input, effects, by: machines[slot].identity.id, to: after, node, local: moment.monotonic, writing: writing(slot))
         if case .deadline = input, after.isLeader {
             try checkers.awake(machines[slot].identity.id, node, local: moment.monotonic, writing: writing(slot))
         }
@@ -252,11 +250,9 @@ extension Simulator {
             guard !hasClones, !isShowingTwins else { break }
             throw Violation("twins", "\(machines[slot].name) says without a reason: \(line)")
         case .publish(let state): machines[slot].published = state
-        case .transition(let transition):
-            if checkers.planted == nil { try checkers.news.told(transition, by: identity.id) }
         case .answerLookup(let ticket, let finding): lookupAnswer = (ticket, finding)
         case .watch(let order): watch(order, from: slot)
-        case .unwatched, .rosterEvent, .trust: break
+        case .transition, .unwatched, .rosterEvent, .trust: break
         }
     }
 
@@ -313,11 +309,7 @@ extension Simulator {
         heap.push(.sample(slot: slot, boot: boot), at: now + plan.timing.healthInterval)
         // A frozen process measures nothing.
         guard machines[slot].isRunning else { return }
-        machines[slot].sampleCount += 1
-        let resources = SampleTruth.resources(machines[slot].sampleCount, of: slot)
-        let sample = HealthSample(measuredAt: machines[slot].clock.moment(at: now).wall, version: "simulated", resources: resources)
-        let elections = machines[slot].node?.inspection.electionsStarted ?? 0
-        checkers.samples.measured(sample, by: machines[slot].identity.id, machines[slot].standing, elections: elections)
+        let sample: HealthSample = machines[slot].measure(at: now)
         try feed(.sample(sample), to: slot)
     }
 

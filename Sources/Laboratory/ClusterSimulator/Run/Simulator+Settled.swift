@@ -111,7 +111,7 @@ extension Simulator {
 
     private func difference(of view: ClusterHealthView, about id: NodeID, from settled: Settled) -> String? {
         guard let row = view.rows[id], let sample = row.sample else { return "has no sample of \(id)" }
-        let age = checkers.samples.age(of: sample, by: id)
+        let age = slot(of: id).map { machines[$0].age(of: sample) } ?? 0
         if age > 4 { return "has a sample of \(row.name) that is \(age) measurements old" }
         let observers = settled.governing.voters.filter { $0 != id && settled.running.contains($0) }.count
         if Int(row.observersReaching) != observers { return "has \(row.observersReaching) observers of \(row.name), not \(observers)" }

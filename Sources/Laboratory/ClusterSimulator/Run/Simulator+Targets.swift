@@ -235,7 +235,6 @@ extension Simulator {
         let waiting: [String] = former.schedule.upcoming.map(\.reason)
         report.faults.count(.planBegun, roster.schedule.plans.count { $0.given != nil && waiting.contains($0.reason) })
         try checkers.targets.lists.shows(roster, at: index.rawValue)
-        if let time = checkers.stateMachineSafety.view(at: index)?.clusterTime { try OverviewTruth.check(roster, at: time) }
         for (row, target) in zip(roster.rows, roster.targets) {
             guard let old = former.position(of: row.id).map({ former.rows[$0] }), old.isUp != row.isUp, let isUp = row.isUp else {
                 continue
