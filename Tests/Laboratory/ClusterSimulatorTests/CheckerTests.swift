@@ -50,6 +50,29 @@ import Testing
         #expect(try write([log[1]]) == "log-matching", "a hole")
     }
 
+    @Test func onlyAnEntryThatWasNeverDurableOrSentIsForgotten() throws {
+        let identity: Identity = Identity(number: 0, salt: 7)
+        let first: LogEntry = Forged.entry(1, 1, [1])
+        let write: StorageWrite = StorageWrite(number: WriteNumber(1), entries: [first])
+        let append: AppendRequest = AppendRequest(previousIndex: .zero, previousTerm: .zero, entries: [first], commit: .zero)
+        func writeAnother(after event: (inout Checkers) throws -> Void) throws -> String? {
+            var checkers: Checkers = try Forged.simulator().checkers
+            checkers.stored([StorageWrite(number: WriteNumber(1), hardState: HardState(term: Term(1)))], by: identity)
+            try checkers.handedOut(write, identity)
+            try event(&checkers)
+            checkers.logMatching.started(identity, [])
+            return try objection { try checkers.logMatching.written([Forged.entry(1, 1, [2])], by: identity) }
+        }
+        #expect(try writeAnother { _ in } == nil)
+        #expect(try writeAnother { $0.stored([write], by: identity) } == "log-matching")
+        let afterSending: String? = try writeAnother {
+            try $0.sent(
+                Message(term: Term(1), body: .append(append)), nil, by: identity, to: Forged.b, at: 0,
+                local: MonotonicInstant(nanoseconds: 0), writing: nil)
+        }
+        #expect(afterSending == "log-matching")
+    }
+
     @Test func anotherViewOfAnIndexIsFound() throws {
         var checker = StateMachineSafety()
         _ = try checker.applied(Forged.a, LogIndex(4), Forged.view(100))

@@ -86,6 +86,7 @@ extension Checkers {
         try singleVote.sent(message, by: identity.id, to: peer)
         try durableBeforeSent.sent(message, by: identity.id, to: peer, ledger.disks[identity.number])
         try stalledDisk.sent(message, by: identity.id, writing: writing)
+        if case .append(let append) = message.body { logMatching.keep(append.entries) }
         acknowledgedStays.sent(message, by: identity.id)
         try bounds.sent(message, by: identity.id)
         rounds.sent(message, by: identity.id, at: event, local: local)

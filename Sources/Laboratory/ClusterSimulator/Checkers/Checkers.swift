@@ -81,7 +81,13 @@ struct Checkers {
     /// A store was opened after a transaction that was cut off: did it make it, as a whole? If neither is so, `recovery` says it.
     mutating func decide(_ undecided: [StorageWrite], _ identity: Identity, _ state: RecoveredState) {
         guard !undecided.isEmpty, recovery.difference(of: state, from: ledger.disks[identity.number]) != nil else { return }
-        ledger.stored(undecided, at: identity.number)
+        stored(undecided, by: identity)
+    }
+
+    /// A transaction is durable.
+    mutating func stored(_ writes: [StorageWrite], by identity: Identity) {
+        ledger.stored(writes, at: identity.number)
+        for write in writes { logMatching.keep(write.entries) }
     }
 
     /// An older copy of a store was put back. Its later promises are broken, so its node may not take part any more.

@@ -2,8 +2,13 @@ import RaftCore
 
 /// An entry of an index and a term has one content and one predecessor, whoever holds it: so two logs that agree on one entry agree on
 /// all before it. Source: Raft, extended version, §5.3.
+///
+/// An entry that was lost before it was durable or sent was never in a log. A founder that loses its first write bootstraps again in the
+/// same term.
 struct LogMatching {
     private var known: [Place: Known] = [:]
+    /// The entries that were durable or sent.
+    private var lasting: Set<Place> = []
     /// By incarnation's number: the terms of the log as all writes handed out so far leave it, from index 1.
     private var logs: [[UInt64]] = []
 
@@ -19,7 +24,16 @@ struct LogMatching {
 
     mutating func started(_ identity: Identity, _ terms: [UInt64]) {
         while logs.count <= identity.number { logs.append([]) }
+        for (position, term) in logs[identity.number].enumerated() {
+            let place: Place = Place(index: UInt64(position + 1), term: term)
+            if !lasting.contains(place) { known[place] = nil }
+        }
         logs[identity.number] = terms
+    }
+
+    /// Entries are durable, or were sent. They outlast the process that made them.
+    mutating func keep(_ entries: [LogEntry]) {
+        for entry in entries { lasting.insert(Place(index: entry.index.rawValue, term: entry.term.rawValue)) }
     }
 
     /// A leader's snapshot replaces the log.

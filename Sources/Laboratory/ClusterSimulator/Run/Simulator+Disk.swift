@@ -51,7 +51,7 @@ extension Simulator {
             try damage(slot, .tornTransaction)
             guard machines[slot].hasProcess else { return }
         }
-        checkers.ledger.stored(try machines[slot].store.complete(), at: machines[slot].identity.number)
+        checkers.stored(try machines[slot].store.complete(), by: machines[slot].identity)
         let elapsed = machines[slot].clock.monotonic(at: now) - machines[slot].clock.monotonic(at: machines[slot].writeStartedAt)
         try feed(.written(number, duration: .nanoseconds(max(0, elapsed))), to: slot)
     }

@@ -327,7 +327,7 @@ extension Simulator {
             checkers.detector.holdUpEnded(now)
         }
         let writes = try machines[slot].store.crash(&random)
-        checkers.ledger.stored(writes, at: machines[slot].identity.number)
+        checkers.stored(writes, by: machines[slot].identity)
         machines[slot].state = .down(answersDials: answersDials)
         machines[slot].node = nil
         machines[slot].endpoints = []
