@@ -26,7 +26,7 @@ extension Simulator {
     /// The settings of a process: the store names the members, or the flags do at a first start.
     mutating func settings(_ slot: Int, _ recovered: RecoveredState) -> NodeSettings {
         let hasMembership = recovered.membership != nil
-        let clusterID = hasMembership ? founding.clusterID : nil
+        let clusterID = recovered.membership?.clusterID
         let own = member(slot)
         let hello = Hello(
             protocolVersion: 1, clusterName: "simulated", clusterID: clusterID, memberName: own.name, incarnation: own.id,
@@ -35,8 +35,11 @@ extension Simulator {
         machines[slot].hello = hello
         let others = machines.filter { $0.slot != slot }
         let isFounder = slot < plan.voters
+        // Each process draws its own, as in production.
+        var drawn: RandomSource = RandomSource(seed: founding.clusterID.low ^ hello.boot.rawValue)
         var settings = NodeSettings(
-            own: own, hello: hello, start: .member, firstPeers: [], newClusterID: founding.clusterID, provesNames: plan.provesNames)
+            own: own, hello: hello, start: .member, firstPeers: [], newClusterID: ClusterID(high: drawn.next(), low: drawn.next()),
+            provesNames: plan.provesNames)
         if hasMembership {
             settings.start = .returning(own.id, to: recovered.membership, mayJoin: machines[slot].isJoining)
             guard settings.start == .joining else { return settings }

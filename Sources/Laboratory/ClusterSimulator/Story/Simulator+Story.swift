@@ -26,8 +26,8 @@ extension Simulator {
     /// The names and times by which a machine's process is told of.
     func storyWords(_ slot: Int) -> StoryWords {
         StoryWords(
-            names: machines.map { ($0.identity.id, $0.name) } + (story?.formerStores ?? []), clusterID: founding.clusterID,
-            local: local(slot))
+            names: machines.map { ($0.identity.id, $0.name) } + (story?.formerStores ?? []),
+            clusterID: checkers.ledger.configurations.committed.clusterID, local: local(slot))
     }
 
     mutating func noteStory(_ effect: NodeEffect, by slot: Int) {
