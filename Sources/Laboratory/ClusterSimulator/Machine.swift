@@ -42,6 +42,8 @@ struct Machine {
     var writeStartedLocal = MonotonicInstant(nanoseconds: 0)
     /// What its clock showed when it was frozen.
     var frozenSince = MonotonicInstant(nanoseconds: 0)
+    /// When its process started, in true time.
+    var startedAt: Int64 = 0
     /// When its process was last frozen and ran on, in true time.
     var thawedAt: Int64 = -1
     /// Until then, a connection of a process that is gone may stand at this end.

@@ -74,6 +74,28 @@ import Testing
         #expect(try objection { _ = try simulator.servesTrial() } == "own-list")
     }
 
+    @Test func unknownTargetsAreFoundOnlyWhileTwoProbersCanVote() throws {
+        var calm: Simulator = try settled()
+        calm.beginPhase(.calm(isSettled: true))
+        func turnBlind(after change: (inout Simulator) throws -> Void) throws -> String? {
+            var simulator: Simulator = calm
+            try change(&simulator)
+            return try objection { try simulator.checkBlindness() }
+        }
+        let all: [Int] = Array(calm.targets.servers.indices)
+        #expect(try turnBlind { $0.machines[0].state = .frozen } == "undisturbed-server")
+        calm.begin(ActiveTargetFault(kind: .deafPlace, servers: all, place: 2), for: Simulator.forGood)
+        #expect(try turnBlind { _ in } == "undisturbed-server")
+        #expect(try turnBlind { $0.machines[0].state = .frozen } == nil)
+        #expect(try turnBlind { $0.machines[0].startedAt = $0.now } == nil, "it has yet to probe")
+        for (lastWords, expected) in [(TargetProblem?.none, String?.none), (.refused, "undisturbed-server")] {
+            let found: String? = try turnBlind { simulator in
+                for server in all { simulator.targets.servers[server] = TargetWorld.Server(rack: 0, faults: 1, lastWords: lastWords) }
+            }
+            #expect(found == expected)
+        }
+    }
+
     @Test func aStateThatChangesWithoutACauseIsFound() throws {
         var simulator = try settled()
         simulator.phase = .calm(isSettled: true)

@@ -9,6 +9,7 @@ extension Simulator {
         phase = next
         undisturbedLeader = nil
         phaseNumber += 1
+        phaseBegan = now
         if trace != nil { trace?("\(now / 1_000)us #\(report.events) phase \(next)") }
         heap.push(.phaseEnds(number: phaseNumber), at: now + duration(of: next))
         switch next {

@@ -35,6 +35,7 @@ extension Simulator {
                 throw Violation("recovery", "\(identity.id) cannot read its own snapshot: \(error)")
             }
             machines[slot].boot += 1
+            machines[slot].startedAt = now
             machines[slot].state = .running
             checkers.detector.back(slot)
             machines[slot].standing = Machine.Standing(node)

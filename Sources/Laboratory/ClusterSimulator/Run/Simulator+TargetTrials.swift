@@ -231,4 +231,27 @@ extension Simulator {
         guard reaching >= Quorum.majority(of: voters.count) else { return }
         throw Violation("undisturbed-server", "\(name) is shown down, and \(reaching) places of \(voters.count) reach it")
     }
+
+    /// All targets have become unknown. In calm, they may not while two probers run that are not isolated, because those vote.
+    func checkBlindness() throws(Violation) {
+        guard phase == .calm(isSettled: true) else { return }
+        let voting: [Int] = checkers.ledger.configurations.committed.voters.compactMap { slot(of: $0) }.filter { slot in
+            machines[slot].startedAt < phaseBegan && hasRun(slot, machines[slot].boot, since: phaseBegan) && !isIsolated(slot)
+        }
+        guard voting.count >= 2 else { return }
+        throw Violation("undisturbed-server", "all targets are unknown, though \(voting.map { machines[$0].name }) are not isolated")
+    }
+
+    /// Whether fewer than a tenth of the targets respond to a prober, and at least three do not.
+    private func isIsolated(_ slot: Int) -> Bool {
+        let since: MonotonicInstant = local(slot).moved(byNanoseconds: phaseBegan - now)
+        let missed: Int = zip(targets.shown.rows, targets.shown.targets).count { row, target in
+            let server: Int = TargetWorld.server(named: target.name)
+            guard targets.cuts[slot * targets.servers.count + server] == 0 else { return true }
+            // One that was flapping stays lost for some probes after its repair.
+            if targets.servers[server].isUp { return !checkers.targets.honesty.reaches(row.id, from: slot, since: since) }
+            return !targets.sees(targets.servers[server].lastWords ?? .silent)
+        }
+        return missed >= 3 && (targets.shown.rows.count - missed) * 10 < targets.shown.rows.count
+    }
 }

@@ -242,9 +242,7 @@ extension Simulator {
             if trace != nil { trace?("\(now / 1_000)us #\(report.events) \(target.name) is called \(isUp ? "up" : "down") at \(index)") }
             try checkUndisturbed(row, named: target.name, wasKnown: old.isUp != nil, isUp: isUp)
         }
-        if phase == .calm(isSettled: true), roster.isBlind, !former.isBlind {
-            throw Violation("undisturbed-server", "no state of a server is known any more, though nothing happened to the places")
-        }
+        if roster.isBlind, !former.isBlind { try checkBlindness() }
         if isDecided { heap.push(.phaseEnds(number: phaseNumber), at: now) }
     }
 }

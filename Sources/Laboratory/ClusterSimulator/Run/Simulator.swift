@@ -29,6 +29,7 @@ struct Simulator {
     var founding: Membership
     var phase = Phase.forming
     var phaseNumber = 0
+    var phaseBegan: Int64 = 0
     var weather = Weather()
     var activeFaults: [Int: ActiveFault] = [:]
     var lastFault = 0
