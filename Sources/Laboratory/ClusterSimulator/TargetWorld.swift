@@ -174,8 +174,6 @@ struct TargetTrial {
     var deadline: Int64
     /// All places were settled, so that the victims must go down together.
     var isExact: Bool
-    /// Of the view in which they were up.
-    var clusterTime: ClusterTime
     /// The targets then. A late poll or command may change them, and ends the trial.
     var targets: [Target]
     var ids: [TargetID]

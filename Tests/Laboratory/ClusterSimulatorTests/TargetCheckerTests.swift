@@ -8,6 +8,28 @@ import WireFormat
 
 /// The checkers of watched servers: each objects to what was made for it, and to nothing that comes close.
 @Suite struct TargetCheckerTests {
+    @Test func aRackThatIsSplitIsFound() throws {
+        /// Two targets go down, in milliseconds after the start of the first one's incident.
+        func die(every interval: UInt32, at first: UInt64, and second: UInt64, isJoined: Bool) throws -> String? {
+            let rows: [TargetRow] = [(UInt32(1), first, 0), (2, second, isJoined ? 0 : Int64(second))].map { id, time, incident in
+                TargetRow(
+                    id: TargetID(id), isUp: false, problem: .silent, since: ClusterTime(milliseconds: time),
+                    sinceWall: WallTime(milliseconds: Int64(time)), timesUp: 1, timesDown: 1, changeWeight: 0,
+                    changedAt: ClusterTime(milliseconds: 0), incident: WallTime(milliseconds: incident))
+            }
+            var target: Target = Target(name: "s00", address: "s00:80", labels: [])
+            target.intervalMilliseconds = interval
+            return try objection { try WholeRack.check(rows.reversed(), TargetTiming(of: target, defaults: .standard)) }
+        }
+        #expect(try die(every: 5_000, at: 7, and: 7, isJoined: true) == nil)
+        #expect(try die(every: 5_000, at: 7, and: 8, isJoined: true) == "target-rack")
+        #expect(try die(every: 5_001, at: 7, and: 8, isJoined: true) == nil)
+        #expect(try die(every: 120_000, at: 0, and: 60_000, isJoined: false) == "target-rack")
+        #expect(try die(every: 120_000, at: 0, and: 60_001, isJoined: false) == nil, "it has closed after a quiet minute")
+        #expect(try die(every: 120_000, at: 299_000, and: 300_000, isJoined: false) == "target-rack")
+        #expect(try die(every: 120_000, at: 299_000, and: 300_001, isJoined: false) == nil, "it has closed at its age")
+    }
+
     private let one = TargetID(1)
     private let two = TargetID(2)
     private let plain = RosterTiming.standard.ofPlainTarget

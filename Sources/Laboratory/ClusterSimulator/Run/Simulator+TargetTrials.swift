@@ -106,8 +106,7 @@ extension Simulator {
 
     private mutating func beginTrial(isCalm: Bool) -> Bool {
         let voters = (checkers.ledger.configurations.settled?.voters ?? []).compactMap { slot(of: $0) }
-        guard !voters.isEmpty, let time = checkers.stateMachineSafety.view(at: newestApplied)?.clusterTime
-        else { return false }
+        guard !voters.isEmpty else { return false }
         // The others are called down still, or were lost so often that a place hesitates.
         let steady: [Int] = targets.servers.indices.filter { server in
             let listed: [TargetRow] = rows(of: [server]).map(\.row)
@@ -128,7 +127,7 @@ extension Simulator {
         let dispute = longest(\.interval) * 2 + longest(\.connectTimeout) + 2 * plan.timing.electionTimeout
         let bound = (timings.map(bound(for:)).max() ?? 0) + (isCalm ? 0 : dispute)
         targets.trial = TargetTrial(
-            victims: victims, since: now, deadline: now + bound, isExact: isExact, clusterTime: time, targets: targets.shown.targets,
+            victims: victims, since: now, deadline: now + bound, isExact: isExact, targets: targets.shown.targets,
             ids: targets.shown.rows.map(\.id))
         begin(ActiveTargetFault(kind: isExact ? .rackDiesAlone : .serversDie, servers: victims), for: Simulator.forGood)
         heap.push(.phaseEnds(number: phaseNumber), at: now + bound)
@@ -191,11 +190,9 @@ extension Simulator {
         }
         targets.trial = nil
         guard trial.isExact, !isVoid(trial) else { return false }
-        let events = targets.shown.events.filter { $0.kind == .down && $0.clusterTime > trial.clusterTime }
-        let names = rows(of: trial.victims).map(\.target.name).sorted()
-        guard events.count == 1, events[0].names.sorted() == names else {
-            throw Violation("target-rack", "\(names) died together, and went down as \(events.map(\.names)) within \(waited) ms")
-        }
+        let dead = rows(of: trial.victims)
+        let prober = checkers.ledger.configurations.committed.voters.compactMap { slot(of: $0) }.first ?? 0
+        try WholeRack.check(dead.map(\.row), targets.plan.timing(of: dead[0].target, on: prober))
         return false
     }
 
