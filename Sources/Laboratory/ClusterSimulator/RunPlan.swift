@@ -34,8 +34,11 @@ struct RunPlan: Sendable {
     let provesNames: Bool
     /// Faults begin before the cluster is founded.
     let isFoundingTroubled: Bool
+    /// What the run begins with.
+    let scenario: Scenario?
+
     /// No faults: something is planted by hand.
-    let isCalm: Bool
+    var isCalm: Bool { scenario == .divergence }
 
     /// In nanoseconds.
     struct Timing {
@@ -75,12 +78,13 @@ struct RunPlan: Sendable {
     static let millisecond: Int64 = 1_000_000
     static let second: Int64 = 1_000_000_000
 
-    init(seed: UInt64, eventBudget: Int, isCalm: Bool = false) {
-        self.isCalm = isCalm
+    init(seed: UInt64, eventBudget: Int, scenario: Scenario? = nil) {
+        let isCalm = scenario == .divergence
+        self.scenario = scenario
         self.seed = seed
         self.eventBudget = eventBudget
         var random = RandomSource(seed: seed &* 0x9E37_79B9 &+ 0x5EED)
-        let drawnVoters = random.element(of: isCalm ? [3, 5] : [1, 2, 3, 3, 3, 3, 5, 5, 5, 7])
+        let drawnVoters = random.element(of: isCalm ? [3, 5] : scenario != nil ? [3, 3, 3, 4, 5] : [1, 2, 3, 3, 3, 3, 5, 5, 5, 7])
         learners = random.element(of: [0, 0, 0, 1, 1, 2])
         encodesFrames = random.number(below: 4) == 0
         isMixed = random.number(below: 4) == 0
@@ -112,13 +116,13 @@ struct RunPlan: Sendable {
         spares = faults.contains { $0.kind == .join || $0.kind == .replace } ? random.element(of: [1, 1, 2, 3]) : 0
         isHasty = random.number(below: 4) == 0 && !isCalm
         // With an even number, the majorities of two configurations that differ by two members need not meet.
-        voters = isHasty ? random.element(of: [2, 3, 4, 4, 4, 6]) : drawnVoters
+        voters = isHasty && scenario == nil ? random.element(of: [2, 3, 4, 4, 4, 6]) : drawnVoters
         largestRound = RunPlan.largestRound(members: voters + learners + spares)
         provesNames = seed % 2 == 0
-        isFoundingTroubled = seed % 3 == 0 && !isCalm
+        isFoundingTroubled = scenario.map(\.losesBootstrap) ?? (seed % 3 == 0)
         // By itself, so that the rest of the plan is the same with and without.
         var bytes = RandomSource(seed: seed &* 0x517C_C1B7 &+ 0xB17E5)
-        hasSmallBytes = bytes.number(below: 3) == 0 && !isCalm
+        hasSmallBytes = bytes.number(below: 3) == 0 && !isCalm && scenario?.needsTargets != true
         limits = hasSmallBytes ? RunPlan.withSmallBytes(counts, largestRound, &bytes) : counts
     }
 
@@ -180,9 +184,6 @@ struct RunPlan: Sendable {
             roster: try TargetPlan(self).timing)
     }
 
-    /// Whether a seed's run, in a batch, is one without faults in which a view is changed by hand.
-    static func isPlanted(_ seed: UInt64) -> Bool { seed % 32 == 31 }
-
     /// In every fourth run, connections are found and given up as fast as the heartbeats are.
     private static func hasFastTransport(_ seed: UInt64) -> Bool { seed % 4 == 2 }
 
@@ -228,5 +229,6 @@ struct RunPlan: Sendable {
             + "election=\(timing.electionTimeout / RunPlan.millisecond)ms round=\(timing.healthInterval / RunPlan.millisecond)ms "
             + "network=\(network.isStream ? "stream" : "datagram") frames=\(encodesFrames ? "bytes" : "values")"
             + "\(hasSmallBytes ? " small" : "")\(isMixed ? " mixed" : "")\(isHasty ? " hasty" : "") faults=\(names)"
+            + (scenario.map { " scenario=\($0)" } ?? "")
     }
 }

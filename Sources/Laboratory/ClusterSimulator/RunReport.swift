@@ -68,14 +68,6 @@ public struct RunRequest: Sendable {
     }
 }
 
-/// Runs a cluster without faults in which one replica's view is changed by hand: that one must notice and stop, and nobody else.
-///
-/// - Throws: as `simulate`.
-public func simulateDivergence(seed: UInt64, trace: (@Sendable (String) -> Void)? = nil) throws -> RunReport {
-    var simulator = try Simulator(plan: RunPlan(seed: seed, eventBudget: 0, isCalm: true), trace: trace)
-    return simulator.run()
-}
-
 /// Runs one seed to its end, or to the first violation.
 ///
 /// A broken invariant of the product's own traps: who wants to tell must run it in a child process.
@@ -83,8 +75,9 @@ public func simulateDivergence(seed: UInt64, trace: (@Sendable (String) -> Void)
 /// - Parameter announce: told the number of each event before it happens.
 /// - Throws: when a seed's settings are no valid configuration, which is a mistake of the plan.
 public func simulate(_ request: RunRequest, announce: ((Int) -> Void)? = nil) throws -> RunReport {
-    let plan = RunPlan(seed: request.seed, eventBudget: request.events, isCalm: RunPlan.isPlanted(request.seed))
-    var simulator = try Simulator(plan: plan, makeStore: request.makeStore, trace: request.trace, announce: announce)
+    let plan = RunPlan(seed: request.seed, eventBudget: request.events, scenario: Scenario.scheduled(for: request.seed))
+    let makeStore = plan.scenario?.needsModelledStores == true ? RunRequest.makeModelledStore : request.makeStore
+    var simulator = try Simulator(plan: plan, makeStore: makeStore, trace: request.trace, announce: announce)
     simulator.recording = request.recording
     return simulator.run()
 }

@@ -44,9 +44,12 @@ struct TargetPlan: Sendable {
     init(_ plan: RunPlan) throws {
         var random = RandomSource(seed: plan.seed &* 0x2545_F491 &+ 0x7A26E7)
         // A list would not fit into entries that are hardly larger than a round.
-        let isOn = random.number(below: 2) == 0 && !plan.isCalm && !plan.hasSmallBytes
+        let isScheduled = plan.scenario?.needsTargets == true
+        let isOn = (random.number(below: 2) == 0 || isScheduled) && !plan.isCalm && !plan.hasSmallBytes
         count = isOn ? random.element(of: [3, 4, 5, 6, 8, 8, 12, 20]) : 0
-        racks = 1 + Int(random.number(below: UInt64(max(1, count / 2))))
+        // A rack that dies needs two targets beside the one that some probers cannot reach.
+        let killsRack = plan.scenario?.killsRack == true
+        racks = 1 + Int(random.number(below: UInt64(max(1, count / (killsRack ? 3 : 2)))))
         hasFiles = random.number(below: 3) > 0
         // As much faster than in production as the heartbeats, as far as that is allowed.
         let interval = max(RosterTiming.range.lowerBound.wholeNanoseconds, plan.timing.heartbeat * 25)
@@ -58,7 +61,7 @@ struct TargetPlan: Sendable {
                 kind: kind, meanInterval: random.logarithmic(from: interval / 2, to: interval * 8),
                 meanDuration: random.logarithmic(from: interval / 4, to: interval * 8))
         }
-        guard random.number(below: 2) == 0 else { return }
+        guard random.number(below: 2) == 0 || isScheduled else { return }
         let milliseconds = UInt32(interval / RunPlan.millisecond)
         let choice = [
             Kind(), Kind(module: "slow"), Kind(module: "slow"), Kind(module: "default"), Kind(timeoutMilliseconds: milliseconds / 2),
@@ -70,7 +73,14 @@ struct TargetPlan: Sendable {
         kinds = (0..<count).map { _ in random.element(of: [common, common, common, common, common, common, other, Kind()]) }
         slowTimeout = timing.interval * random.element(of: [1, 3, 8, 8])
         oddMachine = Int(random.number(below: 16))
+        guard killsRack else { return }
+        // Targets wait only for those with the same timing.
+        let kind = plan.scenario == .slowRack ? choice[choice.count - 1] : random.element(of: Array(choice.dropLast()))
+        for server in 0..<count where rack(of: server) == 0 { kinds[server] = kind }
+        oddMachine = -1
     }
+
+    func rack(of server: Int) -> Int { server * racks / count }
 
     /// What a machine's module file says; nil for a module without a timeout.
     func timeout(of module: String, on slot: Int) -> Duration? { module == "slow" ? slowTimeout * (slot == oddMachine ? 2 : 1) : nil }

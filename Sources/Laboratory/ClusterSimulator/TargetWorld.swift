@@ -55,7 +55,7 @@ struct TargetWorld {
     init(_ plan: TargetPlan, machines: Int, seed: UInt64) {
         self.plan = plan
         random = RandomSource(seed: seed &* 0x6C62_272E &+ 0x07BB_0142)
-        servers = (0..<plan.count).map { Server(rack: $0 * plan.racks / max(1, plan.count)) }
+        servers = (0..<plan.count).map { Server(rack: plan.rack(of: $0)) }
         places = Array(repeating: nil, count: machines)
         cuts = Array(repeating: 0, count: machines * plan.count)
         obstacles = cuts
@@ -151,8 +151,6 @@ struct Place {
     var armedAt: Int64?
     var reportedAt: Int64
     var reportedRevision: UInt64 = 0
-    /// When its turn last changed. It takes some probes until it has reached its slots.
-    var turnedAt: Int64?
 
     mutating func begin(_ target: TargetID, at now: Int64, ends: Int64, _ problem: TargetProblem?, hasResult: Bool) {
         let position = underWay.lastIndex { $0.ends <= ends }.map { $0 + 1 } ?? 0
@@ -172,8 +170,6 @@ struct TargetTrial {
     var victims: [Int]
     var since: Int64
     var deadline: Int64
-    /// All places were settled, so that the victims must go down together.
-    var isExact: Bool
     /// The targets then. A late poll or command may change them, and ends the trial.
     var targets: [Target]
     var ids: [TargetID]

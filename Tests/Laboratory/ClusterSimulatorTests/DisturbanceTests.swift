@@ -65,7 +65,7 @@ import Testing
         func wait(entriesAtOnce: ClosedRange<Int>, behind: UInt64) throws -> (extra: Int64, least: Int64) {
             let seed = try #require(
                 (UInt64(1)...1_000).first { seed in
-                    let limits = RunPlan(seed: seed, eventBudget: 0, isCalm: true).limits
+                    let limits = RunPlan(seed: seed, eventBudget: 0, scenario: .divergence).limits
                     return entriesAtOnce.contains(limits.appendEntries * limits.inflightMessages)
                 })
             var simulator = try Forged.simulator(seed: seed)

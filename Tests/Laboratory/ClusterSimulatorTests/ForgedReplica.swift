@@ -47,7 +47,7 @@ enum Forged {
     static let c = Identity(number: 2, salt: 6).id
 
     /// Of a run without faults: three or five voters.
-    static let plan = RunPlan(seed: 1, eventBudget: 0, isCalm: true)
+    static let plan = RunPlan(seed: 1, eventBudget: 0, scenario: .divergence)
 
     static func membership(_ voters: [NodeID]) -> Membership {
         let members = voters.map { Membership.Member(id: $0, name: "\($0)", role: .voter, address: "\($0):1", webURL: "http://\($0)") }
@@ -85,7 +85,7 @@ enum Forged {
 
     /// A cluster whose processes have just started; none of them leads or is connected.
     static func simulator(seed: UInt64 = 1) throws -> Simulator {
-        var simulator = try Simulator(plan: RunPlan(seed: seed, eventBudget: 0, isCalm: true))
+        var simulator = try Simulator(plan: RunPlan(seed: seed, eventBudget: 0, scenario: .divergence))
         for slot in simulator.machines.indices { try simulator.start(slot) }
         return simulator
     }

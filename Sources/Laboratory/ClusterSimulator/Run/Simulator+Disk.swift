@@ -52,6 +52,7 @@ extension Simulator {
             guard machines[slot].hasProcess else { return }
         }
         checkers.stored(try machines[slot].store.complete(), by: machines[slot].identity)
+        if pendingScenario == .oldStore, phase == .forming { copyStores() }
         let elapsed = machines[slot].clock.monotonic(at: now) - machines[slot].clock.monotonic(at: machines[slot].writeStartedAt)
         try feed(.written(number, duration: .nanoseconds(max(0, elapsed))), to: slot)
     }

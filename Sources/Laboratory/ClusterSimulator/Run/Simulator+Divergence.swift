@@ -28,8 +28,9 @@ extension Simulator {
     }
 
     /// The time is up in which the digests must have shown it.
-    func checkDivergence() throws(Violation) {
-        guard let planted else { throw Violation("divergence", "nothing was planted") }
+    mutating func checkDivergence() throws(Violation) {
+        guard let planted else { throw unmet("nothing was planted") }
+        pendingScenario = nil
         guard planted.noticedAt == nil else { return }
         throw Violation("divergence", "\(machines[planted.slot].name) goes on with a view that was changed by hand")
     }

@@ -19,6 +19,17 @@ enum Drill: Equatable {
     /// A disk takes nothing any more: its machine calls itself degraded, and does not lead.
     case stall(NodeID)
     case slowDisks(SlowDiskDrill)
+    /// A voter starts on an older copy of its store: it exits.
+    case oldStore(slot: Int)
+
+    /// The one whose assertion it makes.
+    var scenario: Scenario? {
+        switch self {
+        case .slowDisks: .slowDisks
+        case .oldStore: .oldStore
+        case .end, .transfer, .putAside, .remove, .demote, .join, .stall: nil
+        }
+    }
 
     /// What it needs beside the settling time, in nanoseconds.
     var extraTime: Int64 {
@@ -26,14 +37,14 @@ enum Drill: Equatable {
         // A node that joins asks twice a second. One that was to found the cluster waits for three seconds first.
         case .join: 6 * RunPlan.second
         case .slowDisks(let drill): 12 * drill.slowness
-        case .end, .transfer, .putAside, .remove, .demote, .stall: 0
+        case .end, .transfer, .putAside, .remove, .demote, .stall, .oldStore: 0
         }
     }
 
     /// The command that must be carried out.
     var ticket: UInt64? {
         switch self {
-        case .end, .join, .stall, .slowDisks: nil
+        case .end, .join, .stall, .slowDisks, .oldStore: nil
         case .transfer(_, let ticket), .putAside(let ticket), .remove(_, let ticket), .demote(_, let ticket): ticket
         }
     }
@@ -55,7 +66,12 @@ extension Simulator {
         let asked = random.element(of: running)
         let id = machines[victim].identity.id
         let isVoter = governing.voters.contains(id)
-        switch random.number(below: 18) {
+        if pendingScenario == .slowDisks { return try slowDownDisks(of: running, voting: voting, leading: leading, governing) }
+        switch random.number(below: 14) {
+        case _ where pendingScenario == .oldStore:
+            drill = .oldStore(slot: victim)
+            try putBack(victim)
+            guard machines[victim].isPutBack else { throw unmet("\(machines[victim].name) has no copy that the others could notice") }
         case 0:
             drill = .transfer(to: other, ticket: lastTicket + 1)
             try order(.transferLeadership(other), .transfer, at: asked)
@@ -152,6 +168,8 @@ extension Simulator {
                 throw fail("\(machines[slot].name) is \(role.map { "a \($0)" } ?? "no member") long after it asked to join")
             }
         case .slowDisks(let drill): try check(drill)
+        case .oldStore(let slot):
+            guard machines[slot].state == .lost else { throw fail("\(machines[slot].name) runs on an older copy of its store") }
         case .stall(let id):
             guard newestStates[id] == .degraded, leadingSlot.map({ machines[$0].identity.id }) != id else {
                 throw fail("\(id) has a disk that takes nothing, and is called \(newestStates[id]?.label ?? "nothing")")

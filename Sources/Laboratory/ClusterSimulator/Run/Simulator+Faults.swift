@@ -12,7 +12,7 @@ extension Simulator {
     mutating func faultDue(_ position: Int) throws(Violation) {
         scheduleFault(position)
         let fault = plan.faults[position]
-        guard phase == .chaos || (phase == .founding && fault.kind.mayDisturbFounding) else { return }
+        guard phase == .chaos || (phase == .founding && plan.scenario == nil && fault.kind.mayDisturbFounding) else { return }
         try inject(fault.kind, for: max(RunPlan.millisecond, random.around(fault.meanDuration)))
     }
 

@@ -45,7 +45,7 @@ extension Simulator {
             guard settings.start == .joining else { return settings }
         }
         if !hasMembership, isFounder, !machines[slot].isJoining {
-            settings.start = .founding(initialNames: founding.members.map(\.name), mayJoin: false)
+            settings.start = .founding(initialNames: founding.members.map(\.name), mayJoin: plan.scenario == .lostBootstrapWithJoin)
             settings.firstPeers = others.filter { other in founding.members.contains { $0.name == other.name } }
                 .map { PeerEndpoint(name: $0.name, address: $0.address) }
         } else if !hasMembership, machines[slot].identity.number.isMultiple(of: 2) {

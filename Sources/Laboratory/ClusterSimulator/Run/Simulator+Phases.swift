@@ -2,7 +2,7 @@ import ClusterHealth
 import NodeReplica
 import RaftCore
 
-// The order of a run: forming, then chaos, healing and calm in turn until the budget of events is spent.
+// The order of a run: forming and its scenario, then chaos, healing and calm in turn until the budget of events is spent.
 
 extension Simulator {
     mutating func beginPhase(_ next: Phase) {
@@ -50,12 +50,14 @@ extension Simulator {
         guard number == phaseNumber, try !servesTrial() else { return }
         switch phase {
         case .founding:
+            guard try !losesBootstrap() else { return }
             try healEverything()
             beginPhase(.forming)
         case .forming:
             try checkers.liveness.expired(levels: levels, at: now, describeCluster())
             if plan.isCalm { plantDivergence() }
-            beginPhase(.chaos)
+            if plan.scenario?.losesBootstrap == true { try checkSecondBootstrap() }
+            beginPhase(pendingScenario == nil || plan.isCalm ? .chaos : .calm(isSettled: false))
         case .chaos:
             if plan.isCalm { try checkDivergence() }
             try loseOwnList()
@@ -68,10 +70,10 @@ extension Simulator {
             beginPhase(.healing)
         case .healing:
             try checkers.liveness.expired(levels: levels, at: now, describeCluster())
+            guard pendingScenario == nil else { throw unmet("the run has passed it by") }
             if report.events >= plan.eventBudget || plan.isCalm {
                 isOver = true
-            } else if random.number(below: plan.calmEvery) == 0 || (targets.plan.isOn && targets.random.number(below: 2) == 0) {
-                // Runs with targets need more calm, because trials of uplinks and of racks share it.
+            } else if random.number(below: plan.calmEvery) == 0 {
                 beginPhase(.calm(isSettled: false))
             } else {
                 // Now and then the one that is hit leads a cluster that is whole.
@@ -85,11 +87,17 @@ extension Simulator {
             undisturbedLeader = leader
         case .calm(isSettled: true):
             try checkDrill()
+            if drill?.scenario == pendingScenario { pendingScenario = nil }
             drill = nil
             for machine in machines { try checkers.detector.ended(machine.slot, machine.name, now) }
             try healEverything()
             beginPhase(.healing)
         }
+    }
+
+    /// The run's scenario cannot reach its assertion.
+    func unmet(_ words: String) -> Violation {
+        Violation("scenario", "\(plan.scenario.map { "\($0)" } ?? "none") has not reached its assertion: \(words); \(describeCluster())")
     }
 
     /// Alive in time: no need to wait for the bound.

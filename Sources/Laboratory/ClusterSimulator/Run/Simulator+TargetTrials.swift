@@ -9,8 +9,10 @@ extension Simulator {
     mutating func servesTrial() throws(Violation) -> Bool {
         guard targets.plan.isOn, !checkers.liveness.isWaiting else { return false }
         if let trial = targets.trial, try isUndecided(trial) { return true }
-        if let end = targets.uplinkTrialEnds, now < end { return true }
-        targets.uplinkTrialEnds = nil
+        if let end = targets.uplinkTrialEnds {
+            guard now >= end else { return true }
+            (targets.uplinkTrialEnds, pendingScenario) = (nil, nil)
+        }
         if try awaitsFile() { return true }
         if targets.stage.phase != phaseNumber { targets.stage = (phaseNumber, 0) }
         targets.stage.next += 1
@@ -24,7 +26,7 @@ extension Simulator {
             }
             guard phase != .forming, targets.stage.next == 1, targets.random.number(below: 4) == 0 else { return false }
             return beginTrial(isCalm: false)
-        case .calm(isSettled: false): return prepareCalm()
+        case .calm(isSettled: false): return try prepareCalm()
         }
     }
 
@@ -48,30 +50,33 @@ extension Simulator {
     }
 
     /// In calm, a minority of the places loses its way to some servers. Once that is old, some racks die, one after another.
-    private mutating func prepareCalm() -> Bool {
+    private mutating func prepareCalm() throws(Violation) -> Bool {
         switch targets.stage.next {
         case 1:
             healServers()
             guard !targets.shown.rows.isEmpty else { return false }
             // The places take turns by the wall clock.
-            for slot in machines.indices {
-                machines[slot].clock.correctWall()
-                targets.places[slot]?.turnedAt = now
-            }
-            let voters = (checkers.ledger.configurations.settled?.voters ?? []).compactMap { slot(of: $0) }
+            for slot in machines.indices { machines[slot].clock.correctWall() }
+            let voters = voterSlots
             let order = targets.random.shuffled(voters.count).prefix(Quorum.tolerance(of: voters.count))
-            if targets.random.number(below: 2) == 0 {
+            if targets.random.number(below: 2) == 0, pendingScenario != .lostUplinks {
                 let server = targets.random.element(of: Array(targets.servers.indices))
                 for position in order {
                     begin(ActiveTargetFault(kind: .halfDeafPlace, servers: [server], place: voters[position]), for: Simulator.forGood)
                 }
             }
-            heap.push(.phaseEnds(number: phaseNumber), at: now + longest(\.interval) * 10 + longest(\.connectTimeout))
-            return true
-        case 2 where beginUplinkTrial(), 3 where beginUplinkTrial(): return true
+            // In a new cluster no target has been flapping, and the probes only have to reach their slots.
+            let intervals: Int64 = pendingScenario == nil ? 10 : 3
+            heap.push(.phaseEnds(number: phaseNumber), at: now + longest(\.interval) * intervals + longest(\.connectTimeout))
+        case 2 where pendingScenario == .lostUplinks: try beginUplinkTrial()
+        case 2 where pendingScenario?.killsRack == true:
+            let rack: [Int] = servers(inRackOf: 0).filter(steadyServers.contains)
+            guard rack.count >= 2 else { throw unmet("only \(rack) of the rack are up and steady") }
+            kill(rack, .rackDiesAlone, isCalm: true)
         case 2...7: return beginTrial(isCalm: true)
         default: return false
         }
+        return true
     }
 
     /// Of all targets on all machines, in nanoseconds.
@@ -83,14 +88,9 @@ extension Simulator {
     // MARK: Trials
 
     /// Most probers, but not all, lose their uplinks for a while. No target may go down, neither then nor when they return.
-    private mutating func beginUplinkTrial() -> Bool {
-        let voters = (checkers.ledger.configurations.settled?.voters ?? []).compactMap { slot(of: $0) }
-        let rows = targets.shown.rows
-        guard voters.count > 2, rows.count > 2, targets.activeFaults.isEmpty, !targets.shown.isBlind else { return false }
-        let isReached = voters.allSatisfy { slot in
-            machines[slot].isRunning && rows.allSatisfy { $0.isUp == true && checkers.targets.honesty.reaches($0.id, from: slot) }
-        }
-        guard isReached else { return false }
+    private mutating func beginUplinkTrial() throws(Violation) {
+        guard steadyServers.count == targets.servers.count else { throw unmet("only \(steadyServers) are up and steady") }
+        let voters: [Int] = voterSlots
         targets.hasRouters = targets.random.number(below: 4) == 0
         let cycle = longest(\.interval) + longest(\.connectTimeout)
         let duration = targets.random.number(from: targets.plan.interval, to: 3 * cycle)
@@ -101,14 +101,15 @@ extension Simulator {
         let end = now + duration + cycle + 4 * longest(\.interval)
         targets.uplinkTrialEnds = end
         heap.push(.phaseEnds(number: phaseNumber), at: end)
-        return true
     }
 
-    private mutating func beginTrial(isCalm: Bool) -> Bool {
-        let voters = (checkers.ledger.configurations.settled?.voters ?? []).compactMap { slot(of: $0) }
-        guard !voters.isEmpty else { return false }
-        // The others are called down still, or were lost so often that a place hesitates.
-        let steady: [Int] = targets.servers.indices.filter { server in
+    /// The machines of the voters; none while the configuration changes.
+    private var voterSlots: [Int] { (checkers.ledger.configurations.settled?.voters ?? []).compactMap { slot(of: $0) } }
+
+    /// The others are called down still, or were lost so often that a place hesitates.
+    private var steadyServers: [Int] {
+        let voters: [Int] = voterSlots
+        return targets.servers.indices.filter { server in
             let listed: [TargetRow] = rows(of: [server]).map(\.row)
             return targets.servers[server].isUp && !listed.isEmpty
                 && listed.allSatisfy { row in
@@ -116,22 +117,26 @@ extension Simulator {
                         && voters.allSatisfy { !machines[$0].isRunning || checkers.targets.honesty.isSteady(row.id, from: $0) }
                 }
         }
-        guard !steady.isEmpty else { return false }
+    }
+
+    private mutating func beginTrial(isCalm: Bool) -> Bool {
+        let steady: [Int] = steadyServers
+        guard !voterSlots.isEmpty, !steady.isEmpty else { return false }
         let first: Int = targets.random.element(of: steady)
         let rack: [Int] = servers(inRackOf: first).filter(steady.contains)
-        let victims: [Int] = targets.random.element(of: [[first], [first], rack, rack, steady])
-        let timings = voters.flatMap { slot in rows(of: victims).map { targets.plan.timing(of: $0.target, on: slot) } }
-        // Targets wait only for those with the same timing.
-        let isExact = isCalm && isSettled(voters) && timings.allSatisfy { $0 == timings[0] }
+        kill(targets.random.element(of: [[first], [first], rack, rack, steady]), .serversDie, isCalm: isCalm)
+        return true
+    }
+
+    private mutating func kill(_ victims: [Int], _ kind: FaultKind, isCalm: Bool) {
+        let timings = voterSlots.flatMap { slot in rows(of: victims).map { targets.plan.timing(of: $0.target, on: slot) } }
         // Elsewhere, a prober that has died may still say that it reaches them. Then the others must first rule out their own isolation.
         let dispute = longest(\.interval) * 2 + longest(\.connectTimeout) + 2 * plan.timing.electionTimeout
         let bound = (timings.map(bound(for:)).max() ?? 0) + (isCalm ? 0 : dispute)
         targets.trial = TargetTrial(
-            victims: victims, since: now, deadline: now + bound, isExact: isExact, targets: targets.shown.targets,
-            ids: targets.shown.rows.map(\.id))
-        begin(ActiveTargetFault(kind: isExact ? .rackDiesAlone : .serversDie, servers: victims), for: Simulator.forGood)
+            victims: victims, since: now, deadline: now + bound, targets: targets.shown.targets, ids: targets.shown.rows.map(\.id))
+        begin(ActiveTargetFault(kind: kind, servers: victims), for: Simulator.forGood)
         heap.push(.phaseEnds(number: phaseNumber), at: now + bound)
-        return true
     }
 
     /// How long after its death a server may be shown up, where all places can judge. Each place probes it within an interval and an
@@ -153,27 +158,6 @@ extension Simulator {
             || rows(of: trial.victims).contains { $0.row.isMissing }
     }
 
-    /// Whether all places probe in turn and doubt no server, so that servers which die together are found together.
-    private func isSettled(_ voters: [Int]) -> Bool {
-        // Two places need all of an interval to have probed a whole rack, and a single one too.
-        guard voters.count > 2 else { return false }
-        let walls = voters.map { machines[$0].clock.wall(at: now) }
-        return voters.allSatisfy { slot in
-            guard machines[slot].isRunning, machines[slot].clock.rate == 1_000, machines[slot].clock.wall(at: now) == walls[0] else {
-                return false
-            }
-            guard let place = targets.places[slot], place.boot == machines[slot].boot, place.servers.count == targets.shown.rows.count
-            else {
-                return false
-            }
-            guard now - (place.turnedAt ?? 0) > longest(\.interval) * 5 else { return false }
-            return place.servers.allSatisfy { item in
-                let isReached = targets.servers[item.server].isUp && targets.cuts[slot * targets.servers.count + item.server] == 0
-                return !isReached || checkers.targets.honesty.answers(item.target, from: slot)
-            }
-        }
-    }
-
     /// Whether all victims are shown down, or nobody can tell any more.
     var isDecided: Bool {
         guard let trial = targets.trial else { return false }
@@ -189,10 +173,11 @@ extension Simulator {
             throw Violation("target-detection", "\(names) died \(waited) ms ago and are not shown down; \(describeCluster())")
         }
         targets.trial = nil
-        guard trial.isExact, !isVoid(trial) else { return false }
+        guard pendingScenario?.killsRack == true else { return false }
+        guard !isVoid(trial) else { throw unmet("the targets have changed") }
+        pendingScenario = nil
         let dead = rows(of: trial.victims)
-        let prober = checkers.ledger.configurations.committed.voters.compactMap { slot(of: $0) }.first ?? 0
-        try WholeRack.check(dead.map(\.row), targets.plan.timing(of: dead[0].target, on: prober))
+        try WholeRack.check(dead.map(\.row), targets.plan.timing(of: dead[0].target, on: 0))
         return false
     }
 
@@ -201,7 +186,7 @@ extension Simulator {
     /// With nothing going on, each server that enough places reach is shown up.
     func checkSettledServers() throws(Violation) {
         guard targets.plan.isOn else { return }
-        let voters = (checkers.ledger.configurations.settled?.voters ?? []).compactMap { slot(of: $0) }
+        let voters = voterSlots
         // Recoveries share rounds, a second apart.
         let wait = targets.plan.timing.second.wholeNanoseconds + bound(for: targets.plan.timing.ofPlainTarget)
         for (row, target) in zip(targets.shown.rows, targets.shown.targets) where row.isUp != true || row.hasNoData || targets.shown.isBlind
@@ -221,7 +206,7 @@ extension Simulator {
         let server = TargetWorld.server(named: name)
         if targets.uplinkTrialEnds != nil, !isUp { throw Violation("false-down", "\(name) is shown down, and only uplinks were lost") }
         guard phase == .calm(isSettled: true), wasKnown else { return }
-        let voters = (checkers.ledger.configurations.settled?.voters ?? []).compactMap { slot(of: $0) }
+        let voters = voterSlots
         guard isUp != targets.servers[server].isUp else { return }
         guard !isUp else { throw Violation("undisturbed-server", "\(name) is dead, and is shown up") }
         let reaching = voters.count { machines[$0].isRunning && checkers.targets.honesty.reaches(row.id, from: $0) }

@@ -43,8 +43,6 @@ extension Simulator {
             checkers.targets.honesty.started(slot)
             checkers.targets.opinions.started(slot)
             checkers.targets.opinions.thresholds = targets.plan.thresholds
-        } else {
-            targets.places[slot]?.turnedAt = now
         }
         if targets.places[slot]?.servers.isEmpty == true { beginWarmUp(slot) }
         let ids = order.roster.rows.map(\.id)

@@ -30,6 +30,10 @@ struct Simulator {
     var phase = Phase.forming
     var phaseNumber = 0
     var phaseBegan: Int64 = 0
+    /// The plan's scenario, until its assertion was reached.
+    var pendingScenario: Scenario?
+    /// Of a bootstrap that never became durable.
+    var lostClusterID: ClusterID?
     var weather = Weather()
     var activeFaults: [Int: ActiveFault] = [:]
     var lastFault = 0
@@ -83,6 +87,7 @@ struct Simulator {
         announce: ((Int) -> Void)? = nil
     ) throws {
         self.plan = plan
+        pendingScenario = plan.scenario
         self.makeStore = makeStore
         self.trace = trace
         self.announce = announce
@@ -149,7 +154,8 @@ struct Simulator {
         var rehearsed = RandomSource(seed: plan.seed &* 0x9E6C_63D1 &+ 0x0E4E)
         try ViewRehearsal.check(&rehearsed)
         if targets.plan.isOn { try PlaceRehearsal.check(targets.plan.timing, &targets.random) }
-        let late = plan.isFoundingTroubled ? expectLateFounder() : nil
+        let late = plan.isFoundingTroubled && plan.scenario == nil ? expectLateFounder() : nil
+        if plan.scenario?.losesBootstrap == true { machines[0].diskStalledUntil = Simulator.forGood }
         for slot in machines.indices {
             if machines[slot].state == .outside || slot == late {
                 checkers.detector.faultBegan(at: slot, now)

@@ -30,7 +30,7 @@ extension RunPlan {
         calmEvery = 1
         isHasty = false
         isFoundingTroubled = false
-        isCalm = false
+        scenario = nil
     }
 }
 

@@ -1,0 +1,36 @@
+/// A case that random faults seldom bring about. Certain seeds begin with one: the run sets up its premise in a new cluster, and fails if
+/// it never reaches the assertion. Random faults follow.
+enum Scenario: CaseIterable, Sendable {
+    /// One replica's view is changed by hand. It must notice and stop, and no other may. Nothing follows.
+    case divergence
+    /// The founder's hello has named the cluster, and it stops before its first write is durable. The cluster must still form.
+    case lostBootstrap
+    /// The same, while all initial members have `--cluster.join` too.
+    case lostBootstrapWithJoin
+    /// A rack dies, and must not be split.
+    case rack
+    /// The same at an interval so long that a verdict waits for no other target.
+    case slowRack
+    /// Most probers lose their uplinks. No target may go down.
+    case lostUplinks
+    /// Disks become slower than an election timeout. The view is late, and there is no needless election.
+    case slowDisks
+    /// A voter starts on an older copy of its store, and must exit.
+    case oldStore
+
+    /// A prime, so that each scenario meets all settings that follow from a seed's remainders.
+    private static let period: UInt64 = 23
+    /// The last seeds of each period. Those that depend on the timing of probes have more variants, and come twice.
+    private static let schedule: [Scenario] = allCases + [.rack, .lostUplinks]
+
+    static func scheduled(for seed: UInt64) -> Scenario? {
+        let position: Int = Int(period - 1 - seed % period)
+        return position < schedule.count ? schedule[position] : nil
+    }
+
+    var losesBootstrap: Bool { self == .lostBootstrap || self == .lostBootstrapWithJoin }
+    var killsRack: Bool { self == .rack || self == .slowRack }
+    var needsTargets: Bool { killsRack || self == .lostUplinks }
+    /// A real store cannot be copied, and cannot be made to lose a certain write.
+    var needsModelledStores: Bool { losesBootstrap || self == .oldStore }
+}
