@@ -94,7 +94,7 @@ mutants:
 EVENTS ?= 1e7
 STATE ?=
 
-# On all cores, with progress and a rate; fails when something is broken, or when too little of a fault was injected to say that nothing is.
+# On all cores, with progress and a rate; fails when something is broken, or when a kind of fault never occurred.
 simulate:
 	@$(call require,$(BUILD_PACKAGES))
 	$(BUILD_RELEASE) --product quorum-simulator

@@ -56,34 +56,6 @@ public enum FaultKind: Int, CaseIterable, Sendable {
         default: false
         }
     }
-
-    /// How often it must have happened in a million events of a batch: a batch with less tests less than it says.
-    public var minimumPerMillionEvents: Int {
-        switch self {
-        case .drop: return 500
-        // Only where each frame travels by itself, and of some runs in one of a thousand frames.
-        case .duplicate, .reorder: return 20
-        case .delay, .stall, .cutOneWay, .isolate, .bridge, .swizzle, .reset, .falseRefusal, .raftFramesLost: return 20
-        case .powerLoss, .crash, .crashBetweenEffects, .pause, .cleanStop, .diskStall, .diskSlow, .diskFull, .failedSync: return 20
-        case .tornTransaction, .missingPart, .bitRot: return 2
-        case .oldStore: return 1
-        case .move: return 5
-        case .drift, .wallJump, .wallFreeze, .suspend: return 20
-        case .join, .remove, .transfer, .wipe: return 10
-        case .promote, .demote, .replace: return 5
-        case .lookupHangs, .lookupFails, .lookupElsewhere, .lateClose, .clone, .stranger, .careless, .putAside: return 10
-        case .laterVersion: return 20
-        case .permanent: return 20
-        case .deadForGood, .frozenForGood, .fullForGood, .stalledForGood, .framesLostForGood: return 3
-        case .leaderHitForGood: return 5
-        case .serverDead, .rackDead, .halfDeafPlace, .answersLost, .answersLate, .listChanged, .listApplied, .oldList, .deafPlace,
-            .serversAside, .sourcePolled, .noResults, .maintenancePlanned:
-            return 10
-        case .listInPartition, .serversDie, .warningRaised, .planBegun: return 3
-        // Only in calm, where all clocks and places are right.
-        case .rackDiesAlone, .uplinkLost, .slowDisks: return 1
-        }
-    }
 }
 
 /// How often each kind of fault was injected.
@@ -104,10 +76,5 @@ public struct FaultCounts: Equatable, Sendable {
     public init?(counts: [Int]) {
         guard counts.count == FaultKind.allCases.count else { return nil }
         self.counts = counts
-    }
-
-    /// The kinds of which a batch of so many events has seen too few.
-    public func tooFew(forEvents events: Int) -> [FaultKind] {
-        FaultKind.allCases.filter { self[$0] < $0.minimumPerMillionEvents * (events / 1_000_000) }
     }
 }

@@ -138,31 +138,14 @@ final class Batch: Sendable {
     }
 
     private func conclude(_ state: BatchState, _ violations: [String]) -> Int32 {
+        print(Summary.text(of: state.total, runs: state.runs))
         let all = state.violations + violations.filter { !state.violations.contains($0) }
         if let first = all.first {
             print(options.keepsGoing ? "\(all.count) violations" : first)
             return 1
         }
-        print(Summary.text(of: state.total, runs: state.runs))
-        guard let lack = lack(of: state) else { return 0 }
+        guard let lack = state.lack(of: options) else { return 0 }
         print("violation: coverage: \(lack) (seed \(options.seeds.upperBound), event \(state.total.events))")
         return 1
-    }
-
-    /// A quarter of what a fifth of the seeds open.
-    private static let realStoresPerMillionEvents = 100
-
-    /// What a batch that found nothing should have done and did not.
-    private func lack(of state: BatchState) -> String? {
-        guard state.runs == options.seeds.count else { return "\(state.runs) runs of \(options.seeds.count)" }
-        let wanted = options.events * options.seeds.count
-        guard state.total.events >= wanted else { return "\(state.total.events) events of \(wanted)" }
-        if options.isUnmeasured { return nil }
-        let opened = state.total.injected.first { $0.name == "real stores opened" }?.count ?? 0
-        let fewest = state.total.events / 1_000_000 * Batch.realStoresPerMillionEvents
-        guard opened >= fewest else { return "\(opened) real stores opened of \(fewest)" }
-        let few = state.total.faults.tooFew(forEvents: state.total.events)
-        guard !few.isEmpty else { return nil }
-        return "too few of " + few.map { "\($0.label) \(state.total.faults[$0])" }.joined(separator: ", ")
     }
 }

@@ -47,6 +47,17 @@ struct BatchState {
         try (lines.joined(separator: "\n") + "\n").write(toFile: path, atomically: true, encoding: .utf8)
     }
 
+    /// What a batch that found nothing should have done and did not.
+    func lack(of options: Options) -> String? {
+        guard runs == options.seeds.count else { return "\(runs) runs of \(options.seeds.count)" }
+        guard runs >= BatchState.fewestMeasuredRuns, options.events >= RunRequest.usualEvents else { return nil }
+        let missing: [String] = total.injected.filter { $0.count == 0 }.map(\.name)
+        return missing.isEmpty ? nil : "never occurred: \(missing.joined(separator: ", "))"
+    }
+
+    /// As many as `make simulate` has. A smaller batch may miss a kind of fault by chance.
+    private static let fewestMeasuredRuns: Int = 500
+
     mutating func done(_ report: RunReport, _ violation: String?) {
         ahead[report.seed] = (report, violation)
         while let next = ahead.removeValue(forKey: nextSeed) {

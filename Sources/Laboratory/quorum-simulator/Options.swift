@@ -11,8 +11,6 @@ struct Options: Sendable {
     var stateFile: String?
     /// A batch goes on after a violation and names them all.
     var keepsGoing = false
-    /// A batch does not ask whether it has injected enough.
-    var isUnmeasured = false
     /// This process is a worker: it runs its seeds and tells its parent.
     var isWorker = false
     /// A worker writes the number of each event there before it happens.
@@ -30,7 +28,7 @@ struct Options: Sendable {
 
     static let usage = """
         usage: quorum-simulator --seed N [--events N] [--trace] [--real-store] [--record MACHINE FILE]
-               quorum-simulator --seeds A..B [--events TOTAL] [--state FILE] [--keep-going] [--unmeasured] [--real-store]
+               quorum-simulator --seeds A..B [--events TOTAL] [--state FILE] [--keep-going] [--real-store]
                quorum-simulator --events TOTAL [--state FILE] …
                quorum-simulator --replay FILE [--quiet]
                quorum-simulator --stories FOLDER
@@ -62,7 +60,6 @@ struct Options: Sendable {
             case "--trace": trace = true
             case "--state": stateFile = left.popFirst()
             case "--keep-going": keepsGoing = true
-            case "--unmeasured": isUnmeasured = true
             case "--worker": isWorker = true
             case "--real-store": hasRealStores = true
             case "--announce": announceFile = left.popFirst()

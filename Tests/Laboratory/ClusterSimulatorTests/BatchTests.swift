@@ -19,7 +19,7 @@ import Testing
     /// once.
     @Test func aKilledBatchGoesOnAndCountsEverySeedOnce() throws {
         let folder = try temporaryFolder()
-        let batch = ["--seeds", "1..20", "--events", "1500", "--unmeasured", "--state"]
+        let batch = ["--seeds", "1..20", "--events", "1500", "--state"]
         let whole = folder.appending(path: "whole").path()
         #expect(try run(batch + [whole]).status == 0)
         let parts = folder.appending(path: "parts").path()
@@ -39,12 +39,12 @@ import Testing
     @Test func aStateOfAnotherBatchIsRefused() throws {
         let folder = try temporaryFolder()
         let state = folder.appending(path: "state").path()
-        #expect(try run(["--seeds", "1..1", "--events", "200", "--unmeasured", "--state", state]).status == 0)
-        let other = try run(["--seeds", "1..2", "--events", "400", "--unmeasured", "--state", state])
+        #expect(try run(["--seeds", "1..1", "--events", "200", "--state", state]).status == 0)
+        let other = try run(["--seeds", "1..2", "--events", "400", "--state", state])
         #expect(other.status == 2)
         #expect(other.output.hasPrefix("\(state) is of another batch"))
         try Data("seeds 1..1 events 200\n7\n".utf8).write(to: URL(filePath: state))
-        #expect(try run(["--seeds", "1..1", "--events", "200", "--unmeasured", "--state", state]).status == 2)
+        #expect(try run(["--seeds", "1..1", "--events", "200", "--state", state]).status == 2)
         try FileManager.default.removeItem(at: folder)
     }
 
@@ -64,12 +64,34 @@ import Testing
         try FileManager.default.removeItem(at: folder)
     }
 
-    @Test func tooLittleOfAFaultIsNoticed() {
-        var counts = FaultCounts()
-        for kind in FaultKind.allCases where kind != .pause { counts.count(kind, 10 * kind.minimumPerMillionEvents) }
-        counts.count(.pause, 10 * FaultKind.pause.minimumPerMillionEvents - 1)
-        #expect(counts.tooFew(forEvents: 10_900_000) == [.pause])
-        #expect(FaultKind.allCases.allSatisfy { $0.minimumPerMillionEvents > 0 })
+    @Test func aKindThatNeverOccurredIsNoticed() throws {
+        func lack(events: String, without kind: FaultKind?) throws -> String? {
+            let options: Options = try Options(["--events", events])
+            var state: BatchState = try BatchState.load(options)
+            var first: RunReport = RunReport(seed: 1, plan: "")
+            first.outcomes = first.outcomes.map { _ in 1 }
+            for other in FaultKind.allCases where other != kind { first.faults.count(other) }
+            for seed in options.seeds { state.done(seed == 1 ? first : RunReport(seed: seed, plan: ""), nil) }
+            return state.lack(of: options)
+        }
+        #expect(try lack(events: "1e7", without: nil) == nil)
+        #expect(try lack(events: "1e7", without: .pause) == "never occurred: pause")
+        #expect(try lack(events: "5e5", without: .pause) == nil)
+    }
+
+    @Test func aBatchThatHasFailedPrintsItsCoverage() throws {
+        let folder: URL = try temporaryFolder()
+        let batch: [String] = ["--seeds", "1..1", "--events", "200", "--state", folder.appending(path: "state").path()]
+        let options: Options = try Options(batch)
+        var state: BatchState = try BatchState.load(options)
+        var report: RunReport = RunReport(seed: 1, plan: "")
+        report.faults.count(.pause, 7)
+        state.done(report, "violation: one")
+        try state.save(to: options.stateFile)
+        let (status, output): (Int32, String) = try run(batch)
+        #expect(status == 1)
+        #expect(output.contains(", pause 7, ") && output.hasSuffix("\nviolation: one\n"))
+        try FileManager.default.removeItem(at: folder)
     }
 
     // MARK: Helpers
