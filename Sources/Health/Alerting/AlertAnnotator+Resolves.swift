@@ -76,10 +76,9 @@ extension AlertAnnotator {
         let name: String = "Member \(alert.subject.member)"
         guard let row = member(of: alert) else { return Ending(.removed, "\(name) was removed from the cluster") }
         return switch row.state {
-        case .up, .degraded: Ending(recoveryOf: name, from: start(of: alert), to: row.sinceWall)
+        case .up, .suspect, .degraded: Ending(recoveryOf: name, from: start(of: alert), to: row.sinceWall)
         case .maintenance: Ending(.maintenance, "\(name) is in maintenance")
         case .down: Ending(.down, "\(name) is down")
-        case .suspect: Ending(.unknown, "\(name) is no longer down, but not all members reach it")
         case .unknown: Ending(.unknown, "\(name) has no data")
         }
     }

@@ -1,4 +1,5 @@
 import Alerting
+import ClusterHealth
 import RaftCore
 import TestSupport
 import Testing
@@ -135,6 +136,30 @@ import Testing
         try night.wait(5)
         let summary: String? = ChatMessage.Item(night.rules.firing[0], isFiring: true).annotations["summary"]
         #expect(summary == "t00 at t00:22 is down: its certificate is not valid")
+    }
+
+    @Test(arguments: [(MemberState.up, "Member b recovered after 1 min 30 s"), (.maintenance, "Member b is in maintenance")])
+    func aMemberHasItsStartAndItsEnd(state: MemberState, title: String) throws {
+        var night: Night = Night()
+        night.member = (.down, 10)
+        try night.wait(100)
+        #expect(try ChatMessage(night.notify()[0]).words.prefix(2) == ["Member b of cluster c is down", "Down since \(Night.time(10))"])
+        night.member = (state, 100)
+        night.changeLeader()
+        try night.wait(5)
+        #expect(try ChatMessage(night.notify()[0]).words.prefix(2) == [title, "Went down at \(Night.time(10))"])
+    }
+
+    @Test func warningsThatHaveEndedAreNamedAfterThoseThatFire() throws {
+        var night: Night = Night()
+        for number in 0..<4 { night.servers[number].isSlow = true }
+        for _ in 0..<2 { try night.wait(60) }
+        _ = night.notify()
+        (night.servers[0].isSlow, night.servers[1].isInMaintenance, night.servers[2].isListed) = (false, true, false)
+        try night.wait(5)
+        let words: [String] = try ChatMessage(night.notify()[0]).words
+        #expect(words.first == "t03 is slow, since 00:00 UTC")
+        #expect(words.suffix(3) == ["t00 is no longer slow", "t01 is in maintenance", "t02 was removed from the targets"])
     }
 
     @Test func anImportedTargetHasItsURLOnce() throws {

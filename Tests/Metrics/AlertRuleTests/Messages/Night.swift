@@ -16,6 +16,7 @@ struct Night {
         var incident: Int?
         var isInMaintenance: Bool = false
         var isListed: Bool = true
+        var isSlow: Bool = false
         /// Those that have ended.
         var outages: [(start: Int, end: Int, reason: String)] = []
 
@@ -25,6 +26,8 @@ struct Night {
     var servers: [Server] = (0..<30).map { number in
         Server(name: (number < 10 ? "t0" : "t") + "\(number)", labels: ["rack": "r\(number / 6)", "switch": number < 24 ? "sw1" : "sw2"])
     }
+    /// The state of the member `b` and its start, if there are members.
+    var member: (state: MemberState, since: Int)?
     /// Of every target, as the leader's own probes see it, in seconds since 1970.
     var certificateExpiry: Int?
     /// Seconds since 1970, within its first hour.
@@ -34,7 +37,11 @@ struct Night {
     private var groups: [String: [ChatMessage.Item]] = [:]
     private var changed: Set<String> = []
 
-    private static let sender: AlertSender = AlertSender(clusterName: "c", clusterID: "1f", member: "a", url: "http://a:10310")
+    private static var sender: AlertSender {
+        var sender: AlertSender = AlertSender(clusterName: "c", clusterID: "1f", member: "a", url: "http://a:10310")
+        sender.sendsWarnings = true
+        return sender
+    }
 
     static func time(_ seconds: Int) -> String {
         "1970-01-01 00:" + [seconds / 60, seconds % 60].map { ($0 < 10 ? "0" : "") + "\($0)" }.joined(separator: ":") + " UTC"
@@ -109,10 +116,22 @@ struct Night {
         let maintained: [RosterChange.Maintained] = listed.filter(\.server.isInMaintenance).map {
             RosterChange.Maintained(target: $0.id, maintenance: Membership.Maintenance(endMilliseconds: 1 << 40, reason: ""))
         }
+        var warnings: ClusterWarnings = ClusterWarnings()
+        warnings.targets = listed.filter(\.server.isSlow).map { ClusterWarnings.Item(target: $0.id, kinds: .slow, raisedAt: time(0)) }
+        var (members, membership): (NodeMap<MemberRow>, Membership?) = (NodeMap(), nil)
+        if let member {
+            var row: MemberRow = MemberRow(name: "b", role: .voter, address: "b:10311", webURL: "")
+            (row.state, row.isUp, row.since, row.sinceWall) = (member.state, member.state != .down, time(member.since), wall(member.since))
+            members[NodeID(1)] = row
+            membership = Membership(
+                clusterID: ClusterID(high: 1, low: 1),
+                members: [Membership.Member(id: NodeID(1), name: row.name, role: row.role, address: row.address, webURL: "")])
+        }
         let roster: Roster? = Roster(
             rows: rows, targets: targets, lastID: TargetID(UInt32(servers.count)), list: nil, files: NodeMap(), maintained: maintained,
-            isBlind: false, events: [], revision: 0, chain: 0)
+            isBlind: false, events: [], revision: 0, chain: 0, warnings: warnings)
         return ClusterHealthView(
-            membership: nil, rows: NodeMap(), clusterTime: time(now), wallTime: wall(now), transitions: [], roster: try #require(roster))
+            membership: membership, rows: members, clusterTime: time(now), wallTime: wall(now), transitions: [],
+            roster: try #require(roster))
     }
 }
