@@ -171,8 +171,7 @@ let otherTargets: [Target] = [
     .target(
         name: "ProbeRuntime",
         dependencies: [
-            "Addresses", "CProbeTLS", "ClusterHealth", "NameResolution", "ProbeLoops", "ProbeOptions", "RaftCore", "Redaction", asn1,
-            nioCore, x509,
+            "Addresses", "CProbeTLS", "ClusterHealth", "NameResolution", "ProbeLoops", "ProbeOptions", "RaftCore", "Redaction", nioCore,
         ], path: "Sources/Probing/ProbeRuntime", swiftSettings: hot),
     .target(
         name: "PrometheusTargets",

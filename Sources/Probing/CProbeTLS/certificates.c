@@ -5,8 +5,6 @@
 #include <unistd.h>
 
 #include <CNIOBoringSSL_sha.h>
-#include <CNIOBoringSSL_x509.h>
-#include <CNIOBoringSSL_x509v3.h>
 
 /// Where the distributions keep their CA bundle.
 static const char *const usual_files[] = {
@@ -16,13 +14,7 @@ static const char *const usual_files[] = {
     "/etc/ssl/cert.pem",
 };
 
-/// Bounds the signatures that a server can have us check.
-enum { MAXIMUM_DEPTH = 16, MAXIMUM_BUNDLE = 100000 };
-
-struct quorum_trust {
-    X509_STORE *store;
-    STACK_OF(X509) *certificates;
-};
+enum { MAXIMUM_BUNDLE = 100000 };
 
 /// Skips malformed certificates, and frees the text.
 static quorum_trust *read_trust(BIO *text) {
@@ -58,8 +50,6 @@ void quorum_trust_free(quorum_trust *trust) {
     sk_X509_pop_free(trust->certificates, X509_free);
     free(trust);
 }
-
-const quorum_chain *quorum_trust_certificates(const quorum_trust *trust) { return (const quorum_chain *)trust->certificates; }
 
 void quorum_chain_digest(const quorum_session *session, uint8_t *digest) {
     const STACK_OF(CRYPTO_BUFFER) *shown = SSL_get0_peer_certificates(session->ssl);
@@ -107,62 +97,6 @@ int64_t quorum_chain_leaf_expiry(const quorum_chain *chain) {
     return expiry;
 }
 
-/// BoringSSL takes a trusted CA as it is. Go and OpenSSL also hold it to its purpose and path length.
-static int is_within_root_limits(STACK_OF(X509) *path) {
-    long count = (long)sk_X509_num(path);
-    X509 *root = sk_X509_value(path, (size_t)count - 1);
-    long length = X509_get_pathlen(root);
-    return count == 1 || (X509_check_purpose(root, X509_PURPOSE_SSL_SERVER, 1) == 1 && (length < 0 || length >= count - 2));
-}
-
-/// Returns X509_V_OK or an error. `roots` replace those of the store, unless they are NULL.
-static int verify(X509 *leaf, STACK_OF(X509) *others, X509_STORE *store, STACK_OF(X509) *roots, int limits_root, int64_t *expiry) {
-    X509_STORE_CTX *check = X509_STORE_CTX_new();
-    int error = X509_V_ERR_OUT_OF_MEM;
-    if (check != NULL && X509_STORE_CTX_init(check, store, leaf, others) && X509_STORE_CTX_set_default(check, "ssl_server")) {
-        if (roots != NULL) X509_STORE_CTX_set0_trusted_stack(check, roots);
-        X509_VERIFY_PARAM *parameters = X509_STORE_CTX_get0_param(check);
-        // An installed certificate is trusted also when it is not at the end of its chain, as in curl and Go.
-        X509_VERIFY_PARAM_set_flags(parameters, X509_V_FLAG_PARTIAL_CHAIN);
-        X509_VERIFY_PARAM_set_depth(parameters, MAXIMUM_DEPTH);
-        if (X509_verify_cert(check) == 1 && (!limits_root || is_within_root_limits(X509_STORE_CTX_get0_chain(check)))) {
-            error = X509_V_OK;
-            *expiry = quorum_chain_expiry((const quorum_chain *)X509_STORE_CTX_get0_chain(check));
-        } else {
-            error = X509_STORE_CTX_get_error(check) == X509_V_OK ? X509_V_ERR_INVALID_CA : X509_STORE_CTX_get_error(check);
-        }
-    }
-    X509_STORE_CTX_free(check);
-    return error;
-}
-
-/// Those that are valid now. They stay the property of `certificates`.
-static STACK_OF(X509) *current(const STACK_OF(X509) *certificates) {
-    STACK_OF(X509) *valid = sk_X509_new_null();
-    for (size_t index = 0; valid != NULL && index < sk_X509_num(certificates); index++) {
-        X509 *one = sk_X509_value(certificates, index);
-        if (X509_cmp_current_time(X509_get0_notBefore(one)) < 0 && X509_cmp_current_time(X509_get0_notAfter(one)) > 0) sk_X509_push(valid, one);
-    }
-    return valid;
-}
-
-const char *quorum_chain_verify(quorum_chain *chain, quorum_trust *trust, int limits_root, int64_t *expiry) {
-    STACK_OF(X509) *sent = (STACK_OF(X509) *)chain;
-    int error = verify(sk_X509_value(sent, 0), sent, trust->store, NULL, limits_root, expiry);
-    // BoringSSL takes the first issuer that fits, also one that has expired. PathSearch cannot read every kind of certificate.
-    if (error == X509_V_ERR_CERT_HAS_EXPIRED || error == X509_V_ERR_CERT_NOT_YET_VALID) {
-        STACK_OF(X509) *others = current(sent), *roots = current(trust->certificates);
-        int again = roots == NULL ? error : verify(sk_X509_value(sent, 0), others, trust->store, roots, 1, expiry);
-        if (again == X509_V_OK || again == X509_V_ERR_UNSUPPORTED_CONSTRAINT_TYPE || again == X509_V_ERR_PERMITTED_VIOLATION) error = again;
-        sk_X509_free(others);
-        sk_X509_free(roots);
-    }
-    ERR_clear_error();
-    // BoringSSL says so of every constraint on addresses. The text is shown only when PathSearch refuses the chain too.
-    if (error == X509_V_ERR_UNSUPPORTED_CONSTRAINT_TYPE) return "it is outside a CA's name constraints, or they are not supported";
-    return error == X509_V_OK ? NULL : X509_verify_cert_error_string(error);
-}
-
 int quorum_chain_names(const quorum_chain *chain, const char *host, int is_address, int accepts_common_name) {
     const X509 *leaf = sk_X509_value((const STACK_OF(X509) *)chain, 0);
     unsigned flags = accepts_common_name ? 0 : X509_CHECK_FLAG_NEVER_CHECK_SUBJECT;
@@ -202,17 +136,5 @@ void quorum_chain_visit_leaf(const quorum_chain *chain, quorum_field_visitor vis
     uint8_t digest[EVP_MAX_MD_SIZE];
     unsigned count = 0;
     if (X509_digest(leaf, EVP_sha256(), digest, &count)) visit(context, QUORUM_FIELD_FINGERPRINT, "", digest, count);
-    ERR_clear_error();
-}
-
-void quorum_chain_visit_all(const quorum_chain *chain, quorum_field_visitor visit, void *context) {
-    const STACK_OF(X509) *certificates = (const STACK_OF(X509) *)chain;
-    for (size_t index = 0; index < sk_X509_num(certificates); index++) {
-        X509 *certificate = sk_X509_value(certificates, index);
-        uint8_t *der = NULL;
-        int count = X509_check_trust(certificate, X509_TRUST_SSL_SERVER, 0) == X509_TRUST_REJECTED ? 0 : i2d_X509(certificate, &der);
-        if (count > 0) visit(context, QUORUM_FIELD_DER, "", der, (size_t)count);
-        OPENSSL_free(der);
-    }
     ERR_clear_error();
 }

@@ -7,6 +7,13 @@
 #include <CNIOBoringSSL_pem.h>
 #include <CNIOBoringSSL_pool.h>
 #include <CNIOBoringSSL_ssl.h>
+#include <CNIOBoringSSL_x509.h>
+#include <CNIOBoringSSL_x509v3.h>
+
+struct quorum_trust {
+    X509_STORE *store;
+    STACK_OF(X509) *certificates;
+};
 
 struct quorum_session {
     SSL *ssl;

@@ -9,7 +9,7 @@ from contextlib import suppress
 from urllib.parse import quote, urlencode
 
 import pytest
-from generated_pki import hierarchy
+from generated_pki import hierarchy, rare_hierarchies
 from programs import Cluster, eventually, fetch, free_addresses, request, samples, serve, start
 
 SEEDS = range(int(os.environ.get("PKI_SEEDS", "150")))
@@ -48,7 +48,7 @@ def directory(tmp_path_factory):
 
 @pytest.fixture(scope="module")
 def hierarchies(directory):
-    made = {seed: hierarchy(seed) for seed in SEEDS}
+    made = dict(enumerate([*map(hierarchy, SEEDS), *rare_hierarchies()]))
     for seed, one in made.items():
         (directory / f"{seed}.ca").write_bytes(one.bundle)
         (directory / f"{seed}.pem").write_bytes(one.served)
@@ -78,22 +78,19 @@ def curl(*words):
     return subprocess.run(["curl", "--silent", "--fail", "--location", "--noproxy", "*", *words], timeout=150).returncode == 0
 
 
-def test_a_chain_is_up_when_blackbox_exporter_accepts_it_and_down_when_curl_refuses_it_too(server, directory, hierarchies, exporters):
+def test_a_chain_has_the_result_and_the_expiry_that_blackbox_exporter_finds(server, directory, hierarchies, exporters):
     port, wrong, accepted = server.server_address[1], [], 0
     for seed, one in hierarchies.items():
         server.tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         server.tls.load_cert_chain(directory / f"{seed}.pem")
         theirs, ours = (probe(exporter, f"https://127.0.0.1:{port}/", f"m{seed}") for exporter in exporters)
-        if theirs["probe_success"]:
-            accepted += 1
-            is_right = ours["probe_success"] and (ours[LAST_EXPIRY] == theirs[LAST_EXPIRY] or one.has_limited_root)
-        else:
-            is_right = not ours["probe_success"] or one.has_limited_root or curl(
-                "--cacert", directory / f"{seed}.ca", "--connect-to", f"::127.0.0.1:{port}", f"https://{one.host}/")
-        if not is_right:
-            wrong.append(f"{seed}: {[(one['probe_success'], one.get(LAST_EXPIRY)) for one in (theirs, ours)]} {one.story}")
+        expected, found = ((result["probe_success"], result.get(LAST_EXPIRY)) for result in (theirs, ours))
+        expected = (0, None) if one.has_excluded_wildcard else expected
+        accepted += expected[0]
+        if found != expected:
+            wrong.append(f"{seed}: {found} instead of {expected}; {one.story}")
     assert not wrong, "\n".join(wrong)
-    assert len(SEEDS) / 4 < accepted < len(SEEDS) * 3 / 4
+    assert len(hierarchies) / 4 < accepted < len(hierarchies) * 3 / 4
 
 
 @pytest.mark.parametrize("place", PLACES)

@@ -76,8 +76,6 @@ enum Architecture {
     /// Only the composition root starts what outlives a call.
     static func onlyTheNodeStartsTasks(_ file: SourceFile) -> [Finding] {
         guard file.isProgram, let target = file.target, target != "ExporterNode", !file.isLaboratory else { return [] }
-        // It waits for its task, which only the library's asynchronous API needs.
-        guard !file.path.hasSuffix("/PathSearch.swift") else { return [] }
         let start = pattern(#"\bTask\s*(<[^>]*>)?\s*(\([^)]*\))?\s*\{|\bTask\.(detached|immediate)\b|\bTask\.init\b"#)
         return file.findings(of: start, "starts a task that outlives its call")
     }

@@ -71,19 +71,16 @@ void quorum_chain_free(quorum_chain *chain);
 int64_t quorum_chain_expiry(const quorum_chain *chain);
 int64_t quorum_chain_leaf_expiry(const quorum_chain *chain);
 /// Tries one path to a CA. Returns why it is invalid, or NULL and its earliest expiry.
-/// `limits_root` holds the trusted CA to its own purpose and path length.
-const char *quorum_chain_verify(quorum_chain *chain, quorum_trust *trust, int limits_root, int64_t *expiry);
+const char *quorum_chain_verify(quorum_chain *chain, quorum_trust *trust, int64_t *expiry);
+/// Tries all paths. Returns the earliest expiry in the valid one that lasts longest, or 0.
+int64_t quorum_chain_search(quorum_chain *chain, quorum_trust *trust);
 /// Whether the leaf is for this host, by BoringSSL's rules.
 int quorum_chain_names(const quorum_chain *chain, const char *host, int is_address, int accepts_common_name);
-/// The CAs. They belong to `trust`.
-const quorum_chain *quorum_trust_certificates(const quorum_trust *trust);
 
-enum { QUORUM_FIELD_SUBJECT, QUORUM_FIELD_ISSUER, QUORUM_FIELD_DNS_NAME, QUORUM_FIELD_SERIAL, QUORUM_FIELD_FINGERPRINT, QUORUM_FIELD_DER };
+enum { QUORUM_FIELD_SUBJECT, QUORUM_FIELD_ISSUER, QUORUM_FIELD_DNS_NAME, QUORUM_FIELD_SERIAL, QUORUM_FIELD_FINGERPRINT };
 
 /// The OID is empty except for the attributes of subject and issuer.
 typedef void (*quorum_field_visitor)(void *context, int field, const char *oid, const uint8_t *bytes, size_t count);
 void quorum_chain_visit_leaf(const quorum_chain *chain, quorum_field_visitor visit, void *context);
-/// Visits the DER of each certificate that is not marked as distrusted.
-void quorum_chain_visit_all(const quorum_chain *chain, quorum_field_visitor visit, void *context);
 
 #endif

@@ -42,7 +42,7 @@ public final class ProbeConnection {
 
     /// A target could otherwise ask for replies, such as to HTTP/2 pings, and never read them.
     private static let maximumBacklog = 8 << 20
-    /// Of a `PathSearch`: a few signatures.
+    /// Of the search for a certificate path: a few signatures.
     private static let searchCost: Int = 1 << 22
 
     private var run: ProbeRun { socket.run }

@@ -45,9 +45,4 @@ struct CertificateFields: Sendable {
     }
 
     func values(_ field: Int) -> [(oid: String, bytes: [UInt8])] { all.filter { $0.field == field }.map { ($0.oid, $0.bytes) } }
-
-    /// Of each certificate in a `quorum_chain`.
-    static func der(of chain: OpaquePointer) -> [[UInt8]] {
-        unsafe CertificateFields { unsafe quorum_chain_visit_all(chain, $0, $1) }.values(QUORUM_FIELD_DER).map(\.bytes)
-    }
 }

@@ -37,7 +37,7 @@ final class ChainCache: Sendable {
         }
     }
 
-    /// Whether a `PathSearch` has just failed. A down target would otherwise cause one with each probe.
+    /// Whether a search for a path has just failed. A down target would otherwise cause one with each probe.
     func hasNoPath(_ digest: Digest, at now: Int64) -> Bool {
         refusedAt.withLock { $0[digest] }.map { (0..<ChainCache.refusalSeconds).contains(now - $0) } ?? false
     }

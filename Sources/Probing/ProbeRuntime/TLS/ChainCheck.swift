@@ -1,9 +1,23 @@
 import Addresses
 import CProbeTLS
 
+/// The certificates that a server has sent, parsed.
+///
+/// It is `Sendable` because nothing changes them, and BoringSSL locks what it caches in them.
+@safe final class SentChain: @unchecked Sendable {
+    let parsed: OpaquePointer
+
+    init?(_ parsed: OpaquePointer?) {
+        guard let parsed = unsafe parsed else { return nil }
+        unsafe self.parsed = parsed
+    }
+
+    deinit { unsafe quorum_chain_free(parsed) }
+}
+
 /// The check of the certificates that a server has sent.
 ///
-/// BoringSSL tries one path, on the loop. `search` tries all of them, and is needed only when another path may be valid or last longer.
+/// `init` tries one path, on the loop. `searched` tries all of them, and is needed only when another path may be valid or last longer.
 struct ChainCheck: Sendable {
     let leafExpiry: Int64
     /// Why the chain is refused; nil when it is not.
@@ -11,26 +25,26 @@ struct ChainCheck: Sendable {
     private let leaf: CertificateFields
     private let earliestExpiry: Int64
     private var verifiedExpiry: Int64?
-    private var pending: (sent: [[UInt8]], trust: TrustStore)?
+    private var pending: (sent: SentChain, trust: TrustStore)?
 
     /// - Parameter trust: nil accepts every chain.
-    init(_ parsed: OpaquePointer, trust: TrustStore?, subject: ChainCache.Subject, isAddress: Bool, now: Int64) {
+    init(_ sent: SentChain, trust: TrustStore?, subject: ChainCache.Subject, isAddress: Bool, now: Int64) {
+        let parsed: OpaquePointer = unsafe sent.parsed
+        defer { withExtendedLifetime(sent) {} }
         leaf = unsafe CertificateFields { unsafe quorum_chain_visit_leaf(parsed, $0, $1) }
         (earliestExpiry, leafExpiry) = unsafe (quorum_chain_expiry(parsed), quorum_chain_leaf_expiry(parsed))
         guard let trust else { return }
         let names: [[UInt8]] = isAddress ? [] : leaf.values(QUORUM_FIELD_DNS_NAME).map(\.bytes)
-        let isPlainlyNamed: Bool = unsafe quorum_chain_names(parsed, subject.host, isAddress ? 1 : 0, 0) != 0
-        let isNamed: Bool = isPlainlyNamed || names.contains { Self.matches($0[...], subject.host) }
+        let isNamed: Bool =
+            unsafe quorum_chain_names(parsed, subject.host, isAddress ? 1 : 0, subject.acceptsCommonName ? 1 : 0) != 0
+            || names.contains { Self.matches($0[...], subject.host) }
         var expiry: Int64 = 0
-        // A name that only Go accepts needs a path that Go accepts.
-        let limitsRoot: Int32 = isNamed && !isPlainlyNamed ? 1 : 0
-        problem = unsafe quorum_chain_verify(parsed, trust.store, limitsRoot, &expiry).map { unsafe String(cString: $0) }
+        problem = unsafe quorum_chain_verify(parsed, trust.store, &expiry).map { unsafe String(cString: $0) }
         if problem == nil { verifiedExpiry = expiry }
-        if isNamed {
-            if leafExpiry >= now, verifiedExpiry != leafExpiry { pending = (unsafe CertificateFields.der(of: parsed), trust) }
-        } else if unsafe isAddress || !subject.acceptsCommonName || quorum_chain_names(parsed, subject.host, 0, 1) == 0 {
-            // A common name gets no search, because only BoringSSL holds it against name constraints.
+        if !isNamed {
             problem = problem ?? (isAddress ? "IP address mismatch" : "Hostname mismatch")
+        } else if leafExpiry >= now, verifiedExpiry != leafExpiry {
+            pending = (sent, trust)
         }
     }
 
@@ -45,10 +59,9 @@ struct ChainCheck: Sendable {
     /// Never call it on a loop.
     func searched() -> ChainCheck {
         var check: ChainCheck = self
-        guard let (sent, trust) = check.pending.take(), let expiry = PathSearch.longestExpiry(of: sent, trusting: trust.roots) else {
-            return check
-        }
-        (check.problem, check.verifiedExpiry) = (nil, max(expiry, verifiedExpiry ?? .min))
+        guard let (sent, trust) = check.pending.take() else { return check }
+        let expiry: Int64 = withExtendedLifetime((sent, trust)) { unsafe quorum_chain_search(sent.parsed, trust.store) }
+        if expiry > verifiedExpiry ?? 0 { (check.problem, check.verifiedExpiry) = (nil, expiry) }
         return check
     }
 

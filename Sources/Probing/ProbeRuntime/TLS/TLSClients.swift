@@ -2,7 +2,6 @@ import CProbeTLS
 import ProbeLoops
 import ProbeOptions
 import Synchronization
-import X509
 
 /// Parsed CA certificates.
 ///
@@ -11,7 +10,6 @@ import X509
     let store: OpaquePointer
     let readAt = MonotonicClock.now
     let chains = ChainCache()
-    private let parsed: Mutex<CertificateStore?> = Mutex(nil)
 
     init?(_ store: OpaquePointer?) {
         guard let store = unsafe store else { return nil }
@@ -19,16 +17,6 @@ import X509
     }
 
     deinit { unsafe quorum_trust_free(store) }
-
-    /// The same for `PathSearch`, parsed at the first use.
-    var roots: CertificateStore {
-        parsed.withLock { known in
-            let roots: CertificateStore =
-                known ?? CertificateStore(PathSearch.parse(unsafe CertificateFields.der(of: quorum_trust_certificates(store))))
-            known = roots
-            return roots
-        }
-    }
 }
 
 /// One `tls_config`, ready for handshakes.

@@ -136,9 +136,8 @@ import ProbeLoops
 
     private func checkChain() {
         if let known = client.chains.accepted(digest, for: subject, at: now) { return accept(known) }
-        guard let parsed = unsafe quorum_chain_parse(session) else { return refuse("the server's certificate is malformed") }
-        defer { unsafe quorum_chain_free(parsed) }
-        let check: ChainCheck = unsafe ChainCheck(parsed, trust: client.trust, subject: subject, isAddress: isAddress, now: now)
+        guard let sent = unsafe SentChain(quorum_chain_parse(session)) else { return refuse("the server's certificate is malformed") }
+        let check: ChainCheck = ChainCheck(sent, trust: client.trust, subject: subject, isAddress: isAddress, now: now)
         if check.needsSearch, !client.chains.hasNoPath(digest, at: now) { pendingCheck = check } else { judge(check) }
     }
 
