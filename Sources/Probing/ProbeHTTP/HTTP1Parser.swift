@@ -4,7 +4,7 @@ import NIOCore
 /// Reads one HTTP/1 response. Source: RFC 9112.
 ///
 /// It accepts what browsers and Go accept and NIOHTTP1 does not: bare line feeds, extra spaces, unknown versions, folded headers, odd bytes
-/// in headers, and a length that is repeated or contradicted by chunking.
+/// in headers, and a length that is empty, repeated or contradicted by chunking.
 struct HTTP1Parser {
     private let isHeadRequest: Bool
     private var state: State = .statusLine
@@ -115,7 +115,8 @@ struct HTTP1Parser {
         let length: Int? = lengths.first.flatMap { Self.number(Array($0.utf8)[...], radix: 10) }
         let isEmpty: Bool = status == 101 || status == 204 || status == 304
         let isFramed: Bool =
-            lengths.allSatisfy { length != nil && $0 == lengths[0] } && (length == nil || codings.allSatisfy { $0 == "identity" })
+            lengths.allSatisfy { (length != nil || $0.isEmpty) && $0 == lengths[0] }
+            && (length == nil || codings.allSatisfy { $0 == "identity" })
         guard isFramed || isEmpty else { throw Self.invalid("Content-Length") }
         state =
             isHeadRequest || isEmpty || length == 0

@@ -13,7 +13,7 @@ public struct HostPort: Equatable, Sendable {
     public init(host: String, port: UInt16?) {
         self.host = host
         self.port = port
-        numeric = NetworkAddress(numeric: host)
+        numeric = NetworkAddress(numeric: host)?.unmapped
     }
 
     /// - Parameter allowed: the forms that the caller takes, for the error.
@@ -21,6 +21,14 @@ public struct HostPort: Equatable, Sendable {
         let address: Address = try Address(text)
         guard !address.isURL else { throw AddressError("is a URL", allowed: allowed) }
         self.init(host: address.host, port: address.port)
+    }
+}
+
+extension NetworkAddress {
+    /// The IPv4 address that `::ffff:a.b.c.d` stands for, as in Go; any other as it is.
+    public var unmapped: NetworkAddress {
+        guard isIPv6, bytes.0 == 0, octets[8..<12] == [0, 0, 0xFF, 0xFF] else { return self }
+        return NetworkAddress(octets: octets[12...]) ?? self
     }
 }
 

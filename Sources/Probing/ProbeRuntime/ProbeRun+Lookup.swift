@@ -51,7 +51,8 @@ extension ProbeRun {
 
     private func resolved(_ resolution: Resolution, _ host: String, _ choice: AddressChoice, _ then: ([NetworkAddress]) -> Void) {
         switch resolution {
-        case .addresses(let addresses):
+        case .addresses(let found):
+            let addresses: [NetworkAddress] = found.map(\.unmapped)
             if case .any = choice { use(addresses, then) } else { use(Array(addresses.prefix(1)), then) }
         case .notFound:
             let wanted = if case .only(let family) = choice { family == .v6 ? "IPv6 address" : "IPv4 address" } else { "address" }

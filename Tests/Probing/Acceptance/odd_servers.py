@@ -20,6 +20,8 @@ RAW_RESPONSES = {
     "gzip-cut": OK + b"Content-Encoding: gzip\r\n\r\n" + gzip.compress(b"welcome")[:-6],
     "cut": OK + b"Content-Length: 100\r\n\r\nwelcome",
     "cut-chunks": OK + b"Transfer-Encoding: chunked\r\n\r\n3\r\nwel\r\n",
+    "empty-length": OK + b"Content-Length: \r\n\r\nwelcome",
+    "empty-and-length": OK + b"Content-Length:\r\nContent-Length: 2\r\n\r\nab",
     "two-lengths": OK + b"Content-Length: 1\r\nContent-Length: 2\r\n\r\nab",
     "nothing": b"",
 }

@@ -56,9 +56,9 @@ def raw(*names):
 # HTTP: responses
 
 http(up=[WEB, SECURE, "web.test", "web.test:80/204", "http://[::1]", "https://[::1]", "alias.test", f"{SECURE}/300000",
-         *raw("old", "chunked", "hints", "no-reason", "bare-newlines")],
+         "http://[::ffff:127.0.0.1]", *raw("old", "chunked", "hints", "no-reason", "bare-newlines", "empty-length")],
      down=[f"{WEB}/304", f"{WEB}/401", f"{SECURE}/500", at.CLOSED, at.SSH, "missing.test", "web.test:443", "guarded.test",
-           *raw("cut", "cut-chunks", "two-lengths", "nothing")],
+           *raw("cut", "cut-chunks", "two-lengths", "empty-and-length", "nothing")],
      hangs=[at.BLACK_HOLE, at.SILENT, f"https://{at.SILENT}", f"{at.APPLICATION}/app/stall"])
 http("valid_status_codes: [401, 304]", up=[f"{WEB}/401", f"{WEB}/304"], down=[WEB])
 http("valid_status_codes: []", up=[f"{WEB}/204"], down=[f"{WEB}/500"])
@@ -146,7 +146,8 @@ tcp("query_response: [{expect: '^SSH-2.0-(.+)', labels: [{name: software, value:
 
 # ICMP
 
-icmp(up=["web.test", "::1"], down=["missing.test"], hangs=[at.BLACK_HOLE])
+icmp(up=["web.test", "::1", "::ffff:127.0.0.1"], down=["missing.test"], hangs=[at.BLACK_HOLE])
+icmp("preferred_ip_protocol: ip4, ip_protocol_fallback: false, source_ip_address: '::ffff:127.0.0.1'", up=["::ffff:127.0.0.1"])
 icmp("ttl: 5", up=[at.NEEDS_TTL_5])
 icmp("ttl: 4", hangs=[at.NEEDS_TTL_5])
 icmp("payload_size: 1000", up=[at.NEEDS_1000_BYTES])

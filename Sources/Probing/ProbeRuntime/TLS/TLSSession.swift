@@ -2,6 +2,7 @@ import CProbeTLS
 import ClusterHealth
 import Glibc
 import NIOCore
+import NameResolution
 import ProbeLoops
 
 /// The client's side of one TLS connection: bytes in, bytes out.
@@ -50,7 +51,8 @@ import ProbeLoops
         else { return nil }
         unsafe self.session = session
         self.client = client
-        subject = ChainCache.Subject(host: isAddress ? bare : name, acceptsCommonName: acceptsCommonName)
+        let address: String = bare.utf8.contains(UInt8(ascii: ":")) ? NetworkAddress(numeric: bare)?.unmapped.description ?? bare : bare
+        subject = ChainCache.Subject(host: isAddress ? address : name, acceptsCommonName: acceptsCommonName)
     }
 
     deinit { unsafe quorum_session_free(session) }
