@@ -2,7 +2,6 @@ import ClusterHealth
 import DocumentFiles
 import ExporterConfiguration
 import Foundation
-import HealthProbes
 import Logging
 import NodeReplica
 import ProbeOptions
@@ -106,27 +105,16 @@ struct SharedFileService<Content: SharedContent>: Service {
     let driver: NodeDriver
     let member: String
     let logger: Logger
-    private let lane: BlockingLane = BlockingLane(name: "shared-file", timeout: .seconds(5))
 
     /// A file that changes on all nodes at once differs for fewer polls than this.
     private static var pollsBeforeWarning: Int { 5 }
 
     func run() async throws {
-        await cancelWhenGracefulShutdown {
-            var (isHanging, differingPolls): (Bool, Int) = (false, 0)
-            while !Task.isCancelled {
-                switch await lane.run({ file.poll() }) {
-                case .returned: isHanging = false
-                case .timedOut, .occupied:
-                    if !isHanging, !Task.isCancelled { logger.error("\(Content.fileName) cannot be read: the disk does not respond") }
-                    isHanging = true
-                }
-                let others: [String] = file.differingVoters(in: driver.snapshot.view, own: member)
-                differingPolls = others.isEmpty ? 0 : differingPolls + 1
-                if differingPolls == Self.pollsBeforeWarning {
-                    logger.warning("this node's \(Content.contentName) differ from those of \(Words.list(others))")
-                }
-                do { try await Task.sleep(for: .seconds(1)) } catch { return }
+        await FilePoller(name: Content.fileName, logger: logger).run(0, read: { file.poll() }) { _, differingPolls in
+            let others: [String] = file.differingVoters(in: driver.snapshot.view, own: member)
+            differingPolls = others.isEmpty ? 0 : differingPolls + 1
+            if differingPolls == Self.pollsBeforeWarning {
+                logger.warning("this node's \(Content.contentName) differ from those of \(Words.list(others))")
             }
         }
     }

@@ -29,7 +29,7 @@ import Testing
         await group.triggerGracefulShutdown()
         try await end
         #expect(reads.withLock { $0 } == 1)
-        #expect(lines.all.contains("error web.yml cannot be read: the disk does not respond; the former ones stay"), "\(lines.all)")
+        #expect(lines.all.contains("error web.yml cannot be read: the disk does not respond"), "\(lines.all)")
     }
 
     /// The first certificate ends on 1 January 2001. From the third look on there is another one, which ends in 2100.

@@ -1,5 +1,4 @@
 import ClusterHealth
-import HealthProbes
 import Logging
 import NodeReplica
 import RaftCore
@@ -12,40 +11,16 @@ struct OwnListService: Service {
     let driver: NodeDriver
     let files: OwnListFiles
     let logger: Logger
-    private let lane: BlockingLane
-    private let interval: Duration
-
-    /// - Parameters:
-    ///   - interval: between two looks at the files. A change is taken at the second look.
-    ///   - patience: how long the disk may take before the log names it.
-    init(
-        driver: NodeDriver, files: OwnListFiles, logger: Logger, interval: Duration = .seconds(1), patience: Duration = .seconds(5)
-    ) {
-        self.driver = driver
-        self.files = files
-        self.logger = logger
-        self.interval = interval
-        lane = BlockingLane(name: "watch-files", timeout: patience)
-    }
+    /// Between two looks at the files. A change is taken at the second look.
+    var interval: Duration = .seconds(1)
+    /// How long the disk may take before the log names it.
+    var patience: Duration = .seconds(5)
 
     func run() async throws {
-        await cancelWhenGracefulShutdown {
-            var isHanging = false
-            while !Task.isCancelled {
-                switch await lane.run({ files.poll() }) {
-                case .returned: isHanging = false
-                case .timedOut, .occupied:
-                    if !isHanging, !Task.isCancelled { logger.error("the target list cannot be read: the disk does not respond") }
-                    isHanging = true
-                }
-                // Also of a reading that took longer than the lane waits for.
-                if let result = files.takeNewest() { await received(result) }
-                do {
-                    try await Task.sleep(for: interval)
-                } catch {
-                    return
-                }
-            }
+        let poller: FilePoller = FilePoller(name: "the target list", logger: logger, interval: interval, timeout: patience)
+        await poller.run((), read: { files.poll() }) { _, _ in
+            // Also of a reading that took longer than the poller waits for.
+            if let result = files.takeNewest() { await received(result) }
         }
     }
 
