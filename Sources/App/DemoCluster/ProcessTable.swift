@@ -1,3 +1,4 @@
+import CSpawn
 import Glibc
 import OperatorCommands
 
@@ -140,9 +141,10 @@ struct ProcessTable {
     }
 
     private func spawn(_ name: String, _ executable: String, _ arguments: [String], _ logPath: String) throws(DemoError) -> pid_t {
-        try Spawn.start(
-            executable: executable, arguments: arguments, environment: environment, input: (orders[name] ?? lifeline).readEnd,
-            logPath: logPath)
+        let (texts, input): ([String], CInt) = ([executable] + arguments + environment, (orders[name] ?? lifeline).readEnd)
+        let pid: pid_t = unsafe quorum_spawn(texts.joined(separator: "\0"), texts.count, 1 + arguments.count, input, logPath)
+        guard pid > 0 else { throw .cannotStart(executable, reason: SystemCalls.reason(-pid)) }
+        return pid
     }
 }
 

@@ -1,3 +1,4 @@
+import CSpawn
 import Foundation
 public import Glibc
 import Synchronization
@@ -25,8 +26,9 @@ public final class NodeProcess: Sendable {
         self.logPath = logPath
         let kept = ProcessInfo.processInfo.environment.filter { !$0.key.hasPrefix("QUORUM_") }
         let all = kept.merging(environment) { _, given in given }
-        pid = try Spawn.start(
-            executable: executable, arguments: arguments, environment: all.map { "\($0.key)=\($0.value)" }, logPath: logPath)
+        let texts: [String] = [executable] + arguments + all.map { "\($0.key)=\($0.value)" }
+        pid = unsafe quorum_spawn(texts.joined(separator: "\0"), texts.count, 1 + arguments.count, -1, logPath)
+        guard pid > 0 else { throw HarnessError("cannot start \(executable): \(SystemError.text(-pid))") }
     }
 
     /// Sends a signal, unless the process has ended.

@@ -1,3 +1,4 @@
+import CSpawn
 import Foundation
 public import Glibc
 import Synchronization
@@ -32,9 +33,9 @@ public final class Watchdog: Sendable {
         for end in ends { _ = fcntl(end, F_SETFD, FD_CLOEXEC) }
         pipe = Mutex(ends[1])
         defer { close(ends[0]) }
-        pid = try Spawn.start(
-            executable: "/bin/sh", arguments: ["-c", Watchdog.script, "watchdog", folder],
-            environment: ["PATH=/usr/sbin:/usr/bin:/sbin:/bin"], input: ends[0], logPath: "/dev/null")
+        let texts: [String] = ["/bin/sh", "-c", Watchdog.script, "watchdog", folder, "PATH=/usr/sbin:/usr/bin:/sbin:/bin"]
+        pid = unsafe quorum_spawn(texts.joined(separator: "\0"), texts.count, texts.count - 1, ends[0], "/dev/null")
+        guard pid > 0 else { throw HarnessError("cannot start /bin/sh: \(SystemError.text(-pid))") }
     }
 
     /// A process to end with this one.
