@@ -120,15 +120,22 @@ enum Tool {
         var text: String { String(decoding: output, as: UTF8.self) }
     }
 
-    /// Runs one with an input; its output and errors together.
-    static func run(_ executable: String, _ arguments: [String], input: [UInt8] = []) async throws -> Outcome {
+    /// Runs one with an input; its output and errors together. At the limit, it is killed with all that it has started.
+    static func run(
+        _ executable: String, _ arguments: [String], input: [UInt8] = [], within limit: Duration = .hangLimit
+    ) async throws -> Outcome {
         let folder = try TemporaryFolder.make()
         defer { try? FileManager.default.removeItem(atPath: folder) }
         let source = folder + "/input"
         try Data(input).write(to: URL(filePath: source))
         let command = ([executable] + arguments).map { "'\($0)'" }.joined(separator: " ") + " < '\(source)'"
         let process = try NodeProcess(executable: "/bin/sh", arguments: ["-c", command], logPath: folder + "/output")
-        let ending = try await process.waitForEnd(within: .hangLimit)
+        defer {
+            // It leads a process group of its own.
+            if process.ending == nil { kill(-process.pid, SIGKILL) }
+            process.killAndWait()
+        }
+        let ending = try await process.waitForEnd(within: limit)
         let output = [UInt8](try Data(contentsOf: URL(filePath: folder + "/output")))
         switch ending {
         case .exited(let status): return Outcome(status: status, output: output)

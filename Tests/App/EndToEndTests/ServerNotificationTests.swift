@@ -7,7 +7,9 @@ extension EndToEnd {
     @Suite struct ServerNotifications {
         @Test(.needs("prometheus", "prometheus-alertmanager", "python3"), arguments: ["rack", "owners", "released-routing"])
         func eachOwnerGetsOneGroupForEachIncident(story: String) async throws {
-            let outcome = try await Tool.run(Repository.url("Tests/Metrics/Notifications/watched-servers").path, ["--story", story])
+            // Longer than the script waits for a notification, so that it reports its own error.
+            let script: String = Repository.url("Tests/Metrics/Notifications/watched-servers").path
+            let outcome = try await Tool.run(script, ["--story", story], within: .seconds(300))
             #expect(outcome.status == 0, "\(outcome.text)")
         }
     }
