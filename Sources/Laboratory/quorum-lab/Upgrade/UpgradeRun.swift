@@ -15,6 +15,8 @@ struct UpgradeRun {
     private let formerHasModules: Bool
     /// When the outage of the target that is down began, by its history.
     private var outageStarts: [String]?
+    /// What the former program has planned; nil when it cannot plan.
+    private var plans: [PlannedWork.Plan]?
     private var course: Course
     private var steps: [(what: String, began: ContinuousClock.Instant)] = []
 
@@ -26,8 +28,13 @@ struct UpgradeRun {
         var settings = try HarnessCluster.Settings(count: 3, binary: former)
         // Snapshots follow each other within ten seconds.
         settings.flags = ["--health.interval=100ms", "--raft.snapshot-entries=100"]
-        let hasModules: Bool =
-            (try? SystemCommand.run(["sh", "-c", #""$0" serve --help | grep -q -e --watch.prometheus"#, former])) != nil
+        func hasFlag(_ flag: String) -> Bool {
+            (try? SystemCommand.run(["sh", "-c", #""$0" serve --help | grep -q -e "$1""#, former, flag])) != nil
+        }
+        let hasModules: Bool = hasFlag("--watch.prometheus")
+        let planned: PlannedWork? = hasFlag("--maintenance.file") ? try PlannedWork() : nil
+        defer { planned?.tearDown() }
+        if let planned { settings.flags.append("--maintenance.file=\(planned.file)") }
         let imported: ImportedTarget? = hasModules ? try ImportedTarget() : nil
         defer { imported?.tearDown() }
         if let imported { settings.flags.append("--watch.prometheus=\(imported.url)") }
@@ -39,6 +46,7 @@ struct UpgradeRun {
             // A program without this command ends with another status.
             run.formerWatches = try await run.applyList(at: cluster.nodes[0], withModule: hasModules).status == 0
             if hasModules { try await run.expectHistory() }
+            run.plans = try await planned?.begin(at: cluster.nodes[0])
             try await run.roll(to: new, "from the former program to the new one")
             try await run.roll(to: former, "back")
             try await run.roll(to: new, "to the new one again")
@@ -80,6 +88,7 @@ struct UpgradeRun {
             try await cluster.settled()
             if number == 0 { try await untilSnapshot("received", of: node) }
             if formerHasModules { try await expectHistory() } else if formerWatches { try await untilServersAreUp() }
+            if let plans { try await PlannedWork.expect(plans, in: cluster) }
             if !formerHasModules, number == 0, program == new { try await expectNoList(at: node) }
         }
     }
