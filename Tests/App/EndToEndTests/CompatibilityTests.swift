@@ -6,7 +6,7 @@ import Testing
 extension EndToEnd {
     @Suite struct Compatibility {
         /// The script knows only the program and the rules, so it also runs against an earlier release.
-        @Test(.needs("python3")) func everythingThatWasReleasedIsStillThere() async throws {
+        @Test(.needs("python3", "prometheus-alertmanager")) func everythingThatWasReleasedIsStillThere() async throws {
             let directory = try TemporaryFolder.make()
             defer { try? FileManager.default.removeItem(atPath: directory) }
             let script = try Checkout.testFile("released.txt").deletingLastPathComponent().appending(path: "check.py")

@@ -10,9 +10,11 @@ import WireFormat
 @Suite struct BackupTests {
     private let bytes: [UInt8]
 
-    init() throws {
-        let text = try Repository.text("Tests/Consensus/LogStorageTests/Fixtures/backup-ace37b2.txt")
-        bytes = Array(try #require(Data(base64Encoded: text, options: .ignoreUnknownCharacters)))
+    init() throws { bytes = try Self.fixture("backup-ace37b2.txt") }
+
+    private static func fixture(_ name: String) throws -> [UInt8] {
+        let text = try Repository.text("Tests/Consensus/LogStorageTests/Fixtures/\(name)")
+        return Array(try #require(Data(base64Encoded: text, options: .ignoreUnknownCharacters)))
     }
 
     private func expectWhole(_ view: ClusterHealthView) throws {
@@ -35,6 +37,17 @@ import WireFormat
         let state = try BackupFile.decode(bytes)
         #expect(state.clusterName == "default" && state.memberName == "a" && state.position.index == LogIndex(140))
         try expectWhole(state.view)
+        #expect(try BackupFile.decode(BackupFile.encode(state)) == state)
+    }
+
+    /// Commit 69e8d82 made it while a window and a plan were running.
+    @Test func aReleasedBackupOpensWithItsPlansAndWindows() throws {
+        let state = try BackupFile.decode(Self.fixture("backup-69e8d82.txt"))
+        let (roster, now) = (state.view.roster, try #require(state.view.clusterTime))
+        #expect(roster.schedule.plans.map(\.reason) == ["patching", "move", "patching", "upgrade", "new disk"])
+        #expect(roster.schedule.plans.map(\.isRecurring) == [true, false, true, false, false])
+        #expect(roster.schedule.upcoming.map(\.start.milliseconds) == [1_798_952_400_000, 1_803_866_400_000, 1_803_952_800_000])
+        #expect(roster.rows.map { roster.maintenance(of: $0.id, at: now)?.reason } == [nil, "move", "patching"])
         #expect(try BackupFile.decode(BackupFile.encode(state)) == state)
     }
 

@@ -107,10 +107,10 @@ import Zlib
         try store.close()
     }
 
-    /// The store of one of three nodes. `ClusterRecoveryTests` has its backup, made just before it stopped.
-    @Test func aStoreWithHistoryOpensWithItsOutages() throws {
+    /// The view at the end of the log of the member a.
+    private func lastView(in fixture: String) throws -> ClusterHealthView {
         let path = temporary.folder("a")
-        let packed = try FormerFormatTests.fixture("store-ace37b2.gz.txt")
+        let packed = try FormerFormatTests.fixture(fixture)
         try write([storeName: Data(try gunzip([UInt8](packed), maximumCount: 1 << 20))], to: path)
         let (store, recovered) = try openStore(path, cluster: "default", member: "a")
         let snapshot = try #require(recovered.state.snapshot)
@@ -119,11 +119,34 @@ import Zlib
             guard case .command(let bytes) = entry.content else { continue }
             #expect(view.apply(try HealthRoundCoding.decode(bytes)).divergence == nil)
         }
+        try store.close()
+        return view
+    }
+
+    /// The store of one of three nodes. `ClusterRecoveryTests` has its backup, made just before it stopped.
+    @Test func aStoreWithHistoryOpensWithItsOutages() throws {
+        let view = try lastView(in: "store-ace37b2.gz.txt")
         let history = try #require(view.uptime)
         let outages = view.roster.rows.map { history.targets.outages(of: UInt64($0.id.rawValue)) }
         #expect(view.roster.targets.map(\.name) == ["dead", "returned", "serviced", "steady", "127.0.29.4:9000#port"])
         #expect(outages.map(\.count) == [1, 1, 0, 0, 0] && outages[1].first?.downMilliseconds == 7_005)
-        try store.close()
+    }
+
+    /// Of format 5, with a backup likewise. A window and a plan were running. The plan for the member b came after the snapshot.
+    @Test func aStoreWithPlansOpensWithThemAndItsWindows() throws {
+        let view = try lastView(in: "store-69e8d82.gz.txt")
+        let (roster, now) = (view.roster, try #require(view.clusterTime))
+        let plans = roster.schedule.plans.map { plan in
+            let (minutes, covered) = ((plan.end.milliseconds - plan.start.milliseconds) / 60_000, roster.targets.filter(plan.covers))
+            return "\(plan.reason) \(minutes) \(plan.isRecurring ? "window" : "plan") \(covered.map(\.name).joined())"
+        }
+        #expect(
+            plans == [
+                "patching 240 window patched", "move 60 plan moved", "patching 240 window patched", "upgrade 120 plan dead",
+                "new disk 30 plan ",
+            ])
+        #expect(roster.schedule.plans.last?.subject == view.rows.first { $0.value.name == "b" }.map { .member($0.id) })
+        #expect(roster.rows.map { roster.maintenance(of: $0.id, at: now)?.reason } == [nil, "move", "patching"])
     }
 
     @Test(.enabled(if: ProcessInfo.processInfo.environment["QUORUM_WRITE_FIXTURES"] != nil, "only with QUORUM_WRITE_FIXTURES=version"))

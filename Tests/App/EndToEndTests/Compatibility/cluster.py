@@ -7,6 +7,7 @@ import shutil
 import socket
 import time
 from collections.abc import Callable
+from datetime import UTC, datetime, timedelta
 
 import responses
 from program import HANG_SECONDS, Program
@@ -14,12 +15,14 @@ from source import Source
 
 # An address of its own keeps these ports free of other tests, also while a node is down.
 HOST = f"127.84.{os.getpid() // 250 % 250}.{os.getpid() % 250 + 1}"
+LATER = datetime.now(UTC) + timedelta(days=60)
 PAGES = [
     "/metrics", "/cluster/metrics", "/http_sd", "/api/v1/status", "/api/v1/view", "/api/v1/view?proven=false", "/api/v1/events",
     "/api/v1/targets", "/api/v1/targets?fold=true", "/api/v1/targets?limit=x", "/api/v1/grid?group=rack", "/api/v1/uptime",
     "/api/v1/uptime?group=rack", "/api/v1/target?name=c", "/api/v1/target?name=closed", "/api/v1/target?name=secure",
-    "/api/v1/target?name=nobody", "/probe",
+    "/api/v1/target?name=nobody", "/probe", "/api/v1/uptime?from=2020-01-01",
 ]
+PUBLIC_PAGES = ["/", "/status.json", "/badge/state.svg?title=Shop", "/badge/uptime.svg?title=Shop&for=7d", "/badge/state.svg?title=Nobody"]
 
 
 class Cluster:
@@ -28,17 +31,18 @@ class Cluster:
     def __init__(self, program: Program) -> None:
         self.program = program
         self.seen: set[str] = set()
-        sockets = [socket.create_server((HOST, 0)) for _ in range(9)]
+        sockets = [socket.create_server((HOST, 0)) for _ in range(11)]
         ports = [one.getsockname()[1] for one in sockets]
         for one in sockets:
             one.close()
-        self.web = {name: f"{HOST}:{ports.pop()}" for name in "abcd"}
+        self.web = {name: f"{HOST}:{ports.pop()}" for name in [*"abcd", "public", "alertmanager"]}
         self.peer = {name: f"{HOST}:{ports.pop()}" for name in "abcd"}
         self.closed = f"{HOST}:{ports.pop()}"
         self.source = Source(HOST, self.closed)
 
     def exercise(self, released: set[str]) -> set[str]:
         self.write_files()
+        self.program.start_alertmanager(self.web["alertmanager"], webhook=f"http://{self.closed}/")
         for name in "da":
             self.start(name)
         self.observe("json /api/v1/status .waiting_for[].reason string", "route GET /http_sd 503")
@@ -47,7 +51,9 @@ class Cluster:
             self.start(name)
         self.observe("label quorum_target_list_info by=file", "json /api/v1/status .targets.groups[].reason string")
         self.administer()
+        self.plan()
         self.probe()
+        self.until(lambda: "heartbeat_receivers" in self.request("a", "POST", "/api/v1/alerts/test", admin=True)[1], lambda: "a heartbeat")
         self.lose_quorum()
         self.observe("json /api/v1/view .members[].reason string", "json /api/v1/view .links[].reason string")
         shutil.rmtree(self.program.directory / "c")
@@ -58,7 +64,7 @@ class Cluster:
         self.succeed("POST", "/-/reload", admin=False)
         self.program.kill("c")
         self.succeed("DELETE", "/api/v1/members?member=c")
-        self.observe(*(line for line in released if line.startswith(("metric ", "label ", "json ", "route GET "))))
+        self.observe(*(line for line in released if line.startswith(("metric ", "label ", "json ", "route GET ", "public-route "))))
         self.stop_nodes()
         return self.seen
 
@@ -66,16 +72,22 @@ class Cluster:
         directory = self.program.directory
         self.program.run("certificates", "create-authority").check_returncode()
         for name in "abcd":
-            self.program.run("certificates", "issue", name, "--address", HOST).check_returncode()
+            self.program.run("certificates", "issue", name, "--address", HOST, "--days=10").check_returncode()
+
+        def public(title: str) -> dict[str, str]:
+            return {"quorum_public": "true", "quorum_title": title, "quorum_group": "Sites"}
+
         groups = [
             {"targets": [f"https://{self.web['d']}/-/healthy?{n}" for n in range(4)], "labels": {"rack": "up"}},
-            {"targets": [f"http://{self.web['a']}/-/healthy?{n}" for n in range(4)], "labels": {"rack": "serviced"}},
+            {"targets": [f"http://{self.web['a']}/-/healthy?{n}" for n in range(4)], "labels": {"rack": "serviced", **public("Blog")}},
             {"targets": [f"http://{self.closed}/{n}" for n in range(4)], "labels": {"rack": "down"}},
-            {"targets": [self.closed], "labels": {"member": "closed", "rack": "down"}},
-            {"targets": [f"https://{self.web['d']}/-/healthy"], "labels": {"member": "secure", "rack": "up"}},
+            {"targets": [self.closed], "labels": {"member": "closed", "rack": "down", **public("Shop")}},
+            {"targets": [f"https://{self.web['d']}/-/healthy"], "labels": {"member": "secure", "rack": "up", **public("Secure")}},
         ]
         for name in "abc":
             (directory / f"{name}.yml").write_text(f"modules: {{port: {{prober: tcp, timeout: {2 if name == 'c' else 1}s}}}}")
+            window = {"reason": f"patching {name == 'c'}", "labels": {"rack": "up"}, "time_intervals": [{"months": [LATER.strftime("%m")]}]}
+            (directory / f"{name}-windows.yml").write_text(json.dumps({"windows": [window]}))
         (directory / "targets.json").write_text(json.dumps(groups))
         (directory / "https.json").write_text(json.dumps(groups[:1]))
         (directory / "web.yml").write_text("tls_server_config: {cert_file: d.pem, key_file: d.key}")
@@ -96,6 +108,8 @@ class Cluster:
             members = ",".join(f"{one}={self.peer[one]}" for one in "abc")
             flags += [f"--cluster.initial-members={members}", "--watch.file=targets.json", f"--probe.config-file={name}.yml"]
             flags += ["--web.enable-probe", f"--watch.prometheus={self.source.url}", "--watch.prometheus-interval=1s"]
+            flags += [f"--maintenance.file={name}-windows.yml", f"--alert.alertmanager=http://{self.web['alertmanager']},http://{self.closed}"]
+            flags += [f"--web.public-listen-address={self.web['public']}"] if name == "a" else []
             self.program.start(name, *flags, SSL_CERT_FILE="authority.pem")
 
     def administer(self) -> None:
@@ -118,6 +132,12 @@ class Cluster:
         self.command("members remove nobody", "that is refused")
         self.until(lambda: self.command("status", "with targets down") == 0, lambda: "status exits with 0")
 
+    def plan(self) -> None:
+        for chosen in ["member=a", "member=b", "member=secure", "label=rack:down"]:
+            self.succeed("POST", f"/api/v1/maintenance/planned?{chosen}&at={LATER:%Y-%m-%dT%H:%M:%SZ}&for=3600&reason=work")
+        self.succeed("DELETE", "/api/v1/maintenance/planned?member=b")
+        self.observe("json /api/v1/status .planned_maintenance[].member string", "label quorum_target_warning kind=certificate")
+
     def probe(self) -> None:
         self.observe("metric quorum_target_source_targets gauge", "json /api/v1/target .history.outages[].start string")
         self.succeed("GET", f"/probe?module=port&target={self.web['a']}", admin=False)
@@ -131,10 +151,10 @@ class Cluster:
             result = self.program.run("probe", address, "--json")
             self.seen.add(f"exit {result.returncode} probe, of a target that is {situation}")
             self.seen.update(responses.json_keys(json.loads(result.stdout), "probe "))
-        for file in ["a.yml", "targets.json"]:
+        for file, key in {"a.yml": "module_file", "targets.json": "target_list", "a-windows.yml": "maintenance_file"}.items():
             content = (self.program.directory / file).read_text()
             (self.program.directory / file).write_text("[")
-            self.observe(f"json /api/v1/status .{'module_file' if file == 'a.yml' else 'target_list'}_errors array")
+            self.observe(f"json /api/v1/status .{key}_errors array")
             (self.program.directory / file).write_text(content)
 
     def lose_quorum(self) -> None:
@@ -167,6 +187,8 @@ class Cluster:
             for name in self.program.nodes:
                 for page in PAGES:
                     self.request(name, "GET", page, admin=name == "d")
+            for page in PUBLIC_PAGES:
+                self.request("public", "GET", page)
             return self.seen.issuperset(lines)
 
         self.until(has_all, lambda: "\n".join(sorted(set(lines) - self.seen)))
@@ -194,7 +216,7 @@ class Cluster:
             connection.close()
         route = path.partition("?")[0]
         if name != "d":
-            self.seen.add(f"{'admin-route' if admin else 'route'} {method} {route} {response.status}")
+            self.seen.add(f"{'admin-' if admin else 'public-' if name == 'public' else ''}route {method} {route} {response.status}")
         if "json" in response.getheader("Content-Type", ""):
             self.seen.update(responses.json_keys(json.loads(text), f"{route if response.status == 200 else 'error'} "))
         elif route in ("/metrics", "/probe"):

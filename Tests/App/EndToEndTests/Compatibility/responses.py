@@ -4,7 +4,7 @@ import re
 from collections.abc import Iterator
 
 # Labels whose values queries select by.
-ENUMERATIONS = {"state", "role", "reason", "result", "probe", "by"}
+ENUMERATIONS = {"state", "role", "reason", "result", "probe", "by", "kind"}
 
 
 def json_keys(value: object, path: str) -> Iterator[str]:
