@@ -157,13 +157,24 @@ def test_a_short_history_says_so(cluster):
 
 
 def test_warnings_outlast_the_leader_and_are_off_in_maintenance(cluster):
+    def expect_maintenance(name):
+        assert "maintenance" in cluster.targets(name)["db0"]
+
     assert cluster.run("maintenance", "on", "Web shop", "--for", "1h", "--reason", "repair").returncode == 0
-    leader = eventually(cluster.leader)
-    cluster.kill(leader)
-    cluster.start(leader)
-    eventually(cluster.leader)
+    expected = {key: kinds for key, kinds in WARNINGS.items() if key != "shop"}
     for name in "abc":
-        eventually(lambda name=name: expect_warnings(cluster, name, {key: kinds for key, kinds in WARNINGS.items() if key != "shop"}))
+        eventually(lambda name=name: expect_warnings(cluster, name, expected))
+    # Without a, only b reaches the targets. So no majority could raise a lost warning again.
+    eventually(lambda: cluster.leader() == "a" or cluster.succeed("transfer-leadership", "--to=a"))
+    cluster.kill("a")
+    # The new leader has committed a round of its own once this command succeeds.
+    cluster.succeed("maintenance", "on", "db0", "--for", "1h", "--reason", "repair", name="b")
+    for name in "bc":
+        eventually(lambda name=name: expect_maintenance(name))
+        expect_warnings(cluster, name, expected)
+    cluster.start("a")
+    eventually(lambda: cluster.get("/-/ready"))
+    expect_warnings(cluster, "a", expected)
 
 
 def test_a_changed_label_takes_effect(cluster):
