@@ -2,7 +2,7 @@ import ClusterHealth
 import RaftCore
 import Testing
 
-/// Targets that lose packets end in one state. Each run draws its losses from its seed.
+/// Targets that lose packets rarely change their state. Each run draws its losses from its seed.
 @Suite struct LossyTargetTests {
     /// The hours at which a place changes its mind about one target that fails so many of 1,000 probes.
     private func changes(thousandths: UInt64, seed: UInt64, hours: Double) -> [Double] {
@@ -27,6 +27,7 @@ import Testing
         let counts = runs.map(\.count).sorted()
         let late = runs.count { $0.contains { $0 > 4 } }
         #expect(counts[places / 2] <= 6 && counts[places * 9 / 10] <= 8)
+        #expect(counts[places - 1] <= 10, "the worst run, as docs/watching.md has it")
         #expect(late <= places / 10, "so that two of three hardly ever change together")
     }
 

@@ -10,7 +10,7 @@ import Testing
         /// The probe with this number is lost on its way.
         var dropped = -1
         private(set) var isLost = false
-        private(set) var wasLost = false
+        var wasLost = false
         private(set) var probes: [MonotonicInstant] = []
         private var prober: Prober
         private var now: MonotonicInstant
@@ -50,12 +50,15 @@ import Testing
     ]
 
     @Test(arguments: limits.indices, [TargetProblem(status: 429), .refused, TargetProblem(status: 503), .silent])
-    func itIsNeverLostWithoutAnOutageAndIsBackWithinThreeIntervals(index: Int, refusal: TargetProblem) throws {
+    func itIsLostOnlyInAnOutageOrAfterTheStartAndIsBackWithinThreeIntervals(index: Int, refusal: TargetProblem) throws {
         let (interval, limit) = Self.limits[index]
         for phase in 0..<12 {
             var world = try World(interval: interval, limit: limit, refusal: refusal, phase: phase)
-            world.run(for: interval * 70)
-            #expect(refusal.kind == .status ? !world.wasLost : !world.isLost, "phase \(phase)")
+            // A limit that sends no status looks like a dead server for three intervals after the start.
+            world.run(for: interval * 3)
+            if refusal.kind != .status { world.wasLost = world.isLost }
+            world.run(for: interval * 67)
+            #expect(!world.wasLost, "phase \(phase)")
             // A second outage soon after the first needs more successes. Only a refusal that is no loss of packets makes up for that.
             for _ in 0..<(refusal == .silent ? 1 : 2) {
                 world.isDead = true
