@@ -15,7 +15,6 @@ func wireRosterRound(_ round: RosterRound) -> WireRosterRound {
     wire.places = .init(round.verdicts.map(\.places))
     wire.dataLost = round.dataLost.map(\.rawValue)
     wire.dataRegained = round.dataRegained.map(\.rawValue)
-    wire.spreadMilliseconds = round.spreadMilliseconds
     wire.requiredLevel = wireLevel(round.requiredLevel)
     if let warnings = round.warnings { wire.warnings = wireWarnings(warnings) }
     return wire
@@ -38,7 +37,6 @@ func readRosterRound(_ wire: WireRosterRound) throws(WireFormatError) -> RosterR
     try checkTargets(wire.dataRegained, field + ".data_regained", pairedWith: [])
     round.dataLost = wire.dataLost.map(TargetID.init)
     round.dataRegained = wire.dataRegained.map(TargetID.init)
-    round.spreadMilliseconds = wire.spreadMilliseconds
     round.requiredLevel = level
     round.warnings = wire.hasWarnings ? try readWarnings(wire.warnings, field + ".warnings") : nil
     return round

@@ -19,12 +19,19 @@ import WireFormat
         _ = earlier.apply(round)
         round.roster?.dataLost = [ids[1]]
         round.roster?.dataRegained = [ids[0]]
-        round.roster?.spreadMilliseconds = 17_800
         #expect(try HealthRoundCoding.decode(HealthRoundCoding.encode(round)) == round)
         _ = view.apply(round)
         #expect(view.roster.rows[2].incident == view.roster.rows[0].sinceWall && view.roster.rows[1].hasNoData)
         #expect(try SnapshotCoding.decode(SnapshotCoding.encode(view)) == view)
         #expect(SnapshotCoding.digest(of: view, at: LogIndex(1)) == SnapshotCoding.digest(of: earlier, at: LogIndex(1)))
+    }
+
+    @Test func aRoundWithTheSpreadOfAnEarlierVersionIsTheSameRound() throws {
+        // A second part of the message is merged into the first: health_round { roster { 12: 17800 } }.
+        let spread: [UInt8] = [0x0A, 6, 0x52, 4, 0x60, 0x88, 0x8B, 0x01]
+        var round = Examples.round
+        round.roster = Examples.rosterRound
+        #expect(try HealthRoundCoding.decode(HealthRoundCoding.encode(round) + spread) == round)
     }
 
     @Test func plansAreKeptAndChangeTheDigest() throws {

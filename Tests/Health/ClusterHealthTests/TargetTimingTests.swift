@@ -41,7 +41,7 @@ import Testing
     }
 
     @Test func `hanging targets delay no other verdict, and go down together`() {
-        func secondsToDown(hanging: Set<Int>) -> (Double, events: [UInt32]) {
+        func secondsToDown(hanging: Set<Int>) -> (Double, rounds: [Int]) {
             var cluster = ProbingCluster(targets: 30) { if $0 > 20 { $1.module = "web" } }
             cluster.dead = hanging
             cluster.run(seconds: 10)
@@ -51,11 +51,12 @@ import Testing
                 cluster.run(seconds: 0.25)
                 if !cluster.everDown.contains(1) { seconds += 0.25 }
             }
-            return (seconds, cluster.leader.view.roster.events.filter { $0.kind == .down }.map(\.count))
+            let times = cluster.leader.view.roster.rows.filter { $0.isUp == false }.map(\.since.milliseconds)
+            return (seconds, Set(times).sorted().map { time in times.count { $0 == time } })
         }
         let beside = secondsToDown(hanging: Set(21...30))
         #expect(beside.0 == secondsToDown(hanging: []).0)
-        #expect(beside.events == [1, 10])
+        #expect(beside.rounds == [1, 10])
     }
 
     @Test(arguments: [20, 45, 100]) func `lost uplinks take no target down while long timeouts hide them`(seconds: Double) {

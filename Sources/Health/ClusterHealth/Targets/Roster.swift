@@ -122,6 +122,7 @@ public struct Roster: Equatable, Sendable {
         outcome.divergence = round.verdicts.first { !RosterRule.isJustified($0, fit: round.fit, voters: voters) }.map {
             "the verdict about \($0.target) does not follow from its evidence"
         }
+        events += outcome.events
         outcome.events += apply(round.verdicts, at: time, wallTime: wallTime, &checksum)
         // The chain leaves out these marks, warnings and incidents, because earlier versions ignore them and must reach the same digest.
         for position in round.dataLost.compactMap(position(of:)) { rows[position].hasNoData = true }
@@ -132,17 +133,8 @@ public struct Roster: Equatable, Sendable {
             warnings = kept
         }
         chain = checksum.value
-        for event in outcome.events { remember(event, spreadMilliseconds: round.spreadMilliseconds) }
         events.removeFirst(max(0, events.count - Roster.maximumEvents))
         return outcome
-    }
-
-    private mutating func remember(_ event: RosterEvent, spreadMilliseconds: UInt32) {
-        if let last = events.last, let both = last.joined(with: event, spreadMilliseconds: spreadMilliseconds) {
-            events[events.count - 1] = both
-        } else {
-            events.append(event)
-        }
     }
 
     /// Forgets the files of nodes that are no members any more, and the trouble of those that no longer probe.
@@ -155,22 +147,37 @@ public struct Roster: Equatable, Sendable {
         _ verdicts: [TargetVerdict], at time: ClusterTime, wallTime: WallTime, _ checksum: inout WordChecksum
     ) -> [RosterEvent] {
         var changed: (up: [Int], down: [Int]) = ([], [])
-        let incident = Incident.start(among: rows, at: time, wallTime: wallTime)
+        let incident: WallTime? = Incident.open(among: rows, at: time, wallTime: wallTime)
+        var outage: Int? = incident == nil ? nil : events.lastIndex { $0.kind == .down }
         for verdict in verdicts {
             guard let position = position(of: verdict.target) else { continue }
             // Service discovery adds targets all the time. Their first success would push the outages out of the events.
             let isRoutine = verdict.isUp && rows[position].isUp == nil && rows[position].isImported
+            // A target that has come back since that event must not be listed as down before its return.
+            if let earlier = outage, !verdict.isUp, rows[position].timesDown > 0, rows[position].since >= events[earlier].clusterTime {
+                outage = nil
+            }
             let isInMaintenance: Bool = maintenance(of: verdict.target, at: time) != nil
             rows[position].take(
                 isUp: verdict.isUp, problem: verdict.problem, isInMaintenance: isInMaintenance, at: time, wallTime: wallTime)
-            rows[position].incident = verdict.isUp ? nil : incident
+            rows[position].incident = verdict.isUp ? nil : incident ?? wallTime
             checksum.add(UInt64(verdict.target.rawValue) << 32 | UInt64(verdict.problem?.code ?? 0))
             checksum.add(UInt64(rows[position].timesUp) << 32 | UInt64(rows[position].timesDown))
             if requiredLevel >= FeatureLevel.modules, let problem = verdict.problem { checksum.add(Array(problem.reason.utf8)) }
             guard !isRoutine else { continue }
             if verdict.isUp { changed.up.append(position) } else { changed.down.append(position) }
         }
-        return [event(.down, changed.down, at: time, wallTime), event(.up, changed.up, at: time, wallTime)].compactMap { $0 }
+        let (down, up) = (event(.down, changed.down, at: time, wallTime), event(.up, changed.up, at: time, wallTime))
+        if let down { remember(down, joining: outage) }
+        if let up {
+            let follows: Bool = events.last.map { $0.kind == .up && time.millisecondsSince($0.clusterTime) < RosterEvent.joiningMilliseconds } ?? false
+            remember(up, joining: follows ? events.count - 1 : nil)
+        }
+        return [down, up].compactMap { $0 }
+    }
+
+    private mutating func remember(_ event: RosterEvent, joining position: Int?) {
+        if let position { events[position] = events[position].joined(with: event) } else { events.append(event) }
     }
 
     private func event(_ kind: RosterEvent.Kind, _ positions: [Int], at time: ClusterTime, _ wallTime: WallTime) -> RosterEvent? {

@@ -30,13 +30,8 @@ public struct RosterEvent: Equatable, Sendable {
     /// Targets that come back within this time after the one before are one event.
     static let joiningMilliseconds: UInt64 = 10_000
 
-    /// This event and a later one as one; nil unless its targets came back shortly after these, or may have died with them.
-    ///
-    /// - Parameter spreadMilliseconds: of the later one's round.
-    func joined(with later: RosterEvent, spreadMilliseconds: UInt32) -> RosterEvent? {
-        let limit: UInt64 = kind == .up ? RosterEvent.joiningMilliseconds : kind == .down ? UInt64(spreadMilliseconds) : 0
-        guard later.kind == kind, later.clusterTime.millisecondsSince(clusterTime) < limit else { return nil }
-        // An outage keeps its start, so a trickle of failures does not stay one event.
+    /// This event and a later one of its kind as one. An outage keeps its start, and a recovery gets the later time.
+    func joined(with later: RosterEvent) -> RosterEvent {
         var both = kind == .down ? self : later
         both.count = count &+ later.count
         both.names = Array((names + later.names).prefix(RosterEvent.maximumNames))

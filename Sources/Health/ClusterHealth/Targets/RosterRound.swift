@@ -10,8 +10,6 @@ public struct RosterRound: Equatable, Sendable {
     public var fit: UInt8
     /// Ascending by target: only those whose state changes.
     public var verdicts: [TargetVerdict]
-    /// How much earlier a target that died with those that go down may have been found. 0 when they begin an event of their own.
-    public var spreadMilliseconds: UInt32 = 0
     /// Targets for which too few probers get a result from now on, ascending.
     public var dataLost: [TargetID] = []
     /// Targets whose last known state is confirmed again, ascending.

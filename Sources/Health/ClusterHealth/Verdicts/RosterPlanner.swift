@@ -14,15 +14,8 @@ public struct RosterPlanner: Equatable, Sendable {
     private var blindSince: MonotonicInstant?
     /// When a round last had only targets that came back. A thousand that return within seconds need no round each.
     private var lastRecovery: MonotonicInstant?
-    /// When the targets of the last event went down, and how long before that they first failed.
-    private var outage: Outage?
     /// Something may have to be decided from then on.
     private var lookAgain: MonotonicInstant
-
-    private struct Outage: Equatable, Sendable {
-        let failedTenths: UInt32
-        let decidedAt: MonotonicInstant
-    }
 
     /// - Parameter lastView: when this node last applied a round of an earlier leader.
     public init(timing: RosterTiming = .standard, leadingSince: MonotonicInstant, lastView: MonotonicInstant? = nil) {
@@ -90,7 +83,6 @@ public struct RosterPlanner: Equatable, Sendable {
         if let wait = finding.waitTenths { lookAgain = min(lookAgain, now + .milliseconds(100 * Int64(wait))) }
         var round = RosterRound(isBlind: roster.isBlind ? false : nil, verdicts: finding.verdicts)
         (round.dataLost, round.dataRegained) = (finding.dataLost, finding.dataRegained)
-        round.spreadMilliseconds = finding.death.map { spread(of: $0, at: now) } ?? 0
         guard round != RosterRound() else { return nil }
         if !roster.isBlind, finding.verdicts.allSatisfy(\.isUp) {
             if let last = lastRecovery, now < last + timing.second {
@@ -101,19 +93,6 @@ public struct RosterPlanner: Equatable, Sendable {
         }
         round.fit = places.reduce(0) { $0 | $1.bit }
         return round
-    }
-
-    /// - Returns: for `RosterRound.spreadMilliseconds`.
-    private mutating func spread(of death: RosterRule.Death, at now: MonotonicInstant) -> UInt32 {
-        // Silences are rounded down, and probes leave their slots a little.
-        let marginTenths: Int64 = 3
-        if let outage, death.isLate {
-            let failedTenths: Int64 = Int64((now - outage.decidedAt).tenths) + Int64(outage.failedTenths)
-            let spread: Int64 = (failedTenths + marginTenths) * 100
-            if Int64(death.respondedTenths) + marginTenths >= failedTenths, spread <= Incident.longestMilliseconds { return UInt32(spread) }
-        }
-        outage = Outage(failedTenths: death.failedTenths, decidedAt: now)
-        return 0
     }
 
     /// Too few probers vote.

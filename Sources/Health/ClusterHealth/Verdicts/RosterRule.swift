@@ -15,7 +15,7 @@ import RaftCore
 ///   `TimingClasses.Limits.together`, at as many places. A target that fails now and then does not belong to W. Targets wait only for those
 ///   with the same interval, and those whose probes fail quickly never for those whose probes hang.
 /// - At an interval longer than its pace, the others may not have been probed yet. Waiting would double the detection time, so their
-///   verdicts follow, and join the event of the first, unless they have responded after it failed.
+///   verdicts follow, and `Incident` joins them to the first.
 ///
 /// A change of leader does not extend the wait, because the silences travel in the reports.
 enum RosterRule {
@@ -27,29 +27,10 @@ enum RosterRule {
         verdict.places & ~fit == 0 && verdict.places.nonzeroBitCount >= needed(fit: fit.nonzeroBitCount, voters: voters)
     }
 
-    /// When targets have died, in tenths of a second before now.
-    struct Death: Equatable, Sendable {
-        /// Not before the last response of any of them.
-        var respondedTenths: UInt32
-        /// Not after the first failure of any of them.
-        var failedTenths: UInt32
-        /// Whether all have an interval so long that a verdict about others could not wait for them.
-        var isLate: Bool
-
-        func merged(with other: Death?) -> Death {
-            guard let other else { return self }
-            return Death(
-                respondedTenths: min(respondedTenths, other.respondedTenths), failedTenths: min(failedTenths, other.failedTenths),
-                isLate: isLate && other.isLate)
-        }
-    }
-
     /// What the reports of one moment show.
     struct Finding: Equatable, Sendable {
         /// The verdicts to commit now, ascending.
         var verdicts: [TargetVerdict] = []
-        /// Of the targets that go down.
-        var death: Death?
         var dataLost: [TargetID] = []
         var dataRegained: [TargetID] = []
         /// How long those that are lost may wait for others, in tenths of a second; nil when none waits.
@@ -85,10 +66,6 @@ enum RosterRule {
                 let cohort = Cohort.position(in: &cohorts, interval: evidence.interval, isSlow: evidence.isSlow)
                 cohorts[cohort].lost.append(TargetVerdict(target: row.id, problem: evidence.problem, places: evidence.lost))
                 let silence: UInt32 = evidence.silence(sharedBy: needed)
-                cohorts[cohort].death = Death(
-                    respondedTenths: silence, failedTenths: silence - min(silence, evidence.interval),
-                    isLate: evidence.interval > timing.longestPace.tenths
-                ).merged(with: cohorts[cohort].death)
                 cohorts[cohort].waitTenths = min(cohorts[cohort].waitTenths, limit - min(limit, silence))
             } else if evidence.reaching.nonzeroBitCount >= needed {
                 if row.isUp != true { finding.verdicts.append(TargetVerdict(target: row.id, problem: nil, places: evidence.reaching)) }
@@ -102,7 +79,6 @@ enum RosterRule {
                 finding.waitTenths = min(finding.waitTenths ?? .max, cohort.waitTenths)
             } else {
                 finding.verdicts += cohort.lost
-                finding.death = cohort.death?.merged(with: finding.death)
             }
         }
         finding.verdicts.sort { $0.target < $1.target }
@@ -115,7 +91,6 @@ enum RosterRule {
         let isSlow: Bool
         var lost: [TargetVerdict] = []
         var waitTenths = UInt32.max
-        var death: Death?
         var someoneFollows = false
 
         /// Adds the cohort if it is not there.
