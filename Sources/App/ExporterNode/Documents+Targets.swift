@@ -105,7 +105,7 @@ extension Documents {
         let (roster, groups) = (overview.roster, overview.explanation)
         guard let name = groups.first?.label.name else { return [] }
         let down = Dictionary(grouping: overview.states.indices.filter { overview.states[$0] == .down }) { position in
-            roster.targets[position].labels.first { $0.name == name }?.value
+            roster.targets[position].label(name)
         }
         var listed = Set(positions)
         defer { positions = positions.filter(listed.contains) }

@@ -51,7 +51,7 @@ struct GroupSettings {
                         + "metrics, \(PublishedLabels.maximumValueBytes) for the value")
                 continue
             }
-            if PublishedLabels.plainName(written) != written {
+            if Target.Label.plainName(written) != written {
                 notes.warn(value.place, "the label \(written.quoted) is called \(name) in the metrics")
             }
             let label: Target.Label = Target.Label(name: name, value: value.text)

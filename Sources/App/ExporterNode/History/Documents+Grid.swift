@@ -26,7 +26,7 @@ extension Documents {
 
 extension Target {
     /// Empty when it lacks the label, as in Prometheus.
-    func value(ofLabel name: String) -> String { labels.first { $0.name == name }?.value ?? "" }
+    func value(ofLabel name: String) -> String { label(name) ?? "" }
 }
 
 extension TargetState {

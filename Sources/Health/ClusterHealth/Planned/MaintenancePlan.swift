@@ -18,15 +18,21 @@ public struct MaintenancePlan: Equatable, Sendable {
     public enum Subject: Equatable, Sendable {
         case member(NodeID)
         case target(String)
-        /// The targets that have all of them, ascending by name. Without any, all targets. As in the metrics, `member` is the name.
+        /// The targets that have all of them, as `TargetSelector` finds them. Ascending by name.
         case labels([Target.Label])
 
         public func covers(_ target: Target) -> Bool {
             switch self {
             case .member: false
             case .target(let name): target.name == name
-            case .labels(let labels): labels.allSatisfy { $0.name == "member" ? target.name == $0.value : target.labels.contains($0) }
+            case .labels(let labels): TargetSelector(labels).matches(target)
             }
+        }
+
+        /// Equal, but for how labels are named.
+        func isSame(as other: Subject) -> Bool {
+            guard case (.labels(let own), .labels(let others)) = (self, other) else { return self == other }
+            return TargetSelector(own).isSame(as: TargetSelector(others))
         }
     }
 

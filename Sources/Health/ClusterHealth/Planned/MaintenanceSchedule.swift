@@ -37,7 +37,7 @@ public struct MaintenanceSchedule: Equatable, Sendable {
     func adding(_ plan: MaintenancePlan, at wall: WallTime) throws(RosterRefusal) -> MaintenanceSchedule {
         guard wall < plan.end else { throw .planIsOver }
         let others: [MaintenancePlan] = plans.filter {
-            $0.isRecurring || $0.given != nil || ($0.subject, $0.start) != (plan.subject, plan.start)
+            $0.isRecurring || $0.given != nil || $0.start != plan.start || !$0.subject.isSame(as: plan.subject)
         }
         guard others.count(where: { !$0.isRecurring }) < Self.maximumPlans else { throw .tooManyPlans }
         return with(others + [plan])

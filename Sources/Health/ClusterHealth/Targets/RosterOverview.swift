@@ -77,7 +77,7 @@ public struct TargetFilter: Equatable, Sendable {
     public var states: [TargetState]
     /// A target with a warning matches in any state.
     public var takesWarnings: Bool = false
-    /// All of them must be there.
+    /// As in `TargetSelector`.
     public var labels: [Target.Label]
     /// In lower case.
     private var words: [[UInt8]]
@@ -91,7 +91,7 @@ public struct TargetFilter: Equatable, Sendable {
 
     func matches(_ target: Target, _ state: TargetState, _ warnings: TargetWarnings) -> Bool {
         guard (takesWarnings ? !warnings.isEmpty : states.isEmpty) || states.contains(state) else { return false }
-        guard labels.allSatisfy(target.labels.contains) else { return false }
+        guard TargetSelector(labels).matches(target) else { return false }
         return words.allSatisfy { word in
             target.name.contains(lowercase: word) || target.address.contains(lowercase: word)
                 || target.labels.contains { $0.value.contains(lowercase: word) }

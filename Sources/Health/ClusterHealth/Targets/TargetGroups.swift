@@ -103,9 +103,7 @@ extension RosterOverview {
         }
     }
 
-    private func value(of name: String, at position: Int) -> String? {
-        roster.targets[position].labels.first { $0.name == name }?.value
-    }
+    private func value(of name: String, at position: Int) -> String? { roster.targets[position].label(name) }
 
     /// Two that are down may share a label by chance.
     private static let fewest = 3

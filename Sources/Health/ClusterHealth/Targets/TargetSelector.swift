@@ -1,0 +1,65 @@
+/// The targets that have all of some labels. Commands, plans, windows, reports and the API all choose targets by it.
+///
+///     TargetSelector([Target.Label(name: "role", value: "db")]).matches(target)
+///
+/// A label may be named as the user wrote it, or as it is exported. As in the metrics, `member` is a target's name.
+public struct TargetSelector: Sendable {
+    private let labels: [Target.Label]
+
+    /// - Parameter labels: none for all targets.
+    public init(_ labels: [Target.Label]) { self.labels = labels }
+
+    public func matches(_ target: Target) -> Bool {
+        labels.allSatisfy { target.label($0.name) == $0.value || ($0.name == "member" && target.name == $0.value) }
+    }
+
+    /// Whether both have the same labels, however they are named.
+    func isSame(as other: TargetSelector) -> Bool { exported == other.exported }
+
+    private var exported: [String] {
+        labels.map { "\($0.name == "member" ? $0.name : Target.Label.exportedName($0.name))=\($0.value)" }.sorted()
+    }
+}
+
+extension Target {
+    /// The value of a label, by the name that the user wrote or by the exported one; nil when the target lacks it.
+    public func label(_ wanted: String) -> String? {
+        func stored(_ name: String) -> String? { labels.first { $0.name == name }?.value }
+        if let value = stored(wanted) { return value }
+        var candidate: String = Label.exportedName(wanted)
+        guard candidate != wanted else { return nil }
+        // A renamed label has given way to each one that was written with its new name, so it is the last of these.
+        var found: String?
+        while let value = stored(candidate) { (found, candidate) = (value, Label.prefix + candidate) }
+        return found ?? (wanted == "member" ? name : nil)
+    }
+}
+
+extension Target.Label {
+    /// For a name that is reserved or taken, as in Prometheus.
+    public static let prefix: String = "exported_"
+    /// The labels of the exporter's own metrics.
+    public static let reservedNames: [String] = ["address", "cluster", "from", "le", "member", "quantile", "reason", "role", "state", "to"]
+
+    /// The name with `_` for each character that older versions of Prometheus do not allow.
+    public static func plainName(_ name: String) -> String {
+        let isPlain = name.utf8.allSatisfy(isNameByte) && !(0x30...0x39).contains(name.utf8.first ?? 0x30)
+        guard !isPlain else { return name }
+        let plain = String(name.unicodeScalars.map { $0.isASCII && isNameByte(UInt8($0.value)) ? Character($0) : "_" })
+        return (0x30...0x39).contains(plain.utf8.first ?? 0x30) ? "_" + plain : plain
+    }
+
+    /// The name in the exporter's metrics, unless another label has it.
+    fileprivate static func exportedName(_ name: String) -> String {
+        // Only Prometheus renames these two.
+        if name == "exported_job" || name == "exported_instance" { return String(name.dropFirst(prefix.count)) }
+        return reservedNames.contains(name) ? prefix + name : plainName(name)
+    }
+
+    private static func isNameByte(_ byte: UInt8) -> Bool {
+        switch byte {
+        case 0x30...0x39, 0x41...0x5A, 0x61...0x7A, 0x5F: true
+        default: false
+        }
+    }
+}
