@@ -18,7 +18,7 @@ extension Documents {
             groups: overview.explanation.prefix(limit).map { document($0, view.roster) },
             list: view.roster.list.map { list in
                 TargetListMarkDocument(
-                    digest: list.digest.hexadecimal, source: list.source, isByHand: list.isByHand, at: timestamp(list.wallTime))
+                    digest: list.digest.checksum.hexadecimal, source: list.source, isByHand: list.isByHand, at: timestamp(list.wallTime))
             },
             revision: view.roster.revision)
         if down.contains(where: { titles.title(at: $0) != nil }) { summary.downTitles = down.map { titles.all[$0] } }

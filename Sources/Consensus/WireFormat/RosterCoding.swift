@@ -90,7 +90,7 @@ private func readRosterChange(_ wire: WireRosterChange, _ field: String) throws(
     if wire.hasSource { change.source = try readSource(wire.source, field + ".source") }
     if wire.hasDroppedSource { change.droppedSource = try checkedName(wire.droppedSource, field + ".dropped_source") }
     change.list = wire.hasList ? try readMark(wire.list, field + ".list") : nil
-    change.file = wire.hasFile ? RosterChange.File(node: NodeID(wire.file.node), digest: wire.file.digest) : nil
+    change.file = wire.hasFile ? try readFile(wire.file, field + ".file") : nil
     change.maintained = try readMaintained(wire.maintained, field + ".maintained")
     change.schedule = wire.hasSchedule ? try readSchedule(wire.schedule, field + ".schedule") : nil
     return change
@@ -98,7 +98,7 @@ private func readRosterChange(_ wire: WireRosterChange, _ field: String) throws(
 
 private func wireMark(_ list: RosterChange.ListMark) -> WireRosterChange.ListMark {
     var wire = WireRosterChange.ListMark()
-    wire.digest = list.digest
+    (wire.digest, wire.sha256) = (list.digest.checksum, Data(list.digest.sha256 ?? []))
     wire.source = list.source
     wire.byHand = list.isByHand
     wire.wallTimeMilliseconds = list.wallTime.milliseconds
@@ -107,15 +107,24 @@ private func wireMark(_ list: RosterChange.ListMark) -> WireRosterChange.ListMar
 
 private func readMark(_ wire: WireRosterChange.ListMark, _ field: String) throws(WireFormatError) -> RosterChange.ListMark {
     RosterChange.ListMark(
-        digest: wire.digest, source: try checkedName(wire.source, field + ".source"), isByHand: wire.byHand,
+        digest: try readListDigest(wire.digest, wire.sha256, field), source: try checkedName(wire.source, field + ".source"), isByHand: wire.byHand,
         wallTime: WallTime(milliseconds: wire.wallTimeMilliseconds))
 }
 
-private func wireFile(_ node: NodeID, _ digest: UInt64) -> WireRosterChange.FileMark {
+private func wireFile(_ node: NodeID, _ digest: ListDigest) -> WireRosterChange.FileMark {
     var wire = WireRosterChange.FileMark()
     wire.node = node.rawValue
-    wire.digest = digest
+    (wire.digest, wire.sha256) = (digest.checksum, Data(digest.sha256 ?? []))
     return wire
+}
+
+private func readFile(_ wire: WireRosterChange.FileMark, _ field: String) throws(WireFormatError) -> RosterChange.File {
+    RosterChange.File(node: NodeID(wire.node), digest: try readListDigest(wire.digest, wire.sha256, field))
+}
+
+private func readListDigest(_ checksum: UInt64, _ sha256: Data, _ field: String) throws(WireFormatError) -> ListDigest {
+    guard sha256.isEmpty || sha256.count == 32 else { throw .unpaired(field: field + ".sha256", count: sha256.count, expected: 32) }
+    return ListDigest(checksum: checksum, sha256: sha256.isEmpty ? nil : Array(sha256))
 }
 
 private func wireMaintained(_ item: RosterChange.Maintained) -> WireRosterChange.Maintained {
@@ -205,8 +214,8 @@ func readRoster(_ wire: WireRoster, _ field: String) throws(WireFormatError) -> 
                 hasNoData: withoutData.position(of: TargetID(wire.ids[position])) != nil,
                 listing: listings.position(of: TargetID(wire.ids[position]), by: \.target).map { listings[$0].listing } ?? TargetListing()))
     }
-    var files = try AscendingMembers<UInt64>(field + ".files", count: wire.files.count)
-    for file in wire.files { try files.append(NodeID(file.node), file.digest) }
+    var files = try AscendingMembers<ListDigest>(field + ".files", count: wire.files.count)
+    for file in wire.files { try files.append(NodeID(file.node), try readFile(file, field + ".files").digest) }
     try checkedCount(wire.events.count, field + ".events", limit: Roster.maximumEvents)
     var events: [RosterEvent] = []
     for event in wire.events { events.append(try readEvent(event, field + ".events")) }

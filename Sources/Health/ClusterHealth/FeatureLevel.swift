@@ -17,6 +17,9 @@ public enum FeatureLevel {
     /// A leader continues the warnings that another has posted to Alertmanager. No entry needs this, so it never ends the way back.
     public static let warningAlerts: UInt32 = 4
 
+    /// The same level: a leader compares lists by their SHA-256, and decides what `maintenance off` ends.
+    public static let decisions: UInt32 = warningAlerts
+
     /// The level of this program. Those before the first level tell 0.
     public static let own = warningAlerts
 }
@@ -42,6 +45,9 @@ extension ClusterHealthView {
         guard level > roster.requiredLevel else { return nil }
         return rows.values.first { ($0.sample?.featureLevel ?? level) < level }?.name
     }
+
+    /// Whether a member has told this level or a higher one.
+    public func member(_ id: NodeID, hasLevel level: UInt32) -> Bool { rows[id]?.sample?.featureLevel ?? 0 >= level }
 
     /// The refusal of a command that some member's program would not understand; nil when all would.
     public func levelRefusal(of command: RosterCommand) -> RosterRefusal? {

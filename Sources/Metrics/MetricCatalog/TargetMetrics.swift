@@ -18,7 +18,9 @@ extension Catalog {
         .info(
             "quorum_target_list_info",
             help: "A constant 1 labelled by the active target list, its source node, and whether it was set by file or by hand",
-            .constant("digest", "source", "by") { $0.list.map { [$0.digest.hexadecimal, $0.source, $0.isByHand ? "hand" : "file"] } }),
+            .constant("digest", "source", "by") {
+                $0.list.map { [$0.digest.checksum.hexadecimal, $0.source, $0.isByHand ? "hand" : "file"] }
+            }),
         .gauge("quorum_target_list_timestamp_seconds", help: "When the target list became active", .value { $0.list?.wallTime }),
         .gauge(
             "quorum_member_certificate_expiry_timestamp_seconds", help: "When the target's longest valid certificate path expires",

@@ -51,7 +51,8 @@ import Testing
         let roster = try #require(
             Roster(
                 rows: rows, targets: targets, lastID: TargetID(40),
-                list: RosterChange.ListMark(digest: 255, source: "a", isByHand: true, wallTime: WallTime(milliseconds: 0)),
+                list: RosterChange.ListMark(
+                    digest: ListDigest(checksum: 255), source: "a", isByHand: true, wallTime: WallTime(milliseconds: 0)),
                 files: NodeMap(),
                 maintained: asides, isBlind: isBlind,
                 events: [event],

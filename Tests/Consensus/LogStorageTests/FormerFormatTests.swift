@@ -80,7 +80,7 @@ import Zlib
             try targets() == [
                 cache, "db 127.83.0.2:1 rack=r1 refused -", "web http://127.83.0.1:1/ rack=r1 up move", "late 127.83.0.1:1 rack=r2 up -",
             ])
-        #expect(TargetList(view.roster.targets).digest == view.roster.list?.digest, "a released list keeps its digest")
+        #expect(TargetList(view.roster.targets).digest.checksum == view.roster.list?.digest.checksum, "a released list keeps its digest")
         #expect(view.roster.list?.isByHand == true && view.roster.files[recovered.incarnation] != nil)
         try store.close()
     }
@@ -103,7 +103,7 @@ import Zlib
         }
         #expect(targets == ["/strict 3000 body mismatch", "blog/page 2000 missing", "shop/page 2000 -"])
         #expect(view.roster.sources.map(\.failure) == ["it responds with status 503"])
-        #expect(TargetList(view.roster.targets.filter(\.source.isEmpty)).digest == view.roster.list?.digest)
+        #expect(TargetList(view.roster.targets.filter(\.source.isEmpty)).digest.checksum == view.roster.list?.digest.checksum)
         try store.close()
     }
 

@@ -84,6 +84,33 @@ import WireFormat
         #expect(effects == [.answerCommand(ticket: 1, .refused(reason))])
     }
 
+    /// The view has the list's checksum, and no SHA-256.
+    @Test(arguments: [(FeatureLevel.plans, 0), (FeatureLevel.own, 1)])
+    func aListThatAnEarlierVersionHasRecordedIsToldOnceToALeaderThatCanUseIt(level: UInt32, times: Int) throws {
+        let leader = Membership.Member(id: NodeID(2), name: "b", role: .voter, address: "b:1", webURL: "")
+        var tested = try TestedNode(stored: [Membership(clusterID: TestedNode.clusterID, members: [leader, TestedNode.own])])
+        let connection = tested.meet(Guests.hello("b", incarnation: 2, clusterID: TestedNode.clusterID))
+        var round = HealthRound(
+            clusterTime: ClusterTime(milliseconds: 1), wallTime: WallTime(milliseconds: 1), ruleVersion: 0, settings: VerdictSettings())
+        round.samples[leader.id] = HealthSample(measuredAt: WallTime(milliseconds: 1), version: "", featureLevel: level)
+        round.roster = RosterRound(change: RosterChange())
+        round.roster?.change?.file = RosterChange.File(node: TestedNode.own.id, digest: ListDigest(checksum: one.digest.checksum))
+        let entry = LogEntry(index: LogIndex(2), term: Term(2), content: .command(HealthRoundCoding.encode(round)))
+        let append = AppendRequest(previousIndex: LogIndex(1), previousTerm: Term(1), entries: [entry], commit: LogIndex(2))
+        var (effects, told) = (tested.take(.ownList(one)), 0)
+        for _ in 0..<100 {
+            effects += tested.take(.network(.frame(.raft(Message(term: Term(2), body: .append(append)), nil), on: connection)))
+            for case .send(.operatorRequest(let request), _) in effects {
+                guard case .changeRoster(.file) = request.command else { continue }
+                told += 1
+                let reply = OperatorReply(sequence: request.sequence, refusal: nil, index: .zero)
+                tested.take(.network(.frame(.operatorReply(reply), on: connection)))
+            }
+            effects = tested.pass(.milliseconds(200))
+        }
+        #expect(told == times)
+    }
+
     @Test func aListThatIsRefusedAgainIsSentLessAndLessOften() throws {
         var list = OwnList()
         func refusals(_ reasons: String...) -> [Duration] {

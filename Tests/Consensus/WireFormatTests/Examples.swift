@@ -72,8 +72,8 @@ enum Examples {
         change.removed = [TargetID(1), TargetID(.max)]
         change.relabelled = [RosterChange.Relabelled(target: TargetID(2), labels: targets[0].labels)]
         change.added = targets
-        change.list = RosterChange.ListMark(digest: .max, source: "a", isByHand: true, wallTime: WallTime(milliseconds: -1))
-        change.file = RosterChange.File(node: NodeID(.max), digest: 3)
+        change.list = RosterChange.ListMark(digest: ListDigest(checksum: .max), source: "a", isByHand: true, wallTime: WallTime(milliseconds: -1))
+        change.file = RosterChange.File(node: NodeID(.max), digest: TargetList(targets).digest)
         change.maintained = [
             RosterChange.Maintained(target: TargetID(4), maintenance: Membership.Maintenance(endMilliseconds: 9, reason: "disk")),
             RosterChange.Maintained(target: TargetID(5), maintenance: nil),

@@ -34,6 +34,21 @@ import WireFormat
         #expect(try HealthRoundCoding.decode(HealthRoundCoding.encode(round) + spread) == round)
     }
 
+    @Test func theSHA256OfAListIsStoredAndLeavesTheDigestAlone() throws {
+        let digest = TargetList(Examples.targets).digest
+        let views = try [digest, ListDigest(checksum: digest.checksum)].map { digest in
+            var (view, round, change) = (Examples.view, Examples.round, RosterChange())
+            change.list = RosterChange.ListMark(digest: digest, source: "a", isByHand: false, wallTime: round.wallTime)
+            change.file = RosterChange.File(node: try #require(view.rows.nodes.first), digest: digest)
+            round.roster = RosterRound(change: change)
+            _ = view.apply(try HealthRoundCoding.decode(HealthRoundCoding.encode(round)))
+            let stored = try SnapshotCoding.decode(SnapshotCoding.encode(view)).roster
+            #expect(stored.list?.digest == digest && stored.files.values.contains(digest))
+            return view
+        }
+        #expect(SnapshotCoding.digest(of: views[0], at: LogIndex(1)) == SnapshotCoding.digest(of: views[1], at: LogIndex(1)))
+    }
+
     @Test func plansAreKeptAndChangeTheDigest() throws {
         var (view, other, round) = (Examples.view, Examples.view, Examples.round)
         round.roster = RosterRound(change: RosterChange())

@@ -76,7 +76,7 @@ extension ExampleFacts {
         }
         warnings.probers[alpha] = .overloaded
         let mark = RosterChange.ListMark(
-            digest: 0xABC, source: "alpha", isByHand: false, wallTime: WallTime(milliseconds: 1_772_361_000_000))
+            digest: ListDigest(checksum: 0xABC), source: "alpha", isByHand: false, wallTime: WallTime(milliseconds: 1_772_361_000_000))
         let roster = Roster(
             rows: targets.map(\.1), targets: targets.map(\.0), lastID: TargetID(7), list: mark, files: NodeMap(), maintained: maintained,
             isBlind: isBlind, events: [], revision: 12, chain: 34, warnings: warnings)

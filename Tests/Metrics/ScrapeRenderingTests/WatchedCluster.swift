@@ -88,7 +88,8 @@ struct WatchedCluster {
     }
 
     private mutating func show() {
-        let mark = RosterChange.ListMark(digest: 1, source: "a", isByHand: true, wallTime: WallTime(milliseconds: 1_000))
+        let mark = RosterChange.ListMark(
+            digest: ListDigest(checksum: 1), source: "a", isByHand: true, wallTime: WallTime(milliseconds: 1_000))
         let roster = Roster(
             rows: rows, targets: targets, lastID: TargetID(1_000_000), list: mark, files: NodeMap(), maintained: maintained,
             isBlind: isBlind, events: [], revision: revision, chain: 0)

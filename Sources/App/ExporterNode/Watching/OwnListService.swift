@@ -52,7 +52,7 @@ final class OwnListFiles: Sendable {
 
     private struct State {
         /// Of the last good list; nil before the first.
-        var digest: UInt64?
+        var digest: ListDigest?
         /// Of the last good list, as in `WatchedServers`.
         var locations: [String: String] = [:]
         /// What the last reading has found.
@@ -70,8 +70,8 @@ final class OwnListFiles: Sendable {
     /// Whether the files have another content than the list in force, or a mistake. Nil before the first reading.
     ///
     /// - Parameter digest: of the list in force.
-    func differ(from digest: UInt64?) -> Bool? {
-        state.withLock { state in state.errors.isEmpty ? state.digest.map { $0 != digest } : true }
+    func differ(from digest: ListDigest?) -> Bool? {
+        state.withLock { state in state.errors.isEmpty ? state.digest.map { digest?.differs(from: $0) ?? true } : true }
     }
 
     /// Why the reader or the cluster refuses the files; empty when neither does. Nil before the first reading.

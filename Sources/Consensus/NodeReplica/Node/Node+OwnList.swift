@@ -11,6 +11,9 @@ struct OwnList: Equatable, Sendable {
     private(set) var content: TargetList?
     /// A command about it is under way.
     var isBeingSent = false
+    /// The content that was sent last, and the last one of which a leader has said that it knows it.
+    var sent: ListDigest?
+    var confirmed: ListDigest?
     /// The last refusal that the log has told.
     private(set) var refusal: String?
     /// The leader has just taken the content in. The log does not say yet whether it is in force.
@@ -28,6 +31,7 @@ struct OwnList: Equatable, Sendable {
     /// The files have another content.
     mutating func received(_ list: TargetList) {
         content = list
+        confirmed = nil
         refusal = nil
         pause = OwnList.shortestPause
     }
@@ -51,7 +55,16 @@ extension Node {
     /// Why the cluster refuses this node's list; nil when it does not.
     public var ownListRefusal: String? {
         // A refusal may arrive after the files have gone back to a content that the cluster knows.
-        published.view.roster.files[own.id] == ownList.content?.digest ? nil : ownList.refusal
+        isOwnListKnown ? nil : ownList.refusal
+    }
+
+    /// Whether telling the leader of this node's list would change nothing.
+    private var isOwnListKnown: Bool {
+        guard let digest = ownList.content?.digest else { return true }
+        guard let known = published.view.roster.files[own.id], known.checksum == digest.checksum else { return false }
+        // A snapshot from version 0.2.0 lacks the SHA-256, although the leader may have it.
+        if known == digest || (known.sha256 == nil && ownList.confirmed == digest) { return true }
+        return !(published.status.leader.map { published.view.member($0, hasLevel: FeatureLevel.decisions) } ?? false)
     }
 
     /// Whether the last member that kept this node's list waiting has been upgraded or removed.
@@ -63,9 +76,9 @@ extension Node {
     /// Tells the leader about this node's list, unless the cluster knows its content already.
     mutating func tellOwnList() {
         guard let content = ownList.content, !ownList.isBeingSent, published.caughtUp, published.status.leader != nil,
-            published.view.roster.files[own.id] != content.digest, published.view.membership?.member(own.id) != nil
+            !isOwnListKnown, published.view.membership?.member(own.id) != nil
         else { return }
-        ownList.isBeingSent = true
+        (ownList.isBeingSent, ownList.sent) = (true, content.digest)
         ownList.awaitsUpgrade = published.view.member(below: content.requiredLevel) != nil
         begin(.changeRoster(.file(content, of: own.id, name: own.name)), for: .ownList, within: OwnList.budget)
     }
@@ -78,16 +91,16 @@ extension Node {
             ownList.answered()
         }
         if case .done = outcome { ownList.isNews = true }
+        if outcome == .done(nil) { ownList.confirmed = ownList.sent }
         // Until this node has applied the change, it would ask again.
         timers.set(.tellOwnList, at: now + ownList.pause)
     }
 
     /// Says so when the leader knows this node's list, and another one stays in force. That is the rule for a node's first list.
     mutating func explainOwnList() {
-        let roster = published.view.roster
-        guard ownList.isNews, let content = ownList.content, roster.files[own.id] == content.digest else { return }
+        guard ownList.isNews, let content = ownList.content, isOwnListKnown else { return }
         ownList.isNews = false
-        guard roster.list?.digest != content.digest else { return }
+        guard published.view.roster.list?.digest.differs(from: content.digest) ?? true else { return }
         emit(
             .tell(
                 .warning,

@@ -2480,6 +2480,9 @@ nonisolated struct WireRosterChange: @unchecked Sendable {
 
     var wallTimeMilliseconds: Int64 = 0
 
+    /// Of the list; empty when it is unknown. No digest of the view includes it, because version 0.2.0 drops it.
+    var sha256: Data = Data()
+
     var unknownFields = SwiftProtobuf.UnknownStorage()
 
     init() {}
@@ -2493,6 +2496,9 @@ nonisolated struct WireRosterChange: @unchecked Sendable {
     var node: UInt64 = 0
 
     var digest: UInt64 = 0
+
+    /// As in ListMark.
+    var sha256: Data = Data()
 
     var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -7369,7 +7375,7 @@ nonisolated extension WireRosterChange.Relabelled: SwiftProtobuf.Message, SwiftP
 
 nonisolated extension WireRosterChange.ListMark: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = WireRosterChange.protoMessageName + ".ListMark"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}digest\0\u{1}source\0\u{3}by_hand\0\u{3}wall_time_milliseconds\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}digest\0\u{1}source\0\u{3}by_hand\0\u{3}wall_time_milliseconds\0\u{1}sha256\0")
 
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -7381,6 +7387,7 @@ nonisolated extension WireRosterChange.ListMark: SwiftProtobuf.Message, SwiftPro
       case 2: try { try decoder.decodeSingularStringField(value: &self.source) }()
       case 3: try { try decoder.decodeSingularBoolField(value: &self.byHand) }()
       case 4: try { try decoder.decodeSingularSInt64Field(value: &self.wallTimeMilliseconds) }()
+      case 5: try { try decoder.decodeSingularBytesField(value: &self.sha256) }()
       default: break
       }
     }
@@ -7399,6 +7406,9 @@ nonisolated extension WireRosterChange.ListMark: SwiftProtobuf.Message, SwiftPro
     if self.wallTimeMilliseconds != 0 {
       try visitor.visitSingularSInt64Field(value: self.wallTimeMilliseconds, fieldNumber: 4)
     }
+    if !self.sha256.isEmpty {
+      try visitor.visitSingularBytesField(value: self.sha256, fieldNumber: 5)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -7407,6 +7417,7 @@ nonisolated extension WireRosterChange.ListMark: SwiftProtobuf.Message, SwiftPro
     if lhs.source != rhs.source {return false}
     if lhs.byHand != rhs.byHand {return false}
     if lhs.wallTimeMilliseconds != rhs.wallTimeMilliseconds {return false}
+    if lhs.sha256 != rhs.sha256 {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -7414,7 +7425,7 @@ nonisolated extension WireRosterChange.ListMark: SwiftProtobuf.Message, SwiftPro
 
 nonisolated extension WireRosterChange.FileMark: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = WireRosterChange.protoMessageName + ".FileMark"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}node\0\u{1}digest\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}node\0\u{1}digest\0\u{1}sha256\0")
 
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -7424,6 +7435,7 @@ nonisolated extension WireRosterChange.FileMark: SwiftProtobuf.Message, SwiftPro
       switch fieldNumber {
       case 1: try { try decoder.decodeSingularFixed64Field(value: &self.node) }()
       case 2: try { try decoder.decodeSingularFixed64Field(value: &self.digest) }()
+      case 3: try { try decoder.decodeSingularBytesField(value: &self.sha256) }()
       default: break
       }
     }
@@ -7436,12 +7448,16 @@ nonisolated extension WireRosterChange.FileMark: SwiftProtobuf.Message, SwiftPro
     if self.digest != 0 {
       try visitor.visitSingularFixed64Field(value: self.digest, fieldNumber: 2)
     }
+    if !self.sha256.isEmpty {
+      try visitor.visitSingularBytesField(value: self.sha256, fieldNumber: 3)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   static func ==(lhs: WireRosterChange.FileMark, rhs: WireRosterChange.FileMark) -> Bool {
     if lhs.node != rhs.node {return false}
     if lhs.digest != rhs.digest {return false}
+    if lhs.sha256 != rhs.sha256 {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

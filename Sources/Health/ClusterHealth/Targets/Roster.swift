@@ -13,7 +13,7 @@ public struct Roster: Equatable, Sendable {
     /// The list in force; nil before the first one.
     public private(set) var list: RosterChange.ListMark?
     /// The digest of each node's own file, as the node last had it.
-    public private(set) var files = NodeMap<UInt64>()
+    public private(set) var files = NodeMap<ListDigest>()
     /// The servers from which targets are imported, ascending by slot.
     public private(set) var sources: [TargetSource] = []
     /// Targets that were set aside, ascending. The end of some may have passed.
@@ -43,7 +43,7 @@ public struct Roster: Equatable, Sendable {
     /// - Parameter rows: with their targets, ascending by number.
     /// - Returns: nil when rows and targets do not pair, or are not in order.
     public init?(
-        rows: [TargetRow], targets: [Target], lastID: TargetID, list: RosterChange.ListMark?, files: NodeMap<UInt64>,
+        rows: [TargetRow], targets: [Target], lastID: TargetID, list: RosterChange.ListMark?, files: NodeMap<ListDigest>,
         maintained: [RosterChange.Maintained], isBlind: Bool, events: [RosterEvent], revision: UInt64, chain: UInt64,
         requiredLevel: UInt32 = FeatureLevel.watchedServers, sources: [TargetSource] = [],
         warnings: ClusterWarnings = ClusterWarnings(), schedule: MaintenanceSchedule = MaintenanceSchedule()
@@ -170,7 +170,8 @@ public struct Roster: Equatable, Sendable {
         let (down, up) = (event(.down, changed.down, at: time, wallTime), event(.up, changed.up, at: time, wallTime))
         if let down { remember(down, joining: outage) }
         if let up {
-            let follows: Bool = events.last.map { $0.kind == .up && time.millisecondsSince($0.clusterTime) < RosterEvent.joiningMilliseconds } ?? false
+            let follows: Bool =
+                events.last.map { $0.kind == .up && time.millisecondsSince($0.clusterTime) < RosterEvent.joiningMilliseconds } ?? false
             remember(up, joining: follows ? events.count - 1 : nil)
         }
         return [down, up].compactMap { $0 }
@@ -231,11 +232,11 @@ public struct Roster: Equatable, Sendable {
         }
         if let file = change.file {
             files[file.node] = file.digest
-            checksum.add(file.digest)
+            checksum.add(file.digest.checksum)
         }
         guard let list = change.list else { return [] }
         self.list = list
-        checksum.add(list.digest)
+        checksum.add(list.digest.checksum)
         return [RosterEvent(kind: .list, count: UInt32(rows.count { !$0.isImported }), clusterTime: time, wallTime: wallTime)]
     }
 

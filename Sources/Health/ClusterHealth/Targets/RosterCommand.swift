@@ -56,11 +56,11 @@ extension Roster {
     ) throws(RosterRefusal) -> RosterChange? {
         switch command {
         case .apply(let wanted, let node):
-            guard wanted.digest != list?.digest else { return nil }
+            guard !isActive(wanted) else { return nil }
             return try change(to: wanted, source: node, isByHand: true, members, wallTime)
         case .file(let wanted, let node, let name):
             guard files[node] != wanted.digest else { return nil }
-            let takesEffect = wanted.digest != list?.digest && (files.contains(node) || list == nil)
+            let takesEffect = !isActive(wanted) && (list == nil || isEdit(wanted.digest, of: node))
             var change = takesEffect ? try change(to: wanted, source: name, isByHand: false, members, wallTime) : RosterChange()
             change.file = RosterChange.File(node: node, digest: wanted.digest)
             return change
@@ -78,6 +78,17 @@ extension Roster {
         case .cancel(let plans): return change(to: try schedule.cancelling(plans))
         case .windows(let occurrences): return change(to: schedule.replacingWindows(by: occurrences, at: wallTime))
         }
+    }
+
+    private func isActive(_ wanted: TargetList) -> Bool {
+        guard let active = list?.digest, !active.differs(from: wanted.digest) else { return false }
+        return active.sha256 != nil || positionsByName.filter { !rows[$0].isImported }.map { targets[$0] } == wanted.targets
+    }
+
+    /// Whether a node had another content before this one, which is not the active list.
+    private func isEdit(_ digest: ListDigest, of node: NodeID) -> Bool {
+        // Version 0.2.0 took a content with the active list's checksum for that list, so it has missed this edit.
+        files[node].map { $0.differs(from: digest) || list?.digest == ListDigest(checksum: digest.checksum) } ?? false
     }
 
     private func change(to wanted: MaintenanceSchedule) -> RosterChange? {

@@ -101,9 +101,9 @@ public struct RosterChange: Equatable, Sendable {
 
     public struct File: Equatable, Sendable {
         public var node: NodeID
-        public var digest: UInt64
+        public var digest: ListDigest
 
-        public init(node: NodeID, digest: UInt64) {
+        public init(node: NodeID, digest: ListDigest) {
             self.node = node
             self.digest = digest
         }
@@ -122,14 +122,14 @@ public struct RosterChange: Equatable, Sendable {
 
     /// The list in force: where it came from, and when.
     public struct ListMark: Equatable, Sendable {
-        public var digest: UInt64
+        public var digest: ListDigest
         /// The node whose file it was, or that an operator gave it to.
         public var source: String
         /// Whether an operator applied it, and no file.
         public var isByHand: Bool
         public var wallTime: WallTime
 
-        public init(digest: UInt64, source: String, isByHand: Bool, wallTime: WallTime) {
+        public init(digest: ListDigest, source: String, isByHand: Bool, wallTime: WallTime) {
             self.digest = digest
             self.source = source
             self.isByHand = isByHand

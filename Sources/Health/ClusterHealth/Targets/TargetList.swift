@@ -1,11 +1,9 @@
-import RaftCore
-
 /// A whole list of targets, as an operator wrote it.
 public struct TargetList: Equatable, Sendable {
     /// Ascending by name, no name twice.
     public let targets: [Target]
-    /// A checksum of the content. Lists with the same targets have the same one, whatever their order was.
-    public let digest: UInt64
+    /// Lists with the same targets have the same one, whatever their order was.
+    public let digest: ListDigest
     /// The least `FeatureLevel` that can hold the list.
     public let requiredLevel: UInt32
     /// The sum of `Target.size`.
@@ -29,7 +27,7 @@ public struct TargetList: Equatable, Sendable {
         }
         for position in order where sorted.last?.name != targets[position].name { sorted.append(targets[position]) }
         self.targets = sorted
-        digest = TargetList.digest(of: sorted)
+        digest = ListDigest(of: sorted)
         size = sorted.reduce(0) { $0 + $1.size }
         let framed = sorted.reduce(size) { $0 + $1.labels.count * TargetList.firstLevel.labelFraming }
         let isSmall = size <= TargetList.firstLevel.textBytes && framed <= TargetList.firstLevel.entryBytes
@@ -37,43 +35,4 @@ public struct TargetList: Equatable, Sendable {
     }
 
     public var isWithinLimits: Bool { targets.count <= TargetList.maximumTargets && size <= TargetList.maximumBytes }
-
-    private static func digest(of targets: [Target]) -> UInt64 {
-        var checksum = WordChecksum(purpose: 6)
-        for target in targets { target.add(to: &checksum) }
-        return checksum.value
-    }
-}
-
-extension Target {
-    func add(to checksum: inout WordChecksum) {
-        checksum.add(utf8: name)
-        checksum.add(utf8: address)
-        checksum.add(UInt64(probe.rawValue))
-        checksum.add(UInt64(labels.count))
-        for label in labels {
-            checksum.add(utf8: label.name)
-            checksum.add(utf8: label.value)
-        }
-        // Programs of the first level must reach the same sum.
-        guard !isOfFirstLevel else { return }
-        checksum.add(UInt64(intervalMilliseconds) << 32 | UInt64(timeoutMilliseconds))
-        for text in [module, hostname, source] { checksum.add(utf8: text) }
-    }
-}
-
-extension WordChecksum {
-    /// The same as adding an array of the bytes. It allocates none, because a list has half a million texts and is summed on the Raft loop.
-    fileprivate mutating func add(utf8 text: String) {
-        add(UInt64(text.utf8.count))
-        var (word, shift): (UInt64, UInt64) = (0, 0)
-        for byte in text.utf8 {
-            word |= UInt64(byte) &<< shift
-            shift += 8
-            guard shift == 64 else { continue }
-            add(word)
-            (word, shift) = (0, 0)
-        }
-        if shift > 0 { add(word) }
-    }
 }

@@ -8,11 +8,11 @@ import RaftCore
 /// Servers are in maintenance only by the command of an operator.
 struct TargetLists {
     /// All lists that were written, by their digests.
-    private var lists: [UInt64: TargetList] = [:]
+    private var lists: [ListDigest: TargetList] = [:]
     /// The contents that each node's file has had.
-    private var written: [NodeID: [UInt64]] = [:]
+    private var written: [NodeID: [ListDigest]] = [:]
     /// The lists that operators have applied.
-    private var applied: [UInt64] = []
+    private var applied: [ListDigest] = []
     private var commands: [UInt64: Command] = [:]
     /// The servers of each command that set some aside, by its reason.
     private var aside: [String: [String]] = [:]
@@ -21,7 +21,7 @@ struct TargetLists {
 
     private enum Command {
         /// Put the list with this digest in force.
-        case apply(UInt64)
+        case apply(ListDigest)
         /// Set so many servers aside, or take them back.
         ///
         /// `held`: those of them that were aside when they were to be taken back.
@@ -51,9 +51,9 @@ struct TargetLists {
     private var proposals: [Place: RosterChange] = [:]
     /// Up to this index, the entries are taken.
     private var seen: UInt64 = 0
-    private var files: [NodeID: UInt64] = [:]
+    private var files: [NodeID: ListDigest] = [:]
     /// Since which entry each list was in force, ascending.
-    private var inForce: [(index: UInt64, digest: UInt64)] = []
+    private var inForce: [(index: UInt64, digest: ListDigest)] = []
 
     private struct Place: Hashable {
         var index: UInt64
@@ -164,7 +164,7 @@ struct TargetLists {
         case .done, .unknown: break
         }
         guard case .done(let index) = outcome else { return }
-        let digest: UInt64
+        let digest: ListDigest
         switch command {
         case .apply(let list): digest = list
         case .dropSource, .plan: return
