@@ -33,35 +33,6 @@ extension AdminRoutes {
         return try answer(outcome, done: "\(chosen.name) \(chosen.isPlural ? "are" : "is") in maintenance\(end)\(note)")
     }
 
-    /// Ends a running maintenance, or else cancels the planned ones.
-    func endMaintenance(_ request: WebRequest) async throws -> WebResponse {
-        let (found, view): (Result<Maintained, HTTPError>, ClusterHealthView) = (maintained(request), driver.snapshot.view)
-        let all: [MaintenancePlan] = self.plans(about: request, found, in: view)
-        let (plans, running): ([MaintenancePlan], [MaintenancePlan]) = (all.filter { $0.given == nil }, all.filter { $0.given != nil })
-        guard all.isEmpty || driver.snapshot.caughtUp else { return try refused(notCaughtUp) }
-        let isInMaintenance: Bool = found.isInMaintenance(in: view)
-        guard isInMaintenance || all.isEmpty else { return try await cancel(running.isEmpty ? plans : running, request) }
-        switch found {
-        case .failure(let refusal): return try refused(refusal)
-        case .success(let chosen):
-            // The leader ends what a cancelled plan has given, also to targets that have lost its labels.
-            let cancel: [OperatorRequest.Command] = running.isEmpty ? [] : [.changeRoster(.cancel(running))]
-            let commands: [OperatorRequest.Command] =
-                switch chosen {
-                // A running plan would take the member back.
-                case .member(let member): cancel + (running.contains { $0.given == member.maintenance } ? [] : [chosen.command(nil)])
-                // The plan of a name may also hold the target that had this name before.
-                case .targets: [chosen.command(nil)] + (request.queryValue("member") == nil ? cancel : [])
-                }
-            var outcome: OperatorOutcome = .done(nil)
-            for command in commands { if case .done = outcome { outcome = await driver.request(command, within: budget(of: request)) } }
-            let left: String = plans.first.map { "; that from \(Timestamp(milliseconds: $0.start.milliseconds)) stays planned" } ?? ""
-            let also: String = running.isEmpty && !found.isInRunningPlan(in: view) ? "" : ", not even in that of a running plan or window"
-            if case .refused(let reason) = outcome { return try answer(.refused(reason + hint(about: chosen, in: view)), done: "") }
-            return try answer(outcome, done: "\(chosen.name) \(chosen.isPlural ? "are" : "is") no longer in maintenance\(also)\(left)")
-        }
-    }
-
     var notCaughtUp: HTTPError {
         refusal(503, "no_round", "this node has not caught up with the cluster yet; try again in a moment")
     }

@@ -48,11 +48,7 @@ extension AdminRoutes {
         let node = driver.snapshot.status.membership?.member(driver.snapshot.status.id)?.name ?? ""
         let command = OperatorRequest.Command.changeRoster(.apply(list, at: node))
         // Each node must be able to read what the log holds, and this node may be the leader.
-        do throws(WireFormatError) {
-            _ = try FrameCoding.decode(FrameCoding.encode(.operatorRequest(OperatorRequest(sequence: 1, command: command))))
-        } catch {
-            return try refused(refusal(400, "bad_request", "the list cannot be kept: \(error)"))
-        }
+        if let flaw = flaw(in: command) { return try refused(refusal(400, "bad_request", "the list cannot be kept: \(flaw)")) }
         if request.queryValue("dry-run") == "true" { return try changes(list, at: node) }
         let outcome = await driver.request(command, within: budget(of: request))
         let count = list.targets.count

@@ -35,10 +35,10 @@ struct AdminRoutes: Sendable {
             Route(.post, "/api/v1/members/promote", handler: promote),
             Route(.post, "/api/v1/members/demote", handler: demote),
             Route(.post, "/api/v1/members/maintenance", handler: beginMaintenance),
-            Route(.delete, "/api/v1/members/maintenance", handler: endMaintenance),
+            Route(.delete, "/api/v1/members/maintenance") { try await endMaintenance($0, onlyPlans: false) },
             // Not a parameter of the route above, which a node of an earlier version would ignore and begin at once.
             Route(.post, "/api/v1/maintenance/planned", handler: planMaintenance),
-            Route(.delete, "/api/v1/maintenance/planned", handler: cancelPlans),
+            Route(.delete, "/api/v1/maintenance/planned") { try await endMaintenance($0, onlyPlans: true) },
             Route(.post, "/api/v1/leadership", handler: transfer),
             Route(.get, "/api/v1/backup", handler: backup),
             Route(.post, "/api/v1/alerts/test", handler: testAlerts),
@@ -180,12 +180,22 @@ struct AdminRoutes: Sendable {
         return .failure(refusal(409, "no_such_member", "no member is named \(name); the members are \(known)"))
     }
 
+    /// Why the other nodes could not read a command; nil when they can.
+    func flaw(in command: OperatorRequest.Command) -> WireFormatError? {
+        do throws(WireFormatError) {
+            _ = try FrameCoding.decode(FrameCoding.encode(.operatorRequest(OperatorRequest(sequence: 1, command: command))))
+            return nil
+        } catch {
+            return error
+        }
+    }
+
     /// Ends before the client does, so that it is told.
     func budget(of request: WebRequest) -> Duration { request.patience(atMost: AdminRoutes.maximumBudget) }
 
     func answer(_ outcome: OperatorOutcome, done: String) throws -> WebResponse {
         switch outcome {
-        case .done(let index): try json(OutcomeDocument(message: done, index: index?.rawValue))
+        case .done(let index), .ended(let index, _): try json(OutcomeDocument(message: done, index: index?.rawValue))
         case .refused(let reason): try refused(refusal(409, "refused", reason))
         case .unavailable(let reason): try refused(refusal(503, "unavailable", reason))
         case .unknown(let reason): try refused(refusal(504, "outcome_unknown", reason))

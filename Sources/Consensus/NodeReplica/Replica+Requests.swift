@@ -5,6 +5,8 @@ public import RaftCore
 public enum RequestOutcome: Equatable, Sendable {
     /// The change is committed, at this index.
     case committed(LogIndex)
+    /// The same for `RosterCommand.end`.
+    case ended(LogIndex, MaintenanceEnding.Summary)
     /// Another node leads, or is just being told to.
     case transferred
     /// The node that asks belongs already: as learner until it has caught up, then as voter.
@@ -23,12 +25,14 @@ public enum RequestOutcome: Equatable, Sendable {
 /// Requests whose outcome is not known yet.
 struct RequestTable: Equatable, Sendable {
     /// Ascending by index; at most one of them is not committed.
-    private var changes: [(ticket: UInt64, position: LogPosition)] = []
+    private var changes: [(ticket: UInt64, position: LogPosition, outcome: RequestOutcome)] = []
     private var transfers: [UInt64] = []
 
     var hasTransfers: Bool { !transfers.isEmpty }
 
-    mutating func proposed(_ ticket: UInt64, at position: LogPosition) { changes.append((ticket, position)) }
+    mutating func proposed(_ ticket: UInt64, at position: LogPosition, ended: MaintenanceEnding.Summary? = nil) {
+        changes.append((ticket, position, ended.map { .ended(position.index, $0) } ?? .committed(position.index)))
+    }
 
     mutating func transferring(_ ticket: UInt64) { transfers.append(ticket) }
 
@@ -41,7 +45,7 @@ struct RequestTable: Equatable, Sendable {
     mutating func takeDecided(by position: LogPosition) -> [(ticket: UInt64, outcome: RequestOutcome)] {
         let due = changes.filter { $0.position.index <= position.index }
         changes.removeAll { $0.position.index <= position.index }
-        return due.map { ($0.ticket, $0.position == position ? .committed(position.index) : .leadershipLost) }
+        return due.map { ($0.ticket, $0.position == position ? $0.outcome : .leadershipLost) }
     }
 
     mutating func takeChanges() -> [UInt64] {
@@ -60,10 +64,10 @@ struct RequestTable: Equatable, Sendable {
 }
 
 extension Replica {
-    mutating func changeMembership(_ change: MembershipChange, ticket: UInt64) {
+    mutating func changeMembership(_ change: MembershipChange, ticket: UInt64, ended: MaintenanceEnding.Summary? = nil) {
         do {
             let index = try raft.proposeMembership(change, now: now)
-            requests.proposed(ticket, at: LogPosition(index: index, term: raft.currentTerm))
+            requests.proposed(ticket, at: LogPosition(index: index, term: raft.currentTerm), ended: ended)
         } catch {
             effects.append(.answerRequest(ticket: ticket, .membershipRefused(error)))
         }

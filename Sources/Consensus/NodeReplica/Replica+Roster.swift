@@ -13,6 +13,8 @@ struct RosterWishes: Equatable, Sendable {
     struct Wish: Equatable, Sendable {
         let ticket: UInt64
         let command: RosterCommand
+        /// Of `RosterCommand.end`, once it has its turn.
+        var ending: MaintenanceEnding?
     }
 
     /// Lists are long, so that few may wait.
@@ -66,15 +68,21 @@ extension Replica {
         let verdictsFirst = wishes.hadTurn
         wishes.hadTurn = false
         if verdictsFirst, let verdicts = planVerdicts(at: time) { return (verdicts, nil) }
-        while let wish = wishes.first {
-            switch change(for: wish.command, at: time) {
+        while var wish = wishes.first {
+            switch change(for: &wish, at: time) {
             case .success(let change?):
                 wishes.hadTurn = true
                 return (round(with: change, level: wish.command.requiredLevel), wish)
-            case .success(nil): effects.append(.answerRequest(ticket: wish.ticket, .unchanged))
+            case .success(nil):
+                if let member = wish.ending?.member {
+                    changeMembership(.maintain(member, nil), ticket: wish.ticket, ended: wish.ending?.summary)
+                } else {
+                    effects.append(.answerRequest(ticket: wish.ticket, .unchanged))
+                }
             case .failure(let refusal): effects.append(.answerRequest(ticket: wish.ticket, .rosterRefused(refusal)))
             }
             wishes.removeFirst()
+            guard mayPlan else { return nil }
         }
         if !verdictsFirst, let verdicts = planVerdicts(at: time) { return (verdicts, nil) }
         return sourcePlanner?.plan(view.roster, at: now, wallTime: moment.wall).map { (round(with: $0, level: FeatureLevel.modules), nil) }
@@ -107,11 +115,15 @@ extension Replica {
         return round
     }
 
-    private mutating func change(for command: RosterCommand, at time: ClusterTime) -> Result<RosterChange?, RosterRefusal> {
-        let (view, instant) = (view, now)
+    private mutating func change(for wish: inout RosterWishes.Wish, at time: ClusterTime) -> Result<RosterChange?, RosterRefusal> {
+        let (view, instant, command) = (view, now, wish.command)
         if let refusal = view.levelRefusal(of: command) { return .failure(refusal) }
         if case .poll(let report) = command, sourcePlanner?.admits(report, view: view, at: instant) != true { return .success(nil) }
+        if case .windows(_, let node) = command, node ?? id != view.windowsOwner(leader: id) { return .success(nil) }
         return Result { () throws(RosterRefusal) in
+            if case .end(let subject, let onlyPlans) = command {
+                wish.ending = try MaintenanceEnding(of: subject, onlyPlans: onlyPlans, in: view.roster, members: raft.membership, at: time)
+            }
             guard var change = try view.roster.change(for: command, members: raft.membership, at: time, wallTime: moment.wall) else {
                 return nil
             }

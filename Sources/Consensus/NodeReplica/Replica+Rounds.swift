@@ -105,7 +105,7 @@ extension Replica {
             (roundInFlight, ownRound) = ((index, instant), LogPosition(index: index, term: raft.currentTerm))
             if let wish = roster?.wish {
                 wishes.removeFirst()
-                requests.proposed(wish.ticket, at: LogPosition(index: index, term: raft.currentTerm))
+                requests.proposed(wish.ticket, at: LogPosition(index: index, term: raft.currentTerm), ended: wish.ending?.summary)
             }
         } catch {
             // Counted by the core with its reason; the next deadline tries again.

@@ -1,3 +1,4 @@
+import ClusterHealth
 import RaftCore
 
 func wireJoinRequest(_ request: JoinRequest) -> WireJoinRequest {
@@ -71,14 +72,32 @@ func wireOperatorReply(_ reply: OperatorReply) -> WireOperatorReply {
     wire.refusal = reply.refusal ?? ""
     wire.logIndex = reply.index.rawValue
     wire.unavailable = reply.isUnavailable
+    switch reply.ended {
+    case .released(let count, let wasPlanned, let next):
+        (wire.released.count, wire.released.wasPlanned) = (count, wasPlanned)
+        if let next { wire.released.nextWallMilliseconds = next.milliseconds }
+    case .cancelled(let count, let first): (wire.cancelled.count, wire.cancelled.firstWallMilliseconds) = (count, first.milliseconds)
+    case .withdrawn(let start): wire.withdrawnStartWallMilliseconds = start.milliseconds
+    case nil: break
+    }
     return wire
 }
 
 func readOperatorReply(_ wire: WireOperatorReply) throws(WireFormatError) -> OperatorReply {
     let refusal = try checkedText(wire.refusal, "operator_reply.refusal", limit: WireLimits.textBytes)
+    let ended: MaintenanceEnding.Summary? =
+        switch wire.ended {
+        case .released(let part):
+            .released(
+                count: part.count, wasPlanned: part.wasPlanned,
+                next: part.hasNextWallMilliseconds ? WallTime(milliseconds: part.nextWallMilliseconds) : nil)
+        case .cancelled(let part): .cancelled(count: part.count, first: WallTime(milliseconds: part.firstWallMilliseconds))
+        case .withdrawnStartWallMilliseconds(let start): .withdrawn(start: WallTime(milliseconds: start))
+        case nil: nil
+        }
     return OperatorReply(
         sequence: wire.sequence, refusal: refusal.isEmpty ? nil : refusal,
-        index: try checkedIndex(wire.logIndex, "operator_reply.log_index"), isUnavailable: wire.unavailable)
+        index: try checkedIndex(wire.logIndex, "operator_reply.log_index"), isUnavailable: wire.unavailable, ended: ended)
 }
 
 private func wireChange(_ change: MembershipChange) -> WireMembershipChange {

@@ -69,11 +69,14 @@ public struct OperatorReply: Equatable, Sendable {
     public var index: LogIndex
     /// Whether the refusal says that nobody can decide just now; false from a version that does not tell.
     public var isUnavailable: Bool
+    /// What a `RosterCommand.end` has done.
+    public var ended: MaintenanceEnding.Summary?
 
-    public init(sequence: UInt64, refusal: String?, index: LogIndex, isUnavailable: Bool = false) {
+    public init(sequence: UInt64, refusal: String?, index: LogIndex, isUnavailable: Bool = false, ended: MaintenanceEnding.Summary? = nil) {
         self.sequence = sequence
         self.refusal = refusal
         self.index = index
         self.isUnavailable = isUnavailable
+        self.ended = ended
     }
 }

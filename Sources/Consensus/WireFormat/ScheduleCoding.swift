@@ -26,13 +26,18 @@ func readSchedule(_ wire: WireMaintenanceSchedule, _ field: String) throws(WireF
         })
 }
 
-func wirePlan(_ plan: MaintenancePlan) -> WireMaintenancePlan {
+func wireSubject(_ subject: MaintenancePlan.Subject) -> WireMaintenancePlan {
     var wire: WireMaintenancePlan = WireMaintenancePlan()
-    switch plan.subject {
+    switch subject {
     case .member(let id): wire.member = id.rawValue
     case .target(let name): wire.target = name
     case .labels(let labels): wire.labels = wireLabels(labels)
     }
+    return wire
+}
+
+func wirePlan(_ plan: MaintenancePlan) -> WireMaintenancePlan {
+    var wire: WireMaintenancePlan = wireSubject(plan.subject)
     (wire.startWallMilliseconds, wire.endWallMilliseconds) = (plan.start.milliseconds, plan.end.milliseconds)
     (wire.reason, wire.recurring) = (plan.reason, plan.isRecurring)
     if let given = plan.given { wire.given = wireMaintenance(given) }

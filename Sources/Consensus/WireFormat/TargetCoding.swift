@@ -132,7 +132,10 @@ func wireRosterCommand(_ command: RosterCommand) -> WireRosterCommand {
     case .dropSource(let name): wire.dropSource = name
     case .plan(let plan): wire.plan = wirePlan(plan)
     case .cancel(let plans): wire.cancel = wireSchedule(MaintenanceSchedule(plans: plans))
-    case .windows(let plans): wire.windows = wireSchedule(MaintenanceSchedule(plans: plans))
+    case .windows(let plans, let node):
+        wire.windows = wireSchedule(MaintenanceSchedule(plans: plans))
+        if let node { wire.windowsOf = node.rawValue }
+    case .end(let subject, let onlyPlans): (wire.end.subject, wire.end.onlyPlans) = (wireSubject(subject), onlyPlans)
     case .maintain(let targets, let maintenance):
         wire.maintain.targets = targets
         if let maintenance { wire.maintain.maintenance = wireMaintenance(maintenance) }
@@ -161,7 +164,9 @@ func readRosterCommand(_ wire: WireRosterCommand) throws(WireFormatError) -> Ros
     case .dropSource(let name): return .dropSource(name)
     case .plan(let plan): return .plan(try readPlan(plan, field + ".plan"))
     case .cancel(let schedule): return .cancel(try readSchedule(schedule, field + ".cancel").plans)
-    case .windows(let schedule): return .windows(try readSchedule(schedule, field + ".windows").plans)
+    case .windows(let schedule):
+        return .windows(try readSchedule(schedule, field + ".windows").plans, of: wire.hasWindowsOf ? NodeID(wire.windowsOf) : nil)
+    case .end(let end): return .end(try readPlan(end.subject, field + ".end").subject, onlyPlans: end.onlyPlans)
     case nil: throw .unknownKind(what: field)
     }
 }

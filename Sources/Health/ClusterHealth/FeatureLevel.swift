@@ -1,4 +1,4 @@
-import RaftCore
+public import RaftCore
 
 /// The kinds of log entries that a program understands, as one number.
 ///
@@ -29,6 +29,8 @@ extension RosterCommand {
     public var requiredLevel: UInt32 {
         switch self {
         case .file(let list, _, _), .apply(let list, _): list.requiredLevel
+        // It only ends what the view has already.
+        case .end: 0
         case .maintain: FeatureLevel.watchedServers
         case .poll, .dropSource: FeatureLevel.modules
         case .plan, .cancel, .windows: FeatureLevel.plans

@@ -72,7 +72,8 @@ enum Examples {
         change.removed = [TargetID(1), TargetID(.max)]
         change.relabelled = [RosterChange.Relabelled(target: TargetID(2), labels: targets[0].labels)]
         change.added = targets
-        change.list = RosterChange.ListMark(digest: ListDigest(checksum: .max), source: "a", isByHand: true, wallTime: WallTime(milliseconds: -1))
+        change.list = RosterChange.ListMark(
+            digest: ListDigest(checksum: .max), source: "a", isByHand: true, wallTime: WallTime(milliseconds: -1))
         change.file = RosterChange.File(node: NodeID(.max), digest: TargetList(targets).digest)
         change.maintained = [
             RosterChange.Maintained(target: TargetID(4), maintenance: Membership.Maintenance(endMilliseconds: 9, reason: "disk")),
@@ -210,7 +211,15 @@ enum Examples {
                 .changeRoster(.file(TargetList([]), of: NodeID(9), name: "b")), .changeRoster(.maintain(["db1:5432"], maintenance)),
                 .changeRoster(.maintain(["db1:5432", "db2:5432"], nil)), .changeRoster(.plan(schedule.plans[0])),
                 .changeRoster(.cancel(schedule.plans)), .changeRoster(.windows(schedule.plans)), .changeRoster(.windows([])),
+                .changeRoster(.windows([], of: NodeID(0))), .changeRoster(.end(.member(NodeID(0)), onlyPlans: true)),
+                .changeRoster(.end(.target("db1"), onlyPlans: false)), .changeRoster(.end(.labels(targets[0].labels), onlyPlans: false)),
             ]
+        let zero = WallTime(milliseconds: 0)
+        let summaries: [MaintenanceEnding.Summary] = [
+            .released(count: 2, wasPlanned: true, next: zero), .released(count: 1, wasPlanned: false, next: nil),
+            .cancelled(count: 3, first: WallTime(milliseconds: 5)), .withdrawn(start: zero),
+        ]
+        let ended: [Frame] = summaries.map { .operatorReply(OperatorReply(sequence: 1, refusal: nil, index: LogIndex(9), ended: $0)) }
         let join = JoinRequest(sequence: 3, incarnation: NodeID(9), name: "c", address: "c:1", webURL: "http://c")
         return [
             .joinRequest(join), .joinReply(JoinReply(sequence: 3, outcome: .joined(membership))),
@@ -222,7 +231,7 @@ enum Examples {
             .operatorReply(OperatorReply(sequence: 1, refusal: "no leader", index: .zero)),
             .operatorReply(OperatorReply(sequence: 2, refusal: "no leader", index: .zero, isUnavailable: true)),
             .operatorReply(OperatorReply(sequence: .max, refusal: nil, index: LogIndex(WireLimits.counter))),
-        ] + commands.map { .operatorRequest(OperatorRequest(sequence: 7, command: $0)) }
+        ] + ended + commands.map { .operatorRequest(OperatorRequest(sequence: 7, command: $0)) }
     }()
 
     private static var measurement: TargetMeasurement {

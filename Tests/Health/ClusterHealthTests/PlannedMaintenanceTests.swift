@@ -96,6 +96,41 @@ private func list(_ racks: KeyValuePairs<String, String>) -> RosterCommand {
 @Suite struct PlannedMaintenanceTests {
     private var leader = Leader()
 
+    @Test mutating func offEndsARunningPlanOfLabelsWithAllThatIsInIt() throws {
+        try leader.maintain("b", until: 300)
+        for seconds in [0..<100, 500..<600] as [Range<Int64>] { try leader.take(.plan(plan(rack("r1"), seconds))) }
+        try leader.take(list(["a": "r2", "b": "r1"]))
+        #expect(leader.reasons == ["a": "planned", "b": "by hand"])
+        try leader.take(.end(rack("r1"), onlyPlans: false))
+        #expect(leader.reasons == [:] && leader.view.roster.schedule.plans == [plan(rack("r1"), 500..<600)])
+    }
+
+    @Test mutating func offPlannedEndsNothing() throws {
+        for seconds in [0..<100, 500..<600] as [Range<Int64>] { try leader.take(.plan(plan(.target("a"), seconds))) }
+        try leader.take(.end(.target("a"), onlyPlans: true))
+        #expect(leader.reasons == ["a": "planned"] && leader.view.roster.schedule.upcoming == [])
+        #expect(throws: RosterRefusal.noPlanWaiting) { try leader.take(.end(.target("a"), onlyPlans: true)) }
+        #expect(throws: RosterRefusal.notInMaintenance("b")) { try leader.take(.end(.target("b"), onlyPlans: false)) }
+    }
+
+    @Test mutating func offEndsBothAMembersOwnMaintenanceAndItsRunningPlan() throws {
+        let own = Membership.Maintenance(endMilliseconds: 900_000, reason: "by hand")
+        let member = Membership.Member(id: NodeID(1), name: "m1", role: .voter, address: "", webURL: "", maintenance: own)
+        leader.view.apply(Membership(clusterID: ClusterID(high: 1, low: 1), members: [member]))
+        try leader.take(.plan(plan(.member(member.id), 0..<100)))
+        #expect(leader.reasons == ["m1": "by hand"])
+        try leader.take(.end(.member(member.id), onlyPlans: false))
+        #expect(leader.reasons == [:] && leader.view.roster.schedule.plans == [])
+    }
+
+    @Test mutating func aPlanIsReplacedAndCancelledByEitherNameOfALabel() throws {
+        let subjects: [MaintenancePlan.Subject] = ["role", "exported_role"].map { .labels([Target.Label(name: $0, value: "db")]) }
+        for subject in subjects { try leader.take(.plan(plan(subject, 100..<200))) }
+        #expect(leader.view.roster.schedule.plans.count == 1)
+        try leader.take(.end(subjects[0], onlyPlans: true))
+        #expect(leader.view.roster.schedule.plans == [])
+    }
+
     @Test mutating func labelsAreEvaluatedAtTheStartAndOnlyThen() throws {
         try leader.take(.plan(plan(rack("r1"), 100..<200)))
         try leader.take(list(["a": "r1", "b": "r2", "d": "r1"]))

@@ -46,6 +46,27 @@ import Testing
         #expect(throws: Violation.self) { try PlannedTruth.proposed(round(at: 15), view) }
     }
 
+    @Test func anOffThatCancelsAPlanInPlaceOfEndingMaintenanceIsFound() throws {
+        let plan = MaintenancePlan(
+            subject: .target("s00"), start: WallTime(milliseconds: 10_000), end: WallTime(milliseconds: 20_000), reason: "")
+        var (before, change, cancelling, ending) = (ClusterHealthView(), RosterChange(), RosterChange(), RosterChange())
+        (change.added, change.schedule) = ([Target(name: "s00", address: "s00:80")], MaintenanceSchedule(plans: [plan]))
+        change.maintained = [.init(target: TargetID(1), maintenance: given)]
+        _ = before.apply(round(at: 0, change))
+        (cancelling.schedule, ending.maintained) = (MaintenanceSchedule(), [.init(target: TargetID(1), maintenance: nil)])
+        for (change, onlyPlans) in [(cancelling, true), (ending, false)] {
+            var after = before
+            _ = after.apply(round(at: 1, change))
+            try PlannedTruth.ended(plan.subject, onlyPlans: onlyPlans, before: before, after: after)
+            #expect(throws: Violation.self) { try PlannedTruth.ended(plan.subject, onlyPlans: !onlyPlans, before: before, after: after) }
+        }
+    }
+
+    @Test func windowsOfAFollowerWithoutAFileAreFound() throws {
+        try PlannedTruth.tookWindows(of: NodeID(1), leader: NodeID(1), ClusterHealthView())
+        #expect(throws: Violation.self) { try PlannedTruth.tookWindows(of: NodeID(2), leader: NodeID(1), ClusterHealthView()) }
+    }
+
     @Test func roundsThatLeaveAPlanUndoneAreFound() {
         let (byHand, late) = (Membership.Maintenance(endMilliseconds: 30_000, reason: "work"), round(at: 20))
         var takeover = RosterChange()

@@ -26,9 +26,7 @@ struct WindowService: Service {
             var (known, refusal): (Occurrences?, String?) = (nil, nil)
             while !Task.isCancelled {
                 let (snapshot, now): (ReplicaSnapshot, WallTime) = (driver.snapshot, SystemClock.wall())
-                if snapshot.caughtUp,
-                    Self.speaks(snapshot.status.id, leader: snapshot.status.leader, snapshot.view, hasFile: file.content != nil)
-                {
+                if isAsked(snapshot) {
                     if known?.reading != file.readings || known?.period.contains(now) != true { known = occurrences(at: now) }
                     let latest: String? = await send(known?.plans ?? [], to: snapshot.view.roster.schedule, at: now)
                     if let latest, latest != refusal { logger.error("the maintenance windows do not take effect: \(latest)") }
@@ -39,12 +37,10 @@ struct WindowService: Service {
         }
     }
 
-    /// Whether a node's file counts. That is the leader's, or else that of the first member that is up and has one.
-    static func speaks(_ node: NodeID, leader: NodeID?, _ view: ClusterHealthView, hasFile: Bool) -> Bool {
-        guard let leader else { return false }
-        let holders: [(id: NodeID, value: MemberRow)] = view.rows.filter { $0.value.sample?.windowsDigest != nil }
-        if node == leader { return hasFile || holders.isEmpty }
-        return hasFile && !holders.contains { $0.id == leader } && holders.first { $0.value.isUp == true }?.id == node
+    /// Saves sending what the leader would ignore. A node that has lost its file waits until the view knows that.
+    private func isAsked(_ snapshot: ReplicaSnapshot) -> Bool {
+        snapshot.caughtUp && snapshot.status.leader.flatMap(snapshot.view.windowsOwner) == snapshot.status.id
+            && (file.content != nil || snapshot.view.windowHolders.isEmpty)
     }
 
     private func occurrences(at now: WallTime) -> Occurrences {

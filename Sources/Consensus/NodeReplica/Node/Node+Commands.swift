@@ -83,7 +83,9 @@ extension Node {
         guard published.status.membership?.member(sender) != nil else { return }
         let asker = Commands.Asker.member(sender, request)
         guard published.status.role == .leader else { return answer(asker, .unavailable(OperatorWords.noLeader)) }
-        decide(request.command, for: asker, within: Commands.forwardedBudget)
+        var command: OperatorRequest.Command = request.command
+        if case .changeRoster(.windows(let plans, _)) = command { command = .changeRoster(.windows(plans, of: sender)) }
+        decide(command, for: asker, within: Commands.forwardedBudget)
     }
 
     // MARK: Elsewhere

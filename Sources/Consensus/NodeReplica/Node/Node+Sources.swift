@@ -57,7 +57,7 @@ extension Node {
         let source = ownSources[position]
         ownSources[position].inFlight = nil
         switch outcome {
-        case .done: ownSources[position].refusal = nil
+        case .done, .ended: ownSources[position].refusal = nil
         case .refused(let reason):
             ownSources[position].refusal = reason
             if reason != source.refusal { tellRefusal(reason, of: source.name) }

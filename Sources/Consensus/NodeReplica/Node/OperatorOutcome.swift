@@ -6,6 +6,8 @@ import WireFormat
 public enum OperatorOutcome: Equatable, Sendable {
     /// Committed at this index; nil where no entry was needed.
     case done(LogIndex?)
+    /// The same for `RosterCommand.end`.
+    case ended(LogIndex?, MaintenanceEnding.Summary)
     /// Nothing has changed, and here is why.
     case refused(String)
     /// Nothing has changed, because no node could decide. Asking again makes sense.
@@ -20,7 +22,7 @@ extension OperatorOutcome {
         switch reply.refusal {
         case let reason? where reply.isUnavailable: self = .unavailable(reason)
         case let reason?: self = .refused(reason)
-        case nil: self = .done(reply.index > .zero ? reply.index : nil)
+        case nil: self = reply.ended.map { .ended(reply.index, $0) } ?? .done(reply.index > .zero ? reply.index : nil)
         }
     }
 
@@ -28,6 +30,7 @@ extension OperatorOutcome {
     func reply(to request: OperatorRequest) -> OperatorReply? {
         switch self {
         case .done(let index): OperatorReply(sequence: request.sequence, refusal: nil, index: index ?? .zero)
+        case .ended(let index, let summary): OperatorReply(sequence: request.sequence, refusal: nil, index: index ?? .zero, ended: summary)
         case .refused(let reason): OperatorReply(sequence: request.sequence, refusal: reason, index: .zero)
         case .unavailable(let reason): OperatorReply(sequence: request.sequence, refusal: reason, index: .zero, isUnavailable: true)
         case .unknown: nil
@@ -49,6 +52,7 @@ public struct OperatorWords: Equatable, Sendable {
     func outcome(_ outcome: RequestOutcome?, of command: OperatorRequest.Command) -> OperatorOutcome {
         switch outcome {
         case .committed(let index): return .done(index)
+        case .ended(let index, let summary): return .ended(index, summary)
         case .transferred, .joined, .unchanged: return .done(nil)
         case .rosterRefused(.notLeader): return .unavailable(OperatorWords.noLeader)
         case .rosterRefused(.tooMany): return .unavailable(OperatorWords.tooMany)
@@ -116,6 +120,7 @@ public struct OperatorWords: Equatable, Sendable {
         case .tooManyPlans: "\(MaintenanceSchedule.maximumPlans) maintenances are planned, the maximum. Use --label for groups of targets"
         case .planIsOver: "the maintenance would have ended already, by the leader's clock"
         case .noSuchPlan: "the planned maintenance has just begun or was cancelled: see 'quorum-exporter maintenance list'"
+        case .noPlanWaiting: "no plan from --at is waiting"
         case .noSuchSource(let name): "no source is named \(String(decoding: name.utf8.prefix(WireLimits.nameBytes), as: UTF8.self))"
         case .tooManySources: "the cluster has \(TargetSource.maximumCount) sources, the maximum. Drop a retired one first"
         case .tooManyTargets(let count):
@@ -149,7 +154,7 @@ public struct OperatorWords: Equatable, Sendable {
         case .changeRoster(.apply), .changeRoster(.file): "the target list"
         case .changeRoster(.poll(let report)): report.source
         case .changeRoster(.dropSource(let name)): name
-        case .changeRoster(.plan), .changeRoster(.cancel), .changeRoster(.windows): "the planned maintenance"
+        case .changeRoster(.plan), .changeRoster(.cancel), .changeRoster(.windows), .changeRoster(.end): "the planned maintenance"
         }
     }
 

@@ -1037,37 +1037,43 @@ nonisolated struct WireJoinReply: Sendable {
 }
 
 /// An operator's command on its way to the leader.
-nonisolated struct WireOperatorRequest: Sendable {
+nonisolated struct WireOperatorRequest: @unchecked Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
-  var sequence: UInt64 = 0
+  var sequence: UInt64 {
+    get {_storage._sequence}
+    set {_uniqueStorage()._sequence = newValue}
+  }
 
-  var body: WireOperatorRequest.OneOf_Body? = nil
+  var body: OneOf_Body? {
+    get {return _storage._body}
+    set {_uniqueStorage()._body = newValue}
+  }
 
   var membershipChange: WireMembershipChange {
     get {
-      if case .membershipChange(let v)? = body {return v}
+      if case .membershipChange(let v)? = _storage._body {return v}
       return WireMembershipChange()
     }
-    set {body = .membershipChange(newValue)}
+    set {_uniqueStorage()._body = .membershipChange(newValue)}
   }
 
   var transferLeadership: WireTransferLeadership {
     get {
-      if case .transferLeadership(let v)? = body {return v}
+      if case .transferLeadership(let v)? = _storage._body {return v}
       return WireTransferLeadership()
     }
-    set {body = .transferLeadership(newValue)}
+    set {_uniqueStorage()._body = .transferLeadership(newValue)}
   }
 
   var roster: WireRosterCommand {
     get {
-      if case .roster(let v)? = body {return v}
+      if case .roster(let v)? = _storage._body {return v}
       return WireRosterCommand()
     }
-    set {body = .roster(newValue)}
+    set {_uniqueStorage()._body = .roster(newValue)}
   }
 
   var unknownFields = SwiftProtobuf.UnknownStorage()
@@ -1080,6 +1086,8 @@ nonisolated struct WireOperatorRequest: Sendable {
   }
 
   init() {}
+
+  fileprivate var _storage = unsafe _StorageClass.defaultInstance
 }
 
 /// A wish to change the roster.
@@ -1155,6 +1163,25 @@ nonisolated struct WireRosterCommand: Sendable {
     set {body = .windows(newValue)}
   }
 
+  /// Needs a leader of feature level 4.
+  var end: WireRosterCommand.End {
+    get {
+      if case .end(let v)? = body {return v}
+      return WireRosterCommand.End()
+    }
+    set {body = .end(newValue)}
+  }
+
+  /// The node whose windows these are. Only recordings have it, because a leader goes by the connection.
+  var windowsOf: UInt64 {
+    get {_windowsOf ?? 0}
+    set {_windowsOf = newValue}
+  }
+  /// Returns true if `windowsOf` has been explicitly set.
+  var hasWindowsOf: Bool {self._windowsOf != nil}
+  /// Clears the value of `windowsOf`. Subsequent reads from it will return its default value.
+  mutating func clearWindowsOf() {self._windowsOf = nil}
+
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
   nonisolated enum OneOf_Body: Equatable, Sendable {
@@ -1167,7 +1194,33 @@ nonisolated struct WireRosterCommand: Sendable {
     case plan(WireMaintenancePlan)
     case cancel(WireMaintenanceSchedule)
     case windows(WireMaintenanceSchedule)
+    /// Needs a leader of feature level 4.
+    case end(WireRosterCommand.End)
 
+  }
+
+  nonisolated struct End: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    /// Only its subject counts.
+    var subject: WireMaintenancePlan {
+      get {_subject ?? WireMaintenancePlan()}
+      set {_subject = newValue}
+    }
+    /// Returns true if `subject` has been explicitly set.
+    var hasSubject: Bool {self._subject != nil}
+    /// Clears the value of `subject`. Subsequent reads from it will return its default value.
+    mutating func clearSubject() {self._subject = nil}
+
+    var onlyPlans: Bool = false
+
+    var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    init() {}
+
+    fileprivate var _subject: WireMaintenancePlan? = nil
   }
 
   nonisolated struct File: Sendable {
@@ -1244,6 +1297,8 @@ nonisolated struct WireRosterCommand: Sendable {
   }
 
   init() {}
+
+  fileprivate var _windowsOf: UInt64? = nil
 }
 
 nonisolated struct WireMaintenancePlan: Sendable {
@@ -1750,7 +1805,81 @@ nonisolated struct WireOperatorReply: Sendable {
   /// The refusal says that nobody can decide just now.
   var unavailable: Bool = false
 
+  /// What a RosterCommand.End has done.
+  var ended: WireOperatorReply.OneOf_Ended? = nil
+
+  var released: WireOperatorReply.Released {
+    get {
+      if case .released(let v)? = ended {return v}
+      return WireOperatorReply.Released()
+    }
+    set {ended = .released(newValue)}
+  }
+
+  var cancelled: WireOperatorReply.Cancelled {
+    get {
+      if case .cancelled(let v)? = ended {return v}
+      return WireOperatorReply.Cancelled()
+    }
+    set {ended = .cancelled(newValue)}
+  }
+
+  var withdrawnStartWallMilliseconds: Int64 {
+    get {
+      if case .withdrawnStartWallMilliseconds(let v)? = ended {return v}
+      return 0
+    }
+    set {ended = .withdrawnStartWallMilliseconds(newValue)}
+  }
+
   var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  /// What a RosterCommand.End has done.
+  nonisolated enum OneOf_Ended: Equatable, Sendable {
+    case released(WireOperatorReply.Released)
+    case cancelled(WireOperatorReply.Cancelled)
+    case withdrawnStartWallMilliseconds(Int64)
+
+  }
+
+  nonisolated struct Released: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    var count: UInt32 = 0
+
+    var wasPlanned: Bool = false
+
+    var nextWallMilliseconds: Int64 {
+      get {_nextWallMilliseconds ?? 0}
+      set {_nextWallMilliseconds = newValue}
+    }
+    /// Returns true if `nextWallMilliseconds` has been explicitly set.
+    var hasNextWallMilliseconds: Bool {self._nextWallMilliseconds != nil}
+    /// Clears the value of `nextWallMilliseconds`. Subsequent reads from it will return its default value.
+    mutating func clearNextWallMilliseconds() {self._nextWallMilliseconds = nil}
+
+    var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    init() {}
+
+    fileprivate var _nextWallMilliseconds: Int64? = nil
+  }
+
+  nonisolated struct Cancelled: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    var count: UInt32 = 0
+
+    var firstWallMilliseconds: Int64 = 0
+
+    var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    init() {}
+  }
 
   init() {}
 }
@@ -4870,86 +4999,124 @@ nonisolated extension WireOperatorRequest: SwiftProtobuf.Message, SwiftProtobuf.
   static let protoMessageName: String = _protobuf_package + ".OperatorRequest"
   static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}sequence\0\u{3}membership_change\0\u{3}transfer_leadership\0\u{1}roster\0")
 
+  fileprivate class _StorageClass {
+    var _sequence: UInt64 = 0
+    var _body: WireOperatorRequest.OneOf_Body?
+
+      // This property is used as the initial default value for new instances of the type.
+      // The type itself is protecting the reference to its storage via CoW semantics.
+      // This will force a copy to be made of this reference when the first mutation occurs;
+      // hence, it is safe to mark this as `nonisolated(unsafe)`.
+      static nonisolated(unsafe) let defaultInstance = _StorageClass()
+
+    private init() {}
+
+    init(copying source: _StorageClass) {
+      _sequence = source._sequence
+      _body = source._body
+    }
+  }
+
+  fileprivate mutating func _uniqueStorage() -> _StorageClass {
+    if !isKnownUniquelyReferenced(&_storage) {
+      _storage = _StorageClass(copying: _storage)
+    }
+    return _storage
+  }
+
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
-    while let fieldNumber = try decoder.nextFieldNumber() {
-      // The use of inline closures is to circumvent an issue where the compiler
-      // allocates stack space for every case branch when no optimizations are
-      // enabled. https://github.com/apple/swift-protobuf/issues/1034
-      switch fieldNumber {
-      case 1: try { try decoder.decodeSingularUInt64Field(value: &self.sequence) }()
-      case 2: try {
-        var v: WireMembershipChange?
-        var hadOneofValue = false
-        if let current = self.body {
-          hadOneofValue = true
-          if case .membershipChange(let m) = current {v = m}
+    _ = _uniqueStorage()
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      while let fieldNumber = try decoder.nextFieldNumber() {
+        // The use of inline closures is to circumvent an issue where the compiler
+        // allocates stack space for every case branch when no optimizations are
+        // enabled. https://github.com/apple/swift-protobuf/issues/1034
+        switch fieldNumber {
+        case 1: try { try decoder.decodeSingularUInt64Field(value: &_storage._sequence) }()
+        case 2: try {
+          var v: WireMembershipChange?
+          var hadOneofValue = false
+          if let current = _storage._body {
+            hadOneofValue = true
+            if case .membershipChange(let m) = current {v = m}
+          }
+          try decoder.decodeSingularMessageField(value: &v)
+          if let v = v {
+            if hadOneofValue {try decoder.handleConflictingOneOf()}
+            _storage._body = .membershipChange(v)
+          }
+        }()
+        case 3: try {
+          var v: WireTransferLeadership?
+          var hadOneofValue = false
+          if let current = _storage._body {
+            hadOneofValue = true
+            if case .transferLeadership(let m) = current {v = m}
+          }
+          try decoder.decodeSingularMessageField(value: &v)
+          if let v = v {
+            if hadOneofValue {try decoder.handleConflictingOneOf()}
+            _storage._body = .transferLeadership(v)
+          }
+        }()
+        case 4: try {
+          var v: WireRosterCommand?
+          var hadOneofValue = false
+          if let current = _storage._body {
+            hadOneofValue = true
+            if case .roster(let m) = current {v = m}
+          }
+          try decoder.decodeSingularMessageField(value: &v)
+          if let v = v {
+            if hadOneofValue {try decoder.handleConflictingOneOf()}
+            _storage._body = .roster(v)
+          }
+        }()
+        default: break
         }
-        try decoder.decodeSingularMessageField(value: &v)
-        if let v = v {
-          if hadOneofValue {try decoder.handleConflictingOneOf()}
-          self.body = .membershipChange(v)
-        }
-      }()
-      case 3: try {
-        var v: WireTransferLeadership?
-        var hadOneofValue = false
-        if let current = self.body {
-          hadOneofValue = true
-          if case .transferLeadership(let m) = current {v = m}
-        }
-        try decoder.decodeSingularMessageField(value: &v)
-        if let v = v {
-          if hadOneofValue {try decoder.handleConflictingOneOf()}
-          self.body = .transferLeadership(v)
-        }
-      }()
-      case 4: try {
-        var v: WireRosterCommand?
-        var hadOneofValue = false
-        if let current = self.body {
-          hadOneofValue = true
-          if case .roster(let m) = current {v = m}
-        }
-        try decoder.decodeSingularMessageField(value: &v)
-        if let v = v {
-          if hadOneofValue {try decoder.handleConflictingOneOf()}
-          self.body = .roster(v)
-        }
-      }()
-      default: break
       }
     }
   }
 
   func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
-    // The use of inline closures is to circumvent an issue where the compiler
-    // allocates stack space for every if/case branch local when no optimizations
-    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
-    // https://github.com/apple/swift-protobuf/issues/1182
-    if self.sequence != 0 {
-      try visitor.visitSingularUInt64Field(value: self.sequence, fieldNumber: 1)
-    }
-    switch self.body {
-    case .membershipChange?: try {
-      guard case .membershipChange(let v)? = self.body else { preconditionFailure() }
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
-    }()
-    case .transferLeadership?: try {
-      guard case .transferLeadership(let v)? = self.body else { preconditionFailure() }
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 3)
-    }()
-    case .roster?: try {
-      guard case .roster(let v)? = self.body else { preconditionFailure() }
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
-    }()
-    case nil: break
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every if/case branch local when no optimizations
+      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+      // https://github.com/apple/swift-protobuf/issues/1182
+      if _storage._sequence != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._sequence, fieldNumber: 1)
+      }
+      switch _storage._body {
+      case .membershipChange?: try {
+        guard case .membershipChange(let v)? = _storage._body else { preconditionFailure() }
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+      }()
+      case .transferLeadership?: try {
+        guard case .transferLeadership(let v)? = _storage._body else { preconditionFailure() }
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 3)
+      }()
+      case .roster?: try {
+        guard case .roster(let v)? = _storage._body else { preconditionFailure() }
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
+      }()
+      case nil: break
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   static func ==(lhs: WireOperatorRequest, rhs: WireOperatorRequest) -> Bool {
-    if lhs.sequence != rhs.sequence {return false}
-    if lhs.body != rhs.body {return false}
+    if lhs._storage !== rhs._storage {
+      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
+        let _storage = _args.0
+        let rhs_storage = _args.1
+        if _storage._sequence != rhs_storage._sequence {return false}
+        if _storage._body != rhs_storage._body {return false}
+        return true
+      }
+      if !storagesAreEqual {return false}
+    }
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -4957,7 +5124,7 @@ nonisolated extension WireOperatorRequest: SwiftProtobuf.Message, SwiftProtobuf.
 
 nonisolated extension WireRosterCommand: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".RosterCommand"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}file\0\u{1}apply\0\u{1}maintain\0\u{1}poll\0\u{3}drop_source\0\u{1}plan\0\u{1}cancel\0\u{1}windows\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}file\0\u{1}apply\0\u{1}maintain\0\u{1}poll\0\u{3}drop_source\0\u{1}plan\0\u{1}cancel\0\u{1}windows\0\u{1}end\0\u{3}windows_of\0")
 
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -5064,6 +5231,20 @@ nonisolated extension WireRosterCommand: SwiftProtobuf.Message, SwiftProtobuf._M
           self.body = .windows(v)
         }
       }()
+      case 9: try {
+        var v: WireRosterCommand.End?
+        var hadOneofValue = false
+        if let current = self.body {
+          hadOneofValue = true
+          if case .end(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.body = .end(v)
+        }
+      }()
+      case 10: try { try decoder.decodeSingularFixed64Field(value: &self._windowsOf) }()
       default: break
       }
     }
@@ -5107,13 +5288,60 @@ nonisolated extension WireRosterCommand: SwiftProtobuf.Message, SwiftProtobuf._M
       guard case .windows(let v)? = self.body else { preconditionFailure() }
       try visitor.visitSingularMessageField(value: v, fieldNumber: 8)
     }()
+    case .end?: try {
+      guard case .end(let v)? = self.body else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 9)
+    }()
     case nil: break
     }
+    try { if let v = self._windowsOf {
+      try visitor.visitSingularFixed64Field(value: v, fieldNumber: 10)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
   static func ==(lhs: WireRosterCommand, rhs: WireRosterCommand) -> Bool {
     if lhs.body != rhs.body {return false}
+    if lhs._windowsOf != rhs._windowsOf {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension WireRosterCommand.End: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  static let protoMessageName: String = WireRosterCommand.protoMessageName + ".End"
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}subject\0\u{3}only_plans\0")
+
+  mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularMessageField(value: &self._subject) }()
+      case 2: try { try decoder.decodeSingularBoolField(value: &self.onlyPlans) }()
+      default: break
+      }
+    }
+  }
+
+  func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    try { if let v = self._subject {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+    } }()
+    if self.onlyPlans != false {
+      try visitor.visitSingularBoolField(value: self.onlyPlans, fieldNumber: 2)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  static func ==(lhs: WireRosterCommand.End, rhs: WireRosterCommand.End) -> Bool {
+    if lhs._subject != rhs._subject {return false}
+    if lhs.onlyPlans != rhs.onlyPlans {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -6140,7 +6368,7 @@ nonisolated extension WireTransferLeadership: SwiftProtobuf.Message, SwiftProtob
 
 nonisolated extension WireOperatorReply: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".OperatorReply"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}sequence\0\u{1}refusal\0\u{3}log_index\0\u{1}unavailable\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}sequence\0\u{1}refusal\0\u{3}log_index\0\u{1}unavailable\0\u{1}released\0\u{1}cancelled\0\u{3}withdrawn_start_wall_milliseconds\0")
 
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -6152,12 +6380,50 @@ nonisolated extension WireOperatorReply: SwiftProtobuf.Message, SwiftProtobuf._M
       case 2: try { try decoder.decodeSingularStringField(value: &self.refusal) }()
       case 3: try { try decoder.decodeSingularUInt64Field(value: &self.logIndex) }()
       case 4: try { try decoder.decodeSingularBoolField(value: &self.unavailable) }()
+      case 5: try {
+        var v: WireOperatorReply.Released?
+        var hadOneofValue = false
+        if let current = self.ended {
+          hadOneofValue = true
+          if case .released(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.ended = .released(v)
+        }
+      }()
+      case 6: try {
+        var v: WireOperatorReply.Cancelled?
+        var hadOneofValue = false
+        if let current = self.ended {
+          hadOneofValue = true
+          if case .cancelled(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.ended = .cancelled(v)
+        }
+      }()
+      case 7: try {
+        var v: Int64?
+        try decoder.decodeSingularSInt64Field(value: &v)
+        if let v = v {
+          if self.ended != nil {try decoder.handleConflictingOneOf()}
+          self.ended = .withdrawnStartWallMilliseconds(v)
+        }
+      }()
       default: break
       }
     }
   }
 
   func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
     if self.sequence != 0 {
       try visitor.visitSingularUInt64Field(value: self.sequence, fieldNumber: 1)
     }
@@ -6170,6 +6436,21 @@ nonisolated extension WireOperatorReply: SwiftProtobuf.Message, SwiftProtobuf._M
     if self.unavailable != false {
       try visitor.visitSingularBoolField(value: self.unavailable, fieldNumber: 4)
     }
+    switch self.ended {
+    case .released?: try {
+      guard case .released(let v)? = self.ended else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 5)
+    }()
+    case .cancelled?: try {
+      guard case .cancelled(let v)? = self.ended else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 6)
+    }()
+    case .withdrawnStartWallMilliseconds?: try {
+      guard case .withdrawnStartWallMilliseconds(let v)? = self.ended else { preconditionFailure() }
+      try visitor.visitSingularSInt64Field(value: v, fieldNumber: 7)
+    }()
+    case nil: break
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -6178,6 +6459,86 @@ nonisolated extension WireOperatorReply: SwiftProtobuf.Message, SwiftProtobuf._M
     if lhs.refusal != rhs.refusal {return false}
     if lhs.logIndex != rhs.logIndex {return false}
     if lhs.unavailable != rhs.unavailable {return false}
+    if lhs.ended != rhs.ended {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension WireOperatorReply.Released: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  static let protoMessageName: String = WireOperatorReply.protoMessageName + ".Released"
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}count\0\u{3}was_planned\0\u{3}next_wall_milliseconds\0")
+
+  mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt32Field(value: &self.count) }()
+      case 2: try { try decoder.decodeSingularBoolField(value: &self.wasPlanned) }()
+      case 3: try { try decoder.decodeSingularSInt64Field(value: &self._nextWallMilliseconds) }()
+      default: break
+      }
+    }
+  }
+
+  func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    if self.count != 0 {
+      try visitor.visitSingularUInt32Field(value: self.count, fieldNumber: 1)
+    }
+    if self.wasPlanned != false {
+      try visitor.visitSingularBoolField(value: self.wasPlanned, fieldNumber: 2)
+    }
+    try { if let v = self._nextWallMilliseconds {
+      try visitor.visitSingularSInt64Field(value: v, fieldNumber: 3)
+    } }()
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  static func ==(lhs: WireOperatorReply.Released, rhs: WireOperatorReply.Released) -> Bool {
+    if lhs.count != rhs.count {return false}
+    if lhs.wasPlanned != rhs.wasPlanned {return false}
+    if lhs._nextWallMilliseconds != rhs._nextWallMilliseconds {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension WireOperatorReply.Cancelled: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  static let protoMessageName: String = WireOperatorReply.protoMessageName + ".Cancelled"
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}count\0\u{3}first_wall_milliseconds\0")
+
+  mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt32Field(value: &self.count) }()
+      case 2: try { try decoder.decodeSingularSInt64Field(value: &self.firstWallMilliseconds) }()
+      default: break
+      }
+    }
+  }
+
+  func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.count != 0 {
+      try visitor.visitSingularUInt32Field(value: self.count, fieldNumber: 1)
+    }
+    if self.firstWallMilliseconds != 0 {
+      try visitor.visitSingularSInt64Field(value: self.firstWallMilliseconds, fieldNumber: 2)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  static func ==(lhs: WireOperatorReply.Cancelled, rhs: WireOperatorReply.Cancelled) -> Bool {
+    if lhs.count != rhs.count {return false}
+    if lhs.firstWallMilliseconds != rhs.firstWallMilliseconds {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

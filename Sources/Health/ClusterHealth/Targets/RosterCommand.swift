@@ -14,10 +14,12 @@ public enum RosterCommand: Equatable, Sendable {
     case dropSource(String)
     /// An operator plans maintenance.
     case plan(MaintenancePlan)
-    /// An operator cancels plans.
+    /// An operator ends or cancels maintenance, as `MaintenanceEnding` decides. Needs a leader of `FeatureLevel.decisions`.
+    case end(MaintenancePlan.Subject, onlyPlans: Bool)
+    /// An operator cancels plans, when the leader or the node that was asked is below that level.
     case cancel([MaintenancePlan])
-    /// These are the running and the next occurrences of all recurring windows.
-    case windows([MaintenancePlan])
+    /// These are the running and the next occurrences of a node's recurring windows. The leader adds which node has sent them.
+    case windows([MaintenancePlan], of: NodeID? = nil)
 }
 
 /// Why a command changes nothing.
@@ -47,10 +49,11 @@ public enum RosterRefusal: Error, Equatable, Sendable {
     case planIsOver
     /// It has begun, or was cancelled already.
     case noSuchPlan
+    case noPlanWaiting
 }
 
 extension Roster {
-    /// The change that a command means here; nil when the roster is as the command wants it.
+    /// The change that a command means here; nil when the roster needs none.
     public func change(
         for command: RosterCommand, members: Membership?, at time: ClusterTime, wallTime: WallTime
     ) throws(RosterRefusal) -> RosterChange? {
@@ -76,7 +79,21 @@ extension Roster {
             return change
         case .plan(let plan): return change(to: try schedule.adding(plan, at: wallTime))
         case .cancel(let plans): return change(to: try schedule.cancelling(plans))
-        case .windows(let occurrences): return change(to: schedule.replacingWindows(by: occurrences, at: wallTime))
+        case .windows(let occurrences, _): return change(to: schedule.replacingWindows(by: occurrences, at: wallTime))
+        case .end(let subject, let onlyPlans):
+            let ending = try MaintenanceEnding(of: subject, onlyPlans: onlyPlans, in: self, members: members, at: time)
+            let released: RosterChange? = try change(for: .maintain(ending.targets, nil), members: members, at: time, wallTime: wallTime)
+            guard !ending.cancelled.isEmpty else { return released }
+            var left: MaintenanceSchedule = try (released?.schedule ?? schedule).cancelling(ending.cancelled)
+            // One entry cannot change the configuration too. The planner ends what a withdrawn plan has given, so the plan adopts it.
+            if let own = ending.member.flatMap({ members?.member($0)?.maintenance }) {
+                for position in left.plans.indices where left.plans[position].subject == subject && left.plans[position].given != nil {
+                    left.plans[position].given = own
+                }
+            }
+            var both: RosterChange = released ?? RosterChange()
+            both.schedule = left
+            return both
         }
     }
 

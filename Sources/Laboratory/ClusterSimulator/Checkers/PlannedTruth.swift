@@ -40,6 +40,44 @@ enum PlannedTruth {
         }
     }
 
+    /// `off` ends what is running and leaves the plans that wait. With `--planned`, or when nothing runs, it cancels those and ends nothing.
+    static func ended(
+        _ subject: MaintenancePlan.Subject, onlyPlans: Bool, before: ClusterHealthView, after: ClusterHealthView
+    ) throws(Violation) {
+        let time: ClusterTime = after.clusterTime ?? ClusterTime(milliseconds: 0)
+        func isRunning(in view: ClusterHealthView) -> Bool {
+            let own: [MaintenancePlan] = view.roster.schedule.plans.filter { !$0.isRecurring && $0.subject == subject && $0.given != nil }
+            if case .member(let id) = subject, let held = view.membership?.member(id)?.maintenance, held.holds(at: time) {
+                // The next entry ends what a withdrawn plan has given.
+                return !own.contains { $0.given == held && $0.start == $0.end }
+            }
+            return zip(view.roster.rows, view.roster.targets).contains {
+                subject.covers($1) && view.roster.maintenance(of: $0.id, at: time) != nil
+            }
+        }
+        let (waited, waiting): ([MaintenancePlan], [MaintenancePlan]) = (before.roster.schedule.upcoming, after.roster.schedule.upcoming)
+        let hasBegun: Bool = before.roster.schedule.plans.contains {
+            !$0.isRecurring && $0.subject == subject && $0.given != nil && $0.start < $0.end
+        }
+        let ends: Bool = !onlyPlans && (isRunning(in: before) || hasBegun)
+        let isRight: Bool =
+            ends
+            ? waiting == waited && !isRunning(in: after)
+            : waiting == waited.filter { $0.isRecurring || $0.subject != subject } && after.roster.maintained == before.roster.maintained
+        guard isRight else {
+            throw Violation("planned-maintenance", "off does not \(ends ? "only end" : "only cancel") that of \(subject)")
+        }
+    }
+
+    /// The leader's file counts. Without one, only that of a member that is up does, unless no member has a file.
+    static func tookWindows(of node: NodeID, leader: NodeID?, _ view: ClusterHealthView) throws(Violation) {
+        let holders: [NodeID] = view.rows.filter { $0.value.sample?.windowsDigest != nil }.map(\.id)
+        let leaderCounts: Bool = holders.isEmpty || holders.contains { $0 == leader }
+        guard leaderCounts ? node == leader : holders.contains(node) && view.rows[node]?.isUp == true else {
+            throw Violation("planned-maintenance", "the windows of \(node) are taken, while \(holders) have a file")
+        }
+    }
+
     private static func check(_ change: RosterChange, in round: HealthRound, _ roster: Roster) throws(Violation) {
         for item in change.maintained where item.maintenance?.reason.hasPrefix(windowPrefix) == true {
             guard let former = roster.maintenance(of: item.target, at: round.clusterTime), !former.reason.hasPrefix(windowPrefix) else {

@@ -39,6 +39,7 @@ struct RequestOracle {
         case (.change(let change), .done(nil)): throw Violation("request", "\(id) calls \(change) done without an entry")
         case (.transfer, .done(nil)): return .transferred
         case (.transfer, .done): throw Violation("request", "\(id) handed over by an entry")
+        case (_, .ended): throw Violation("request", "\(id) answers another command than it was given")
         case (.change(.maintain(_, let maintenance?)), .refused), (.change(.maintain(_, let maintenance?)), .unavailable):
             denied.insert(maintenance.reason)
             return .nothing

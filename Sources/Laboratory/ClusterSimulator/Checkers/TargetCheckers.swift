@@ -9,6 +9,8 @@ struct TargetCheckers {
     var evidence = TargetEvidence()
     var lists = TargetLists()
     var imports = ImportedTargets()
+    /// The commands about plans that have no answer yet, by ticket.
+    var planCommands: [UInt64: RosterCommand] = [:]
 
     /// A leader has put a round into its log, drawn from the view that it holds.
     mutating func proposed(

@@ -161,7 +161,7 @@ struct TargetLists {
         }
         switch outcome {
         case .refused, .unavailable: deny(command)
-        case .done, .unknown: break
+        case .done, .ended, .unknown: break
         }
         guard case .done(let index) = outcome else { return }
         let digest: ListDigest

@@ -228,6 +228,7 @@ extension Simulator {
         tell(slot, "answers command \(ticket): \(outcome)")
         if ticket > TargetWorld.firstTicket {
             let id = machines[slot].identity.id
+            try checkPlanAnswer(outcome, ticket: ticket, of: id)
             let now = heldServers(targets.servers.indices.map { TargetWorld.name(of: $0) })
             return try checkers.targets.lists.answered(id, ticket: ticket, outcome) { names in now.filter { names.contains($0.name) } }
         }

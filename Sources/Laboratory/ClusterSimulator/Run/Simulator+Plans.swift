@@ -6,7 +6,7 @@ import WireFormat
 // Planned maintenance. Each machine plans by its own wall clock, which may be a day off the leader's.
 
 extension Simulator {
-    /// An operator plans or cancels maintenance, or a node has other windows.
+    /// An operator plans, ends or cancels maintenance, or a node has other windows.
     ///
     /// - Parameter duration: in nanoseconds.
     mutating func planMaintenance(for duration: Int64, at slot: Int) throws(Violation) {
@@ -23,16 +23,26 @@ extension Simulator {
             reason: RequestOracle.reason(of: targets.lastTicket))
         var meant: [Int] = servers(inRackOf: server)
         let command: RosterCommand
-        switch targets.random.number(below: 8) {
-        case 0: command = .plan(plan)
-        case 1:
+        var asked: Int = slot
+        switch targets.random.number(below: 14) {
+        case 0, 8: command = .plan(plan)
+        case 1, 9:
             (plan.subject, meant) = (.target(TargetWorld.name(of: server)), [server])
             command = .plan(plan)
         case 2:
             (plan.subject, meant) = (.member(targets.random.element(of: machines.map(\.identity.id))), [])
             command = .plan(plan)
         case 3: command = .cancel(targets.shown.schedule.upcoming)
+        case 10...13:
+            let planned: [MaintenancePlan.Subject] = targets.shown.schedule.plans.filter { !$0.isRecurring }.map(\.subject)
+            let others: [MaintenancePlan.Subject] = [
+                plan.subject, .target(TargetWorld.name(of: server)), .member(machines[slot].identity.id),
+            ]
+            let subject: MaintenancePlan.Subject = targets.random.element(of: planned + planned + others)
+            command = .end(subject, onlyPlans: targets.random.number(below: 3) == 0)
         default:
+            // Most nodes' windows do not count.
+            if let leading = leadingSlot, machines[leading].isRunning, targets.random.number(below: 2) == 0 { asked = leading }
             (plan.isRecurring, plan.reason, meant) = (true, PlannedTruth.windowPrefix + plan.reason, Array(targets.servers.indices))
             // The second follows without a pause, and is about a label that comes and goes.
             var next: MaintenancePlan = plan
@@ -44,7 +54,32 @@ extension Simulator {
             command = .windows(kept.prefix(Int(targets.random.number(below: 6))) + [plan, next])
         }
         checkers.targets.lists.asked(toPlan: plan.reason, for: meant.map(TargetWorld.name(of:)), ticket: targets.lastTicket)
-        tell(slot, "is told \(command)")
-        try feed(.command(.changeRoster(command), ticket: targets.lastTicket, within: .seconds(10)), to: slot)
+        checkers.targets.planCommands[targets.lastTicket] = command
+        tell(asked, "is told \(command)")
+        try feed(.command(.changeRoster(command), ticket: targets.lastTicket, within: .seconds(10)), to: asked)
+    }
+
+    /// Once there are plans, two processes in three have a maintenance file.
+    func windowsDigest(of slot: Int) -> UInt64? {
+        targets.shown.requiredLevel >= FeatureLevel.plans && (slot + Int(machines[slot].boot)) % 3 != 0 ? 1 : nil
+    }
+
+    /// Checks the entry that has carried out a command about plans.
+    mutating func checkPlanAnswer(_ outcome: OperatorOutcome, ticket: UInt64, of node: NodeID) throws(Violation) {
+        guard let command = checkers.targets.planCommands.removeValue(forKey: ticket) else { return }
+        let index: LogIndex
+        switch outcome {
+        case .done(let entry?), .ended(let entry?, _): index = entry
+        case .done, .ended, .refused, .unavailable, .unknown: return
+        }
+        guard let before = checkers.stateMachineSafety.view(at: LogIndex(index.rawValue - 1)),
+            let after = checkers.stateMachineSafety.view(at: index)
+        else { return }
+        if case .end(let subject, let onlyPlans) = command {
+            try PlannedTruth.ended(subject, onlyPlans: onlyPlans, before: before, after: after)
+        } else if case .windows = command {
+            let term: Term = Term(checkers.ledger.committed[Int(index.rawValue) - 1].entry.term)
+            try PlannedTruth.tookWindows(of: node, leader: checkers.electionSafety.leader(of: term), before)
+        }
     }
 }

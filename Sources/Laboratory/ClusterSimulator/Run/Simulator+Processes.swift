@@ -310,7 +310,8 @@ extension Simulator {
         heap.push(.sample(slot: slot, boot: boot), at: now + plan.timing.healthInterval)
         // A frozen process measures nothing.
         guard machines[slot].isRunning else { return }
-        let sample: HealthSample = machines[slot].measure(at: now)
+        var sample: HealthSample = machines[slot].measure(at: now)
+        sample.windowsDigest = windowsDigest(of: slot)
         try feed(.sample(sample), to: slot)
     }
 

@@ -1,0 +1,90 @@
+import ClusterHealth
+import MetricsServer
+import NodeReplica
+import RaftCore
+import StatusDocuments
+import WireFormat
+
+extension AdminRoutes {
+    /// Has the leader end a running maintenance, or else cancel the planned ones. This node's view only gives names and advice.
+    func endMaintenance(_ request: WebRequest, onlyPlans: Bool) async throws -> WebResponse {
+        let found: Result<Maintained, HTTPError> = maintained(request)
+        let subject: MaintenancePlan.Subject
+        switch (labels(of: request), found) {
+        case (let labels?, _): subject = .labels(labels)
+        case (nil, .success(.member(let member))): subject = .member(member.id)
+        case (nil, .success(.targets(let names, _))): subject = .target(names[0])
+        case (nil, .failure(let refusal)):
+            // The target may be new, or may have been removed since it got a plan.
+            guard refusal.status == 409, let name = request.queryValue("member") else { return try refused(refusal) }
+            subject = .target(name)
+        }
+        let outcome: OperatorOutcome = await end(subject, onlyPlans: onlyPlans, within: budget(of: request))
+        switch (outcome, found) {
+        case (.ended(_, let summary), .success(let chosen)) where !chosen.isPlural:
+            return try answer(outcome, done: Self.words(summary, chosen.name))
+        case (.ended(_, let summary), _): return try answer(outcome, done: Self.words(summary, "1 target"))
+        case (.refused, .failure(let refusal)): return try refused(refusal)
+        case (.refused(let reason), .success(let chosen)):
+            let meant: String = labels(of: request).map { "the " + Documents.title(of: $0) } ?? chosen.name
+            let whose: String = reason == OperatorWords.reason(.noPlanWaiting) ? " for \(meant)" : ""
+            return try answer(.refused(reason + whose + hint(about: chosen)), done: "")
+        case (.done, _), (.unavailable, _), (.unknown, _): return try answer(outcome, done: "")
+        }
+    }
+
+    private func end(_ subject: MaintenancePlan.Subject, onlyPlans: Bool, within budget: Duration) async -> OperatorOutcome {
+        let (command, snapshot): (OperatorRequest.Command, ReplicaSnapshot) = (
+            .changeRoster(.end(subject, onlyPlans: onlyPlans)), driver.snapshot
+        )
+        if let flaw = flaw(in: command) { return .refused("the name or the labels cannot be sent to the leader: \(flaw)") }
+        guard let leader = snapshot.status.leader, leader != snapshot.status.id,
+            !snapshot.view.member(leader, hasLevel: FeatureLevel.decisions)
+        else { return await driver.request(command, within: budget) }
+
+        // A leader of version 0.2.0 must be told each step.
+        guard snapshot.caughtUp else { return .unavailable(notCaughtUp.document.message) }
+        let ending: MaintenanceEnding
+        do throws(RosterRefusal) {
+            ending = try MaintenanceEnding(
+                of: subject, onlyPlans: onlyPlans, in: snapshot.view.roster, members: snapshot.status.membership,
+                at: snapshot.view.clusterTime ?? ClusterTime(milliseconds: 0))
+        } catch {
+            return .refused(OperatorWords.reason(error))
+        }
+        var steps: [OperatorRequest.Command] = ending.targets.isEmpty ? [] : [.changeRoster(.maintain(ending.targets, nil))]
+        if !ending.cancelled.isEmpty { steps.append(.changeRoster(.cancel(ending.cancelled))) }
+        if let member = ending.member { steps.append(.changeMembership(.maintain(member, nil))) }
+        var last: LogIndex?
+        for step in steps {
+            let outcome: OperatorOutcome = await driver.request(step, within: budget)
+            guard case .done(let index) = outcome else { return outcome }
+            last = index
+        }
+        return .ended(last, ending.summary)
+    }
+
+    /// - Parameter name: for when only one has left its maintenance.
+    private static func words(_ summary: MaintenanceEnding.Summary, _ name: String) -> String {
+        func text(_ time: WallTime) -> String { Timestamp(milliseconds: time.milliseconds).description }
+        switch summary {
+        case .released(let count, let wasPlanned, let next):
+            let who: String = count == 1 ? "\(name) is" : "\(Words.number(Int(count))) targets are"
+            let also: String = wasPlanned ? ", not even in that of a running plan or window" : ""
+            return "\(who) no longer in maintenance\(also)" + (next.map { "; that from \(text($0)) stays planned" } ?? "")
+        case .cancelled(1, let first): return "the maintenance planned for \(text(first)) is cancelled"
+        case .cancelled(let count, _): return "\(count) planned maintenances are cancelled"
+        case .withdrawn(let start): return "the maintenance that began at \(text(start)) has ended, for all that were in it"
+        }
+    }
+
+    /// For the end of a refusal: how to cancel what is planned for a group that these targets are in.
+    private func hint(about chosen: Maintained) -> String {
+        let roster: Roster = driver.snapshot.view.roster
+        guard case .targets(let names, _) = chosen, let target = roster.targets.first(where: { $0.name == names[0] }),
+            let plan = roster.schedule.upcoming.first(where: { $0.covers(target) }), case .labels(let labels) = plan.subject
+        else { return "" }
+        let way: String = plan.isRecurring ? "change --maintenance.file" : "give the same labels to 'maintenance off --planned'"
+        return ". To cancel what is planned for the \(Documents.title(of: labels)), \(way)"
+    }
+}

@@ -1,0 +1,55 @@
+public import RaftCore
+
+/// What `maintenance off` does to a view: it ends what is running, or else cancels what is planned.
+///
+/// Only the leader's view is sure to have every earlier command, so the leader decides.
+public struct MaintenanceEnding: Equatable, Sendable {
+    /// The targets that leave their maintenance and all running plans.
+    public private(set) var targets: [String] = []
+    /// A member whose maintenance none of the cancelled plans has given.
+    public private(set) var member: NodeID?
+    public private(set) var cancelled: [MaintenancePlan] = []
+    public private(set) var summary: Summary
+
+    /// What the operator is told.
+    public enum Summary: Equatable, Sendable {
+        /// So many members or targets have left their maintenance. A plan with the start `next` stays.
+        case released(count: UInt32, wasPlanned: Bool, next: WallTime?)
+        /// Plans that had not begun.
+        case cancelled(count: UInt32, first: WallTime)
+        /// A running plan, though nothing that has its name or labels now was in maintenance.
+        case withdrawn(start: WallTime)
+    }
+
+    /// - Parameter onlyPlans: as `--planned`: nothing ends that has begun.
+    public init(
+        of subject: MaintenancePlan.Subject, onlyPlans: Bool, in roster: Roster, members: Membership?, at time: ClusterTime
+    ) throws(RosterRefusal) {
+        let all: [MaintenancePlan] = roster.schedule.plans.filter { !$0.isRecurring && $0.start < $0.end && $0.subject.isSame(as: subject) }
+        let (waiting, running): ([MaintenancePlan], [MaintenancePlan]) = (all.filter { $0.given == nil }, all.filter { $0.given != nil })
+        let chosen: [Int] = roster.targets.indices.filter { subject.covers(roster.targets[$0]) }
+        let named: Membership.Member? = members?.members.first { subject == .member($0.id) }
+        // A member's maintenance stays in the configuration when it has expired.
+        let isHeld: Bool =
+            named?.maintenance.map { $0.holds(at: time) || all.isEmpty }
+            ?? chosen.contains { roster.maintenance(of: roster.rows[$0].id, at: time) != nil }
+        if isHeld, !onlyPlans {
+            targets = chosen.map { roster.targets[$0].name }
+            member = running.contains { $0.given == named?.maintenance } ? nil : named?.id
+            // The plan of a name may also hold the target that had this name before.
+            if case .target = subject { cancelled = [] } else { cancelled = running }
+            let wasPlanned: Bool =
+                !running.isEmpty
+                || roster.schedule.plans.contains { plan in plan.given != nil && chosen.contains { plan.includes(roster.targets[$0]) } }
+            summary = .released(count: UInt32(max(1, chosen.count)), wasPlanned: wasPlanned, next: waiting.first?.start)
+        } else if let first = running.first, !onlyPlans {
+            cancelled = running
+            summary = .withdrawn(start: first.start)
+        } else if let first = waiting.first {
+            cancelled = waiting
+            summary = .cancelled(count: UInt32(waiting.count), first: first.start)
+        } else {
+            throw onlyPlans ? .noPlanWaiting : .notInMaintenance(named?.name ?? chosen.first.map { roster.targets[$0].name } ?? "it")
+        }
+    }
+}
