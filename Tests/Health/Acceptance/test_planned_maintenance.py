@@ -3,9 +3,11 @@
 import json
 import os
 import re
+import signal
 import struct
 import subprocess
 import time
+from concurrent.futures import ThreadPoolExecutor
 from datetime import UTC, datetime, timedelta
 from zoneinfo import ZoneInfo
 
@@ -13,7 +15,7 @@ import pytest
 
 from alertmanagers import Alertmanager, Target, Webhook
 from browser import PHONE, Browser, each, text
-from programs import HOST, ROOT, eventually, fetch
+from programs import HOST, ROOT, Cluster, eventually, fetch
 
 MARKUP = "<img src=x onerror=alert(1)> hush"
 
@@ -180,6 +182,57 @@ def test_plans_outlast_a_restart_of_all_nodes(cleanup, tmp_path, start_cluster, 
     cluster.succeed("maintenance", "off", "web")
     cluster.wait_for({"old": "maintenance", "web": "up"})
     assert [item["title"] for item in status(cluster)["planned_maintenance"]] == ["web"]
+
+
+@pytest.fixture(scope="module")
+def shared(stack, tmp_path_factory, binary):
+    """A cluster whose target db has labels that are exported under other names."""
+    directory = tmp_path_factory.mktemp("shared")
+    replace(directory / "windows.yml", windows())
+    flags = write_targets(directory, {"db": Target(stack), "web": Target(stack)}, db={"role": "db", "cluster": "east"})
+    cluster = Cluster(stack, directory, binary, *flags, "--maintenance.file=windows.yml")
+    cluster.wait_for({"db": "up", "web": "up"})
+    return cluster
+
+
+def test_off_at_a_follower_that_lags_ends_the_maintenance_and_keeps_the_plan(shared):
+    leader = eventually(shared.leader)
+    follower = "b" if leader == "a" else "a"
+    tonight = datetime.now(UTC) + timedelta(hours=5)
+    shared.succeed("maintenance", "on", "web", f"--at={tonight.isoformat()}", "--for=1h", "--reason=tonight")
+    wait_for(lambda: planned(shared, follower), ["web"])
+    with ThreadPoolExecutor() as pool:
+        shared.running[follower].send_signal(signal.SIGSTOP)
+        try:
+            shared.succeed("maintenance", "on", "web", "--for=1h", "--reason=deploy", name=leader)
+            off = pool.submit(shared.succeed, "maintenance", "off", "web", name=follower)
+            # The request should wait in the follower's socket, beside the leader's entries.
+            time.sleep(0.5)
+        finally:
+            shared.running[follower].send_signal(signal.SIGCONT)
+    assert re.match("web is no longer in maintenance; that from .* stays planned", off.result())
+    shared.wait_for({"db": "up", "web": "up"}, leader)
+    assert planned(shared, leader) == ["web"]
+    assert "is cancelled" in shared.succeed("maintenance", "off", "--planned", "web", name=follower)
+
+
+@pytest.mark.parametrize("label", ["role=db", "exported_role=db", "member=db"])
+def test_commands_take_a_label_as_written_and_as_exported(shared, label):
+    assert [target["name"] for target in json.loads(shared.succeed("watch", "list", "--json", "--label", label))["targets"]] == ["db"]
+    shared.succeed("maintenance", "on", "--label", label, "--for=1h", "--reason=r")
+    shared.wait_for({"db": "maintenance", "web": "up"})
+    assert "db is no longer" in shared.succeed("maintenance", "off", "--label", label)
+    shared.wait_for({"db": "up", "web": "up"})
+
+
+def test_windows_and_reports_take_a_label_as_written(shared):
+    report = json.loads(shared.succeed("watch", "uptime", "--json", "--group", "cluster"))
+    assert sorted(group["name"] for group in report["groups"]) == ["", "east"]
+    today = datetime.now(UTC)
+    replace(shared.directory / "windows.yml", windows({"weekdays": [f"{today + timedelta(days=days):%A}" for days in (0, 1)]}, role="db"))
+    shared.wait_for({"db": "maintenance", "web": "up"})
+    replace(shared.directory / "windows.yml", windows())
+    shared.wait_for({"db": "up", "web": "up"})
 
 
 def test_nodes_say_when_their_files_differ_and_one_file_is_enough(cleanup, tmp_path, start_cluster):
