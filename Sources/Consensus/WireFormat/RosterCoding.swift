@@ -107,7 +107,8 @@ private func wireMark(_ list: RosterChange.ListMark) -> WireRosterChange.ListMar
 
 private func readMark(_ wire: WireRosterChange.ListMark, _ field: String) throws(WireFormatError) -> RosterChange.ListMark {
     RosterChange.ListMark(
-        digest: try readListDigest(wire.digest, wire.sha256, field), source: try checkedName(wire.source, field + ".source"), isByHand: wire.byHand,
+        digest: try readListDigest(wire.digest, wire.sha256, field), source: try checkedName(wire.source, field + ".source"),
+        isByHand: wire.byHand,
         wallTime: WallTime(milliseconds: wire.wallTimeMilliseconds))
 }
 
