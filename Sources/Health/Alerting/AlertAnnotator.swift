@@ -44,28 +44,26 @@ struct AlertAnnotator: Sendable {
             return alert
         }
         let group: FailedGroups.Group? = blamesGroups ? groups?.group(ofTargetAt: position) : nil
-        return withExpiry(alert, at: position, probes).setting([
+        return withCause(alert, at: position, probes).setting([
             "down_since": alert.annotations.value(of: "down_since") ?? start(of: alert, view.roster.rows[position]),
             "failed_group": group?.name, "failed_group_size": group.map { String($0.size) },
         ])
     }
 
-    /// Says when a refused certificate expired, while the leader's own probes see that.
-    private func withExpiry(_ alert: Alert, at position: Int, _ probes: OwnProbes.Lookup) -> Alert {
-        let reason: String = "certificate"
-        guard alert.labels.value(of: "reason") == reason, let now = view.wallTime else { return alert }
-        let expiry: WallTime? = probes(view.roster.rows[position].id, view.roster.targets[position])?.certificateExpiry
-        let cause: String? = expiry.flatMap {
-            $0 < now ? "its certificate expired \(OwnProbes.text(seconds: now.milliseconds / 1_000 - $0.milliseconds / 1_000)) ago" : nil
+    /// The label `reason` stays, but another address can fail for another one. And the leader's probes see when a certificate expired.
+    private func withCause(_ alert: Alert, at position: Int, _ probes: OwnProbes.Lookup) -> Alert {
+        let row: TargetRow = view.roster.rows[position]
+        guard let reason = row.problem?.label, reason == "certificate" || reason != alert.labels.value(of: "reason") else { return alert }
+        var (cause, advice): (String, String) = AlertSender.words(for: reason)
+        if reason == "certificate", let expiry = probes(row.id, view.roster.targets[position])?.certificateExpiry, let now = view.wallTime,
+            expiry < now
+        {
+            cause = "its certificate expired \(OwnProbes.text(seconds: now.milliseconds / 1_000 - expiry.milliseconds / 1_000)) ago"
+            advice = "Renew it."
         }
-        let (former, usual): (String?, (cause: String, advice: String)) = (
-            alert.annotations.value(of: "cause"), AlertSender.words(for: reason)
-        )
-        guard cause != former, let summary = alert.annotations.value(of: "summary") else { return alert }
-        return alert.setting([
-            "cause": cause, "summary": String(summary.dropLast((former ?? usual.cause).count)) + (cause ?? usual.cause),
-            "description": cause == nil ? usual.advice : "Renew it.",
-        ])
+        guard let former = alert.annotations.value(of: "cause"), former != cause, let summary = alert.annotations.value(of: "summary")
+        else { return alert }
+        return alert.setting(["cause": cause, "summary": String(summary.dropLast(former.count)) + cause, "description": advice])
     }
 
     /// In a mass failure, the label `since` is the incident's start, and not the target's own.

@@ -26,7 +26,7 @@ extension AlertSender {
             ], listed: target.labels,
             texts: [
                 "title": title.plain, "summary": "\(isAddress ? title : "\(title) at \(address)") is down: \(cause)".plain,
-                "description": advice, "page_url": "\(url)/?target=\(Words.percentEncoded(target.name))",
+                "cause": cause, "description": advice, "page_url": "\(url)/?target=\(Words.percentEncoded(target.name))",
             ])
     }
 

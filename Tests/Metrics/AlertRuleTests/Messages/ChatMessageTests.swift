@@ -162,6 +162,30 @@ import Testing
         #expect(words.suffix(3) == ["t00 is no longer slow", "t01 is in maintenance", "t02 was removed from the targets"])
     }
 
+    @Test func aTargetThatMovesToAnotherDeadAddressHasTheCauseOfThatOne() throws {
+        var night: Night = Night()
+        night.fail([0, 6, 12, 18, 24], "refused")
+        try night.wait(30)
+        _ = night.notify()
+        (night.servers[0].port, night.servers[0].reason) = (23, "silent")
+        try night.wait(5)
+        #expect(night.notify().isEmpty)
+        let message: ChatMessage = try Claims.check(
+            night.rules.firing.map { ChatMessage.Item($0, isFiring: true) }, in: night, isBare: false)
+        #expect(message.lines.contains("t00 at t00:23 is down: the probe timed out, since \(Night.time(0))"))
+    }
+
+    @Test(arguments: [1, 2, 5]) func aSecondAlertAboutOneOutageChangesNoWord(count: Int) throws {
+        var night: Night = Night()
+        night.fail(0..<count, "silent")
+        try night.wait(30)
+        let items: [ChatMessage.Item] = night.notify()[0]
+        var twin: ChatMessage.Item = items[0]
+        twin.labels["reason"] = "refused"
+        let (plain, doubled): (ChatMessage, ChatMessage) = (try ChatMessage(items), try ChatMessage(items + [twin]))
+        #expect(doubled.title == plain.title && doubled.lines == plain.lines)
+    }
+
     @Test func anImportedTargetHasItsURLOnce() throws {
         var night: Night = Night()
         let url: String = "https://shop.example/health"

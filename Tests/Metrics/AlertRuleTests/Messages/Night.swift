@@ -17,6 +17,7 @@ struct Night {
         var isInMaintenance: Bool = false
         var isListed: Bool = true
         var isSlow: Bool = false
+        var port: Int = 22
         /// Those that have ended.
         var outages: [(start: Int, end: Int, reason: String)] = []
 
@@ -111,7 +112,7 @@ struct Night {
         }
         let targets: [Target] = listed.map { _, server in
             let labels: [Target.Label] = server.labels.sorted { $0.key < $1.key }.map { Target.Label(name: $0, value: $1) }
-            return Target(name: server.name, address: server.name + ":22", labels: labels)
+            return Target(name: server.name, address: "\(server.name):\(server.port)", labels: labels)
         }
         let maintained: [RosterChange.Maintained] = listed.filter(\.server.isInMaintenance).map {
             RosterChange.Maintained(target: $0.id, maintenance: Membership.Maintenance(endMilliseconds: 1 << 40, reason: ""))

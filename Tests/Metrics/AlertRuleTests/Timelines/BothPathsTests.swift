@@ -147,7 +147,7 @@ struct BothPathsTests {
         for seconds in [120, 300] {
             for name in [Alert.Name.serverDown, .mostServersDown, .nodeDown] {
                 let expected = (firing[seconds] ?? []).filter { $0.name == name }.map { alert in
-                    let own: [String] = ["down_since", "failed_group", "failed_group_size"]
+                    let own: [String] = ["cause", "down_since", "failed_group", "failed_group_size"]
                     var texts = values(alert.annotations, without: own + (name == .mostServersDown ? ["description"] : []))
                     if name == .serverDown { texts["external_labels"] = "" }
                     return [
