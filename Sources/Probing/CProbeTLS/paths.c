@@ -64,7 +64,6 @@ static int check_constraints(X509 *certificate, X509 *ca) {
 
 /// Holds each certificate to its extensions. BoringSSL takes a trusted one as it is.
 static int check_extensions(const STACK_OF(X509) *path) {
-    long intermediates = 0;
     for (size_t index = 0; index < sk_X509_num(path); index++) {
         X509 *one = sk_X509_value(path, index);
         uint32_t flags = X509_get_extension_flags(one);
@@ -73,11 +72,10 @@ static int check_extensions(const STACK_OF(X509) *path) {
         if (index == 0) continue;
         int is_ca = (flags & EXFLAG_CA) || ((flags & EXFLAG_V1) && index + 1 == sk_X509_num(path));
         if (!is_ca || !(X509_get_key_usage(one) & X509v3_KU_KEY_CERT_SIGN)) return X509_V_ERR_INVALID_CA;
-        if (X509_get_pathlen(one) >= 0 && X509_get_pathlen(one) < intermediates) return X509_V_ERR_PATH_LENGTH_EXCEEDED;
-        if (!(flags & EXFLAG_SI)) intermediates++;
+        // Unlike RFC 5280, Go exempts no self-issued CA from these two.
+        if (X509_get_pathlen(one) >= 0 && (size_t)X509_get_pathlen(one) < index - 1) return X509_V_ERR_PATH_LENGTH_EXCEEDED;
         for (size_t below = 0; below < index; below++) {
-            X509 *issued = sk_X509_value(path, below);
-            int error = below > 0 && (X509_get_extension_flags(issued) & EXFLAG_SI) ? X509_V_OK : check_constraints(issued, one);
+            int error = check_constraints(sk_X509_value(path, below), one);
             if (error != X509_V_OK) return error;
         }
     }

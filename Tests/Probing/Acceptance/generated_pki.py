@@ -116,5 +116,7 @@ def rare_hierarchies():
         successor = Party("root")
         served = leaf.serve(successor.issue(leaf, name=name), root.issue(successor, flaw=flaw))
         yield Hierarchy(root.issue(root), served, f"a root has signed its next key: {flaw}")
+    served = leaf.serve(successor.issue(leaf, name=name), root.issue(successor))
+    yield Hierarchy(root.issue(root, flaw="no further CA"), served, "a root that allows no further CA has signed its next key")
     yield Hierarchy(root.issue(root), leaf.serve(Party("root").issue(leaf, name=name)), "signed by another key of the root's name")
     yield Hierarchy(root.issue(root), leaf.serve(root.issue(leaf, name=name)), "an IPv4-mapped address", "::ffff:127.0.0.1")
