@@ -14,9 +14,11 @@ public struct TargetDetailDocument: Codable, Equatable, Sendable {
     public var probers: [ProberDocument] = []
     /// Absent until all members support it.
     public var history: HistoryDocument?
+    /// The next plan or window that will cover it.
+    public var planned: PlannedMaintenanceDocument?
 
     enum CodingKeys: String, CodingKey {
-        case kind, target, module, probers, history
+        case kind, target, module, probers, history, planned
         case ageSeconds = "age_seconds"
         case isStale = "stale"
         case isBlind = "blind"

@@ -11,6 +11,7 @@ extension Documents {
             kind: "target", target: document(at: position, overview, view, view.targetsResumedAt, titleCache.titles(of: view.roster)))
         detail.module = detail.target.module
         detail.history = history(of: UInt64(view.roster.rows[position].id.rawValue), in: view.uptime?.targets, wall: view.wallTime)
+        detail.planned = nextPlan(in: view) { $0.covers(view.roster.targets[position]) }
         guard let measurements else { return detail }
         let voters = view.rows.filter { $1.role == .voter }
         detail.probers = voters.map { ProberDocument(name: $1.name, measurements[$0]) }.sorted { $0.name < $1.name }
@@ -26,6 +27,7 @@ extension Documents {
             maintenance: row.maintenance.flatMap { document($0, view) })
         var detail = TargetDetailDocument(kind: "node", target: node)
         detail.history = history(of: id.rawValue, in: view.uptime?.nodes, wall: view.wallTime)
+        detail.planned = nextPlan(in: view) { $0.subject == .member(id) }
         return detail
     }
 }

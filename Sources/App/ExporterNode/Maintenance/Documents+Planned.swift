@@ -9,6 +9,10 @@ extension Documents {
         return all.isEmpty ? nil : all
     }
 
+    func nextPlan(in view: ClusterHealthView, where covers: (MaintenancePlan) -> Bool) -> PlannedMaintenanceDocument? {
+        view.roster.schedule.plans.first { $0.start < $0.end && $0.given == nil && covers($0) }.map { document($0, view) }
+    }
+
     func document(_ plan: MaintenancePlan, _ view: ClusterHealthView) -> PlannedMaintenanceDocument {
         var item: PlannedMaintenanceDocument = PlannedMaintenanceDocument(
             title: "", start: timestamp(plan.start), end: timestamp(plan.end), reason: plan.reason, isRecurring: plan.isRecurring)

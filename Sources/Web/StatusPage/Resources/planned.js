@@ -1,7 +1,7 @@
 "use strict";
 // Planned maintenance that is not over.
 /* global $, el, patch, span, moment, targetAddress */
-/* exported showPlanned, plannedFor */
+/* exported showPlanned, plannedTime */
 
 /** A window's later occurrences would bury what is special. */
 const soonest = plans => plans.filter((plan, at) =>
@@ -19,11 +19,4 @@ function showPlanned({ planned_maintenance: plans = [] }, now) {
       name ? Object.assign(el("a", "", plan.title), { href: targetAddress(name) }) : el("span", "", plan.title),
       el("span", "quiet", plannedTime(plan, now)), el("span", "what", plan.reason + (plan.recurring ? " (recurring)" : "")));
   }));
-}
-
-/** The next maintenance of a target or node, in words. */
-function plannedFor(target, kind, { planned_maintenance: plans = [] }, now) {
-  const hasLabels = labels => kind === "target" && Object.entries(labels).every(([name, value]) => (name === "member" ? target.name : target.labels[name]) === value);
-  const plan = plans.find(({ member, target: name, labels, begun }) => !begun && (labels ? hasLabels(labels) : (member || name) === target.name));
-  return plan && `${plannedTime(plan, now)}: ${plan.reason}`;
 }

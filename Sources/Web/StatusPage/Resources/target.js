@@ -1,7 +1,7 @@
 "use strict";
 // The page of one target or node, at `?target=NAME`. Its banner says why it is down, since when, from where and how often.
 /* global $, el, say, patch, span, ago, moment, plural, milliseconds, sentence, reasonText, phaseText, maintenance, targetStates, stateOf */
-/* global titleOf, warningText, shownLabels, Feed, answer, clusterNow, banner, signs, silence, patience, drawHistory, plannedFor */
+/* global titleOf, warningText, shownLabels, Feed, answer, clusterNow, banner, signs, silence, patience, drawHistory, plannedTime */
 /* global silenceLines */
 /* exported subject, requestSubject */
 
@@ -101,13 +101,13 @@ function recentProbes(recent, slowest) {
 const lastFailure = ({ reason, detail, age_seconds: age }) =>
   el("p", "quiet failure", `Last failure ${ago(1000 * age)}: ${detail || reasonText(reason)}`);
 
-function facts({ target, kind, module, certificate_expires: expires }, now) {
+function facts({ target, module, planned, certificate_expires: expires }, now) {
   const left = Date.parse(expires) - now;
   const labels = shownLabels(target).map(([name, value]) =>
     Object.assign(el("a", "", `${name} ${value}`), { href: `?${new URLSearchParams({ label: `${name}:${value}` })}` }));
   return [
     ["Name", target.title && target.name], ["Address", target.address], ["Module", module], ["Labels", labels.length > 0 && el("span", "labels", ...labels)],
     ["Certificate", expires && `${left > 0 ? `Expires in ${span(left)}` : `Expired ${ago(-left)}`} (${moment(expires, now)})`],
-    ["Maintenance", maintenance(target) || "None"], ["Planned", plannedFor(target, kind, answer.status, now)],
+    ["Maintenance", maintenance(target) || "None"], ["Planned", planned && `${plannedTime(planned, now)}: ${planned.reason}`],
   ];
 }
