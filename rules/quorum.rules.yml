@@ -1013,10 +1013,10 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Alertmanager {{ $labels.alertmanager }} accepts no alerts from cluster {{ or $labels.cluster $labels.job }}
+          summary: Alerts of cluster {{ or $labels.cluster $labels.job }} fail at Alertmanager {{ $labels.alertmanager }}
           description: |-
-            At least one node cannot use it. `quorum-exporter alerts test` on each node says why.
-            While the leader reaches no Alertmanager, pages depend on Prometheus.
+            At least one node cannot use it. `quorum-exporter status` on each node says why.
+            While they fail at every Alertmanager, pages depend on Prometheus.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumalertmanagerfailing{{ end }}'
 
       - alert: QuorumAlertsUnconfirmed

@@ -275,8 +275,7 @@ public enum Exporter {
             own: own, clusterName: configuration.cluster.name, startedAt: startedAt, staleAfter: configuration.health.downAfter,
             startPatience: max(.seconds(10), configuration.raft.electionTimeout * 4),
             explainer: TargetExplainer(modules: modules, watcher: watcher))
-        let alerts: AlertService? = AlertService(
-            configuration.alerts, driver: driver, documents: documents, watcher: watcher, logger: logger)
+        let alerts: AlertService? = AlertService(configuration, driver: driver, documents: documents, watcher: watcher, logger: logger)
         let silences: SilenceService? = alerts.map { SilenceService($0, driver: driver, titles: documents.titleCache, logger: logger) }
         let facts = NodeFactsSource(
             clusterName: configuration.cluster.name, webURL: own.webURL, store: store, transport: transport, security: security,

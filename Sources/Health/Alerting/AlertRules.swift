@@ -50,6 +50,15 @@ public struct AlertRules: Sendable {
     /// An alert that no longer fires, with the same labels and the annotations of its end, by the latest view.
     public func resolved(_ alert: Alert) -> Alert { annotator.resolved(alert, successor: entry(about: alert.subject)?.alert) }
 
+    /// The alert that fires about the same outage as another one, which a leader that could not read may have made with other labels.
+    func counterpart(of alert: Alert) -> Alert? {
+        guard let own = entry(about: alert.subject)?.alert else { return nil }
+        let outage: AlertSender.Outage = AlertSender.Outage(of: alert)
+        guard alert.name == .serverDown, outage.incident != own.labels.value(of: "incident") else { return own }
+        guard let position = annotator.position(of: alert) else { return nil }
+        return hasStayedDown(annotator.view.roster.rows[position], since: outage.since, annotator.view.uptime?.targets) ? own : nil
+    }
+
     private func entry(about subject: Alert.Subject) -> Entry? {
         let position: Int = entries.firstPosition { $0.alert.subject < subject }
         return position < entries.count && entries[position].alert.subject == subject ? entries[position] : nil

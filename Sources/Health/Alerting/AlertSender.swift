@@ -97,7 +97,11 @@ extension AlertSender {
     }
 
     /// Each survivor makes the same labels, so that they page once.
-    public func noLeader(unreached: [String]) -> Alert {
+    public func noLeader(unreached: [String], canRead: Bool) -> Alert {
+        let effect: String =
+            canRead
+            ? "No leader posts to its Alertmanagers, so no new outage is reported."
+            : "It cannot read this Alertmanager, so it does not know whether the others have a leader."
         let found: String =
             unreached.isEmpty
             ? "\(member) reaches all members, but nothing is committed: see their logs and disks."
@@ -105,9 +109,10 @@ extension AlertSender {
         return alert(
             .noLeader, ["severity": "critical"],
             texts: [
-                "summary": "Cluster \(title) has no leader: \(member) reaches no majority", "page_url": url + "/",
+                "summary": "Cluster \(title) \(canRead ? "has" : "may have") no leader: \(member) reaches no majority",
+                "page_url": url + "/",
                 "description": """
-                \(found) No leader posts to its Alertmanagers, so no new outage is reported.
+                \(found) \(effect)
                 Start the missing nodes, or restore the network. Do not empty a storage path.
                 """,
             ])

@@ -53,10 +53,8 @@ extension HeadlineDocument {
         let failing: [AlertingDocument.Alertmanager] = alerting.alertmanagers.filter { $0.error != nil }
         if !failing.isEmpty {
             let all: Int = alerting.alertmanagers.count
-            let title: String =
-                failing.count == all
-                ? "No Alertmanager accepts alerts from \(node)."
-                : "\(failing.count) of \(all) Alertmanagers \(failing.count == 1 ? "accepts" : "accept") no alerts from \(node)."
+            let place: String = failing.count == all ? "every Alertmanager" : "\(failing.count) of \(all) Alertmanagers"
+            let title: String = "Alerts from \(node) fail at \(place)."
             let causes: [String] = failing.map { "\($0.url): \($0.error ?? "")." }
             headline = headline.warning(title, cause: causes.joined(separator: " "), runbook: "QuorumAlertmanagerFailing")
         }

@@ -48,6 +48,23 @@ struct OutboxTests {
         #expect(drain(&outbox, at: seconds) == [repeated])
     }
 
+    @Test func aResolveEndsAlthoughRestartsKeepRepeatingIt() {
+        var outbox = outbox([Alert("a")], [], [])
+        for seconds in [200.0, 400] {
+            outbox.restarted(at: at(seconds))
+            #expect(drain(&outbox, at: seconds) == (seconds < 300 ? [["-a"]] : []))
+        }
+    }
+
+    @Test func aLeaderWhoseChecksFailDoesNotDeliver() {
+        var delivery = Delivery(alertmanagers: 1, at: at(0))
+        let sender = AlertSender(clusterName: "c", clusterID: "1f", member: "a", url: "")
+        for second in stride(from: 0.0, through: 15, by: 1) {
+            delivery.observe(.init(sender: sender, isLeader: true, hasView: true, unreachedWithoutView: nil), at: at(second))
+            #expect((delivery.reports(at: at(second))[0].error != nil) == (second == 15))
+        }
+    }
+
     @Test func onlyAlertsThatHaveArrivedAreOwedAResolveForEver() {
         var outbox = outbox([Alert("a")], [Alert("a"), Alert("b")])
         outbox.update([], at: at(0)) { $0 }

@@ -15,15 +15,17 @@ struct AlertService: Service {
     private let driver: NodeDriver
     private let documents: Documents
     private let watcher: TargetWatcher
+    private let proofBudget: Duration
 
     /// How long a node is without a view before it may page.
     private static let leaderTimeout: Duration = .seconds(20)
 
     /// Nil without an Alertmanager.
-    init?(_ settings: NodeConfiguration.Alerts, driver: NodeDriver, documents: Documents, watcher: TargetWatcher, logger: Logger) {
+    init?(_ configuration: NodeConfiguration, driver: NodeDriver, documents: Documents, watcher: TargetWatcher, logger: Logger) {
+        let settings: NodeConfiguration.Alerts = configuration.alerts
         guard !settings.alertmanagers.isEmpty else { return nil }
         (self.settings, self.driver, self.documents, self.logger) = (settings, driver, documents, logger)
-        self.watcher = watcher
+        (self.watcher, proofBudget) = (watcher, max(.seconds(2), configuration.raft.electionTimeout))
         board = DeliveryBoard(urls: settings.alertmanagers)
     }
 
@@ -54,7 +56,7 @@ struct AlertService: Service {
 
     private func lead() async {
         let startedAt: MonotonicInstant = SystemClock.moment().monotonic
-        guard case .proven(let snapshot) = await driver.prove(within: .seconds(2)) else { return }
+        guard case .proven(let snapshot) = await driver.prove(within: proofBudget) else { return }
         let check: LeadershipCheck = LeadershipCheck(term: snapshot.status.term, index: snapshot.appliedIndex, startedAt: startedAt)
         let titles: [String] = documents.titleCache.titles(of: snapshot.view.roster).all
         let probes: OwnProbes.Lookup = watcher.ownProbes

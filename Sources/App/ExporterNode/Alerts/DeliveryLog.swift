@@ -14,9 +14,9 @@ struct DeliveryLog {
         for (position, one) in document.alertmanagers.enumerated() {
             let before: AlertingDocument.Alertmanager? = former?.alertmanagers[position]
             if let error = one.error, before?.error == nil {
-                logger.warning("the Alertmanager \(one.url) accepts no alerts: \(error)")
+                logger.warning("delivery to the Alertmanager \(one.url) fails: \(error)")
             } else if one.error == nil, before?.error != nil {
-                logger.info("the Alertmanager \(one.url) accepts alerts again")
+                logger.info("delivery to the Alertmanager \(one.url) works again")
             }
             if let warning = one.warning, before?.warning == nil {
                 logger.warning("the Alertmanager \(one.url): \(warning)")

@@ -16,6 +16,8 @@ struct Courier: Sendable {
     /// When Alertmanager itself has last responded.
     private(set) var respondedAt: MonotonicInstant?
     private var clock: AlertmanagerClock?
+    /// The most resolves of one alert that it has ignored. Its clock is the same for the next alert.
+    private var ignoredResolves: Int = 0
     private var lastNumber: UInt64 = 0
     /// Nil when the next read should list everything.
     private var listedAt: MonotonicInstant?
@@ -96,8 +98,9 @@ struct Courier: Sendable {
         }
         poster.renewIfDue(at: now)
         if mayPost, let clock, case let batch = poster.nextBatch(number: lastNumber + 1, at: now), !batch.isEmpty {
+            ignoredResolves = batch.filter { !$0.isFiring }.map(\.misses).reduce(ignoredResolves, max)
             let postings: [Posting] = batch.map {
-                $0.isFiring ? clock.firing($0.alert, at: now) : clock.resolved($0.alert, ignored: $0.misses, at: now)
+                $0.isFiring ? clock.firing($0.alert, at: now) : clock.resolved($0.alert, ignored: ignoredResolves, at: now)
             }
             _ = add(.post(postings))
         }
@@ -116,6 +119,7 @@ struct Courier: Sendable {
     enum Listing: Sendable {
         /// Those that the outbox does not know.
         case found([Alert])
+        /// Reads have failed for so long that nobody should wait for the next.
         case failed
     }
 
@@ -146,7 +150,7 @@ struct Courier: Sendable {
             guard let flight = read.flight, flight.number == request.number else { return nil }
             finishRead(listed, failure?.text, duty, startedAt: flight.startedAt, at: now)
             guard only == nil else { return nil }
-            guard let listed else { return .failed }
+            guard let listed else { return read.trouble?.lasting(at: now) == nil ? nil : .failed }
             listedAt = now
             return .found(poster.outbox.readBack(listed.map(\.alert).filter(\.isLasting), startedAt: flight.startedAt))
         }

@@ -16,6 +16,8 @@ public struct Delivery: Sendable {
     /// This node's `QuorumNoLeader` and the former leader's alerts, while it stands in; for each Alertmanager.
     private var standIns: [[Alert]]
     private var handover: Handover
+    /// This node has a view and believes that it leads, but no leadership check passes, so it posts nothing.
+    private var unconfirmed: Trouble?
 
     /// What a node knows of its cluster.
     public struct Standing: Sendable {
@@ -44,6 +46,9 @@ public struct Delivery: Sendable {
 
     public mutating func observe(_ standing: Standing, at now: MonotonicInstant) {
         self.standing = standing
+        let isUnconfirmed: Bool = standing.isLeader && standing.hasView && !isConfirmed(at: now)
+        unconfirmed =
+            isUnconfirmed ? Trouble("this node's leadership checks fail, so it posts nothing", since: now, after: unconfirmed) : nil
         // A leader that has not been confirmed for so long is in the place of any other node without a view.
         if leader != nil, !standing.isLeader || !standing.hasView && standing.unreachedWithoutView != nil {
             leader = nil
@@ -56,7 +61,8 @@ public struct Delivery: Sendable {
             if hasLeader {
                 standDown(at: position, at: now)
             } else if let unreached = standing.unreachedWithoutView {
-                standIn(at: position, with: standing.sender.noLeader(unreached: unreached), at: now)
+                let alarm: Alert = standing.sender.noLeader(unreached: unreached, canRead: couriers[position].read.trouble == nil)
+                standIn(at: position, with: alarm, at: now)
             }
         }
     }
@@ -117,7 +123,7 @@ public struct Delivery: Sendable {
         sample.hasHandedOver = handover.isRecent(at: now)
     }
 
-    public func reports(at now: MonotonicInstant) -> [DeliveryReport] { couriers.map { DeliveryReport($0, at: now) } }
+    public func reports(at now: MonotonicInstant) -> [DeliveryReport] { couriers.map { DeliveryReport($0, sender: unconfirmed, at: now) } }
 
     /// The Alertmanagers that this node tells that there is no leader.
     public var alarmed: [Int] { standIns.indices.filter { !standIns[$0].isEmpty } }
@@ -134,8 +140,10 @@ public struct Delivery: Sendable {
 
     // MARK: Without a leader
 
+    private func isConfirmed(at now: MonotonicInstant) -> Bool { leader.map { now < $0.confirmedAt + Self.confirmationLasts } ?? false }
+
     private func duty(at position: Int, at now: MonotonicInstant) -> Courier.Duty {
-        if let leader, now < leader.confirmedAt + Self.confirmationLasts { return .lead }
+        if isConfirmed(at: now) { return .lead }
         return !standIns[position].isEmpty ? .standIn : standing?.hasView == true ? .follow : .look
     }
 
@@ -147,7 +155,7 @@ public struct Delivery: Sendable {
             couriers[position].readAgain()
         }
         guard !standIns[position].contains(alarm) else { return }
-        standIns[position] = LeaderAlerts.distinct([alarm] + standIns[position])
+        standIns[position] = LeaderAlerts.distinct([alarm] + standIns[position].filter { $0.labels != alarm.labels })
         couriers[position].poster.outbox.update(standIns[position], at: now) { $0 }
     }
 

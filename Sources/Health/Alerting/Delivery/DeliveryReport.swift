@@ -16,7 +16,8 @@ public struct DeliveryReport: Equatable, Sendable {
     /// One miss may be a restart.
     private static let missesOfAFailure: Int = 2
 
-    init(_ courier: Courier, at now: MonotonicInstant) {
+    /// - Parameter sender: what keeps this node from posting anywhere.
+    init(_ courier: Courier, sender: Trouble?, at now: MonotonicInstant) {
         let records: [Outbox.Record] = courier.poster.outbox.records
         func problem(with noun: String, _ belongs: (Outbox.Record) -> Bool) -> String? {
             var (refused, missed): ([String], Int) = ([], 0)
@@ -35,7 +36,7 @@ public struct DeliveryReport: Equatable, Sendable {
             courier.heartbeat.misses >= Self.missesOfAFailure
             ? "it accepts the heartbeat, but does not list it; check its limits, and the clock and upstream of a proxy" : nil
         error =
-            (courier.pulse.trouble ?? waiting)?.lasting(at: now) ?? lostHeartbeat
+            (courier.pulse.trouble ?? waiting)?.lasting(at: now) ?? sender?.lasting(at: now) ?? lostHeartbeat
             ?? problem(with: "critical alert") { $0.isFiring && $0.isCritical }
         let unconfirmed: String? = courier.read.trouble?.lasting(at: now).map { "alerts cannot be confirmed, because reads fail: \($0)" }
         let lesser: String? = problem(with: "warning") { $0.isFiring } ?? problem(with: "resolve") { !$0.isFiring }

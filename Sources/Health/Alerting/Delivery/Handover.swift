@@ -31,14 +31,16 @@ struct Handover: Sendable {
         // The sample of a member that is down stays as it was.
         let others: [(id: NodeID, value: MemberRow)] = view.rows.filter { $0.id != own && $0.value.isUp == true }
         guard !others.contains(where: { $0.value.sample?.hasHandedOver == true }) else { return nil }
-        let able: [NodeID] = others.filter { _, row in
+        let able: [(id: NodeID, value: MemberRow)] = others.filter { _, row in
             guard row.role == .voter, let sample = row.sample else { return false }
             return sample.reachesAlertmanager && !sample.stopping && sample.degradedReasons.isEmpty
-        }.map(\.id)
+        }
         guard !able.isEmpty else { return nil }
         // A transfer that fails is tried with the next one.
         (attempts, attemptedAt) = (attempts + 1, now)
-        return able[(attempts - 1) % able.count]
+        // A member in maintenance may be about to stop.
+        let staying: [(id: NodeID, value: MemberRow)] = able.filter { $0.value.state != .maintenance }
+        return staying.isEmpty ? able[(attempts - 1) % able.count].id : staying[(attempts - 1) % staying.count].id
     }
 
     mutating func lostLeadership(at now: MonotonicInstant) {

@@ -53,7 +53,9 @@ struct LeaderAlerts: Sendable {
         if !others.isEmpty { rules.adopt(Self.latestOfEachSubject(others)) }
         evaluate(&rules)
         let own: [Alert] = rules.firing
-        twins = Self.distinct((twins + others).compactMap { $0.twin(among: own) })
+        twins = Self.distinct(twins + others).compactMap { twin in
+            rules.counterpart(of: twin).flatMap { $0.labels == twin.labels ? nil : Alert(labels: twin.labels, annotations: $0.annotations) }
+        }
         let all: [Alert] = twins.isEmpty ? own : Self.distinct(own + twins)
         guard all != firing || !ripe.isEmpty else { return nil }
         firing = all
@@ -74,11 +76,4 @@ struct LeaderAlerts: Sendable {
 
 extension Alert {
     fileprivate var incident: String { labels.value(of: "incident") ?? "" }
-
-    /// These labels with the current texts, if one of the sorted alerts is about the same outage under other labels.
-    fileprivate func twin(among firing: [Alert]) -> Alert? {
-        let position: Int = firing.firstPosition { $0.subject < subject }
-        guard position < firing.count, case let own = firing[position], own.subject == subject, own.labels != labels else { return nil }
-        return own.incident == incident || subject.member.isEmpty ? Alert(labels: labels, annotations: own.annotations) : nil
-    }
 }

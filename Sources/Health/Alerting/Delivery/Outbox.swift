@@ -21,6 +21,7 @@ struct Outbox: Sendable {
         var hasArrived: Bool = false
         /// Nil while Alertmanager is not believed to have it.
         var acceptedAt: MonotonicInstant?
+        var firstAcceptedAt: MonotonicInstant?
         var isConfirmed: Bool = false
         /// How many reads in a row have contradicted an accepted post.
         var misses: Int = 0
@@ -103,7 +104,7 @@ struct Outbox: Sendable {
     mutating func renew(at now: MonotonicInstant) {
         records.removeAll { record in
             guard !record.isFiring, !record.isInFlight else { return false }
-            return (record.hasArrived ? record.acceptedAt : record.since).map { now - $0 > Self.resolvesLast } ?? false
+            return (record.hasArrived ? record.firstAcceptedAt : record.since).map { now - $0 > Self.resolvesLast } ?? false
         }
         for position in records.indices where records[position].isFiring { records[position].need = records[position].need ?? .renewal }
     }
@@ -149,6 +150,7 @@ struct Outbox: Sendable {
         land(batch) { record, sent in
             record.hasArrived = record.hasArrived || sent.isFiring
             guard record.isFiring == sent.isFiring else { return }
+            record.firstAcceptedAt = record.firstAcceptedAt ?? now
             record.need = record.alert == sent.alert ? nil : .renewal
             (record.acceptedAt, record.trouble, record.company) = (record.acceptedAt ?? now, nil, Self.batchSize)
         }
