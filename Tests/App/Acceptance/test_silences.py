@@ -1,5 +1,6 @@
 """Silences in real Alertmanagers, of which two are peers, and the page of a bad night. The tests share one outage, in this order."""
 
+import http.server
 import json
 import re
 import time
@@ -9,10 +10,18 @@ import pytest
 
 from alertmanagers import Alertmanager, Target, Webhook
 from browser import LAPTOP, PHONE, Browser, each, text
-from programs import HOST, Cluster, eventually, fetch, free_addresses
+from programs import HOST, Cluster, eventually, fetch, free_addresses, serve
 
 RACK = ["db1", "db.2", "db|3"]
 MARKUP = "<img src=x onerror=alert(1)>" + "w" * 80
+JSON = {"Content-Type": "application/json"}
+
+
+def by_hand(matchers, comment):
+    now = datetime.now(timezone(timedelta(hours=2)))
+    return json.dumps({
+        "matchers": [{"name": name, "value": value, "isRegex": "*" in value} for name, value in matchers.items()], "comment": comment,
+        "createdBy": "<b>bob</b>", "startsAt": now.isoformat(), "endsAt": (now + timedelta(hours=1)).isoformat()}).encode()
 
 
 class Night:
@@ -23,11 +32,7 @@ class Night:
         flags = [[f"--cluster.listen-address={address}", *peer] for address in gossip] + [["--cluster.listen-address="]]
         self.alertmanagers = [Alertmanager(stack, directory / f"am{at}", self.webhook, flags=own) for at, own in enumerate(flags)]
         self.targets = {name: Target(stack) for name in [*RACK, "api", "web", "mail", "cache", "queue"]}
-        (directory / "targets.json").write_text(json.dumps([
-            {"targets": [target.address], "labels": {
-                "member": name, "rack": "r7" if name in RACK else "r1", "instance": target.address, "quorum_public": "true",
-                "quorum_title": name}}
-            for name, target in self.targets.items()]))
+        self.write_list()
         self.cluster = Cluster(
             stack, directory, binary, "--watch.file=tcp=targets.json", "--watch.interval=1s", "--alert.for=0s", "--alert.label=cluster=one",
             f"--web.public-listen-address={HOST}:0", *(f"--alert.alertmanager={one.url}" for one in self.alertmanagers))
@@ -35,6 +40,13 @@ class Night:
         eventually(self.are_peers)
         self.browser, self.url = Browser(stack, directory), f"http://{self.cluster.web['a']}/"
         self.kill(*RACK, "api")
+
+    def write_list(self):
+        (self.directory / "targets.json").write_text(json.dumps([
+            {"targets": [target.address], "labels": {
+                "member": name, "rack": "r7" if name in RACK else "r1", "instance": target.address, "quorum_public": "true",
+                "quorum_title": name}}
+            for name, target in self.targets.items()]))
 
     def are_peers(self):
         assert [len(json.loads(fetch(f"{one.url}/api/v2/status"))["cluster"]["peers"]) for one in self.alertmanagers[:2]] == [2, 2]
@@ -59,15 +71,9 @@ class Night:
     def silence(self, *words, reason="on it", **options):
         return self.alerts("silence", *words, "--for=2h", f"--reason={reason}", "--author=ann", **options)
 
-    def post(self, path, document, to=(0, 2)):
+    def post(self, path, body, to=(0, 2)):
         for at in to:
-            fetch(f"{self.alertmanagers[at].url}/api/v2/{path}", json.dumps(document).encode(), {"Content-Type": "application/json"})
-
-    def silence_by_hand(self, matchers, comment, to=(0, 2)):
-        now = datetime.now(timezone(timedelta(hours=2)))
-        self.post("silences", {
-            "matchers": [{"name": name, "value": value, "isRegex": "*" in value} for name, value in matchers.items()], "comment": comment,
-            "createdBy": "<b>bob</b>", "startsAt": now.isoformat(), "endsAt": (now + timedelta(hours=1)).isoformat()}, to)
+            fetch(f"{self.alertmanagers[at].url}/api/v2/{path}", body, JSON)
 
     def ids(self):
         """Of the active silences, for each Alertmanager."""
@@ -144,7 +150,7 @@ def test_alerts_from_prometheus_are_silenced_but_not_those_of_another_cluster(ni
     scraped = {name: value for name, value in own.items() if name not in ["sender", "quorum_cluster_id"]} | {"replica": "p1"}
     slow = {"alertname": "QuorumServerSlow", "member": "web", "cluster": "one"}
     alerts = [scraped, slow, scraped | {"cluster": "two"}, slow | {"cluster": "two"}, own | {"quorum_cluster_id": "other"}]
-    night.post("alerts", [{"labels": labels} for labels in alerts], to=range(3))
+    night.post("alerts", json.dumps([{"labels": labels} for labels in alerts]).encode(), to=range(3))
     night.silence("api")
     assert "The next QuorumServerSlow in that time is silenced too" in night.silence("web")
     night.expect_silenced("api", "api", "web")
@@ -152,7 +158,48 @@ def test_alerts_from_prometheus_are_silenced_but_not_those_of_another_cluster(ni
     night.alerts("unsilence", "--all")
     night.expect_silenced()
     past = {"startsAt": "2020-01-01T00:00:00Z", "endsAt": datetime.now(UTC).isoformat()}
-    night.post("alerts", [{"labels": labels} | past for labels in alerts], to=range(3))
+    night.post("alerts", json.dumps([{"labels": labels} | past for labels in alerts]).encode(), to=range(3))
+
+
+def test_a_silence_stays_in_sight_when_its_target_gets_another_dead_address(night):
+    night.silence("api")
+    moved = night.targets["api"] = Target(night.cluster.stack)
+    moved.kill()
+    night.write_list()
+
+    def has_moved():
+        target = night.cluster.targets()["api"]
+        assert (target["address"], target["state"]) == (moved.address, "down")
+    eventually(has_moved)
+    # This makes the node match all silences anew.
+    night.silence("db1", reason="other")
+    night.expect_silenced("api", "db1")
+    night.expect_shown((["api"], "on it", []), (["db1"], "other", []))
+    night.alerts("unsilence", "--all")
+
+
+def test_a_silence_with_all_labels_of_the_clusters_own_warning_is_shown_and_ended(cleanup, tmp_path, start_cluster):
+    class Slow(Webhook.Handler):
+        def do_GET(self):
+            time.sleep(0.05)
+            self.send_response(200)
+            self.end_headers()
+
+    site = serve(cleanup, http.server.ThreadingHTTPServer((HOST, 0), Slow))
+    (tmp_path / "targets.json").write_text(json.dumps([{"targets": [f"http://{HOST}:{site.server_port}/"], "labels": {"member": "shop"}}]))
+    alertmanager = Alertmanager(cleanup, tmp_path / "alertmanager", Webhook(cleanup))
+    node = start_cluster("--watch.file=targets.json", "--watch.interval=500ms", "--watch.slow-above=10ms", "--alert.for=0s",
+                         "--alert.warnings", f"--alert.alertmanager={alertmanager.url}", names="a")
+
+    def labels():
+        assert (alerts := alertmanager.alerts("QuorumServerSlow"))
+        return alerts[0]["labels"]
+    fetch(f"{alertmanager.url}/api/v2/silences", by_hand(eventually(labels), "known"), JSON)
+
+    def is_shown():
+        assert re.search(r"\nshop +QuorumServerSlow .* known\n", node.run("status").stdout)
+    eventually(is_shown)
+    assert node.run("alerts", "unsilence", "shop").stdout == "ended the silence of shop\n"
 
 
 def test_a_mass_failure_is_silenced_with_the_last_of_its_targets(night):
@@ -180,9 +227,9 @@ def test_a_command_that_cannot_help_is_refused(night, words, error):
 
 
 def test_silences_made_in_alertmanager_are_shown_as_text_and_only_narrow_ones_are_ended(night):
-    night.silence_by_hand({"member": "db.*"}, f"{MARKUP}\n\x1b[2J", to=[0])
-    night.silence_by_hand({"member": "api"}, "narrow")
-    night.silence_by_hand({"alertname": "DiskFull"}, "not ours")
+    night.post("silences", by_hand({"member": "db.*"}, f"{MARKUP}\n\x1b[2J"), to=[0])
+    night.post("silences", by_hand({"member": "api"}, "narrow"))
+    night.post("silences", by_hand({"alertname": "DiskFull"}, "not ours"))
     wide = (sorted(RACK), f"{MARKUP} \\u001b[2J", [night.alertmanagers[2].url])
     shown = night.expect_shown(wide, (["api"], "narrow", []))
     assert timedelta(0) < datetime.fromisoformat(shown[0]["until"]) - datetime.now(UTC) <= timedelta(hours=1)
@@ -222,10 +269,11 @@ def test_with_six_kinds_of_trouble_the_first_problem_is_on_the_first_screen(nigh
     if size == PHONE:
         assert "alerts silence" not in cluster.succeed("maintenance", "on", "queue", "--for=1h", "--reason=upgrade")
         cluster.kill("a")
-        (night.directory / "modules.yml").write_text("modules: {plain: {prober: tcp}}")
-        cluster.start("a", f"--watch.prometheus=http://{free_addresses(1)[0]}", "--probe.config-file=modules.yml")
+        cluster.start("a", f"--watch.prometheus=http://{free_addresses(1)[0]}")
+        eventually(lambda: cluster.get("/-/ready"))
+        (night.directory / "targets.json").write_text("[")
     browser.open(night.url, size, theme)
-    rows = ["1 of 3 members is down: c", "1 of 3 Alertmanagers", "target source .* is stale", "modules of a differ", "in maintenance"]
+    rows = ["1 of 3 members is down: c", "1 of 3 Alertmanagers", "target source .* is stale", "list of a is refused", "in maintenance"]
     browser.wait(text("#findings"), re.compile(".*".join(rows), re.S))
     browser.wait(text("#banner"), re.compile(r"^4 of 8 targets are down[^\n]*\.\s+What to do$"))
     browser.wait(text("#targets"), re.compile("rack r7.*api.*refused", re.S))

@@ -59,7 +59,7 @@ import Testing
         (["member=db1", "since=2026-03-01 12:00:00 UTC"], true), (["member=db1", "since=2026-03-01 11:00:00 UTC"], false),
     ]) func `a silence made in Alertmanager covers what it matches`(matchers: [String], covers: Bool) throws {
         let alert: ExpectedAlert = ExpectedAlert(labels("db1", since: second, incident: first))
-        #expect(SilenceFilter(try silence(matchers)).covered(among: [alert]) == (covers ? [alert] : []))
+        #expect(SilenceFilter(try silence(matchers)).covered(among: AlertsByName([alert])).isEmpty != covers)
     }
 
     @Test func `the next outage is not silenced, also in the same incident`() throws {
@@ -70,8 +70,21 @@ import Testing
         #expect(alerts.allSatisfy(filter.matches) && filter.matches(alerts[0].filter { $0.name != cluster.name }))
         let later: String = "2026-03-01 12:00:50 UTC"
         for next in [labels("db1", since: later), labels("db1", since: later, incident: first), labels("db3", since: first)] {
-            #expect(!filter.matches(next) && filter.covered(among: [ExpectedAlert(next)]).isEmpty)
+            #expect(!filter.matches(next) && filter.covered(among: AlertsByName([ExpectedAlert(next)])).isEmpty)
         }
+    }
+
+    @Test func `each warning of a target counts, with the labels that Prometheus has added`() throws {
+        let warnings: [[Target.Label]] = ["QuorumServerSlow", "QuorumServerCertificateEnds"].map { name in
+            labels("shop", since: "", name: name).filter { $0.name != cluster.name }
+        }
+        let (expected, found): ([ExpectedAlert], [Alert]) = (
+            warnings.map(ExpectedAlert.init), warnings.map { Alert(labels: $0, annotations: []) }
+        )
+        let sender: AlertSender = AlertSender(clusterName: "test", clusterID: "c1", member: "a", url: "")
+        #expect(FiringAlerts(found, sender: sender, expected: expected).alerts(of: ["shop"]) == found)
+        let copied: SilenceFilter = SilenceFilter(try silence(["alertname=QuorumServerSlow", "member=shop", "replica=a"]))
+        #expect(copied.covered(among: AlertsByName(expected)).map(\.name) == ["QuorumServerSlow"])
     }
 
     @Test func `thousands of targets are several silences, and one row`() throws {

@@ -69,7 +69,7 @@ extension AdminRoutes {
         let firing: FiringAlerts = FiringAlerts(session.alertmanagers.flatMap(\.alerts), sender: scope.sender, expected: expected)
         let chosen: [Alert] = firing.alerts(of: scope.names)
         let silenced: Set<String> = Set(chosen.map { $0.labels["member"] })
-        let waiting: Set<String> = Set(expected.filter { !$0.isWarning }.map(\.member)).intersection(scope.names).subtracting(silenced)
+        let waiting: Set<String> = Set(expected.filter(\.isOutage).map(\.member)).intersection(scope.names).subtracting(silenced)
         guard !chosen.isEmpty else {
             let hint: String = waiting.isEmpty ? ". For planned work, use 'maintenance on'" : " yet. Try again when it does"
             throw refusal(409, "no_alert", "no alert fires for \(scope.title(of: scope.names))\(hint)")
@@ -105,7 +105,7 @@ extension AdminRoutes {
     private func unsilence(_ request: WebRequest) async throws -> SilenceOutcomeDocument {
         let scope: Scope = try scope(of: request)
         var session: SilenceSession = try await session(scope, readsAlerts: false)
-        let alerts: [ExpectedAlert] = scope.sender.expectedAlerts(in: scope.view).filter { scope.names.contains($0.member) }
+        let alerts: AlertsByName = AlertsByName(scope.sender.expectedAlerts(in: scope.view).filter { scope.names.contains($0.member) })
         var (released, kept): (Set<String>, [Silence]) = ([], [])
         var hasEnded: Bool = false
         await session.change(scope.service.board) { _, existing in

@@ -9,7 +9,7 @@ struct FiringAlerts {
     /// contradicts: `cluster` or `job` those of `--alert.label`, or an outage the view.
     init(_ found: [Alert], sender: AlertSender, expected: [ExpectedAlert]) {
         let cluster: Target.Label = sender.ownOrRules
-        let outages: [String: ExpectedAlert] = Dictionary(expected.filter { !$0.isWarning }.map { ($0.member, $0) }) { first, _ in first }
+        let outages: [String: ExpectedAlert] = Dictionary(expected.filter(\.isOutage).map { ($0.member, $0) }) { first, _ in first }
         var seen: Set<[String]> = []
         alerts = found.filter { alert in
             let labels: [Target.Label] = alert.labels
@@ -18,9 +18,9 @@ struct FiringAlerts {
             let isOther: Bool = ["cluster", "job"].contains { name in
                 !labels[name].isEmpty && !sender.labels[name].isEmpty && labels[name] != sender.labels[name]
             }
-            guard !isOther, let name = alert.name else { return !isOther }
+            guard !isOther, let name = alert.name, name.isOutage else { return !isOther }
             guard let outage = outages[labels["member"]], outage.name == name.rawValue else { return false }
-            return name == .mostServersDown || outage.labels["incident"] == labels["incident"]
+            return name == .mostServersDown || outage.labels["incident"] == labels["incident"] || outage.mayHaveKept(labels["incident"])
         }
     }
 

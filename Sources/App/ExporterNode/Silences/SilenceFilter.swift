@@ -36,30 +36,40 @@ struct SilenceFilter {
     func matches(_ labels: [Target.Label]) -> Bool { tests.allSatisfy { $0.accepts(labels[$0.matcher.name]) } }
 
     /// The alerts that it covers, as far as the view tells.
-    func covered(among alerts: [ExpectedAlert]) -> [ExpectedAlert] {
+    func covered(among alerts: AlertsByName) -> [ExpectedAlert] {
         guard !tests.isEmpty else { return [] }
         // Most silences of a shared Alertmanager are about other programs' alerts.
-        let names: [String] = Set(alerts.lazy.map(\.name)).filter { name in
-            tests.allSatisfy { $0.matcher.name != "alertname" || $0.accepts(name) }
-        }
-        return names.isEmpty ? [] : alerts.filter { names.contains($0.name) && covers($0) }
+        return alerts.groups.filter { name, _ in tests.allSatisfy { $0.matcher.name != "alertname" || $0.accepts(name) } }
+            .flatMap { $0.value.filter(covers) }
     }
 
-    /// Alertmanager's button "Silence" copies all labels of an alert, also those that the view does not tell: the `reason` that it started
-    /// with, and what Prometheus has added. They count as met once the other matchers single out the alert.
+    /// Alertmanager's button "Silence" copies all labels of an alert, also those that the view does not tell: those that it started with,
+    /// and what Prometheus has added. They count as met once the other matchers single out the alert.
     private func covers(_ alert: ExpectedAlert) -> Bool {
-        let isSingledOut: Bool = requires("member") && (alert.isWarning ? requires("alertname") : requires("since") || requires("incident"))
-        return tests.allSatisfy { test in
+        tests.allSatisfy { test in
             let (name, value): (String, String) = (test.matcher.name, alert.labels[test.matcher.name])
             if test.accepts(value) { return true }
-            // In a mass failure, `since` is the start of the incident. But a later outage can join the same incident.
-            if name == "since" { return test.matcher.isEqual && test.accepts(alert.labels["incident"]) && alert.began(by: start) }
-            guard isSingledOut, test.matcher.isEqual else { return false }
-            return AlertSender.reservedLabels.contains(name) ? name == "reason" && !alert.isWarning : value.isEmpty
+            guard test.matcher.isEqual else { return false }
+            if name == "since" || name == "incident" {
+                // In a mass failure, `since` is the start of the incident. But a later outage can join the same incident.
+                let isKept: Bool = test.accepts(alert.labels["incident"]) || test.literals?.contains(where: alert.mayHaveKept) == true
+                return isKept && alert.began(by: start)
+            }
+            guard requires("member"), alert.isOutage ? requires("since") || requires("incident") : requires("alertname") else {
+                return false
+            }
+            return AlertSender.reservedLabels.contains(name) ? alert.isOutage && ["reason", "address"].contains(name) : value.isEmpty
         }
     }
 
     private func requires(_ name: String) -> Bool { tests.contains { $0.matcher.name == name && $0.matcher.isEqual && $0.literals != nil } }
+}
+
+/// Grouped once, so that each silence looks only at the names that it matches.
+struct AlertsByName {
+    let groups: [String: [ExpectedAlert]]
+
+    init(_ alerts: [ExpectedAlert]) { groups = Dictionary(grouping: alerts, by: \.name) }
 }
 
 extension [Target.Label] {

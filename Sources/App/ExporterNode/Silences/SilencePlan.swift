@@ -39,8 +39,8 @@ struct SilencePlan: Equatable, Sendable {
     /// Ends the cluster's own silences of these targets or members, and other silences that are about nothing else.
     ///
     /// - Parameter alerts: theirs.
-    init(unsilencing names: Set<String>, alerts: [ExpectedAlert], cluster: Target.Label, existing: [Silence]) {
-        let isAnyDown: Bool = alerts.contains { $0.name == Alert.Name.serverDown.rawValue }
+    init(unsilencing names: Set<String>, alerts: AlertsByName, cluster: Target.Label, existing: [Silence]) {
+        let isAnyDown: Bool = alerts.groups[Alert.Name.serverDown.rawValue] != nil
         for silence in existing {
             if silence.isMade(by: cluster) {
                 // That of QuorumMostServersDown lists no members, and holds only while all of them are silenced.

@@ -25,6 +25,7 @@ struct SilenceSummary: Sendable {
 
     /// - Parameter cluster: its `AlertSender.ownOrRules`.
     init(_ listings: [(url: String, silences: [Silence])], alerts: [ExpectedAlert], cluster: Target.Label, title: (String) -> String) {
+        let alerts: AlertsByName = AlertsByName(alerts)
         var known: [[Silence.Matcher]: Set<Subject>] = [:]
         var groups: [(first: Silence, subjects: Set<Subject>)] = []
         for silence in listings.flatMap(\.silences).sorted(by: { ($0.end, $0.id) < ($1.end, $1.id) }) {
@@ -55,7 +56,7 @@ struct SilenceSummary: Sendable {
         }
     }
 
-    private static func subjects(of silence: Silence, among alerts: [ExpectedAlert], _ cluster: Target.Label) -> Set<Subject> {
+    private static func subjects(of silence: Silence, among alerts: AlertsByName, _ cluster: Target.Label) -> Set<Subject> {
         // It would also keep the next occurrence quiet, so it stays in sight.
         if silence.isMade(by: cluster), !silence.isForOneOutage, let name = silence.alertName, let members = silence.members {
             return Set(members.map { Subject(alert: name, member: $0) })
