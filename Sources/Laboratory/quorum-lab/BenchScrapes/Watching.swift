@@ -43,7 +43,8 @@ struct Watching {
         round += 1
         if changed > 0 { revision += 1 }
         for number in 0..<changed { rows[number] = Watching.row(number, isUp: !(rows[number].isUp ?? false), changes: UInt32(round)) }
-        let mark = RosterChange.ListMark(digest: 1, source: "a", isByHand: false, wallTime: WallTime(milliseconds: Watching.start))
+        let mark = RosterChange.ListMark(
+            digest: ListDigest(checksum: 1), source: "a", isByHand: false, wallTime: WallTime(milliseconds: Watching.start))
         let roster = Roster(
             rows: rows, targets: targets, lastID: TargetID(UInt32(rows.count)), list: mark, files: NodeMap(), maintained: [],
             isBlind: false, events: [], revision: revision, chain: 0)
