@@ -281,7 +281,7 @@ def test_with_six_kinds_of_trouble_the_first_problem_is_on_the_first_screen(nigh
     assert browser.value("$('targets').firstChild.getBoundingClientRect().bottom") <= size[1]
     assert browser.value("document.documentElement.scrollWidth") == size[0]
     [row] = [row for row in browser.value(each("#targets > li")) if row.startswith("api")]
-    assert row.count(night.targets["api"].address) == row.lower().count("refused") == 1, row
+    assert row.count(HOST) == row.lower().count("refused") == 1, row
     browser.value("document.querySelector('#findings summary').click()")
     browser.wait(text("#findings"), re.compile("No failure tolerance left. What to do"))
     lines = cluster.run("status").stdout.split("\n\n")[0].splitlines()

@@ -133,7 +133,9 @@ function showTarget(row, target, now) {
 }
 
 /** The majority's reason and this node's detail, which often has the same words. */
-function causeText({ reason, detail }) {
+function causeText({ reason, detail: whole, address }) {
+  // It starts with the IP address that failed, which is news only for a host name.
+  const detail = whole?.replace(/^([\d.]+|[\da-f]*:[\da-f:]+): /, (start, ip) => address.includes(ip) ? "" : start);
   const text = reasonText(reason);
   if (!text || !detail) return text || detail ? sentence(text || detail) : "";
   return sentence(detail.toLowerCase().includes(text.toLowerCase()) ? detail : `${text}: ${detail}`);
