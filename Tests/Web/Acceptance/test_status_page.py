@@ -176,7 +176,8 @@ def test_missing_data_does_not_stay_green(browser, site, change):
 
 
 def test_text_from_lists_and_responses_stays_text(browser, site):
-    target = {"name": MARKUP, "address": MARKUP, "state": "down", "reason": MARKUP, "detail": f"got {MARKUP}", "labels": {"rack": MARKUP}}
+    target = {"name": MARKUP, "address": MARKUP, "state": "down", "reason": f"{MARKUP}r", "detail": f"got {MARKUP}",
+              "labels": {"rack": f"{MARKUP}l"}}
     prober = {"name": MARKUP, "result": "failure", "detail": f"got {MARKUP}", "phases": [{"name": MARKUP, "seconds": 1}]}
     site.changes.update(
         targets=lambda document: document | {"targets": [target]},
