@@ -44,7 +44,7 @@ import Testing
         let subject: MaintenancePlan.Subject = isMember ? .member(leader) : .target("db")
         let plan = MaintenancePlan(
             subject: subject, start: WallTime(milliseconds: 1 << 50), end: WallTime(milliseconds: 1 << 51), reason: "r")
-        let maintenance = Membership.Maintenance(endMilliseconds: 1 << 40, reason: "deploy")
+        let maintenance = Membership.Maintenance(endMilliseconds: 1 << 44, reason: "deploy")
         cluster.tell(leader, .changeRoster(.plan(plan), ticket: 2))
         cluster.tell(
             leader,

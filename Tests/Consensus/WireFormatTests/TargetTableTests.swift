@@ -51,6 +51,8 @@ import Testing
         var (view, round) = (Examples.view, Examples.round)
         let problem = TargetProblem(reason: "a\n" + String(repeating: "b", count: 100))
         #expect(problem.label == "a?" + String(repeating: "b", count: 62))
+        // After the view's incident has closed, so that the verdict is an event of its own.
+        round.wallTime = WallTime(milliseconds: round.wallTime.milliseconds &+ 600_000)
         round.roster = RosterRound(fit: 1, verdicts: [TargetVerdict(target: TargetID(2), problem: problem, places: 1)])
         round.roster?.requiredLevel = FeatureLevel.modules
         _ = view.apply(try HealthRoundCoding.decode(HealthRoundCoding.encode(round)))

@@ -157,7 +157,8 @@ import Testing
         cluster.reportAll(["t1", "t2", "t3"].map { cluster.lost($0) })
         cluster.decide()
         let before = cluster.view.roster.events.count
-        cluster.pass(seconds: 1)
+        // Their incident closes.
+        cluster.pass(seconds: 61)
         cluster.reportAll(["t2", "t3"].map { cluster.lost($0) })
         #expect(cluster.decide() == ["t1"])
         cluster.pass(seconds: 0.4)
