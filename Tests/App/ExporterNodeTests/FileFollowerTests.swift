@@ -25,7 +25,7 @@ import Testing
         let group = ServiceGroup(
             services: [FileFollower(files: files, logger: lines.logger, patience: .milliseconds(10))], logger: lines.logger)
         async let end: Void = group.run()
-        while lines.all.isEmpty { await Task.yield() }
+        while lines.all.isEmpty || reads.withLock({ $0 }) == 0 { await Task.yield() }
         await group.triggerGracefulShutdown()
         try await end
         #expect(reads.withLock { $0 } == 1)
