@@ -35,12 +35,12 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
 
 class Chat(http.server.HTTPServer):
-    """The receivers `pager` and `db-pager`. Each message is its channel, and its title and text."""
+    """The receivers `pager` and `db-pager`. Each message is its receiver, and its title and text."""
 
     class Slack(Handler):
         def do_POST(self):
             body = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
-            self.server.messages += [(body["channel"], f"{one['title']}\n{one['text']}") for one in body["attachments"]]
+            self.server.messages += [(self.path[1:], f"{one['title']}\n{one['text']}") for one in body["attachments"]]
             self.respond(200, b"ok")
 
     def __init__(self, stack):
@@ -51,13 +51,14 @@ class Chat(http.server.HTTPServer):
     def changes(self):
         """The example of `pager` without its comment signs, and a copy for the owner."""
         example = re.search(r"    # slack_configs:\n(    #  .*\n)+", bundled("rules/alertmanager.example.yml", {}))[0]
-        filled = example.replace("    # ", "    ").replace("https://…", self.url)
-        return OWNER | {example: f"{filled}  - name: db-pager\n{filled.replace('#on-call', '#db')}"}
+        filled = example.replace("    # ", "    ")
+        pager, owner = (filled.replace("https://…", self.url + name) for name in ["pager", "db-pager"])
+        return OWNER | {example: f"{pager}  - name: db-pager\n{owner}"}
 
-    def expect(self, *lines, channel="#on-call"):
+    def expect(self, *lines, receiver="pager"):
         """Waits for a message whose lines, without the links, match these patterns."""
         def check():
-            texts = ["\n".join(words(text)) for to, text in self.messages if to == channel]
+            texts = ["\n".join(words(text)) for to, text in self.messages if to == receiver]
             assert any(re.fullmatch("\n".join(lines), text) for text in texts), "\n\n".join(texts)
         eventually(check, pause=0.1)
 
@@ -130,15 +131,16 @@ def test_a_deploy_a_rack_and_a_failing_website_overlap(cleanup, tmp_path, start_
     chat.expect("5 targets are down, 4 of them in rack r7", f"{refused('api-3')}, since {TIME}", "Start the service.", *of_rack[:-1],
                 of_rack[-1] + r"(\napi-\d recovered .*)*")
     chat.expect(f"db-1 at http://{rack.address}/db-1 is down: the probe timed out", f"Down since {TIME}", timed_out,
-                of_rack[-1], "Labels: rack r7, team db", channel="#db")
+                of_rack[-1], "Labels: rack r7, team db", receiver="db-pager")
 
     services["api-3"].start()
     shop.status = 200
-    chat.expect("4 targets are down: rack r7", *of_rack, "Shared labels: rack r7", rf"api-3 recovered after [^,]+, at {TIME}")
+    chat.expect("4 targets are down: rack r7", *of_rack, "Shared labels: rack r7",
+                rf"(api-[12] recovered .*\n)*api-3 recovered after [^,]+, at {TIME}")
     chat.expect(r"Shop recovered after [^,]+", f"Went down at {TIME}: it responds with status 503", f"Came back at {TIME}")
 
     cluster.succeed("maintenance", "on", "db-1", "--for", "1h", "--reason", "power supply")
-    chat.expect("db-1 is in maintenance, but still down", f"Went down at {TIME}: the probe timed out", channel="#db")
+    chat.expect("db-1 is in maintenance, but still down", f"Went down at {TIME}: the probe timed out", receiver="db-pager")
     rack.power.set()
 
     def recovered():
@@ -146,15 +148,15 @@ def test_a_deploy_a_rack_and_a_failing_website_overlap(cleanup, tmp_path, start_
         assert sorted(re.findall(NAME, " ".join(lines))) == sorted(["api-1", "api-2", "api-3", "Shop", *RACK])
     eventually(recovered, pause=0.1)
     chat.expect(rf"Old at {old} is down: its certificate expired \d+ minutes ago", f"Down since {TIME}",
-                "Renew it.", "Labels: team db", channel="#db")
+                "Renew it.", "Labels: team db", receiver="db-pager")
 
     # The updates between those depend on timing. None mixes owners or kinds of failure, or blames the switch.
     shares = [{"Shop"}, {"Old"}, {"db-1"}, {"api-1", "api-2", "api-3", *RACK}]
-    for channel, message in chat.messages:
-        print(f"\n[{channel}] {message}")
+    for receiver, message in chat.messages:
+        print(f"\n[{receiver}] {message}")
         title, *text = words(message)
         named = set(re.findall(NAME, "\n".join([title, *text])))
-        assert named and any(named <= share for share in shares) and (channel == "#db") == (named <= {"Old", "db-1"}), message
+        assert named and any(named <= share for share in shares) and (receiver == "db-pager") == (named <= {"Old", "db-1"}), message
         assert "sw1" not in title and "Resolved" not in message, message
 
 

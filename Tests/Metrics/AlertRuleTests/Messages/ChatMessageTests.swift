@@ -84,6 +84,7 @@ import Testing
         night.servers[1].labels["team"] = "db"
         night.repair([0])
         night.fail([0], "refused")
+        night.changeLeader()
         try night.wait(5)
         let words: [String?] = former.map { ChatMessage.Item(night.rules.resolved($0), isFiring: false).annotations["resolution"] }
         #expect(words == ["t00 is down again", "t01 is still down, and now alerts with other labels"])
