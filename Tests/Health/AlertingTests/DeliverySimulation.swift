@@ -196,8 +196,10 @@ struct DeliverySimulation {
         let roster = Roster(
             rows: rows, targets: definitions, lastID: TargetID(UInt32(targets.count)), list: nil, files: NodeMap(), maintained: [],
             isBlind: false, events: [], revision: 0, chain: 0)
+        let voters = members.map { Membership.Member(id: $0, name: $1.name, role: .voter, address: "", webURL: "") }
+        let membership = Membership(clusterID: ClusterID(high: 1, low: 1), members: voters)
         return roster.map {
-            ClusterHealthView(membership: nil, rows: members, clusterTime: time(now), wallTime: wall(now), transitions: [], roster: $0)
+            ClusterHealthView(membership: membership, rows: members, clusterTime: time(now), wallTime: wall(now), transitions: [], roster: $0)
         }
     }
 
