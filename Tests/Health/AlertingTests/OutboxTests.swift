@@ -56,6 +56,29 @@ struct OutboxTests {
         }
     }
 
+    /// Alertmanager is away for half a minute, so that the heartbeat expires, while one alert fires and another has just been resolved.
+    @Test(arguments: [false, true]) func resolvesAreRepeatedOnlyAfterARestart(restarts: Bool) {
+        var (courier, model, resolves) = (Courier(), AlertmanagerModel(), 0)
+        let sender = AlertSender(clusterName: "c", clusterID: "1f", member: "a", url: "")
+        for second in 0..<120 {
+            let (now, wall) = (at(Double(second)), WallTime(milliseconds: Int64(second) * 1_000))
+            courier.poster.outbox.update(second < 30 ? [Alert("a"), Alert("b")] : [Alert("a")], at: now) { $0 }
+            if restarts, second == 60 { model.restart() }
+            for request in courier.requests(to: 0, .lead, sender, mayPost: true, at: now) {
+                var outcome = DeliveryOutcome.failed(DeliveryFailure(text: "status 502"))
+                if case .post(let postings) = request.action, !(50..<80).contains(second) {
+                    resolves += postings.count { $0.endsAt < wall }
+                    _ = model.post(postings, at: wall.milliseconds)
+                    outcome = .accepted(date: wall)
+                } else if case .read(_, let name) = request.action, !(50..<80).contains(second) {
+                    outcome = .listed(model.list(only: name, at: wall.milliseconds))
+                }
+                _ = courier.finish(request, outcome, .lead, at: now, wall: wall)
+            }
+        }
+        #expect(resolves == (restarts ? 2 : 1))
+    }
+
     @Test func aLeaderWhoseChecksFailDoesNotDeliver() {
         var delivery = Delivery(alertmanagers: 1, at: at(0))
         let sender = AlertSender(clusterName: "c", clusterID: "1f", member: "a", url: "")

@@ -25,7 +25,7 @@ public struct AlertmanagerClock: Sendable {
         return Posting(alert, startsAt: end, endsAt: end)
     }
 
-    private func time(_ seconds: Int64, from now: MonotonicInstant) -> WallTime {
+    func time(_ seconds: Int64, from now: MonotonicInstant) -> WallTime {
         WallTime(milliseconds: date.milliseconds + (now - readAt).wholeNanoseconds / 1_000_000 + seconds * 1_000)
     }
 }

@@ -21,8 +21,10 @@ struct Courier: Sendable {
     private var lastNumber: UInt64 = 0
     /// Nil when the next read should list everything.
     private var listedAt: MonotonicInstant?
-    /// Pulses have failed, and no read has shown since whether that was a restart.
+    /// Pulses have failed, or the heartbeat has another start, and no read has shown since whether that was a restart.
     private var mayHaveRestarted: Bool = false
+    /// By Alertmanager's clock. While it lists an alert with an earlier start, it has not restarted.
+    private var knownSince: WallTime?
 
     /// A request that is repeated for ever, one at a time.
     struct Routine: Sendable {
@@ -149,6 +151,7 @@ struct Courier: Sendable {
         case .read(_, let only):
             guard let flight = read.flight, flight.number == request.number else { return nil }
             finishRead(listed, failure?.text, duty, startedAt: flight.startedAt, at: now)
+            judgeRestart(listed, duty, isComplete: only == nil, startedAt: flight.startedAt, at: now)
             guard only == nil else { return nil }
             guard let listed else { return read.trouble?.lasting(at: now) == nil ? nil : .failed }
             listedAt = now
@@ -173,17 +176,10 @@ struct Courier: Sendable {
         let pause: Duration = max(duty == .look || duty == .standIn ? .seconds(1) : Self.interval, (now - startedAt) * 5)
         read.land(failure: failure, startedAt: startedAt, at: now)
         read.dueAt = now + pause
-        defer { mayHaveRestarted = false }
-        guard let listed else {
-            if mayHaveRestarted { poster.outbox.restarted(at: now) }
-            return heartbeat.missingSince = nil
-        }
+        guard let listed else { return heartbeat.missingSince = nil }
         let seen: ListedAlert? = listed.first { $0.alert.name == .heartbeat }
         // The next heartbeat may have come before this read, but then it has another start.
-        if duty == .lead, let former = heartbeat.listed, former.startsAt != seen?.startsAt {
-            poster.outbox.restarted(at: now)
-            listedAt = nil
-        }
+        if duty == .lead, let former = heartbeat.listed, former.startsAt != seen?.startsAt { mayHaveRestarted = true }
         heartbeat.listed = seen
         heartbeat.missingSince = seen == nil && duty == .follow ? heartbeat.missingSince ?? now : nil
         if seen != nil {
@@ -191,5 +187,19 @@ struct Courier: Sendable {
         } else if heartbeat.isExpected {
             (heartbeat.misses, heartbeat.acceptedAt, pulse.dueAt) = (heartbeat.misses + 1, nil, nil)
         }
+    }
+
+    /// A resolve that is repeated without need notifies again. But without a list, a restart is the safer guess.
+    private mutating func judgeRestart(_ listed: [ListedAlert]?, _ duty: Duty, isComplete: Bool, startedAt: MonotonicInstant, at now: MonotonicInstant) {
+        if mayHaveRestarted {
+            let earliest: WallTime? = listed?.compactMap(\.startsAt).min()
+            let hasSurvived: Bool = earliest.flatMap { start in knownSince.map { start < $0 } } ?? false
+            // The heartbeat alone proves nothing, because it may have expired.
+            if !hasSurvived, listed != nil, !isComplete, duty == .lead { return readAgain() }
+            if !hasSurvived { poster.outbox.restarted(at: now) }
+            mayHaveRestarted = false
+        }
+        // A post that was stamped earlier has arrived by then, or never will.
+        if listed != nil { knownSince = clock?.time(-DeliveryRequest.timeout.components.seconds, from: startedAt) }
     }
 }
