@@ -56,8 +56,7 @@ let coreTargets: [Target] = [
 
     // Probing
     .target(
-        name: "ProbeScheduling", dependencies: ["ClusterHealth", "RaftCore"], path: "Sources/Probing/ProbeScheduling", swiftSettings: hot
-    ),
+        name: "ProbeScheduling", dependencies: ["ClusterHealth", "RaftCore"], path: "Sources/Probing/ProbeScheduling", swiftSettings: hot),
 
     // Metrics
     .target(name: "Exposition", path: "Sources/Metrics/Exposition", swiftSettings: hot),

@@ -52,7 +52,8 @@ public struct AlertSender: Equatable, Sendable {
 
     /// - Parameter listed: a target's labels. They win over the fixed ones, except for those that Prometheus would rename.
     func alert(
-        _ name: Alert.Name, _ own: KeyValuePairs<String, String?>, listed: [Target.Label] = [], texts: KeyValuePairs<String, String?>
+        _ name: Alert.Name, _ own: KeyValuePairs<String, String?>, listed: [Target.Label] = [],
+        texts: KeyValuePairs<String, String?> = KeyValuePairs()
     ) -> Alert {
         var all: [Target.Label] = [Target.Label](own)
         all += [Target.Label](["alertname": name.rawValue, "sender": "cluster", Self.clusterIDLabel: clusterID])

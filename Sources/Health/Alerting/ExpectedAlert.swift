@@ -91,14 +91,14 @@ extension AlertSender {
     }
 
     private func expected(_ name: Alert.Name, _ own: KeyValuePairs<String, String?>, listed: [Target.Label] = []) -> ExpectedAlert {
-        ExpectedAlert(alert(name, own, listed: listed, texts: [:]).labels)
+        ExpectedAlert(alert(name, own, listed: listed).labels)
     }
 
     private func warning(_ name: String, of member: String, listed: [Target.Label] = [], in view: ClusterHealthView) -> ExpectedAlert {
         let isOwn: Bool = sendsWarnings && view.supportsWarningAlerts && Alert.Name(rawValue: name) != nil
         let dropped: [String] = isOwn ? ["alertname"] : ["alertname", "sender", ownOrRules.name]
         let severity: String = listed.value(of: "severity").flatMap { ["info", "none"].contains($0) ? $0 : nil } ?? "warning"
-        let others: [Target.Label] = alert(.serverDown, ["member": member, "severity": severity], listed: listed, texts: [:]).labels
+        let others: [Target.Label] = alert(.serverDown, ["member": member, "severity": severity], listed: listed).labels
             .filter { !dropped.contains($0.name) }
         return ExpectedAlert(others + [Target.Label(name: "alertname", value: name)])
     }

@@ -199,7 +199,8 @@ struct DeliverySimulation {
         let voters = members.map { Membership.Member(id: $0, name: $1.name, role: .voter, address: "", webURL: "") }
         let membership = Membership(clusterID: ClusterID(high: 1, low: 1), members: voters)
         return roster.map {
-            ClusterHealthView(membership: membership, rows: members, clusterTime: time(now), wallTime: wall(now), transitions: [], roster: $0)
+            ClusterHealthView(
+                membership: membership, rows: members, clusterTime: time(now), wallTime: wall(now), transitions: [], roster: $0)
         }
     }
 

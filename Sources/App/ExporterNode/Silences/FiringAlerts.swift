@@ -13,7 +13,7 @@ struct FiringAlerts {
         var seen: Set<[String]> = []
         alerts = found.filter { alert in
             let labels: [Target.Label] = alert.labels
-            guard seen.insert(labels.flatMap { [$0.name, $0.value] }).inserted else { return false }
+            guard alert.name != .test, seen.insert(labels.flatMap { [$0.name, $0.value] }).inserted else { return false }
             guard labels[cluster.name].isEmpty else { return labels[cluster.name] + "|" == cluster.value }
             let isOther: Bool = ["cluster", "job"].contains { name in
                 !labels[name].isEmpty && !sender.labels[name].isEmpty && labels[name] != sender.labels[name]

@@ -190,7 +190,9 @@ struct Courier: Sendable {
     }
 
     /// A resolve that is repeated without need notifies again. But without a list, a restart is the safer guess.
-    private mutating func judgeRestart(_ listed: [ListedAlert]?, _ duty: Duty, isComplete: Bool, startedAt: MonotonicInstant, at now: MonotonicInstant) {
+    private mutating func judgeRestart(
+        _ listed: [ListedAlert]?, _ duty: Duty, isComplete: Bool, startedAt: MonotonicInstant, at now: MonotonicInstant
+    ) {
         if mayHaveRestarted {
             let earliest: WallTime? = listed?.compactMap(\.startsAt).min()
             let hasSurvived: Bool = earliest.flatMap { start in knownSince.map { start < $0 } } ?? false
