@@ -33,7 +33,18 @@ extension Simulator {
             (plan.subject, meant) = (.member(targets.random.element(of: machines.map(\.identity.id))), [])
             command = .plan(plan)
         case 3: command = .cancel(targets.shown.schedule.upcoming)
-        case 10...13:
+        case 10, 11:
+            // The leader gets a plan, and often maintenance too. Then `off` goes to a node that has applied neither.
+            guard let leading = leadingSlot, machines[leading].isRunning else { return }
+            let names: [String] = meant.map(TargetWorld.name(of:))
+            checkers.targets.lists.asked(toPlan: plan.reason, for: names, ticket: targets.lastTicket)
+            try feed(.command(.changeRoster(.plan(plan)), ticket: targets.lastTicket, within: .seconds(10)), to: leading)
+            if targets.random.number(below: 3) > 0 { try setServersAside(names, for: duration, at: leading) }
+            guard machines[slot].isRunning else { return }
+            targets.lastTicket += 1
+            plan.reason = RequestOracle.reason(of: targets.lastTicket)
+            command = .end(plan.subject, onlyPlans: targets.random.number(below: 3) == 0)
+        case 12, 13:
             let planned: [MaintenancePlan.Subject] = targets.shown.schedule.plans.filter { !$0.isRecurring }.map(\.subject)
             let others: [MaintenancePlan.Subject] = [
                 plan.subject, .target(TargetWorld.name(of: server)), .member(machines[slot].identity.id),
