@@ -19,7 +19,8 @@ import Testing
     /// once.
     @Test func aKilledBatchGoesOnAndCountsEverySeedOnce() throws {
         let folder = try temporaryFolder()
-        let batch = ["--seeds", "1..20", "--events", "1500", "--state"]
+        // None of these seeds has a scenario, which would take long.
+        let batch = ["--seeds", "1..12", "--events", "72000", "--state"]
         let whole = folder.appending(path: "whole").path()
         #expect(try run(batch + [whole]).status == 0)
         let parts = folder.appending(path: "parts").path()
@@ -28,10 +29,10 @@ import Testing
         kill(process.processIdentifier, SIGKILL)
         process.waitUntilExit()
         let done = try runs(in: parts)
-        #expect((1..<20).contains(done))
+        #expect((1..<12).contains(done))
         let rest = try run(batch + [parts])
         #expect(rest.status == 0)
-        #expect(rest.output.contains("resuming at seed \(done + 1) of 20"))
+        #expect(rest.output.contains("resuming at seed \(done + 1) of 12"))
         #expect(try String(contentsOfFile: parts, encoding: .utf8) == String(contentsOfFile: whole, encoding: .utf8))
         try FileManager.default.removeItem(at: folder)
     }
