@@ -281,10 +281,9 @@ let otherTargets: [Target] = [
         name: "ExporterNodeTests",
         dependencies: [
             "Alerting", "Certificates", "ClusterHealth", "ClusterTransport", "DocumentFiles", "ExporterConfiguration", "ExporterNode",
-            "Exposition",
-            "HealthProbes", "LogStorage", "MetricCatalog", "MetricsServer", "NodeReplica", "ProbeRuntime", "PublicPage", "RaftCore",
-            "ScrapeRendering", "StatusDocuments", "TargetProbes", "TestSupport", "WatchList", "WebSecurity", "WireFormat", logging,
-            nioConcurrencyHelpers, nioCore, nioHTTP1, nioPosix, serviceLifecycle, unixSignals,
+            "Exposition", "HealthProbes", "LogStorage", "MetricCatalog", "MetricsServer", "NodeReplica", "ProbeRuntime", "PublicPage",
+            "RaftCore", "ScrapeRendering", "StatusDocuments", "TargetProbes", "TestSupport", "WatchList", "WebSecurity", "WireFormat",
+            logging, nioConcurrencyHelpers, nioCore, nioHTTP1, nioPosix, serviceLifecycle, unixSignals,
         ], path: "Tests/App/ExporterNodeTests"),
     .testTarget(
         name: "OperatorCommandsTests",

@@ -85,8 +85,9 @@ import Testing
         (seen.members[1].state, seen.members[1].since) = ("suspect", nil)
         shown.headline = HeadlineDocument(shown, seen)
         let lines = ClusterText(status: shown, view: seen, colour: TextColour(isOn: true), nowMilliseconds: 65_000).summary
+        #expect(lines[1].contains("1 of 3 members may be down: b.") && lines[2].contains("1 of 3 members is in maintenance: a."))
         #expect(
-            lines[3..<6] == [
+            lines[5..<8] == [
                 "\u{1B}[31mc       down for 5 s               voter         Its machine responds, the process does not. "
                     + "Address: c.example:10311\u{1B}[0m",
                 "\u{1B}[33mb       suspect                    voter, leads  Only 2 of 2 other members reach it.\u{1B}[0m",
