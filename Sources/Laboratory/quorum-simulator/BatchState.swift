@@ -51,7 +51,8 @@ struct BatchState {
     func lack(of options: Options) -> String? {
         guard runs == options.seeds.count else { return "\(runs) runs of \(options.seeds.count)" }
         guard runs >= BatchState.fewestMeasuredRuns, options.events >= RunRequest.usualEvents else { return nil }
-        let missing: [String] = total.injected.filter { $0.count == 0 }.map(\.name)
+        let wanted: [String] = FaultKind.allCases.map(\.label) + ["real stores opened"]
+        let missing: [String] = total.injected.filter { $0.count == 0 && wanted.contains($0.name) }.map(\.name)
         return missing.isEmpty ? nil : "never occurred: \(missing.joined(separator: ", "))"
     }
 

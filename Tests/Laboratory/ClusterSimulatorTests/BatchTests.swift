@@ -70,7 +70,7 @@ import Testing
             let options: Options = try Options(["--events", events])
             var state: BatchState = try BatchState.load(options)
             var first: RunReport = RunReport(seed: 1, plan: "")
-            first.outcomes = first.outcomes.map { _ in 1 }
+            first.outcomes = RunReport.outcomeNames.map { $0 == "real stores opened" ? 1 : 0 }
             for other in FaultKind.allCases where other != kind { first.faults.count(other) }
             for seed in options.seeds { state.done(seed == 1 ? first : RunReport(seed: seed, plan: ""), nil) }
             return state.lack(of: options)
