@@ -1473,9 +1473,6 @@ groups:
             DNS lookups fail: check the resolver of the nodes.
             {{- end }}
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumserversunwatched{{ end }}'
-          page_url: >-
-            {{ with printf "job:quorum_page:info{cluster=%q,job=%q}" $labels.cluster $labels.job | query -}}
-            {{ . | first | label "url" }}/{{ end }}
 
   # These read a series of each target, and can wait.
   - name: quorum-servers
