@@ -49,7 +49,7 @@ extension Timeline {
         Timeline("warnings-undelivered", "The rules take warnings and blindness over, and end none early.", delivering) {
             $0.at(0) { $0.change { $0.further["quorum_alert_warnings_enabled"] = 1 } }
             $0.at(60) { $0.warnOfEverything() }
-            $0.at(60) { $0.servers.isBlind = true }
+            $0.at(120) { $0.servers.isBlind = true }
             $0.at(300) { $0.change { $0.further["quorum_alerts_delivering"] = 0 } }
             $0.at(600) { $0.change { $0.further["quorum_alerts_delivering"] = 1 } }
             let alerts: [Alert] = warnings + [Alert("QuorumServersUnwatched")]
@@ -59,7 +59,7 @@ extension Timeline {
         Timeline("warnings-not-enabled", "The cluster posts its blindness but no warnings. Then version 0.2.0 leads.", delivering) {
             $0.at(0) { $0.change({ $0.name != "b" }) { $0.further["quorum_alert_warnings_enabled"] = 0 } }
             $0.at(60) { $0.warnOfEverything() }
-            $0.at(60) { $0.servers.isBlind = true }
+            $0.at(120) { $0.servers.isBlind = true }
             $0.at(500) { $0.elect("b", term: 2) }
             let alerts: [Alert] = warnings + [Alert("QuorumServersUnwatched")]
             for alert in alerts { $0.fires(alert) }
