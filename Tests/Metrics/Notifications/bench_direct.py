@@ -78,8 +78,8 @@ def mass_failure(stack, directory, options):
     return seconds, counts == [10_001] and elections == 0, f"alerts in each notification: {counts}; {elections} elections"
 
 
-def broken_path(stack, directory, options, scenario):
-    result = scenario(stack, directory, options.binary, {"group_wait: 7s": "group_wait: 2s"}, options.alertmanager)
+def broken_path(stack, directory, options, scenario, **settings):
+    result = scenario(stack, directory, options.binary, {"group_wait: 7s": "group_wait: 2s"}, options.alertmanager, **settings)
     return result[0] if isinstance(result, tuple) else result, True, "no hold, group_wait 2s; one death"
 
 
@@ -106,7 +106,8 @@ def main():
         ("the leader and its Alertmanager die too", 80, machines, [], {}),
     ]
     if os.geteuid() == 0:
-        cases += [("the name server dies with the target", 10, broken_path, [name_server_dies], {}),
+        cases += [("one node, with Alertmanager by name", None, broken_path, [name_server_dies], {"dies": False}),
+                  ("the same, and the name server dies with the target", 11, broken_path, [name_server_dies], {}),
                   ("the leader alone reaches no Alertmanager", 37, broken_path, [leader_is_cut_off], {})]
     with ThreadPoolExecutor(len(cases)) as pool:
         running = []

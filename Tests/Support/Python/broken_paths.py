@@ -23,7 +23,7 @@ def start_name_server(stack, directory, ttl):
                  "--local=/test/", f"--host-record=services.test,{HOST},{ttl}", "--listen-address=127.0.0.1", "--bind-interfaces")
 
 
-def name_server_dies(stack, directory, binary, changes, program=None, ttl=3600, flags=list, before=lambda cluster: None):
+def name_server_dies(stack, directory, binary, changes, program=None, ttl=3600, flags=list, before=lambda cluster: None, dies=True):
     """`flags` gives further flags once the namespace exists. `before` runs while the name server still responds."""
     network = Network(stack, directory)
     name_server = start_name_server(stack, directory, ttl)
@@ -35,7 +35,8 @@ def name_server_dies(stack, directory, binary, changes, program=None, ttl=3600, 
     cluster.wait_for({"db": "up"})
     webhook.wait_for("firing", "QuorumLeaderAlive")
     before(cluster)
-    name_server.send_signal(signal.SIGSTOP)
+    if dies:
+        name_server.send_signal(signal.SIGSTOP)
     return time_page(webhook, target)
 
 
