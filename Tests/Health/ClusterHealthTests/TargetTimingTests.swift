@@ -59,6 +59,17 @@ import Testing
         #expect(beside.rounds == [1, 10])
     }
 
+    @Test func `a rack without a route goes down in one round, however long its module would wait`() {
+        for quarter in 0..<20 {
+            var cluster = ProbingCluster(targets: 6, failure: TargetProblem(.unreachable)) { $1.module = "web" }
+            cluster.run(seconds: 20 + Double(quarter) / 4)
+            cluster.dead = [1, 2, 3]
+            cluster.run(seconds: 25)
+            let times = cluster.leader.view.roster.rows.filter { $0.isUp == false }.map(\.since.milliseconds)
+            #expect(times.count == 3 && Set(times).count == 1, "after \(quarter) quarters of a second")
+        }
+    }
+
     @Test(arguments: [20, 45, 100]) func `lost uplinks take no target down while long timeouts hide them`(seconds: Double) {
         var cluster = ProbingCluster(targets: 23, moduleTimeout: .seconds(30)) { if $0 > 3 { $1.module = "web" } }
         cluster.cutOff = [0, 1]

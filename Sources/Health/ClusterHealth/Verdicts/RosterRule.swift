@@ -152,8 +152,9 @@ private struct TargetEvidence {
             case .wavering: break
             case .failing: failing |= place.bit
             case .lost where isDisputed && exception.silenceTenths < disputed:
-                // With a shorter silence it has responded since it was lost.
-                if exception.silenceTenths >= limits.cycle, exception.silenceTenths < limits.together { failing |= place.bit }
+                // With a shorter silence it has responded since it was lost. "No route" comes long before a module's timeout.
+                let missed: UInt32 = min(limits.cycle, limits.interval + limits.interval / 4)
+                if exception.silenceTenths >= missed, exception.silenceTenths < limits.together { failing |= place.bit }
             case .lost where isDisputed && place.sinceIsolationTenths < limits.recovery: break
             case .lost:
                 // An answer tells more than silence does.
