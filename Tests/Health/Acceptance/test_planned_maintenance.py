@@ -210,7 +210,7 @@ def test_off_at_a_follower_that_lags_ends_the_maintenance_and_keeps_the_plan(sha
             time.sleep(0.5)
         finally:
             shared.running[follower].send_signal(signal.SIGCONT)
-    assert re.match("web is no longer in maintenance; that from .* stays planned", off.result())
+    assert re.match("web is no longer in maintenance; the one from .* stays planned", off.result())
     shared.wait_for({"db": "up", "web": "up"}, leader)
     assert planned(shared, leader) == ["web"]
     assert "is cancelled" in shared.succeed("maintenance", "off", "--planned", "web", name=follower)

@@ -71,7 +71,7 @@ extension AdminRoutes {
         case .released(let count, let wasPlanned, let next):
             let who: String = count == 1 ? "\(name) is" : "\(Words.number(Int(count))) targets are"
             let also: String = wasPlanned ? ", not even in that of a running plan or window" : ""
-            return "\(who) no longer in maintenance\(also)" + (next.map { "; that from \(text($0)) stays planned" } ?? "")
+            return "\(who) no longer in maintenance\(also)" + (next.map { "; the one from \(text($0)) stays planned" } ?? "")
         case .cancelled(1, let first): return "the maintenance planned for \(text(first)) is cancelled"
         case .cancelled(let count, _): return "\(count) planned maintenances are cancelled"
         case .withdrawn(let start): return "the maintenance that began at \(text(start)) has ended, for all that were in it"

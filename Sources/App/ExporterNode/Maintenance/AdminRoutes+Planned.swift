@@ -40,7 +40,8 @@ extension AdminRoutes {
             reason: wanted.reason)
         let outcome: OperatorOutcome = await driver.request(.changeRoster(.plan(plan)), within: budget(of: request))
         let count: Int = driver.snapshot.view.roster.targets.count(where: plan.covers)
-        let matches: String = count > 0 ? "; now that is \(Words.number(count))" : "; warning: no target has these labels now"
+        let some: String = "\(Words.number(count)) \(count == 1 ? "target has" : "targets have")"
+        let matches: String = count > 0 ? "; \(some) these labels now" : "; warning: no target has these labels now"
         let suffix: String = labels(of: request) == nil ? "" : matches
         return try answer(outcome, done: "maintenance of \(chosen.name) is planned from \(start) until \(end)\(suffix)")
     }
