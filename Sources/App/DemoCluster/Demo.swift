@@ -56,6 +56,7 @@ struct Demo {
         try checkPorts(plan, settings)
         let folder = try TemporaryFolder(in: settings.environment["TMPDIR"] ?? "/tmp")
         let result = StopSignals.counted { () -> Result<Void, DemoError> in
+            defer { if let problem = folder.remove() { _ = SystemCalls.write(problem + "\n", to: 2) } }
             do throws(DemoError) {
                 var demo = try Demo(plan, settings)
                 return demo.runToEnd(in: folder.path)
@@ -63,7 +64,6 @@ struct Demo {
                 return .failure(error)
             }
         }
-        if let problem = folder.remove() { _ = SystemCalls.write(problem + "\n", to: 2) }
         try result.get()
     }
 

@@ -20,6 +20,8 @@ enum StopSignals {
         }
         defer {
             for (number, action) in former {
+                // Ignoring a signal discards one that is pending, which was sent while it was still to be counted.
+                _ = signal(number, SIG_IGN)
                 var action = action
                 unsafe sigaction(number, &action, nil)
             }

@@ -79,7 +79,7 @@ import Testing
             "node",
             """
             cd \(scratch.path)
-            trap 'kill -TERM $PPID' TERM
+            case "$*" in *member=a*) trap 'kill -TERM $PPID' TERM;; *) trap '' TERM;; esac
             echo >> ready
             case "$*" in *member=a*) until [ "$(wc -l < ready)" = 3 ]; do sleep 0.01; done; kill -TERM $PPID;; esac
             while :; do sleep 0.01; done
@@ -161,6 +161,16 @@ import Testing
         }
         #expect([SIGINT, SIGTERM, SIGHUP].map(handler) == before)
         StopSignals.counted { #expect(StopSignals.count == 0, "the next demo would end at once") }
+    }
+
+    @Test func `a signal that is still pending when the demo ends does not end the process`() {
+        var (blocked, before, pending) = (sigset_t(), sigset_t(), sigset_t())
+        unsafe sigaddset(&blocked, SIGTERM)
+        unsafe pthread_sigmask(SIG_BLOCK, &blocked, &before)
+        defer { unsafe pthread_sigmask(SIG_SETMASK, &before, nil) }
+        StopSignals.counted { _ = pthread_kill(pthread_self(), SIGTERM) }
+        unsafe sigpending(&pending)
+        #expect(unsafe sigismember(&pending, SIGTERM) == 0)
     }
 }
 
