@@ -86,6 +86,7 @@ enum RunbookPage {
         <style>
         body { font: 1rem/1.5 system-ui, sans-serif; max-width: 46rem; margin: 0 auto; padding: 1rem; }
         h2 { margin-top: 3rem; border-top: 1px solid #8888; padding-top: 1rem; }
+        h2 + h2 { margin-top: 0; border-top: 0; padding-top: 0; }
         h2:target, h2:has(:target) { background: #fc03; }
         code, pre { font-family: ui-monospace, monospace; font-size: 0.9em; }
         pre { overflow-x: auto; padding: 0.5rem; background: #8882; }
