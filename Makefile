@@ -4,7 +4,7 @@ SHELL := /bin/bash
 .DELETE_ON_ERROR:
 .PHONY: demo test test-bundle test-core scenarios simulate mutants bench bench-watch soak lab build package container test-package lint
 .PHONY: test-tools docs test-notifications test-upgrade screenshots protobuf dashboard bench-dashboard bench-page test-outage test-prometheus3
-.PHONY: kubernetes test-deploy test-c-ares check-release bench-slow-disks bench-public-page
+.PHONY: kubernetes test-deploy test-c-ares check-release bench-slow-disks bench-sites bench-public-page
 
 # What the build needs, and what the tests need beside it: Debian's packages.
 BUILD_PACKAGES := git zlib1g-dev libcrypt-dev libsqlite3-dev libc-ares-dev libre2-dev
@@ -261,6 +261,10 @@ bench: lab
 bench-slow-disks: $(if $(BINARY),,build)
 	@$(call require,python3 strace etcd-server)
 	python3 -B Tests/Consensus/Acceptance/bench_slow_disks.py $(PROGRAM)
+
+bench-sites: $(if $(BINARY),,build)
+	@$(call require,python3 iproute2 util-linux etcd-server)
+	python3 -B Tests/Consensus/Acceptance/bench_sites.py $(PROGRAM) $(BENCH_SITES_OPTIONS)
 
 bench-watch: lab
 	@$(call require,iproute2 nftables util-linux prometheus-blackbox-exporter nginx openssl ca-certificates chromium)

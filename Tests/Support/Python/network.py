@@ -3,7 +3,7 @@
 import ctypes
 import os
 import subprocess
-from contextlib import ExitStack
+from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
 CLONE_NEWNET = 0x40000000
@@ -47,6 +47,7 @@ class Host:
         with ExitStack() as visit:
             enter_namespace(visit)
             path = f"/proc/{os.getpid()}/fd/{stack.enter_context(open('/proc/thread-self/ns/net')).fileno()}"
+        self.namespace = path
         self.address, self.router, link = f"10.9.{number}.2", f"10.9.{number}.1", f"host{number}"
         self.launcher = ["nsenter", f"--net={path}", *network.launcher]
         Path("/proc/sys/net/ipv4/ip_forward").write_text("1")
@@ -55,3 +56,13 @@ class Host:
 
     def ip(self, *commands):
         ip(*commands, launcher=self.launcher)
+
+    @contextmanager
+    def visit(self):
+        """Sockets and devices that this thread makes meanwhile belong to the host."""
+        with open("/proc/thread-self/ns/net") as former, open(self.namespace) as own:
+            call("setns", own.fileno(), CLONE_NEWNET)
+            try:
+                yield
+            finally:
+                call("setns", former.fileno(), CLONE_NEWNET)
