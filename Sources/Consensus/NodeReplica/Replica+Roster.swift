@@ -85,6 +85,9 @@ extension Replica {
             guard mayPlan else { return nil }
         }
         if !verdictsFirst, let verdicts = planVerdicts(at: time) { return (verdicts, nil) }
+        if view.roster.hasWaitingProbers, view.member(below: FeatureLevel.probers) == nil {
+            return (round(with: RosterChange(), level: FeatureLevel.probers), nil)
+        }
         return sourcePlanner?.plan(view.roster, at: now, wallTime: moment.wall).map { (round(with: $0, level: FeatureLevel.modules), nil) }
     }
 

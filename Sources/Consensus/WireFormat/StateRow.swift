@@ -33,8 +33,11 @@ public struct StateRow: Equatable, Sendable {
     /// The same, once one needs `FeatureLevel.plans`.
     public static let formatWithPlans: UInt32 = 5
 
+    /// The same, once one needs `FeatureLevel.probers`.
+    public static let formatWithProbers: UInt32 = 6
+
     /// The latest version that this program reads.
-    public static let latestFormat = formatWithPlans
+    public static let latestFormat = formatWithProbers
 
     /// The last layout without snapshots; read, and turned into the current one when the store is opened.
     public static let formatWithoutSnapshots: UInt32 = 1

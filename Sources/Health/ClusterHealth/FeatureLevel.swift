@@ -14,8 +14,11 @@ public enum FeatureLevel {
     /// Maintenance may be planned.
     public static let plans: UInt32 = 3
 
-    /// A leader continues the warnings that another has posted to Alertmanager. No entry needs this, so it never ends the way back.
-    public static let warningAlerts: UInt32 = 4
+    /// Targets may name their probers. Below this level, their label is an ordinary one.
+    public static let probers: UInt32 = 4
+
+    /// The same level: a leader continues the warnings that another has posted to Alertmanager. No entry needs it for that.
+    public static let warningAlerts: UInt32 = probers
 
     /// The same level: a leader compares lists by their SHA-256, and decides what `maintenance off` ends.
     public static let decisions: UInt32 = warningAlerts
@@ -32,7 +35,8 @@ extension RosterCommand {
         // It only ends what the view has already.
         case .end: 0
         case .maintain: FeatureLevel.watchedServers
-        case .poll, .dropSource: FeatureLevel.modules
+        case .poll(let report): max(FeatureLevel.modules, report.listed.requiredLevel)
+        case .dropSource: FeatureLevel.modules
         case .plan, .cancel, .windows: FeatureLevel.plans
         }
     }
@@ -57,7 +61,8 @@ extension ClusterHealthView {
             switch command.requiredLevel {
             case FeatureLevel.watchedServers: .memberTooOld($0)
             case FeatureLevel.modules: .memberLacksModules($0)
-            default: .memberLacksPlans($0)
+            case FeatureLevel.plans: .memberLacksPlans($0)
+            default: .memberLacksProbers($0)
             }
         }
     }

@@ -117,6 +117,7 @@ extension Node {
         let roster = turn == nil ? Roster() : published.view.roster
         var order = WatchOrder(roster: roster, turn: turn ?? 0, places: max(1, voters.count))
         order.maintained = published.view.clusterTime.map(roster.targetsInMaintenance) ?? []
+        order.members = roster.hasNamedProbers ? published.view.membership : nil
         guard !order.roster.rows.isEmpty || !watchOrder.roster.rows.isEmpty else { return }
         if !order.isSame(as: watchOrder) { emit(.watch(order)) }
         // Arrays that share their storage compare at once, so the newest order is kept even when it means the same.

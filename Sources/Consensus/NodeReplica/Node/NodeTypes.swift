@@ -164,13 +164,20 @@ public struct WatchOrder: Equatable, Sendable {
     public let places: Int
     /// The targets in maintenance, ascending.
     public internal(set) var maintained: [TargetID] = []
+    /// Nil unless targets have named probers.
+    var members: Membership?
+
+    /// Which of the roster's targets this node probes, and with whom.
+    ///
+    /// - Complexity: O(targets × log targets)
+    public var share: ProberShare { members.map { ProberShare(of: $0.voters[turn], in: roster, members: $0) } ?? ProberShare() }
 
     /// Whether both have the same targets with the same timing, settings and maintenance. Numbers are never used again, so the last one
     /// and their count tell which.
     func isSame(as other: WatchOrder) -> Bool {
         guard (roster.lastID, roster.rows.count, turn, places) == (other.roster.lastID, other.roster.rows.count, other.turn, other.places)
         else { return false }
-        guard maintained == other.maintained else { return false }
+        guard maintained == other.maintained, members?.voters == other.members?.voters else { return false }
         return roster.targets == other.roster.targets
             || roster.targets.elementsEqual(other.roster.targets) {
                 $0.intervalMilliseconds == $1.intervalMilliseconds && $0.timeoutMilliseconds == $1.timeoutMilliseconds

@@ -32,6 +32,7 @@ public struct Roster: Equatable, Sendable {
     public private(set) var chain: UInt64 = 0
     /// The least `FeatureLevel` that understands this roster. It never falls.
     public private(set) var requiredLevel: UInt32 = 0
+    private(set) var groupsByProbers: ProberGroups = ProberGroups()
 
     /// How many events are kept.
     public static let maximumEvents = 256
@@ -66,6 +67,7 @@ public struct Roster: Equatable, Sendable {
         self.revision = revision
         self.chain = chain
         self.requiredLevel = requiredLevel
+        groupByProbers()
     }
 
     /// Whether nothing was ever watched.
@@ -109,10 +111,12 @@ public struct Roster: Equatable, Sendable {
     mutating func apply(_ round: RosterRound, voters: Int, at time: ClusterTime, wallTime: WallTime) -> Outcome {
         var outcome = Outcome()
         revision += 1
+        let isLevelRaised: Bool = round.requiredLevel > requiredLevel
         requiredLevel = max(requiredLevel, round.requiredLevel)
         var checksum = WordChecksum(purpose: 7)
         checksum.add(chain)
         if let change = round.change { outcome.events += apply(change, at: time, wallTime: wallTime, &checksum) }
+        if isLevelRaised || round.change?.changesTargets == true { groupByProbers() }
         if let isBlind = round.isBlind, isBlind != self.isBlind {
             self.isBlind = isBlind
             checksum.add(isBlind ? 1 : 0)
@@ -136,6 +140,8 @@ public struct Roster: Equatable, Sendable {
         events.removeFirst(max(0, events.count - Roster.maximumEvents))
         return outcome
     }
+
+    private mutating func groupByProbers() { groupsByProbers = ProberGroups(targets, isSetting: requiredLevel >= FeatureLevel.probers) }
 
     /// Forgets the files of nodes that are no members any more, and the trouble of those that no longer probe.
     mutating func keepNodes(of membership: Membership) {

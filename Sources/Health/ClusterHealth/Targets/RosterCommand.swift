@@ -45,6 +45,8 @@ public enum RosterRefusal: Error, Equatable, Sendable {
     case tooManyTargets(Int)
     /// The program of this member is below `FeatureLevel.plans`.
     case memberLacksPlans(String)
+    /// The program of this member is below `FeatureLevel.probers`.
+    case memberLacksProbers(String)
     case tooManyPlans
     case planIsOver
     /// It has begun, or was cancelled already.

@@ -69,6 +69,8 @@ public struct RosterChange: Equatable, Sendable {
     /// The schedule from now on; nil when it stays.
     public var schedule: MaintenanceSchedule?
 
+    var changesTargets: Bool { !(removed.isEmpty && relabelled.isEmpty && added.isEmpty && updated.isEmpty) }
+
     public struct Updated: Equatable, Sendable {
         public var id: TargetID
         public var target: Target

@@ -31,7 +31,8 @@ public struct TargetList: Equatable, Sendable {
         size = sorted.reduce(0) { $0 + $1.size }
         let framed = sorted.reduce(size) { $0 + $1.labels.count * TargetList.firstLevel.labelFraming }
         let isSmall = size <= TargetList.firstLevel.textBytes && framed <= TargetList.firstLevel.entryBytes
-        requiredLevel = isSmall && sorted.allSatisfy(\.isOfFirstLevel) ? FeatureLevel.watchedServers : FeatureLevel.modules
+        let plainLevel: UInt32 = isSmall && sorted.allSatisfy(\.isOfFirstLevel) ? FeatureLevel.watchedServers : FeatureLevel.modules
+        requiredLevel = sorted.contains { $0.proberNames != nil } ? FeatureLevel.probers : plainLevel
     }
 
     public var isWithinLimits: Bool { targets.count <= TargetList.maximumTargets && size <= TargetList.maximumBytes }

@@ -13,6 +13,8 @@ public struct TargetReport: Equatable, Sendable {
     public var isProvisional: Bool
     /// The last target that the place knows. It has no opinion of later ones.
     public var knownThrough: TargetID
+    /// The targets that it does not probe, ascending. Its list may be older than the leader's, so it has to say which.
+    public var skipped: [TargetID] = []
     /// Ascending by target. None unless `isReady`.
     public var exceptions: [TargetException]
     /// Nil in a report without exceptions, and from earlier versions. The leader then assumes its own flags and default timeouts.
@@ -32,6 +34,11 @@ public struct TargetReport: Equatable, Sendable {
         self.knownThrough = knownThrough
         self.exceptions = exceptions
     }
+
+    /// Whether it has an opinion of a target, or will have once it has probed it.
+    ///
+    /// - Complexity: O(log n)
+    public func covers(_ target: TargetID) -> Bool { target <= knownThrough && skipped.position(of: target) == nil }
 
     /// The exception of a target, for a caller that asks in ascending order.
     ///
