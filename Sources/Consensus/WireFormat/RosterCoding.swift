@@ -70,6 +70,7 @@ private func wireRosterChange(_ change: RosterChange, level: UInt32) -> WireRost
     if let file = change.file { wire.file = wireFile(file.node, file.digest) }
     wire.maintained = change.maintained.map(wireMaintained)
     if let schedule = change.schedule { wire.schedule = wireSchedule(schedule) }
+    if let notices = change.notices { wire.notices = wireNotices(notices) }
     return wire
 }
 
@@ -93,6 +94,7 @@ private func readRosterChange(_ wire: WireRosterChange, _ field: String) throws(
     change.file = wire.hasFile ? try readFile(wire.file, field + ".file") : nil
     change.maintained = try readMaintained(wire.maintained, field + ".maintained")
     change.schedule = wire.hasSchedule ? try readSchedule(wire.schedule, field + ".schedule") : nil
+    change.notices = wire.hasNotices ? try readNotices(wire.notices, field + ".notices") : nil
     return change
 }
 
@@ -182,6 +184,7 @@ func wireRoster(_ roster: Roster) -> WireRoster {
     wire.requiredLevel = wireLevel(roster.requiredLevel)
     if roster.warnings != ClusterWarnings() { wire.warnings = wireWarnings(roster.warnings) }
     if roster.schedule != MaintenanceSchedule() { wire.schedule = wireSchedule(roster.schedule) }
+    if roster.notices != Notices() { wire.notices = wireNotices(roster.notices) }
     return wire
 }
 
@@ -224,7 +227,8 @@ func readRoster(_ wire: WireRoster, _ field: String) throws(WireFormatError) -> 
         rows: rows, targets: targets, lastID: TargetID(wire.lastID), list: wire.hasList ? try readMark(wire.list, field + ".list") : nil,
         files: files.map, maintained: try readMaintained(wire.maintained, field + ".maintained"), isBlind: wire.blind, events: events,
         revision: wire.revision, chain: wire.chain, requiredLevel: level, sources: try readSources(wire.sources, field + ".sources"),
-        warnings: try readWarnings(wire.warnings, field + ".warnings"), schedule: try readSchedule(wire.schedule, field + ".schedule"))
+        warnings: try readWarnings(wire.warnings, field + ".warnings"), schedule: try readSchedule(wire.schedule, field + ".schedule"),
+        notices: try readNotices(wire.notices, field + ".notices"))
     guard let roster else { throw .outOfRange(field: field + ".last_id", value: UInt64(wire.lastID)) }
     return roster
 }

@@ -136,6 +136,12 @@ func wireRosterCommand(_ command: RosterCommand) -> WireRosterCommand {
         wire.windows = wireSchedule(MaintenanceSchedule(plans: plans))
         if let node { wire.windowsOf = node.rawValue }
     case .end(let subject, let onlyPlans): (wire.end.subject, wire.end.onlyPlans) = (wireSubject(subject), onlyPlans)
+    case .notice(.add(let text, let target, let seconds)):
+        (wire.addNotice.text, wire.addNotice.target) = (text, target)
+        if let seconds { wire.addNotice.seconds = seconds }
+    case .notice(.end(let id, let deletes)):
+        wire.endNotice.deletes = deletes
+        if let id { wire.endNotice.id = id }
     case .maintain(let targets, let maintenance):
         wire.maintain.targets = targets
         if let maintenance { wire.maintain.maintenance = wireMaintenance(maintenance) }
@@ -167,6 +173,10 @@ func readRosterCommand(_ wire: WireRosterCommand) throws(WireFormatError) -> Ros
     case .windows(let schedule):
         return .windows(try readSchedule(schedule, field + ".windows").plans, of: wire.hasWindowsOf ? NodeID(wire.windowsOf) : nil)
     case .end(let end): return .end(try readPlan(end.subject, field + ".end").subject, onlyPlans: end.onlyPlans)
+    case .addNotice(let notice):
+        try checkNotice(text: notice.text, target: notice.target, field + ".add_notice")
+        return .notice(.add(text: notice.text, target: notice.target, seconds: notice.hasSeconds ? notice.seconds : nil))
+    case .endNotice(let end): return .notice(.end(id: end.hasID ? end.id : nil, deletes: end.deletes))
     case nil: throw .unknownKind(what: field)
     }
 }

@@ -23,6 +23,9 @@ public enum FeatureLevel {
     /// The same level: a leader compares lists by their SHA-256, and decides what `maintenance off` ends.
     public static let decisions: UInt32 = warningAlerts
 
+    /// The same level: operators may add notices. The first one ends the way back.
+    public static let notices: UInt32 = warningAlerts
+
     /// The level of this program. Those before the first level tell 0.
     public static let own = warningAlerts
 }
@@ -38,6 +41,7 @@ extension RosterCommand {
         case .poll(let report): max(FeatureLevel.modules, report.listed.requiredLevel)
         case .dropSource: FeatureLevel.modules
         case .plan, .cancel, .windows: FeatureLevel.plans
+        case .notice: FeatureLevel.notices
         }
     }
 }
@@ -58,7 +62,8 @@ extension ClusterHealthView {
     /// The refusal of a command that some member's program would not understand; nil when all would.
     public func levelRefusal(of command: RosterCommand) -> RosterRefusal? {
         member(below: command.requiredLevel).map {
-            switch command.requiredLevel {
+            if case .notice = command { return .notice(.memberTooOld($0)) }
+            return switch command.requiredLevel {
             case FeatureLevel.watchedServers: .memberTooOld($0)
             case FeatureLevel.modules: .memberLacksModules($0)
             case FeatureLevel.plans: .memberLacksPlans($0)

@@ -61,6 +61,20 @@ import WireFormat
         #expect(SnapshotCoding.digest(of: view, at: LogIndex(1)) != SnapshotCoding.digest(of: other, at: LogIndex(1)))
     }
 
+    @Test func noticesAreKeptAndChangeTheDigest() throws {
+        var (view, other, round) = (Examples.view, Examples.view, Examples.round)
+        round.roster = RosterRound(change: RosterChange())
+        round.roster?.requiredLevel = FeatureLevel.notices
+        _ = other.apply(round)
+        let ended = Notice(id: 1, text: "a", target: "db", start: WallTime(milliseconds: -1), end: WallTime(milliseconds: 0), isEnded: true)
+        let notices = Notices(all: [ended, Notice(id: 2, text: "b", target: "", start: WallTime(milliseconds: 5), end: nil)], lastID: 3)
+        round.roster?.change?.notices = notices
+        #expect(try HealthRoundCoding.decode(HealthRoundCoding.encode(round)) == round)
+        _ = view.apply(round)
+        #expect(try SnapshotCoding.decode(SnapshotCoding.encode(view)).roster.notices == notices)
+        #expect(SnapshotCoding.digest(of: view, at: LogIndex(1)) != SnapshotCoding.digest(of: other, at: LogIndex(1)))
+    }
+
     @Test func contentOfALaterFeatureLevelIsRefused() {
         var (view, round) = (Examples.view, Examples.round)
         round.roster = RosterRound()

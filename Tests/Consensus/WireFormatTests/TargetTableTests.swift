@@ -31,7 +31,12 @@ import Testing
         report.exceptions[3].problem = TargetProblem(.silent, reason: "TLS timeout")
         sample.modulesDigest = 0
         let health = HealthAttachment(sample: sample, targets: report)
+        let notices: [Notices.Command] = [
+            .add(text: "a", target: "db", seconds: 60), .add(text: "a", target: "", seconds: nil), .end(id: 0, deletes: true),
+            .end(id: nil, deletes: false),
+        ]
         return [frame(.poll(poll)), frame(.dropSource(poll.source)), .raft(Message(term: Term(1), body: .timeoutNow), health)]
+            + notices.map { frame(.notice($0)) }
     }()
 
     @Test(arguments: frames.indices)

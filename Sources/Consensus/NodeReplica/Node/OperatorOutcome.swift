@@ -123,6 +123,10 @@ public struct OperatorWords: Equatable, Sendable {
         case .planIsOver: "the maintenance would have ended already, by the leader's clock"
         case .noSuchPlan: "the planned maintenance has just begun or was cancelled: see 'quorum-exporter maintenance list'"
         case .noPlanWaiting: "no plan from --at is waiting"
+        case .notice(.memberTooOld(let name)): "the program of member \(name) is too old for notices. Install this version there first"
+        case .notice(.tooMany): "\(Notices.maximumActive) notices are active, the maximum. End one first: see 'quorum-exporter notice list'"
+        case .notice(.notActive(let id)): "no active notice\(id.map { " has the ID \($0)" } ?? ""): see 'quorum-exporter notice list'"
+        case .notice(.ambiguous(let ids)): "several notices are active; give an ID: \(ids.map { "\($0)" }.joined(separator: ", "))"
         case .noSuchSource(let name): "no source is named \(String(decoding: name.utf8.prefix(WireLimits.nameBytes), as: UTF8.self))"
         case .tooManySources: "the cluster has \(TargetSource.maximumCount) sources, the maximum. Drop a retired one first"
         case .tooManyTargets(let count):
@@ -157,6 +161,7 @@ public struct OperatorWords: Equatable, Sendable {
         case .changeRoster(.poll(let report)): report.source
         case .changeRoster(.dropSource(let name)): name
         case .changeRoster(.plan), .changeRoster(.cancel), .changeRoster(.windows), .changeRoster(.end): "the planned maintenance"
+        case .changeRoster(.notice): "the notice"
         }
     }
 

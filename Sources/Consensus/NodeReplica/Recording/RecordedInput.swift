@@ -210,7 +210,7 @@ extension RosterCommand {
         switch self {
         case .file(let list, _, _), .apply(let list, _): list
         case .poll(let report): report.listed
-        case .maintain, .dropSource, .plan, .cancel, .windows, .end: nil
+        case .maintain, .dropSource, .plan, .cancel, .windows, .end, .notice: nil
         }
     }
 }

@@ -1172,6 +1172,23 @@ nonisolated struct WireRosterCommand: Sendable {
     set {body = .end(newValue)}
   }
 
+  /// These need feature level 4.
+  var addNotice: WireRosterCommand.AddNotice {
+    get {
+      if case .addNotice(let v)? = body {return v}
+      return WireRosterCommand.AddNotice()
+    }
+    set {body = .addNotice(newValue)}
+  }
+
+  var endNotice: WireRosterCommand.EndNotice {
+    get {
+      if case .endNotice(let v)? = body {return v}
+      return WireRosterCommand.EndNotice()
+    }
+    set {body = .endNotice(newValue)}
+  }
+
   /// The node whose windows these are. Only recordings have it, because a leader goes by the connection.
   var windowsOf: UInt64 {
     get {_windowsOf ?? 0}
@@ -1196,7 +1213,60 @@ nonisolated struct WireRosterCommand: Sendable {
     case windows(WireMaintenanceSchedule)
     /// Needs a leader of feature level 4.
     case end(WireRosterCommand.End)
+    /// These need feature level 4.
+    case addNotice(WireRosterCommand.AddNotice)
+    case endNotice(WireRosterCommand.EndNotice)
 
+  }
+
+  nonisolated struct AddNotice: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    var text: String = String()
+
+    var target: String = String()
+
+    /// Absent: until it is ended.
+    var seconds: UInt32 {
+      get {_seconds ?? 0}
+      set {_seconds = newValue}
+    }
+    /// Returns true if `seconds` has been explicitly set.
+    var hasSeconds: Bool {self._seconds != nil}
+    /// Clears the value of `seconds`. Subsequent reads from it will return its default value.
+    mutating func clearSeconds() {self._seconds = nil}
+
+    var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    init() {}
+
+    fileprivate var _seconds: UInt32? = nil
+  }
+
+  nonisolated struct EndNotice: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    /// Absent: the only active one.
+    var id: UInt32 {
+      get {_id ?? 0}
+      set {_id = newValue}
+    }
+    /// Returns true if `id` has been explicitly set.
+    var hasID: Bool {self._id != nil}
+    /// Clears the value of `id`. Subsequent reads from it will return its default value.
+    mutating func clearID() {self._id = nil}
+
+    var deletes: Bool = false
+
+    var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    init() {}
+
+    fileprivate var _id: UInt32? = nil
   }
 
   nonisolated struct End: Sendable {
@@ -1375,6 +1445,54 @@ nonisolated struct WireMaintenanceSchedule: Sendable {
   var exemptStartWallMilliseconds: [Int64] = []
 
   var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  init() {}
+}
+
+nonisolated struct WireNotices: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  /// Oldest first.
+  var notices: [WireNotices.Notice] = []
+
+  var lastID: UInt32 = 0
+
+  var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  nonisolated struct Notice: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    var id: UInt32 = 0
+
+    var text: String = String()
+
+    /// A name; empty for none.
+    var target: String = String()
+
+    var startWallMilliseconds: Int64 = 0
+
+    var endWallMilliseconds: Int64 {
+      get {_endWallMilliseconds ?? 0}
+      set {_endWallMilliseconds = newValue}
+    }
+    /// Returns true if `endWallMilliseconds` has been explicitly set.
+    var hasEndWallMilliseconds: Bool {self._endWallMilliseconds != nil}
+    /// Clears the value of `endWallMilliseconds`. Subsequent reads from it will return its default value.
+    mutating func clearEndWallMilliseconds() {self._endWallMilliseconds = nil}
+
+    /// By an operator.
+    var ended: Bool = false
+
+    var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    init() {}
+
+    fileprivate var _endWallMilliseconds: Int64? = nil
+  }
 
   init() {}
 }
@@ -2580,6 +2698,16 @@ nonisolated struct WireRosterChange: @unchecked Sendable {
   /// Clears the value of `schedule`. Subsequent reads from it will return its default value.
   mutating func clearSchedule() {_uniqueStorage()._schedule = nil}
 
+  /// Needs feature level 4. Absent: they stay.
+  var notices: WireNotices {
+    get {_storage._notices ?? WireNotices()}
+    set {_uniqueStorage()._notices = newValue}
+  }
+  /// Returns true if `notices` has been explicitly set.
+  var hasNotices: Bool {_storage._notices != nil}
+  /// Clears the value of `notices`. Subsequent reads from it will return its default value.
+  mutating func clearNotices() {_uniqueStorage()._notices = nil}
+
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
   nonisolated struct Relabelled: Sendable {
@@ -2834,6 +2962,16 @@ nonisolated struct WireRoster: @unchecked Sendable {
   var hasSchedule: Bool {_storage._schedule != nil}
   /// Clears the value of `schedule`. Subsequent reads from it will return its default value.
   mutating func clearSchedule() {_uniqueStorage()._schedule = nil}
+
+  /// Needs feature level 4.
+  var notices: WireNotices {
+    get {_storage._notices ?? WireNotices()}
+    set {_uniqueStorage()._notices = newValue}
+  }
+  /// Returns true if `notices` has been explicitly set.
+  var hasNotices: Bool {_storage._notices != nil}
+  /// Clears the value of `notices`. Subsequent reads from it will return its default value.
+  mutating func clearNotices() {_uniqueStorage()._notices = nil}
 
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -5124,7 +5262,7 @@ nonisolated extension WireOperatorRequest: SwiftProtobuf.Message, SwiftProtobuf.
 
 nonisolated extension WireRosterCommand: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".RosterCommand"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}file\0\u{1}apply\0\u{1}maintain\0\u{1}poll\0\u{3}drop_source\0\u{1}plan\0\u{1}cancel\0\u{1}windows\0\u{1}end\0\u{3}windows_of\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}file\0\u{1}apply\0\u{1}maintain\0\u{1}poll\0\u{3}drop_source\0\u{1}plan\0\u{1}cancel\0\u{1}windows\0\u{1}end\0\u{3}windows_of\0\u{3}add_notice\0\u{3}end_notice\0")
 
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -5245,6 +5383,32 @@ nonisolated extension WireRosterCommand: SwiftProtobuf.Message, SwiftProtobuf._M
         }
       }()
       case 10: try { try decoder.decodeSingularFixed64Field(value: &self._windowsOf) }()
+      case 11: try {
+        var v: WireRosterCommand.AddNotice?
+        var hadOneofValue = false
+        if let current = self.body {
+          hadOneofValue = true
+          if case .addNotice(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.body = .addNotice(v)
+        }
+      }()
+      case 12: try {
+        var v: WireRosterCommand.EndNotice?
+        var hadOneofValue = false
+        if let current = self.body {
+          hadOneofValue = true
+          if case .endNotice(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.body = .endNotice(v)
+        }
+      }()
       default: break
       }
     }
@@ -5292,17 +5456,111 @@ nonisolated extension WireRosterCommand: SwiftProtobuf.Message, SwiftProtobuf._M
       guard case .end(let v)? = self.body else { preconditionFailure() }
       try visitor.visitSingularMessageField(value: v, fieldNumber: 9)
     }()
-    case nil: break
+    default: break
     }
     try { if let v = self._windowsOf {
       try visitor.visitSingularFixed64Field(value: v, fieldNumber: 10)
     } }()
+    switch self.body {
+    case .addNotice?: try {
+      guard case .addNotice(let v)? = self.body else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 11)
+    }()
+    case .endNotice?: try {
+      guard case .endNotice(let v)? = self.body else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 12)
+    }()
+    default: break
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   static func ==(lhs: WireRosterCommand, rhs: WireRosterCommand) -> Bool {
     if lhs.body != rhs.body {return false}
     if lhs._windowsOf != rhs._windowsOf {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension WireRosterCommand.AddNotice: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  static let protoMessageName: String = WireRosterCommand.protoMessageName + ".AddNotice"
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}text\0\u{1}target\0\u{1}seconds\0")
+
+  mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self.text) }()
+      case 2: try { try decoder.decodeSingularStringField(value: &self.target) }()
+      case 3: try { try decoder.decodeSingularUInt32Field(value: &self._seconds) }()
+      default: break
+      }
+    }
+  }
+
+  func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    if !self.text.isEmpty {
+      try visitor.visitSingularStringField(value: self.text, fieldNumber: 1)
+    }
+    if !self.target.isEmpty {
+      try visitor.visitSingularStringField(value: self.target, fieldNumber: 2)
+    }
+    try { if let v = self._seconds {
+      try visitor.visitSingularUInt32Field(value: v, fieldNumber: 3)
+    } }()
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  static func ==(lhs: WireRosterCommand.AddNotice, rhs: WireRosterCommand.AddNotice) -> Bool {
+    if lhs.text != rhs.text {return false}
+    if lhs.target != rhs.target {return false}
+    if lhs._seconds != rhs._seconds {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension WireRosterCommand.EndNotice: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  static let protoMessageName: String = WireRosterCommand.protoMessageName + ".EndNotice"
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}id\0\u{1}deletes\0")
+
+  mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt32Field(value: &self._id) }()
+      case 2: try { try decoder.decodeSingularBoolField(value: &self.deletes) }()
+      default: break
+      }
+    }
+  }
+
+  func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    try { if let v = self._id {
+      try visitor.visitSingularUInt32Field(value: v, fieldNumber: 1)
+    } }()
+    if self.deletes != false {
+      try visitor.visitSingularBoolField(value: self.deletes, fieldNumber: 2)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  static func ==(lhs: WireRosterCommand.EndNotice, rhs: WireRosterCommand.EndNotice) -> Bool {
+    if lhs._id != rhs._id {return false}
+    if lhs.deletes != rhs.deletes {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -5596,6 +5854,100 @@ nonisolated extension WireMaintenanceSchedule: SwiftProtobuf.Message, SwiftProto
     if lhs.plans != rhs.plans {return false}
     if lhs.exempt != rhs.exempt {return false}
     if lhs.exemptStartWallMilliseconds != rhs.exemptStartWallMilliseconds {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension WireNotices: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  static let protoMessageName: String = _protobuf_package + ".Notices"
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}notices\0\u{3}last_id\0")
+
+  mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeRepeatedMessageField(value: &self.notices) }()
+      case 2: try { try decoder.decodeSingularUInt32Field(value: &self.lastID) }()
+      default: break
+      }
+    }
+  }
+
+  func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.notices.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.notices, fieldNumber: 1)
+    }
+    if self.lastID != 0 {
+      try visitor.visitSingularUInt32Field(value: self.lastID, fieldNumber: 2)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  static func ==(lhs: WireNotices, rhs: WireNotices) -> Bool {
+    if lhs.notices != rhs.notices {return false}
+    if lhs.lastID != rhs.lastID {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension WireNotices.Notice: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  static let protoMessageName: String = WireNotices.protoMessageName + ".Notice"
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}id\0\u{1}text\0\u{1}target\0\u{3}start_wall_milliseconds\0\u{3}end_wall_milliseconds\0\u{1}ended\0")
+
+  mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt32Field(value: &self.id) }()
+      case 2: try { try decoder.decodeSingularStringField(value: &self.text) }()
+      case 3: try { try decoder.decodeSingularStringField(value: &self.target) }()
+      case 4: try { try decoder.decodeSingularSInt64Field(value: &self.startWallMilliseconds) }()
+      case 5: try { try decoder.decodeSingularSInt64Field(value: &self._endWallMilliseconds) }()
+      case 6: try { try decoder.decodeSingularBoolField(value: &self.ended) }()
+      default: break
+      }
+    }
+  }
+
+  func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    if self.id != 0 {
+      try visitor.visitSingularUInt32Field(value: self.id, fieldNumber: 1)
+    }
+    if !self.text.isEmpty {
+      try visitor.visitSingularStringField(value: self.text, fieldNumber: 2)
+    }
+    if !self.target.isEmpty {
+      try visitor.visitSingularStringField(value: self.target, fieldNumber: 3)
+    }
+    if self.startWallMilliseconds != 0 {
+      try visitor.visitSingularSInt64Field(value: self.startWallMilliseconds, fieldNumber: 4)
+    }
+    try { if let v = self._endWallMilliseconds {
+      try visitor.visitSingularSInt64Field(value: v, fieldNumber: 5)
+    } }()
+    if self.ended != false {
+      try visitor.visitSingularBoolField(value: self.ended, fieldNumber: 6)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  static func ==(lhs: WireNotices.Notice, rhs: WireNotices.Notice) -> Bool {
+    if lhs.id != rhs.id {return false}
+    if lhs.text != rhs.text {return false}
+    if lhs.target != rhs.target {return false}
+    if lhs.startWallMilliseconds != rhs.startWallMilliseconds {return false}
+    if lhs._endWallMilliseconds != rhs._endWallMilliseconds {return false}
+    if lhs.ended != rhs.ended {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -7547,7 +7899,7 @@ nonisolated extension WireWarnings: SwiftProtobuf.Message, SwiftProtobuf._Messag
 
 nonisolated extension WireRosterChange: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".RosterChange"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}removed\0\u{1}relabelled\0\u{1}added\0\u{1}list\0\u{1}file\0\u{1}maintained\0\u{3}added_table\0\u{1}updated\0\u{3}updated_table\0\u{1}listings\0\u{1}source\0\u{3}dropped_source\0\u{1}schedule\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}removed\0\u{1}relabelled\0\u{1}added\0\u{1}list\0\u{1}file\0\u{1}maintained\0\u{3}added_table\0\u{1}updated\0\u{3}updated_table\0\u{1}listings\0\u{1}source\0\u{3}dropped_source\0\u{1}schedule\0\u{1}notices\0")
 
   fileprivate class _StorageClass {
     var _removed: [UInt32] = []
@@ -7563,6 +7915,7 @@ nonisolated extension WireRosterChange: SwiftProtobuf.Message, SwiftProtobuf._Me
     var _source: WireTargetSource? = nil
     var _droppedSource: String? = nil
     var _schedule: WireMaintenanceSchedule? = nil
+    var _notices: WireNotices? = nil
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -7586,6 +7939,7 @@ nonisolated extension WireRosterChange: SwiftProtobuf.Message, SwiftProtobuf._Me
       _source = source._source
       _droppedSource = source._droppedSource
       _schedule = source._schedule
+      _notices = source._notices
     }
   }
 
@@ -7617,6 +7971,7 @@ nonisolated extension WireRosterChange: SwiftProtobuf.Message, SwiftProtobuf._Me
         case 11: try { try decoder.decodeSingularMessageField(value: &_storage._source) }()
         case 12: try { try decoder.decodeSingularStringField(value: &_storage._droppedSource) }()
         case 13: try { try decoder.decodeSingularMessageField(value: &_storage._schedule) }()
+        case 14: try { try decoder.decodeSingularMessageField(value: &_storage._notices) }()
         default: break
         }
       }
@@ -7668,6 +8023,9 @@ nonisolated extension WireRosterChange: SwiftProtobuf.Message, SwiftProtobuf._Me
       try { if let v = _storage._schedule {
         try visitor.visitSingularMessageField(value: v, fieldNumber: 13)
       } }()
+      try { if let v = _storage._notices {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 14)
+      } }()
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -7690,6 +8048,7 @@ nonisolated extension WireRosterChange: SwiftProtobuf.Message, SwiftProtobuf._Me
         if _storage._source != rhs_storage._source {return false}
         if _storage._droppedSource != rhs_storage._droppedSource {return false}
         if _storage._schedule != rhs_storage._schedule {return false}
+        if _storage._notices != rhs_storage._notices {return false}
         return true
       }
       if !storagesAreEqual {return false}
@@ -7865,7 +8224,7 @@ nonisolated extension WireRosterChange.Maintained: SwiftProtobuf.Message, SwiftP
 
 nonisolated extension WireRoster: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".Roster"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}ids\0\u{1}targets\0\u{1}states\0\u{1}problems\0\u{3}since_milliseconds\0\u{3}since_wall_milliseconds\0\u{3}times_up\0\u{3}times_down\0\u{3}change_weights\0\u{3}changed_milliseconds\0\u{3}last_id\0\u{1}list\0\u{1}files\0\u{1}maintained\0\u{1}blind\0\u{1}events\0\u{1}revision\0\u{1}chain\0\u{3}incident_offsets_milliseconds\0\u{3}without_data\0\u{3}required_level\0\u{1}table\0\u{1}reasons\0\u{1}sources\0\u{1}listings\0\u{1}warnings\0\u{1}schedule\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}ids\0\u{1}targets\0\u{1}states\0\u{1}problems\0\u{3}since_milliseconds\0\u{3}since_wall_milliseconds\0\u{3}times_up\0\u{3}times_down\0\u{3}change_weights\0\u{3}changed_milliseconds\0\u{3}last_id\0\u{1}list\0\u{1}files\0\u{1}maintained\0\u{1}blind\0\u{1}events\0\u{1}revision\0\u{1}chain\0\u{3}incident_offsets_milliseconds\0\u{3}without_data\0\u{3}required_level\0\u{1}table\0\u{1}reasons\0\u{1}sources\0\u{1}listings\0\u{1}warnings\0\u{1}schedule\0\u{1}notices\0")
 
   fileprivate class _StorageClass {
     var _ids: [UInt32] = []
@@ -7895,6 +8254,7 @@ nonisolated extension WireRoster: SwiftProtobuf.Message, SwiftProtobuf._MessageI
     var _listings: [WireTargetListing] = []
     var _warnings: WireWarnings? = nil
     var _schedule: WireMaintenanceSchedule? = nil
+    var _notices: WireNotices? = nil
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -7932,6 +8292,7 @@ nonisolated extension WireRoster: SwiftProtobuf.Message, SwiftProtobuf._MessageI
       _listings = source._listings
       _warnings = source._warnings
       _schedule = source._schedule
+      _notices = source._notices
     }
   }
 
@@ -7977,6 +8338,7 @@ nonisolated extension WireRoster: SwiftProtobuf.Message, SwiftProtobuf._MessageI
         case 25: try { try decoder.decodeRepeatedMessageField(value: &_storage._listings) }()
         case 26: try { try decoder.decodeSingularMessageField(value: &_storage._warnings) }()
         case 27: try { try decoder.decodeSingularMessageField(value: &_storage._schedule) }()
+        case 28: try { try decoder.decodeSingularMessageField(value: &_storage._notices) }()
         default: break
         }
       }
@@ -8070,6 +8432,9 @@ nonisolated extension WireRoster: SwiftProtobuf.Message, SwiftProtobuf._MessageI
       try { if let v = _storage._schedule {
         try visitor.visitSingularMessageField(value: v, fieldNumber: 27)
       } }()
+      try { if let v = _storage._notices {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 28)
+      } }()
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -8106,6 +8471,7 @@ nonisolated extension WireRoster: SwiftProtobuf.Message, SwiftProtobuf._MessageI
         if _storage._listings != rhs_storage._listings {return false}
         if _storage._warnings != rhs_storage._warnings {return false}
         if _storage._schedule != rhs_storage._schedule {return false}
+        if _storage._notices != rhs_storage._notices {return false}
         return true
       }
       if !storagesAreEqual {return false}

@@ -20,6 +20,7 @@ public struct Roster: Equatable, Sendable {
     public private(set) var maintained: [RosterChange.Maintained] = []
     /// Also for members.
     public private(set) var schedule: MaintenanceSchedule = MaintenanceSchedule()
+    public private(set) var notices: Notices = Notices()
     /// Too few places can judge, so that no state is known.
     public private(set) var isBlind = false
     /// Also those that maintenance hides.
@@ -47,7 +48,7 @@ public struct Roster: Equatable, Sendable {
         rows: [TargetRow], targets: [Target], lastID: TargetID, list: RosterChange.ListMark?, files: NodeMap<ListDigest>,
         maintained: [RosterChange.Maintained], isBlind: Bool, events: [RosterEvent], revision: UInt64, chain: UInt64,
         requiredLevel: UInt32 = FeatureLevel.watchedServers, sources: [TargetSource] = [],
-        warnings: ClusterWarnings = ClusterWarnings(), schedule: MaintenanceSchedule = MaintenanceSchedule()
+        warnings: ClusterWarnings = ClusterWarnings(), schedule: MaintenanceSchedule = MaintenanceSchedule(), notices: Notices = Notices()
     ) {
         guard rows.count == targets.count, zip(rows, rows.dropFirst()).allSatisfy({ $0.id < $1.id }), rows.last?.id ?? lastID <= lastID
         else {
@@ -62,6 +63,7 @@ public struct Roster: Equatable, Sendable {
         self.warnings = warnings
         self.maintained = maintained
         self.schedule = schedule
+        self.notices = notices
         self.isBlind = isBlind
         self.events = Array(events.suffix(Roster.maximumEvents))
         self.revision = revision
@@ -235,6 +237,10 @@ public struct Roster: Equatable, Sendable {
             self.schedule = schedule
             for plan in schedule.plans { checksum.add(UInt64(truncatingIfNeeded: plan.start.milliseconds ^ plan.end.milliseconds << 16)) }
             checksum.add(UInt64(schedule.exemptions.count))
+        }
+        if let notices = change.notices {
+            self.notices = notices
+            notices.add(to: &checksum)
         }
         if let file = change.file {
             files[file.node] = file.digest

@@ -20,6 +20,8 @@ public enum RosterCommand: Equatable, Sendable {
     case cancel([MaintenancePlan])
     /// These are the running and the next occurrences of a node's recurring windows. The leader adds which node has sent them.
     case windows([MaintenancePlan], of: NodeID? = nil)
+    /// An operator adds or ends a notice.
+    case notice(Notices.Command)
 }
 
 /// Why a command changes nothing.
@@ -52,6 +54,7 @@ public enum RosterRefusal: Error, Equatable, Sendable {
     /// It has begun, or was cancelled already.
     case noSuchPlan
     case noPlanWaiting
+    case notice(Notices.Refusal)
 }
 
 extension Roster {
@@ -82,6 +85,10 @@ extension Roster {
         case .plan(let plan): return change(to: try schedule.adding(plan, at: wallTime))
         case .cancel(let plans): return change(to: try schedule.cancelling(plans))
         case .windows(let occurrences, _): return change(to: schedule.replacingWindows(by: occurrences, at: wallTime))
+        case .notice(let wish):
+            var change: RosterChange = RosterChange()
+            change.notices = try notices.applying(wish, at: wallTime)
+            return change.notices == notices ? nil : change
         case .end(let subject, let onlyPlans):
             let ending = try MaintenanceEnding(of: subject, onlyPlans: onlyPlans, in: self, members: members, at: time)
             let released: RosterChange? = try change(for: .maintain(ending.targets, nil), members: members, at: time, wallTime: wallTime)

@@ -68,6 +68,8 @@ public struct RosterChange: Equatable, Sendable {
     public var droppedSource: String?
     /// The schedule from now on; nil when it stays.
     public var schedule: MaintenanceSchedule?
+    /// The notices from now on; nil when they stay.
+    public var notices: Notices?
 
     var changesTargets: Bool { !(removed.isEmpty && relabelled.isEmpty && added.isEmpty && updated.isEmpty) }
 

@@ -68,6 +68,20 @@ extension Simulator {
         checkers.targets.planCommands[targets.lastTicket] = command
         tell(asked, "is told \(command)")
         try feed(.command(.changeRoster(command), ticket: targets.lastTicket, within: .seconds(10)), to: asked)
+        try changeNotices(at: slot)
+    }
+
+    /// Now and then, the operator adds or ends a notice too. The ticket decides, so that no random number is drawn.
+    private mutating func changeNotices(at slot: Int) throws(Violation) {
+        guard targets.lastTicket % 3 == 0, machines[slot].isRunning else { return }
+        targets.lastTicket += 1
+        let text: String = RequestOracle.reason(of: targets.lastTicket)
+        let command: Notices.Command =
+            targets.lastTicket % 2 == 0
+            ? .add(text: text, target: "", seconds: nil) : .end(id: targets.shown.notices.lastID, deletes: false)
+        checkers.targets.lists.asked(toPlan: text, for: [], ticket: targets.lastTicket)
+        tell(slot, "is told \(command)")
+        try feed(.command(.changeRoster(.notice(command)), ticket: targets.lastTicket, within: .seconds(10)), to: slot)
     }
 
     /// Once there are plans, two processes in three have a maintenance file.

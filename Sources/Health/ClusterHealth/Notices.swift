@@ -1,0 +1,89 @@
+import RaftCore
+
+/// What an operator tells the readers of the public page.
+public struct Notice: Equatable, Sendable {
+    public let id: UInt32
+    public let text: String
+    /// The name of the target that it is about; empty for none.
+    public let target: String
+    public let start: WallTime
+    /// Nil while it lasts until an operator ends it.
+    public var end: WallTime?
+    /// An operator has ended it, so a leader whose clock is behind does not bring it back.
+    public var isEnded: Bool
+
+    public static let maximumTextBytes: Int = 1_000
+
+    public init(id: UInt32, text: String, target: String, start: WallTime, end: WallTime?, isEnded: Bool = false) {
+        (self.id, self.text, self.target, self.start, self.end, self.isEnded) = (id, text, target, start, end, isEnded)
+    }
+
+    public func isActive(at wall: WallTime) -> Bool { !isEnded && end.map { wall < $0 } ?? true }
+}
+
+/// The notices, as a part of the replicated view. The leader applies commands, and replicas only store the result.
+public struct Notices: Equatable, Sendable {
+    /// Oldest first.
+    public private(set) var all: [Notice]
+    /// The greatest ID so far.
+    public private(set) var lastID: UInt32
+
+    public enum Command: Equatable, Sendable {
+        /// For the text and target of an active notice, it only changes the end. So a command can be repeated.
+        case add(text: String, target: String, seconds: UInt32?)
+        /// Without an ID, it means the only active notice.
+        case end(id: UInt32?, deletes: Bool)
+    }
+
+    public enum Refusal: Error, Equatable, Sendable {
+        /// The program of this member is below `FeatureLevel.notices`.
+        case memberTooOld(String)
+        case tooMany
+        case notActive(id: UInt32?)
+        case ambiguous([UInt32])
+    }
+
+    public static let maximumActive: Int = 5
+    /// Beyond that, the oldest ended notice goes.
+    public static let maximumKept: Int = 50
+
+    public init(all: [Notice] = [], lastID: UInt32 = 0) { (self.all, self.lastID) = (all, lastID) }
+
+    /// Without those that ended before the uptime history begins.
+    public func kept(at wall: WallTime) -> [Notice] {
+        all.filter { wall.milliseconds &- ($0.end ?? wall).milliseconds < UptimeWindow.quarter.milliseconds }
+    }
+
+    func applying(_ command: Command, at wall: WallTime) throws(RosterRefusal) -> Notices {
+        var next: Notices = self
+        let active: [Int] = all.indices.filter { all[$0].isActive(at: wall) }
+        switch command {
+        case .add(let text, let target, let seconds):
+            let end: WallTime? = seconds.map { WallTime(milliseconds: wall.milliseconds &+ Int64($0) * 1_000) }
+            if let same = active.first(where: { all[$0].text == text && all[$0].target == target }) {
+                next.all[same].end = end
+                return next
+            }
+            guard active.count < Self.maximumActive else { throw .notice(.tooMany) }
+            if all.count >= Self.maximumKept, let oldest = all.firstIndex(where: { !$0.isActive(at: wall) }) { next.all.remove(at: oldest) }
+            next.lastID &+= 1
+            next.all.append(Notice(id: next.lastID, text: text, target: target, start: wall, end: end))
+        case .end(let id, let deletes):
+            let meant: [Int] = (deletes && id != nil ? Array(all.indices) : active).filter { id == nil || all[$0].id == id }
+            guard let position = meant.first else { throw .notice(.notActive(id: id)) }
+            guard meant.count == 1 else { throw .notice(.ambiguous(meant.map { all[$0].id })) }
+            (next.all[position].end, next.all[position].isEnded) = (max(wall, all[position].start), true)
+            if deletes { next.all.remove(at: position) }
+        }
+        return next
+    }
+
+    func add(to checksum: inout WordChecksum) {
+        checksum.add(UInt64(lastID))
+        for notice in all {
+            checksum.add(UInt64(notice.id) << 1 | (notice.isEnded ? 1 : 0))
+            for time in [notice.start, notice.end ?? notice.start] { checksum.add(UInt64(truncatingIfNeeded: time.milliseconds)) }
+            for text in [notice.text, notice.target] { checksum.add(Array(text.utf8)) }
+        }
+    }
+}
