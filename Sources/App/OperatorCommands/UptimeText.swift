@@ -14,6 +14,7 @@ enum UptimeText {
             lines += ["Uptime of \(count) \(period(of: found)): \(percent(found.uptime.ratio))", ""]
             lines += table(found.group?.uppercased() ?? "TARGET", rows, periodSeconds: length)
             if found.isCut { lines.append(limitNote) }
+            lines += outages(found)
         }
         return lines + [""] + table("NODE", found.nodes, periodSeconds: length)
     }
@@ -41,17 +42,41 @@ enum UptimeText {
     static func table(_ head: String, _ rows: [UptimeDocument.Row], periodSeconds: Double? = nil) -> [String] {
         let hasGroups = rows.contains { $0.targets != nil }
         let hasGaps: Bool = rows.contains { $0.uncoveredSeconds(of: periodSeconds ?? 0) > 0 }
-        var cells = [[head, "TARGETS", "UPTIME", "OUTAGES", "DOWN", "MAINTENANCE", "NO DATA", "NOT COVERED"]]
+        let averaged: [String] = ["OUTAGES", "DOWN", "MAINTENANCE", "NO DATA"].map { hasGroups ? "AVG " + $0 : $0 }
+        var cells: [[String]] = [[head, "TARGETS", "UPTIME"] + averaged + ["NOT COVERED"]]
         for row in rows {
-            let uptime = row.uptime
-            let spans = [uptime.downSeconds, uptime.maintenanceSeconds, uptime.noDataSeconds, row.uncoveredSeconds(of: periodSeconds ?? 0)]
+            let (uptime, count): (UptimeTotalsDocument, Double) = (row.uptime, Double(max(1, row.targets ?? 1)))
+            let name: String = row.name.isEmpty ? "(none)" : row.title ?? row.name
+            let spans: [String] = [uptime.downSeconds, uptime.maintenanceSeconds, uptime.noDataSeconds].map { span($0 / count) }
+            let uncovered: Double = periodSeconds.map { row.uncoveredSeconds(of: $0) / count / $0 } ?? 0
             cells.append(
-                [row.name.isEmpty ? "(none)" : row.title ?? row.name, "\(row.targets ?? 1)", percent(uptime.ratio), "\(uptime.outages)"]
-                    + spans.map(span))
+                [name, "\(row.targets ?? 1)", percent(uptime.ratio), tenths(Double(uptime.outages) / count)] + spans + [share(uncovered)])
         }
         if !hasGroups { for index in cells.indices { cells[index].remove(at: 1) } }
         return TextColumns.lines(cells.map { $0.dropLast(hasGaps ? 0 : 1).map(\.printable) })
     }
+
+    private static func outages(_ found: UptimeDocument) -> [String] {
+        let rows: [[String]] = (found.longestOutages ?? []).map { row in
+            let more: [String] = row.targets > row.titles.count ? ["\(Words.number(row.targets - row.titles.count)) more"] : []
+            let length: String = span(row.outage.downSeconds) + (row.outage.end == nil ? ", ongoing" : "")
+            return [row.outage.start.description, length, Words.list(row.titles + more), Words.reason(row.outage.reason)].map(\.printable)
+        }
+        var lines: [String] = rows.isEmpty ? [] : TextColumns.lines([["START", "LENGTH", "TARGETS", "CAUSE"]] + rows)
+        if let lost = found.outagesNotStored, lost > 0 {
+            lines.append("\(Words.number(lost)) older \(lost == 1 ? "outage is" : "outages are") no longer stored, but counted above.")
+        }
+        return lines.isEmpty ? [] : ["", "Longest outages", ""] + lines
+    }
+
+    /// Only nothing shows 0.
+    private static func tenths(_ value: Double) -> String {
+        let tenths: Int = Int((min(max(0, value), 1e12) * 10).rounded())
+        return tenths == 0 && value > 0 ? "<0.1" : "\(tenths / 10)" + (tenths % 10 == 0 ? "" : ".\(tenths % 10)")
+    }
+
+    /// Only the whole shows 100.
+    private static func share(_ ratio: Double) -> String { ratio > 0 ? tenths(ratio < 1 ? min(99.9, 100 * ratio) : 100) + "%" : "-" }
 
     static func span(_ seconds: Double) -> String { seconds <= 0 ? "-" : seconds < 1 ? "<1 s" : Words.span(seconds: seconds) }
 

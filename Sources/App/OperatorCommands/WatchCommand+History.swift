@@ -25,7 +25,7 @@ extension WatchCommand {
     /// `watch uptime`.
     struct Uptime: ParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Lists the uptime of targets and nodes, worst first.",
+            abstract: "Lists the uptime of targets and nodes, worst first, and the longest outages.",
             discussion: "Maintenance and time without data count as neither up nor down.")
         private static let windows = UptimeWindow.allCases.map(\.rawValue).joined(separator: ", ")
 
@@ -34,7 +34,7 @@ extension WatchCommand {
         @Option(help: ArgumentHelp("A calendar month in UTC, such as 2026-11.", valueName: "month")) var month: String?
         @Option(help: ArgumentHelp("The first UTC day, such as 2026-11-01.", valueName: "day")) var from: String?
         @Option(help: ArgumentHelp("The last UTC day, which is included. The default is today.", valueName: "day")) var to: String?
-        @Option(help: ArgumentHelp("Adds up the targets for each value of a label, such as team.", valueName: "label"))
+        @Option(help: ArgumentHelp("One row for each value of a label, such as team.", valueName: "label"))
         var group: String?
         @Option(help: ArgumentHelp("Only targets whose name, address or labels contain these words.", valueName: "text"))
         var search: String?
@@ -65,7 +65,7 @@ extension WatchCommand {
             let most: Int = limit ?? (isCSV ? TargetList.maximumTargets : 100)
             let query = Administration.query(
                 [("for", window), ("month", month), ("from", from), ("to", to), ("group", group), ("search", search), ("limit", "\(most)")]
-                    + labels)
+                    + labels + [("outages", isCSV ? nil : "true")])
             let found = try source.get(UptimeDocument.self, "/api/v1/uptime" + query)
             // Version 0.1.0 ignores the days, and responds with the last 30.
             guard found.from != nil || (month ?? from) == nil else {

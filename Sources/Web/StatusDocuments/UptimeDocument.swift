@@ -23,6 +23,23 @@ public struct UptimeDocument: Codable, Equatable, Sendable {
     public var group: String?
     public var groups: [Row]?
     public var nodes: [Row] = []
+    /// Of the targets that match, longest first. These two are present only on request.
+    public var longestOutages: [Outage]?
+    /// How many of the period's outages are no longer stored.
+    public var outagesNotStored: Int?
+
+    /// Targets that were down together.
+    public struct Outage: Codable, Equatable, Sendable {
+        /// Of the one that was down longest.
+        public var outage: HistoryDocument.Outage
+        public var targets: Int
+        /// Of the first few.
+        public var titles: [String]
+
+        public init(outage: HistoryDocument.Outage, targets: Int, titles: [String]) {
+            (self.outage, self.targets, self.titles) = (outage, targets, titles)
+        }
+    }
 
     /// A target, a node or a group.
     public struct Row: Codable, Equatable, Sendable {
@@ -50,6 +67,8 @@ public struct UptimeDocument: Codable, Equatable, Sendable {
 
     enum CodingKeys: String, CodingKey {
         case window, from, to, total, uptime, targets, group, groups, nodes
+        case longestOutages = "longest_outages"
+        case outagesNotStored = "outages_not_stored"
         case periodSeconds = "period_seconds"
         case coveredSeconds = "covered_seconds"
         case ageSeconds = "age_seconds"

@@ -30,12 +30,25 @@ struct AutumnHistory {
         try judge(view.roster.lastID.rawValue, nil, at: time)
     }
 
-    private mutating func judge(_ target: UInt32, _ problem: TargetProblem?, at time: String) throws {
+    /// As a leader does.
+    mutating func take(_ command: RosterCommand, at time: String) throws {
+        let wall = try Self.wall(time)
+        let change = try view.roster.change(
+            for: command, members: nil, at: ClusterTime(milliseconds: UInt64(wall.milliseconds)), wallTime: wall)
+        try apply(RosterRound(change: change), at: time)
+        var planner = MaintenancePlanner()
+        guard let now = view.clusterTime, case .roster(let due) = planner.plan(view, time: now, wall: wall) else { return }
+        try apply(RosterRound(change: due), at: time)
+    }
+
+    static func wall(_ time: String) throws -> WallTime { WallTime(milliseconds: try #require(Timestamp("2026-\(time):00Z")).milliseconds) }
+
+    mutating func judge(_ target: UInt32, _ problem: TargetProblem?, at time: String) throws {
         try apply(RosterRound(fit: 7, verdicts: [TargetVerdict(target: TargetID(target), problem: problem, places: 7)]), at: time)
     }
 
-    private mutating func apply(_ part: RosterRound, at time: String) throws {
-        let wall = try #require(Timestamp("2026-\(time):00Z")).milliseconds
+    mutating func apply(_ part: RosterRound, at time: String) throws {
+        let wall = try Self.wall(time).milliseconds
         var round = HealthRound(
             clusterTime: ClusterTime(milliseconds: UInt64(wall)), wallTime: WallTime(milliseconds: wall), ruleVersion: 0,
             settings: VerdictSettings())

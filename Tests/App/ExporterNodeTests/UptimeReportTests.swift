@@ -9,14 +9,14 @@ import Testing
 @Suite struct UptimeReportTests {
     private let documents = Documents(
         own: testedNode, clusterName: "test", startedAt: SystemClock.moment(), staleAfter: .seconds(3), startPatience: .seconds(10))
-    private let view: ClusterHealthView
+    private var history: AutumnHistory
     private let day = 86_400.0
 
-    init() throws { view = try AutumnHistory().view }
+    init() throws { history = try AutumnHistory() }
 
     private func report(_ query: [String: String]) throws -> UptimeDocument {
         let question = try TargetsQuestion(query.map { ($0, $1) })
-        return try #require(documents.uptime(view, question, period: try UptimePeriod { query[$0] }))
+        return try #require(documents.uptime(history.view, question, period: try UptimePeriod { query[$0] }, listsOutages: true))
     }
 
     @Test func `a month has the downtime within it, and the outages that began in it`() throws {
@@ -42,6 +42,25 @@ import Testing
         let found = try report(["month": month])
         #expect(found.coveredSeconds == days * day)
         #expect((found.uptime.ratio == nil) == (days == 0))
+    }
+
+    @Test func `the longest outages are those that reach into the period`() throws {
+        let found = try report(["month": "2026-11", "group": "team"])
+        #expect(
+            found.longestOutages?.map { "\($0.outage.start.date) \($0.outage.downSeconds)" } == ["2026-10-31 5400.0", "2026-11-30 600.0"])
+        #expect(found.outagesNotStored == 0)
+        #expect(try report(["month": "2026-11", "search": "new"]).longestOutages == [])
+    }
+
+    @Test mutating func `targets that were down together share a row, and dropped outages are counted`() throws {
+        for minute in 10..<34 { try history.judge(1, minute % 2 == 0 ? .refused : nil, at: "12-10T12:\(minute)") }
+        for target: UInt32 in [1, 2] { try history.judge(target, .refused, at: "12-10T13:00") }
+        try history.apply(RosterRound(), at: "12-10T14:00")
+        let found = try report(["for": "24h"])
+        #expect(found.longestOutages?.map(\.targets) == [2] + Array(repeating: 1, count: 9))
+        #expect(found.longestOutages?.first?.titles == ["Shop (new)", "Shop (old)"] && found.longestOutages?.first?.outage.end == nil)
+        #expect(found.outagesNotStored == 3)
+        #expect(try report(["month": "2026-11"]).outagesNotStored == 1)
     }
 
     @Test func `days and a length exclude each other`() {

@@ -50,7 +50,14 @@ def test_csv_has_all_rows_and_no_formula(cluster):
 def test_a_month_before_the_history_is_not_perfect(cluster):
     shown = cluster.run("watch", "uptime", "--month", "2020-02").stdout
     assert shown.startswith("Uptime of 106 targets from 2020-02-01 to 2020-02-29 UTC (the history covers none of it): -\n")
-    assert "NOT COVERED" in shown and "%" not in shown
+    rows = re.findall(r"^\S.*  (\S+) +0 +- +- +- +(\S+)$", shown, re.M)
+    assert "NOT COVERED" in shown and rows == [("-", "100%")] * 101 and shown.count("%") == 101
+
+
+def test_a_group_has_figures_that_fit_the_period(cluster):
+    shown = cluster.run("watch", "uptime", "--from", "2020-01-01", "--group", "team").stdout
+    assert re.search(r"\nshop +16 +\S+% +0\.1 .* 99\.9%\n", shown) and not re.search(r"\d d\b", shown)
+    assert re.search(r"\nSTART +LENGTH +TARGETS +CAUSE\n\S+Z .*, ongoing +=cmd.* refused\n", shown)
 
 
 @pytest.mark.parametrize("query", ["month=11", "to=2026-01-01", "from=2026-01-02&to=2026-01-01", "month=2026-01&for=7d"])
@@ -67,9 +74,13 @@ def test_the_page_has_the_table_by_group(cluster, stack, tmp_path):
     browser.wait(each("#report-rows td:first-child", "textContent"), ["All", "shop", *sorted(TEAMS[:-1])])
     browser.wait(f"{each('#report-rows td:nth-child(2)')}.slice(0, 2)", ["106", "16"])
     browser.wait(text("#report-note"), re.compile("The history covers only"))
+    assert browser.value(f"{each('#report-rows td:last-child')}[0]") == "99.9 %"
+    assert browser.value(f"{each('#report-rows td:nth-child(4)')}.slice(0, 3)") == ["<0.1", "0.1", "0"]
+    browser.wait(text("#report-outages"), re.compile(r", ongoing\s+=cmd.*\sconnection refused$"))
     assert browser.value("document.documentElement.scrollWidth") == PHONE[0]
     browser.picture("report", 4000)
     browser.value("$('report-period').selectedIndex = 7; $('report-period').dispatchEvent(new Event('change'))")
     browser.wait(text("#report-note"), re.compile(r"From \d+-\d+-01 to .* covers none of this period"))
     browser.wait(f"{each('#report-rows td:nth-child(3)')}[0]", "no data")
+    assert browser.value(text("#report-outages")) == ""
     assert browser.errors == []

@@ -5,9 +5,10 @@ import TargetProbes
 
 extension Documents {
     /// Nil while the view has no history.
-    func uptime(_ view: ClusterHealthView, _ question: TargetsQuestion, period: UptimePeriod, order: UptimeOrder = UptimeOrder())
-        -> UptimeDocument?
-    {
+    func uptime(
+        _ view: ClusterHealthView, _ question: TargetsQuestion, period: UptimePeriod, order: UptimeOrder = UptimeOrder(),
+        listsOutages: Bool = false
+    ) -> UptimeDocument? {
         guard let history = view.uptime, let time = view.clusterTime, let wall = view.wallTime else { return nil }
         let (roster, ages): (Roster, Range<Int64>) = (view.roster, period.ages(at: wall))
         let positions = RosterOverview(roster, at: time).positions(matching: question.filter)
@@ -17,10 +18,14 @@ extension Documents {
         var covered: Int64 = 0
         var groups: [String: Sum] = [:]
         var targets: [Sum] = []
+        var outages: LongestOutages = LongestOutages(ages: ages, wall: wall)
         for position in positions {
             let id: TargetID = roster.rows[position].id
             let totals = history.targets.totals(of: UInt64(id.rawValue), ages: ages)
             all += totals
+            if listsOutages, totals.down > 0 {
+                outages.add(history.targets.outages(of: UInt64(id.rawValue)), of: position, count: Int(totals.outages))
+            }
             covered = max(covered, totals.length)
             if let label = question.group {
                 let value: String = roster.targets[position].value(ofLabel: label)
@@ -35,6 +40,7 @@ extension Documents {
         let worst = (targets + groups.values).sorted { order.isReversed ? $1.precedes($0, by: order.key) : $0.precedes($1, by: order.key) }
             .prefix(question.limit).map { $0.row(isGroup: question.group != nil) }
         if question.group == nil { document.targets = worst } else { (document.group, document.groups) = (question.group, worst) }
+        if listsOutages { (document.longestOutages, document.outagesNotStored) = (outages.rows { titles.all[$0] }, outages.lostCount) }
         let nodes = view.rows.map { Sum(name: $1.name, totals: history.nodes.totals(of: $0.rawValue, ages: ages)) }
         period.describe(in: &document, covered: positions.isEmpty ? nodes.map(\.totals.length).max() : covered, at: wall)
         document.nodes = nodes.sorted().map { $0.row(isGroup: false) }
@@ -47,10 +53,7 @@ extension Documents {
             HistoryDocument.Window(window: $0.rawValue, uptime: UptimeTotalsDocument(ledger.totals(of: id, last: $0.milliseconds)))
         }
         let days = ledger.days(of: id, wall: wall).map { HistoryDocument.Day(start: timestamp($0), uptime: UptimeTotalsDocument($1)) }
-        let outages = ledger.outages(of: id).map {
-            HistoryDocument.Outage(
-                start: timestamp($0.start), end: $0.end.map(timestamp), downSeconds: seconds($0.downMilliseconds), reason: $0.reason)
-        }
+        let outages = ledger.outages(of: id).map { HistoryDocument.Outage($0) }
         return HistoryDocument(windows: windows, days: days, outages: outages)
     }
 }

@@ -45,8 +45,9 @@ extension WebRoutes {
             return try badRequest("sort is \"\(sort)\"; allowed are \(Words.list(UptimeOrder.Key.allCases.map(\.rawValue)))")
         }
         let order: UptimeOrder = UptimeOrder(key: key, isReversed: request.queryValue("reverse") == "true")
+        let listsOutages: Bool = request.queryValue("outages") == "true"
         let snapshot = driver.snapshot
-        guard var document = documents.uptime(snapshot.view, question, period: period, order: order) else {
+        guard var document = documents.uptime(snapshot.view, question, period: period, order: order, listsOutages: listsOutages) else {
             let message = "there is no uptime history yet: it starts once all members run a version that supports it"
             return try json(ErrorDocument(error: "no_history", message: message), status: 503)
         }

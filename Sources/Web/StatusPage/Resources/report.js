@@ -1,6 +1,7 @@
 "use strict";
 // The table of `watch uptime`, for a month or the last days, in the grid's groups. It asks for nothing while it is closed.
 /* global $, el, say, patch, span, number, targetAddress, uptimeText, windowNames, filterQuery, latest, clusterNow, gridGroup, Feed */
+/* global moment, plural, reasonText */
 /* exported requestReport */
 
 const reportFeed = new Feed(60000, drawReport);
@@ -12,7 +13,7 @@ function requestReport() {
   if (!latest || !$("report").open) return;
   if ($("report-period").length === 0) offerPeriods(new Date(clusterNow()));
   const query = filterQuery({ group: gridGroup() || null });
-  reportFeed.request(`api/v1/uptime?${query}&${$("report-period").value}&limit=${mostReportRows}`);
+  reportFeed.request(`api/v1/uptime?${query}&${$("report-period").value}&limit=${mostReportRows}&outages=true`);
 }
 
 function offerPeriods(now) {
@@ -27,7 +28,7 @@ function offerPeriods(now) {
 
 function drawReport() {
   if (!reportFeed.hasFailed && reportFeed.path !== reportFeed.next.path) return;
-  $("report-table").hidden = reportFeed.hasFailed;
+  $("report-table").hidden = $("report-longest").hidden = reportFeed.hasFailed;
   if (reportFeed.hasFailed) return say($("report-note"), "The report could not be loaded.");
   const { group, groups, targets, total, uptime, from, to, stale, period_seconds: period, covered_seconds: covered } = reportFeed.response;
   const rows = groups || targets;
@@ -42,19 +43,33 @@ function drawReport() {
     covered > 0 && `The history covers only ${span(1000 * covered)} of this period.`,
     listed < total && `The rows have the worst ${number(listed)} of ${number(total)} targets.`,
   ].filter(Boolean).join(" "));
+  drawLongest(reportFeed.response);
 }
+
+function drawLongest({ longest_outages: rows = [], outages_not_stored: lost = 0 }) {
+  $("report-longest").hidden = rows.length + lost === 0;
+  say($("report-lost"), lost > 0 ? `${plural(lost, "older outage is", "older outages are")} no longer stored, but counted above.` : "");
+  patch($("report-outages"), rows.map(({ outage, targets, titles }) => reportCells(
+    moment(outage.start, clusterNow()), `${reportSpan(outage.down_seconds)}${outage.end ? "" : ", ongoing"}`,
+    titles.join(", ") + (targets > titles.length ? ` and ${number(targets - titles.length)} more` : ""), reasonText(outage.reason))));
+}
+
+const reportCells = (...cells) => el("tr", "", ...cells.map(cell => el("td", "", cell)));
+const reportSpan = seconds => seconds >= 1 ? span(1000 * seconds) : seconds > 0 ? "<1 s" : "–";
+const tenths = value => value > 0 && value < 0.05 ? "<0.1" : number(Math.round(10 * value) / 10);
 
 function reportRow(name, count, uptime, period) {
   const lost = [uptime.down_seconds, uptime.maintenance_seconds, uptime.no_data_seconds];
-  const uncovered = Math.round(lost.reduce((left, seconds) => left - seconds, count * period - uptime.up_seconds));
-  const times = [...lost, uncovered].map(seconds => seconds > 0 ? span(1000 * Math.max(1, seconds)) : "–");
-  return el("tr", "", ...[name, number(count), uptimeText(uptime), number(uptime.outages), ...times].map(cell => el("td", "", cell)));
+  const [covered, whole] = [lost.reduce((sum, seconds) => sum + seconds, uptime.up_seconds), count * period];
+  const uncovered = whole - covered >= 0.5 ? `${covered > 0 ? tenths(Math.min(99.9, 100 - 100 * covered / whole)) : 100} %` : "–";
+  const [outages, ...times] = [uptime.outages, ...lost].map(sum => sum / Math.max(1, count));
+  return reportCells(name, number(count), uptimeText(uptime), tenths(outages), ...times.map(reportSpan), uncovered);
 }
 
 $("report").addEventListener("toggle", requestReport);
 $("report-period").addEventListener("change", () => {
   // The rows of another period must not stand under this one's name.
-  $("report-table").hidden = true;
+  $("report-table").hidden = $("report-longest").hidden = true;
   say($("report-note"), "");
   reportFeed.key = "";
   requestReport();

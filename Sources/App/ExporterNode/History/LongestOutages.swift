@@ -1,0 +1,62 @@
+import ClusterHealth
+import StatusDocuments
+
+/// The stored outages that reach into a report's period.
+struct LongestOutages {
+    /// How many began in the period, and are no longer stored.
+    private(set) var lostCount: Int = 0
+    private var found: [(outage: Outage, position: Int)] = []
+    private let ages: Range<Int64>
+    private let wall: WallTime
+
+    private static let maximumRows: Int = 10
+    private static let maximumTitles: Int = 3
+
+    /// - Parameter ages: the period, in milliseconds before `wall`.
+    init(ages: Range<Int64>, wall: WallTime) { (self.ages, self.wall) = (ages, wall) }
+
+    /// - Parameters:
+    ///   - stored: all outages of the target at a position.
+    ///   - count: how many it had in the period.
+    mutating func add(_ stored: [Outage], of position: Int, count: Int) {
+        let within: [Outage] = stored.filter {
+            (ages.lowerBound == 0 || age(of: $0.start) > ages.lowerBound) && age(of: $0.end ?? wall) < ages.upperBound
+        }
+        found += within.map { ($0, position) }
+        if stored.count == Outage.maximumListed { lostCount += max(0, count - within.count { age(of: $0.start) <= ages.upperBound }) }
+    }
+
+    /// Longest first. Targets that were down together for one reason share a row.
+    func rows(title: (_ position: Int) -> String) -> [UptimeDocument.Outage] {
+        var (left, rows): ([(outage: Outage, position: Int)], [UptimeDocument.Outage]) = (found, [])
+        while rows.count < Self.maximumRows, let longest = left.max(by: { $0.outage.downMilliseconds < $1.outage.downMilliseconds })?.outage
+        {
+            let titles: [String] = Set(left.filter { isTogether($0.outage, with: longest) }.map(\.position)).map(title).sorted()
+            left.removeAll { isTogether($0.outage, with: longest) }
+            rows.append(
+                UptimeDocument.Outage(
+                    outage: HistoryDocument.Outage(longest), targets: titles.count, titles: Array(titles.prefix(Self.maximumTitles))))
+        }
+        return rows
+    }
+
+    /// Verdicts about one event are some probes apart, which matters less the longer it lasts.
+    private func isTogether(_ outage: Outage, with longest: Outage) -> Bool {
+        let tolerance: Int64 = min(max(5_000, longest.downMilliseconds / 10), 60_000)
+        let distances: [Int64] = [
+            age(of: outage.start) - age(of: longest.start), age(of: outage.end ?? wall) - age(of: longest.end ?? wall),
+        ]
+        return distances.allSatisfy { abs($0) <= tolerance } && (outage.end == nil) == (longest.end == nil)
+            && outage.reason == longest.reason
+    }
+
+    private func age(of time: WallTime) -> Int64 { wall.milliseconds &- time.milliseconds }
+}
+
+extension HistoryDocument.Outage {
+    init(_ outage: ClusterHealth.Outage) {
+        self.init(
+            start: Timestamp(milliseconds: outage.start.milliseconds), end: outage.end.map { Timestamp(milliseconds: $0.milliseconds) },
+            downSeconds: Double(max(0, outage.downMilliseconds)) / 1_000, reason: outage.reason)
+    }
+}
