@@ -1340,7 +1340,7 @@ groups:
           (
             0 * server:quorum_server_labels:checksum
             * on (cluster, job, member) group_left (
-              quorum_title, quorum_public, quorum_group,
+              quorum_title, quorum_public, quorum_group, quorum_key,
               quorum_unreliable_failures, quorum_slow_above, quorum_partial_after, quorum_certificate_within
             )
             topk by (cluster, job, member) (1, server:quorum_server_down:lasting)
@@ -1507,7 +1507,7 @@ groups:
           (
             0 * server:quorum_server_labels:checksum
             * on (cluster, job, member) group_left (
-              quorum_title, quorum_public, quorum_group,
+              quorum_title, quorum_public, quorum_group, quorum_key,
               quorum_unreliable_failures, quorum_slow_above, quorum_partial_after, quorum_certificate_within
             )
             topk by (cluster, job, member) (1, server:quorum_server_warning:labels)

@@ -11,6 +11,7 @@ extension NodeConfiguration.Web {
         let allowsReload = reader.value(of: OptionTable.webEnableLifecycle)
         let allowsProbe = reader.value(of: OptionTable.webEnableProbe)
         let publicAddress: Located<HostAndPort>? = reader.value(of: OptionTable.webPublicListenAddress)
+        let publicLook: NodeConfiguration.PublicLook = NodeConfiguration.PublicLook.read(&reader, files: files)
         guard let addresses, let first = addresses.first, let path, let maximum, let allowsReload, let allowsProbe else { return nil }
         if allowsProbe.value, path.value == "/probe" {
             reader.note(path.place, path.value, "is taken by --web.enable-probe", allowed: "another path")
@@ -21,7 +22,7 @@ extension NodeConfiguration.Web {
             externalURL: external?.value
                 ?? derivedURL(file?.tls == nil ? "http" : "https", first.value, advertised: advertised, hostName: hostName),
             isExternalURLDerived: external == nil, telemetryPath: path.value, maximumRequests: maximum.value,
-            allowsReload: allowsReload.value, allowsProbe: allowsProbe.value, publicAddress: publicAddress?.value)
+            allowsReload: allowsReload.value, allowsProbe: allowsProbe.value, publicAddress: publicAddress?.value, publicLook: publicLook)
     }
 
     private static func readFile(_ reader: inout SettingsReader, _ files: ConfigurationFiles) -> WebFile? {

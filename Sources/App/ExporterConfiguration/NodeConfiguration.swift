@@ -52,6 +52,7 @@ public struct NodeConfiguration: Equatable, Sendable {
         public let allowsProbe: Bool
         /// Of the public status page; nil when it is off.
         public let publicAddress: HostAndPort?
+        public let publicLook: PublicLook
 
         /// `externalURL` once it is known where the first listen address is bound, for port 0.
         /// - Parameter boundPort: the port the system gave.

@@ -7,6 +7,7 @@ public enum OptionTable {
         [
             webListenAddress.description, webConfigFile.description, webExternalURL.description, webTelemetryPath.description,
             webMaxRequests.description, webEnableLifecycle.description, webEnableProbe.description, webPublicListenAddress.description,
+        ] + publicLook + [
             adminSocket.description,
             clusterName.description, clusterMember.description, clusterListenAddress.description, clusterAdvertiseAddress.description,
             clusterInitialMembers.description, clusterJoin.description, clusterTLSCertificate.description, clusterTLSKey.description,

@@ -42,7 +42,7 @@ struct AdminRoutes: Sendable {
             Route(.post, "/api/v1/leadership", handler: transfer),
             Route(.get, "/api/v1/backup", handler: backup),
             Route(.post, "/api/v1/alerts/test", handler: testAlerts),
-        ] + targetRoutes + silenceRoutes
+        ] + targetRoutes + silenceRoutes + noticeRoutes
     }
 
     /// Takes in a node that waits at an address: the store of such a node has no cluster yet.

@@ -363,7 +363,8 @@ public enum Exporter {
         all += followed.map { FileFollower(files: $0, logger: logger) }
         all += probe
         if let address = configuration.web.publicAddress {
-            all.append(try PublicSite(driver: driver, documents: documents, logger: logger).server(at: "\(address)") { ports.opened() })
+            let site: PublicSite = PublicSite(driver: driver, documents: documents, look: configuration.web.publicLook, logger: logger)
+            all.append(try site.server(at: "\(address)") { ports.opened() })
         }
         if let alerts { all.append(alerts) }
         if let silences { all.append(silences) }

@@ -12,6 +12,7 @@ struct QuorumExporter: ParsableCommand {
         version: BuildInfo.version,
         subcommands: [
             Serve.self, DemoCommand.self, StatusCommand.self, MembersCommand.self, WatchCommand.self, MaintenanceCommand.self,
+            NoticeCommand.self,
             AlertsCommand.self, TransferLeadershipCommand.self, BackupCommand.self, RecoverCommand.self, CertificatesCommand.self,
             CheckConfig.self,
             Probe.self, DemoNode.self, DemoServersCommand.self,

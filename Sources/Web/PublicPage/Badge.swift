@@ -6,14 +6,27 @@ public struct Badge: Equatable, Sendable {
     private let value: String
     private let colour: String
 
+    /// The targets that a badge is about.
+    public enum Subject: Sendable {
+        case title(String)
+        case key(String)
+
+        fileprivate func includes(_ target: PublicDocument.Target) -> Bool {
+            switch self {
+            case .title(let title): target.title == title
+            case .key(let key): target.key == key
+            }
+        }
+    }
+
     private static let grey: String = "#59626d"
     private static let maximumTitleScalars: Int = 40
 
-    /// The worst state of the targets with a title; nil when there is none.
-    public init?(stateOf title: String, in document: PublicDocument) {
-        let states: [PublicDocument.State] = document.targets.filter { $0.title == title }.map(\.state)
-        guard let state = PublicDocument.State.allCases.first(where: states.contains) else { return nil }
-        (self.title, value) = (title, state.rawValue)
+    /// The worst state of the targets; nil when there is none.
+    public init?(stateOf subject: Subject, in document: PublicDocument) {
+        let targets: [PublicDocument.Target] = document.targets.filter(subject.includes)
+        guard let state = PublicDocument.State.allCases.first(where: targets.map(\.state).contains) else { return nil }
+        (title, value) = (targets[0].title, state.rawValue)
         colour =
             switch state {
             case .down: "#c62828"
@@ -23,15 +36,15 @@ public struct Badge: Equatable, Sendable {
             }
     }
 
-    /// The lowest uptime of the targets with a title; nil when there is none.
+    /// The lowest uptime of the targets; nil when there is none.
     ///
     /// - Parameters:
     ///   - period: a key of `PublicDocument.Target.uptime`.
     ///   - days: its length. The badge names a shorter history instead.
-    public init?(uptimeOf title: String, for period: String, days: Int, in document: PublicDocument) {
-        let targets: [PublicDocument.Target] = document.targets.filter { $0.title == title }
-        guard !targets.isEmpty else { return nil }
-        self.title = title
+    public init?(uptimeOf subject: Subject, for period: String, days: Int, in document: PublicDocument) {
+        let targets: [PublicDocument.Target] = document.targets.filter(subject.includes)
+        guard let first = targets.first else { return nil }
+        title = first.title
         guard !document.isStale, let ratio = targets.compactMap({ $0.uptime[period] }).min() else {
             (value, colour) = ("unknown", Self.grey)
             return

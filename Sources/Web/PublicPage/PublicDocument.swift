@@ -8,14 +8,25 @@ public struct PublicDocument: Encodable, Equatable, Sendable {
     public let isStale: Bool
     /// For how long after `updatedAt` a reader may take the states for current.
     public let validSeconds: Int
-    /// Ascending by group, then by title.
+    /// In dictionary order of group, then title.
     public let targets: [Target]
+    /// Newest first.
+    public var notices: [Notice] = []
+    /// The operator's.
+    public var name: String?
+    public var link: String?
+    /// A URL, relative to the page.
+    public var logo: String?
 
     public struct Target: Encodable, Equatable, Sendable {
         public var title: String
         /// Empty without one.
         public var group: String
+        /// It addresses a badge, whatever the title is.
+        public var key: String?
         public var state: State
+        /// It is up, and works badly. Absent unless the operator shows that.
+        public var isDegraded: Bool?
         public var maintenanceUntil: Timestamp?
         /// Ascending by start.
         public var plannedMaintenance: [Planned] = []
@@ -29,7 +40,8 @@ public struct PublicDocument: Encodable, Equatable, Sendable {
         public var outages: [Outage] = []
 
         enum CodingKeys: String, CodingKey {
-            case title, group, state, uptime, days, outages
+            case title, group, key, state, uptime, days, outages
+            case isDegraded = "degraded"
             case maintenanceUntil = "maintenance_until"
             case plannedMaintenance = "planned_maintenance"
             case downSeconds = "down_seconds"
@@ -45,7 +57,7 @@ public struct PublicDocument: Encodable, Equatable, Sendable {
             let day: Day =
                 down > 0 ? .down : noData > min(300_000, up + maintenance) ? .noData : maintenance > 0 ? .maintenance : up > 0 ? .up : .none
             days.append(day.rawValue)
-            downSeconds.append(Int((max(0, down) + 999) / 1_000))
+            downSeconds.append(wholeSeconds(down))
         }
     }
 
@@ -71,12 +83,39 @@ public struct PublicDocument: Encodable, Equatable, Sendable {
         public let start: Timestamp
         /// Absent while it lasts.
         public let end: Timestamp?
+        /// Without maintenance and time without data, as in the days.
+        public let downSeconds: Int
 
-        public init(start: Timestamp, end: Timestamp?) { (self.start, self.end) = (start, end) }
+        enum CodingKeys: String, CodingKey {
+            case start, end
+            case downSeconds = "down_seconds"
+        }
+
+        public init(start: Timestamp, end: Timestamp?, downMilliseconds: Int64) {
+            (self.start, self.end, downSeconds) = (start, end, wholeSeconds(downMilliseconds))
+        }
+    }
+
+    public struct Notice: Encodable, Equatable, Sendable {
+        public let text: String
+        /// Of the public target that it is about.
+        public let title: String?
+        public let start: Timestamp
+        public let end: Timestamp?
+        public let isActive: Bool
+
+        enum CodingKeys: String, CodingKey {
+            case text, title, start, end
+            case isActive = "active"
+        }
+
+        public init(text: String, title: String?, start: Timestamp, end: Timestamp?, isActive: Bool) {
+            (self.text, self.title, self.start, self.end, self.isActive) = (text, title, start, end, isActive)
+        }
     }
 
     enum CodingKeys: String, CodingKey {
-        case targets
+        case targets, notices, name, link, logo
         case updatedAt = "updated_at"
         case isStale = "stale"
         case validSeconds = "valid_seconds"
@@ -91,8 +130,13 @@ public struct PublicDocument: Encodable, Equatable, Sendable {
         validSeconds = Int(staleAfter.components.seconds) + Self.secondsToReader
         self.targets = targets.map { target in
             var target: Target = target
-            if isStale { (target.state, target.maintenanceUntil) = (.unknown, nil) }
+            if isStale {
+                (target.state, target.maintenanceUntil, target.isDegraded) = (.unknown, nil, target.isDegraded.map { _ in false })
+            }
             return target
         }
     }
 }
+
+/// Rounds up, so that no downtime reads 0.
+private func wholeSeconds(_ milliseconds: Int64) -> Int { Int((max(0, milliseconds) + 999) / 1_000) }

@@ -11,5 +11,7 @@ public struct PublicFile: Sendable {
     ]
 
     public static let securityPolicy: String =
-        "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data:; base-uri 'none'; form-action 'none'"
+        "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self' data:; base-uri 'none'; "
+        + "form-action 'none'"
+    public static let logoPolicy: String = "default-src 'none'; style-src 'unsafe-inline'; img-src data:; sandbox"
 }

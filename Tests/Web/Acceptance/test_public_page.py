@@ -5,20 +5,32 @@ import json
 import re
 import socket
 import subprocess
+import time
 import urllib.parse
 import urllib.request
+from datetime import UTC, datetime, timedelta
 from xml.etree import ElementTree
 
 import pytest
 
 from alertmanagers import Target
 from browser import LAPTOP, PHONE, Browser, each, text
-from programs import HOST, WITHOUT_PROXY, Cluster, eventually, fetch, free_addresses, request, start
+from page_site import Handler, Server
+from programs import HOST, WITHOUT_PROXY, Cluster, eventually, fetch, free_addresses, request, serve, start
 
 MARKUP = "<img src=x onerror=alert(1)> & \uffff" + "w" * 80
 STATES = each("article [data-state]", "textContent")
 BANNER = "$('banner').dataset.state"
 ANY_PORT = f"--web.public-listen-address={HOST}:0"
+NOTICE = "Searches fail since <b>noon</b>. We have found the cause, and are rolling back."
+LOGO = """<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 10 10" onload="top.hasRun = true"><script>top.hasRun = true</script>
+<circle cx="5" cy="5" r="5" style="fill: teal"/></svg>"""
+
+
+class Slow(Handler):
+    def do_GET(self):
+        time.sleep(0.05)
+        self.respond(200)
 
 
 def public_url(cluster, name):
@@ -29,25 +41,35 @@ def public_url(cluster, name):
     return eventually(find)
 
 
+def status(url):
+    return json.loads(fetch(f"{url}/status.json"))
+
+
+def wait_for_notices(url, expected):
+    def check():
+        assert [(notice["text"], notice["active"]) for notice in status(url)["notices"]] == expected
+    eventually(check)
+
+
 def wait_for(url, states):
     def check():
-        document = json.loads(fetch(f"{url}/status.json"))
+        document = status(url)
         assert {target["title"]: target["state"] for target in document["targets"]} == states
         assert all(len(target["days"]) == 90 for target in document["targets"])
         return document
     return eventually(check)
 
 
-def badge(url, kind, title, **query):
-    status, headers, body = request(f"{url}/badge/{kind}.svg?{urllib.parse.urlencode({'title': title} | query)}")
-    assert (status, headers["Content-Type"]) == (200, "image/svg+xml")
+def badge(url, kind, title=None, **query):
+    code, headers, body = request(f"{url}/badge/{kind}.svg?{urllib.parse.urlencode({'title': title} | query if title else query)}")
+    assert (code, headers["Content-Type"]) == (200, "image/svg+xml")
     assert headers.get_all("Cache-Control") == ["public, max-age=5, must-revalidate"]
     return [node.text for node in ElementTree.fromstring(body).iter("{http://www.w3.org/2000/svg}text")]
 
 
 def write_targets(directory, targets):
     (directory / "targets.json").write_text(json.dumps([
-        {"targets": [target.address], "labels": {"member": f"hush{at}", "hushlabel": "hushvalue"} | labels}
+        {"targets": [getattr(target, "address", target)], "labels": {"member": f"hush{at}", "hushlabel": "hushvalue"} | labels}
         for at, (target, labels) in enumerate(targets)]))
     return "--watch.file=tcp=targets.json", "--watch.interval=1s"
 
@@ -61,16 +83,29 @@ def site(stack, tmp_path_factory, binary):
     """Everything that must stay inside has "hush" in it, or is an address."""
     directory, live, dead = tmp_path_factory.mktemp("public"), Target(stack), Target(stack)
     dead.kill()
+    slow = "http://{}:{}/".format(*serve(stack, Server((HOST, 0), Slow)).server_address)
+    (directory / "hushlogo").write_text(LOGO)
     flags = write_targets(directory, [
         (live, published("Shop", "Web")), (dead, published("Search", "Web")), (live, published("Mail", "Office")),
         (live, published(MARKUP)), (dead, {"quorum_title": "hushtitle", "quorum_group": "hushgroup"}),
         (dead, {"quorum_public": "true", "quorum_group": "hushgroup"}), (dead, {"quorum_public": "yes", "quorum_title": "hushtitle"}),
-        (dead, {"quorum_public": "false", "quorum_title": "Shop"})])
-    cluster = Cluster(stack, directory, binary, *flags, ANY_PORT, "--cluster.name=hushcluster", names=["hushnode"])
+        (dead, {"quorum_public": "false", "quorum_title": "Shop", "quorum_key": "hushkey"}),
+        (slow, published("Sign-in", "apps") | {
+            "module": "http_2xx", "quorum_key": "login", "quorum_slow_above": "10ms", "__watch_interval__": "200ms"})])
+    cluster = Cluster(
+        stack, directory, binary, *flags, ANY_PORT, "--cluster.name=hushcluster", "--web.public-name=Acme <i>& Sons",
+        "--web.public-link=https://acme.example/?from=status", "--web.public-logo=hushlogo", "--web.public-degraded", names=["hushnode"])
     url = public_url(cluster, "hushnode")
-    wait_for(url, {"Shop": "up", "Search": "down", "Mail": "up", MARKUP: "up"})
+    wait_for(url, {"Shop": "up", "Search": "down", "Mail": "up", MARKUP: "up", "Sign-in": "up"})
     cluster.run("maintenance", "on", "hush2", "--for", "1h", "--reason", "hushreason", name="hushnode").check_returncode()
-    wait_for(url, {"Shop": "up", "Search": "down", "Mail": "maintenance", MARKUP: "up"})
+    wait_for(url, {"Shop": "up", "Search": "down", "Mail": "maintenance", MARKUP: "up", "Sign-in": "up"})
+    cluster.succeed("notice", "add", "Orders were\ndelayed.", "--for", "1s", name="hushnode")
+    assert "public" in cluster.succeed("notice", "add", NOTICE, "--target", "hush1", name="hushnode")
+    wait_for_notices(url, [(NOTICE, True), ("Orders were delayed.", False)])
+
+    def is_degraded():
+        assert [target["title"] for target in status(url)["targets"] if target["degraded"]] == ["Sign-in"]
+    eventually(is_degraded)
     return cluster, url
 
 
@@ -81,47 +116,88 @@ def browser(stack, tmp_path_factory):
 
 def test_nothing_internal_appears(site):
     cluster, url = site
+    for private in ["hush4", "hushtitle", "hush5", "hush7"]:
+        result = cluster.run("notice", "add", "hushnotice", "--target", private, name="hushnode")
+        assert result.returncode == 1 and "is not on the public page" in result.stderr
+    assert "hushnotice" not in cluster.succeed("notice", "list", name="hushnode")
     inside = cluster.get("/api/v1/targets", "hushnode") + cluster.get("/api/v1/status", "hushnode")
     markers = ["hushlabel", "hushvalue", "hushtitle", "hushgroup", "hushreason", "hushnode", "hushcluster", "hush0", HOST, "refused"]
     assert [marker for marker in markers if marker not in inside] == []
     badges = [f"/badge/{kind}.svg?title={title}" for kind in ["state", "uptime"] for title in ["Shop", "Search", "Mail"]]
-    served = ["/", "/public.js", "/public.css", "/status.json", *badges]
+    served = ["/", "/public.js", "/public.css", "/status.json", "/logo", "/badge/state.svg?key=login", *badges]
     absent = ["/metrics", "/probe", "/api/v1/status", "/api/v1/targets", "/http_sd", "/runbooks", "/-/healthy", "/../metrics",
-              "/badge/state.svg", "/badge/state.svg?title=hushtitle", "/badge/uptime.svg?title=hush0"]
+              "/badge/state.svg", "/badge/state.svg?title=hushtitle", "/badge/uptime.svg?title=hush0",
+              "/badge/state.svg?key=hushkey", "/badge/state.svg?key=hush0", "/badge/state.svg?key=", "/api/v1/notices"]
     for path in served + absent:
-        status, headers, body = request(url + path)
-        assert status == (200 if path in served else 404), path
+        code, headers, body = request(url + path)
+        assert code == (200 if path in served else 404), path
         assert not re.search(f"hush|{re.escape(HOST)}|refused", f"{headers}{body}"), path
-    targets = json.loads(fetch(f"{url}/status.json"))["targets"]
+    targets = status(url)["targets"]
     assert {key for target in targets for key in target} == {
-        "title", "group", "state", "maintenance_until", "planned_maintenance", "uptime", "days", "down_seconds", "outages"}
-    assert [list(outage) for target in targets for outage in target["outages"]] == [["start"]]
+        "title", "group", "key", "state", "degraded", "maintenance_until", "planned_maintenance", "uptime", "days", "down_seconds", "outages"}
+    assert [list(outage) for target in targets for outage in target["outages"]] == [["down_seconds", "start"]]
     assert "leaves out hush5: quorum_title is missing" in cluster.log("hushnode") and "is neither" in cluster.log("hushnode")
 
 
 def test_badges(site):
     _, url = site
-    assert [badge(url, "state", title) for title in ["Shop", "Search", "Mail"]] == [
-        ["Shop", "up"], ["Search", "down"], ["Mail", "maintenance"]]
+    assert [badge(url, "state", title) for title in ["Shop", "Search", "Mail", "Sign-in"]] == [
+        ["Shop", "up"], ["Search", "down"], ["Mail", "maintenance"], ["Sign-in", "up"]]
     # The test may run across midnight.
     assert badge(url, "uptime", "Shop")[1] in ["100.00% today", "100.00% in 2d"]
     assert badge(url, "uptime", "Search", **{"for": "24h"})[1] in ["0.00% today", "0.00% in 24h"]
     assert badge(url, "state", MARKUP)[0] == "<img src=x onerror=alert(1)> & ?wwwwwwww…"
     assert request(f"{url}/badge/uptime.svg?title=Shop&for=1y")[0] == 400
     with WITHOUT_PROXY.open(urllib.request.Request(f"{url}/status.json", headers={"Accept-Encoding": "gzip"})) as response:
-        assert len(json.loads(gzip.decompress(response.read()))["targets"]) == 4
+        assert len(json.loads(gzip.decompress(response.read()))["targets"]) == 5
 
 
 @pytest.mark.parametrize("name, size, theme", [("public", LAPTOP, "light"), ("public-phone", PHONE, "dark")])
 def test_the_page(site, browser, name, size, theme):
     browser.open(site[1], size, theme)
-    browser.wait(each("h1, h2, h3", "textContent"), ["Search is down.", MARKUP, "Office", "Mail", "Web", "Search", "Shop"])
-    assert browser.value(STATES) == ["up", "maintenance", "down", "up"]
-    assert browser.value(each(".days", "children.length")) == [90] * 4
+    browser.wait(each("h1, main h2, main h3", "textContent"), [
+        "Search is down. Sign-in is degraded.", MARKUP, "apps", "Sign-in", "Office", "Mail", "Web", "Search", "Shop"])
+    assert browser.value(STATES) == ["up", "degraded", "maintenance", "down", "up"]
+    assert browser.value("headline([{title: 'a', state: 'maintenance'}, {title: 'b', state: 'degraded'}])") == [
+        "degraded", "b is degraded."]
+    assert browser.value(each(".days", "children.length")) == [90] * 5
+    browser.wait("[$('owner').innerText, $('owner').href, $('logo').naturalWidth > 0]",
+                 ["Acme <i>& Sons", "https://acme.example/?from=status", True])
+    assert re.fullmatch(rf"Search: {NOTICE}\s+.*\d:\d\d.*UTC", browser.value(text("#notices")))
+    browser.wait(text("#past"), re.compile("Search was down.*Orders were delayed.*for 1 s", re.S))
     browser.value("document.querySelector('summary').click()")
     browser.wait(text("main"), re.compile("Maintenance until.*0.00 % uptime.*not yet resolved.*100 % uptime", re.S))
     assert browser.value("document.documentElement.scrollWidth") == size[0] and browser.errors == []
     browser.picture(name)
+
+
+def test_the_logo_runs_no_script(site, browser):
+    _, headers, body = request(f"{site[1]}/logo")
+    assert (body, headers["Content-Type"], headers["Content-Disposition"]) == (LOGO, "image/svg+xml", "attachment")
+    assert re.fullmatch("default-src 'none';.* sandbox", headers["Content-Security-Policy"])
+    browser.open(site[1])
+    browser.wait("$('logo').naturalWidth > 0")
+    assert browser.value("window.hasRun") is None
+
+
+@pytest.mark.parametrize("words, code, message", [
+    (["add", " "], 1, "allowed are 1 to 1000 bytes"), (["add", "a\x1b[2J"], 1, "control characters"), (["add", "é" * 501], 2, "1002 bytes"),
+    (["add", "a", "--for", "soon"], 2, "no duration"), (["add", "a", "--target", "nobody"], 1, "no target is named"),
+    (["end", "1"], 1, "no active notice has the ID 1")])
+def test_a_wrong_notice_is_refused(site, words, code, message):
+    result = site[0].run("notice", *words, name="hushnode")
+    assert result.returncode == code and message in result.stderr
+
+
+def test_maintenance_ends_with_the_plan_that_follows(site):
+    cluster, url = site
+    begin = datetime.now(UTC).replace(microsecond=0)
+    cluster.succeed("maintenance", "on", "hush2", "--at", begin.isoformat(), "--for", "2h", "--reason", "hushreason", name="hushnode")
+
+    def check():
+        [mail] = [target for target in status(url)["targets"] if target["title"] == "Mail"]
+        assert datetime.fromisoformat(mail["maintenance_until"]) == begin + timedelta(hours=2)
+    eventually(check)
 
 
 def test_a_reader_whose_clock_is_wrong_sees_the_status(site, browser):
@@ -143,10 +219,23 @@ def test_old_copies_that_take_turns_stay_grey(site, browser):
 
 
 def test_any_node_serves_it_and_a_stale_copy_is_grey(cleanup, tmp_path, start_cluster, browser):
-    cluster = start_cluster(*write_targets(tmp_path, [(Target(cleanup), published("Shop"))]), ANY_PORT)
+    shop = Target(cleanup)
+    cluster = start_cluster(*write_targets(tmp_path, [(shop, published("Store") | {"quorum_key": "shop"})]), ANY_PORT)
     urls = {name: public_url(cluster, name) for name in "abc"}
+    assert "degraded" not in wait_for(urls["a"], {"Store": "up"})["targets"][0]
+    assert badge(urls["a"], "state", key="shop") == ["Store", "up"]
+    follower = "b" if eventually(cluster.leader) == "a" else "a"
+    assert "go back to version 0.2.0" in cluster.succeed("notice", "add", "first", name=follower)
+    cluster.succeed("notice", "end", name=follower)
+    cluster.succeed("notice", "add", "second", "--for", "2h", "--target", "Store", name=follower)
+    write_targets(tmp_path, [(shop, published("Shop") | {"quorum_key": "shop"})])
     for url in urls.values():
-        wait_for(url, {"Shop": "up"})
+        assert wait_for(url, {"Shop": "up"})["notices"][0]["title"] == "Shop"
+        wait_for_notices(url, [("second", True), ("first", False)])
+    assert badge(urls["a"], "state", key="shop") == ["Shop", "up"] and badge(urls["a"], "uptime", key="shop")[0] == "Shop"
+    listed = cluster.succeed("notice", "list")
+    assert re.search(r"\n2 +active +\S+Z +\S+Z +hush0 +second\n1 +ended ", listed)
+    cluster.succeed("backup", "backup")
     # This cache ignores our headers, and serves its copy for ever.
     [proxy] = free_addresses(1)
     (tmp_path / "nginx.conf").write_text(f"""daemon off; master_process off; pid nginx.pid; events {{}}
@@ -167,6 +256,12 @@ def test_any_node_serves_it_and_a_stale_copy_is_grey(cleanup, tmp_path, start_cl
     browser.wait(f"[{BANNER}, {STATES}, latest?.targets[0].state]", ["unknown", ["unknown"], "up"])
     cluster.running["c"].terminate()
     assert cluster.running["c"].wait(150) == 0 and "level=error" not in cluster.log("c")
+    # The notices return from a store, and from a backup.
+    for name, source in [("c", []), ("b", ["--from=backup"])]:
+        subprocess.run([cluster.command[0], "recover", "--storage.path", name, "--yes", *source], cwd=tmp_path, check=True, timeout=150)
+        cluster.start(name)
+        assert cluster.succeed("notice", "list", name=name) == listed
+        cluster.kill(name)
 
 
 def test_an_address_that_is_taken_is_an_error(binary, tmp_path, cleanup):

@@ -6,8 +6,8 @@ import StatusDocuments
 
 /// The targets that the user has published. This is the only way from the view to the public port.
 struct PublicSelection {
-    /// Ascending by group, then by title.
-    private var listed: [(group: String, title: String, position: Int)] = []
+    /// Ascending.
+    private var listed: [(group: DictionaryKey, title: DictionaryKey, position: Int)] = []
     /// Why targets with `quorum_public` are missing, for the log.
     private(set) var warnings: [String] = []
 
@@ -23,7 +23,7 @@ struct PublicSelection {
             if !["", "true", "false"].contains(wish) { misspelt.append(position) }
             guard wish == "true" else { continue }
             if let title = target.chosenTitle {
-                listed.append((Redaction.text(target.value(ofLabel: "quorum_group")), title, position))
+                listed.append((DictionaryKey(Redaction.text(target.value(ofLabel: "quorum_group"))), DictionaryKey(title), position))
             } else {
                 untitled.append(position)
             }
@@ -41,24 +41,55 @@ struct PublicSelection {
         }
     }
 
+    func contains(_ position: Int) -> Bool { listed.contains { $0.position == position } }
+
     /// - Parameter view: the one whose targets were selected.
-    func document(_ view: ClusterHealthView, isStale: Bool, staleAfter: Duration) -> PublicDocument {
+    func document(_ view: ClusterHealthView, isStale: Bool, staleAfter: Duration, showsDegraded: Bool = false) -> PublicDocument {
         guard let time = view.clusterTime, let wall = view.wallTime else {
             return PublicDocument(updatedAt: nil, isStale: true, staleAfter: staleAfter, targets: [])
         }
-        let states: [TargetState] = RosterOverview(view.roster, at: time).states
-        let plans: [MaintenancePlan] = view.roster.schedule.upcoming
+        let roster: Roster = view.roster
+        let overview: RosterOverview = RosterOverview(roster, at: time)
+        let plans: [MaintenancePlan] = roster.schedule.upcoming
         let targets: [PublicDocument.Target] = listed.map { group, title, position in
-            let id: TargetID = view.roster.rows[position].id
-            var target: PublicDocument.Target = PublicDocument.Target(title: title, group: group, state: Self.state(states[position]))
-            target.maintenanceUntil = view.roster.maintenance(of: id, at: time).flatMap { view.end(of: $0) }.map(Self.timestamp)
-            target.plannedMaintenance = plans.lazy.filter { $0.covers(view.roster.targets[position]) }.prefix(Self.maximumPlans).map {
+            let (id, own, state): (TargetID, Target, TargetState) = (
+                roster.rows[position].id, roster.targets[position], overview.states[position]
+            )
+            var target: PublicDocument.Target = PublicDocument.Target(title: title.text, group: group.text, state: Self.state(state))
+            target.key = own.label("quorum_key").flatMap { $0.isEmpty ? nil : Redaction.text($0) }
+            if showsDegraded {
+                target.isDegraded =
+                    state == .flapping || (state == .up && !overview.warnings[position].isDisjoint(with: [.unreliable, .slow]))
+            }
+            target.maintenanceUntil = roster.maintenance(of: id, at: time).flatMap { view.end(of: $0) }.map {
+                Self.timestamp(Self.end(ofMaintenanceUntil: $0, of: own, in: roster.schedule))
+            }
+            target.plannedMaintenance = plans.lazy.filter { $0.covers(own) }.prefix(Self.maximumPlans).map {
                 PublicDocument.Planned(start: Self.timestamp($0.start), end: Self.timestamp($0.end))
             }
             if let ledger = view.uptime?.targets { Self.addHistory(of: UInt64(id.rawValue), in: ledger, at: wall, to: &target) }
             return target
         }
-        return PublicDocument(updatedAt: Self.timestamp(wall), isStale: isStale, staleAfter: staleAfter, targets: targets)
+        var document: PublicDocument = PublicDocument(
+            updatedAt: Self.timestamp(wall), isStale: isStale, staleAfter: staleAfter, targets: targets)
+        document.notices = roster.notices.kept(at: wall).reversed().map { notice in
+            PublicDocument.Notice(
+                text: notice.text, title: listed.first { roster.targets[$0.position].name == notice.target }?.title.text,
+                start: Self.timestamp(notice.start), end: notice.end.map(Self.timestamp), isActive: notice.isActive(at: wall))
+        }
+        return document
+    }
+
+    /// When the target is out of maintenance, after all plans that take over from the present one.
+    private static func end(ofMaintenanceUntil present: WallTime, of target: Target, in schedule: MaintenanceSchedule) -> WallTime {
+        let exemption: WallTime = schedule.exemption(of: target) ?? WallTime(milliseconds: .min)
+        return schedule.plans.reduce(present) { end, plan in
+            // The present end is rounded down to a second.
+            guard plan.end > max(end, plan.start), plan.start > exemption, plan.start.milliseconds &- end.milliseconds < 1_000 else {
+                return end
+            }
+            return (plan.given == nil ? plan.covers(target) : plan.includes(target)) ? plan.end : end
+        }
     }
 
     private static func addHistory(of id: UInt64, in ledger: UptimeLedger, at wall: WallTime, to target: inout PublicDocument.Target) {
@@ -69,7 +100,7 @@ struct PublicSelection {
         target.outages = ledger.outages(of: id).filter {
             wall.milliseconds &- ($0.end ?? wall).milliseconds < UptimeWindow.quarter.milliseconds
         }
-        .map { PublicDocument.Outage(start: timestamp($0.start), end: $0.end.map(timestamp)) }
+        .map { PublicDocument.Outage(start: timestamp($0.start), end: $0.end.map(timestamp), downMilliseconds: $0.downMilliseconds) }
     }
 
     private static func state(_ state: TargetState) -> PublicDocument.State {

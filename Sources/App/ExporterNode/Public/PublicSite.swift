@@ -1,5 +1,6 @@
 import ClusterHealth
 import Dispatch
+import ExporterConfiguration
 import Exposition
 import FoundationEssentials
 import Logging
@@ -13,6 +14,7 @@ import Zlib
 actor PublicSite {
     private let driver: NodeDriver
     private let documents: Documents
+    private let look: NodeConfiguration.PublicLook
     private let logger: Logger
     private let queue: DispatchQueue = DispatchQueue(label: "public page")
     private var latest: Copy?
@@ -28,9 +30,10 @@ actor PublicSite {
 
     private static let copyLasts: Duration = .seconds(2)
 
-    init(driver: NodeDriver, documents: Documents, logger: Logger) {
+    init(driver: NodeDriver, documents: Documents, look: NodeConfiguration.PublicLook, logger: Logger) {
         self.driver = driver
         self.documents = documents
+        self.look = look
         self.logger = logger
     }
 
@@ -49,20 +52,27 @@ actor PublicSite {
     }
 
     private nonisolated var routes: [Route] {
-        let files: [Route] = PublicFile.all.map { file in
+        var files: [Route] = PublicFile.all.map { file in
             Self.route(file.path) { _ in WebResponse(contentType: file.contentType, body: file.bytes) }
+        }
+        if let logo = look.logo {
+            // An SVG file can hold a script. It does not run in an image, and these headers keep the file from being opened as a page.
+            let headers: [(name: String, value: String)] = [("Content-Type", logo.contentType), ("Content-Disposition", "attachment")]
+            files.append(Self.route("/logo", policy: PublicFile.logoPolicy) { _ in WebResponse(headers: headers, body: logo.bytes) })
         }
         return files + [
             Self.route("/status.json", status), Self.route("/badge/state.svg", stateBadge), Self.route("/badge/uptime.svg", uptimeBadge),
         ]
     }
 
-    private static func route(_ path: String, _ respond: @escaping @Sendable (WebRequest) async throws -> WebResponse) -> Route {
+    private static func route(
+        _ path: String, policy: String = PublicFile.securityPolicy, _ respond: @escaping @Sendable (WebRequest) async throws -> WebResponse
+    ) -> Route {
         Route(.get, path, admission: .uncounted) { request in
             var response: WebResponse = try await respond(request)
             response.headers += [
                 // `must-revalidate` forbids a cache to serve its copy when the node does not respond.
-                ("Cache-Control", "public, max-age=5, must-revalidate"), ("Content-Security-Policy", PublicFile.securityPolicy),
+                ("Cache-Control", "public, max-age=5, must-revalidate"), ("Content-Security-Policy", policy),
                 ("X-Content-Type-Options", "nosniff"),
             ]
             return response
@@ -76,21 +86,25 @@ actor PublicSite {
     }
 
     private nonisolated func stateBadge(_ request: WebRequest) async throws -> WebResponse {
-        try await badge { Badge(stateOf: request.queryValue("title") ?? "", in: $0) }
+        try await badge { Badge(stateOf: Self.subject(of: request), in: $0) }
     }
 
     private nonisolated func uptimeBadge(_ request: WebRequest) async throws -> WebResponse {
         guard let window = UptimeWindow(rawValue: request.queryValue("for") ?? UptimeWindow.month.rawValue) else {
             return .text("for is one of \(Words.list(UptimeWindow.allCases.map(\.rawValue)))", status: 400)
         }
-        return try await badge { Badge(uptimeOf: request.queryValue("title") ?? "", for: window.rawValue, days: Int(window.days), in: $0) }
+        return try await badge { Badge(uptimeOf: Self.subject(of: request), for: window.rawValue, days: Int(window.days), in: $0) }
+    }
+
+    private static func subject(of request: WebRequest) -> Badge.Subject {
+        request.queryValue("key").map { .key($0) } ?? .title(request.queryValue("title") ?? "")
     }
 
     private nonisolated func badge(_ make: (PublicDocument) -> Badge?) async throws -> WebResponse {
         let document: PublicDocument = try await current().document
         guard document.updatedAt != nil else { return .text("the status is not known yet", status: 503) }
         return make(document).map { WebResponse(contentType: "image/svg+xml", body: Array($0.svg.utf8)) }
-            ?? .text("no such title", status: 404)
+            ?? .text("no such title or key", status: 404)
     }
 
     /// One request renders, on a thread that no scrape waits for. The others wait for its result.
@@ -113,7 +127,9 @@ actor PublicSite {
         let selection: PublicSelection = PublicSelection(snapshot.view.roster.targets)
         let isStale: Bool = documents.isStale(documents.age(of: snapshot, at: SystemClock.moment()), serveLimit: snapshot.serveLimit)
         let staleAfter: Duration = max(documents.staleAfter, snapshot.serveLimit ?? .zero)
-        let document: PublicDocument = selection.document(snapshot.view, isStale: isStale, staleAfter: staleAfter)
+        var document: PublicDocument = selection.document(
+            snapshot.view, isStale: isStale, staleAfter: staleAfter, showsDegraded: look.showsDegraded)
+        (document.name, document.link, document.logo) = (look.name, look.link, look.logo.map { _ in "logo" })
         let encoder: JSONEncoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
         let plain: [UInt8] = Array(try encoder.encode(document))

@@ -6,14 +6,18 @@ const $ = id => document.getElementById(id);
 const pause = { current: 10000, stale: 3000 };
 /** Caches may hold different old copies, so one newer copy does not show that the cluster runs. */
 const advancesNeeded = 3;
+/** Worst first. */
+const stateWords = { down: "down", unknown: "in an unknown state", degraded: "degraded", maintenance: "in maintenance" };
 const dayWords = { u: "up", m: "maintenance", n: "no data", "-": "not monitored" };
+const mostOutagesOfDay = 10;
 
 let latest = null;
 /** The greatest `updated_at` so far. */
 let newest = "";
 /** When `updated_at` has lately advanced, by this browser's clock, newest first. */
 let advances = [];
-let drawn = "";
+/** What each part of the page was last drawn from. */
+const drawn = {};
 
 function el(tag, properties, ...children) {
   const node = Object.assign(document.createElement(tag), properties);
@@ -66,25 +70,74 @@ async function poll() {
 
 function draw() {
   const current = isCurrent();
-  const targets = (latest?.targets || []).map(target => current ? target : { ...target, state: "unknown", maintenance_until: null });
+  const targets = (latest?.targets || []).map(target => current
+    ? { ...target, state: target.degraded ? "degraded" : target.state } : { ...target, state: "unknown", maintenance_until: null });
+  // An old copy does not know that a notice has expired.
+  const notices = (latest?.notices || []).map(notice =>
+    ({ ...notice, active: notice.active && (current || !notice.end || Date.parse(notice.end) > Date.now()) }));
   const [state, text] = current ? headline(targets) : ["unknown", "The current status is not known."];
   $("banner").dataset.state = state;
-  if ($("headline").textContent !== text) $("headline").textContent = document.title = text;
+  if ($("headline").textContent !== text) $("headline").textContent = text;
+  document.title = latest?.name ? `${latest.name}: ${text}` : text;
   $("updated").textContent = latest?.updated_at ? `Last updated ${moment(latest.updated_at)}.` : "";
   document.body.classList.toggle("stale", !current);
-  // Drawing anew loses the reader's focus, so it happens only when a text changes.
-  const key = JSON.stringify([latest?.updated_at?.slice(0, 10), targets.map(target => ({ ...target, uptime: uptimeText(target) }))]);
-  if (key !== drawn) drawTargets(targets);
-  drawn = key;
+  const [active, ended] = [notices.filter(notice => notice.active), notices.filter(notice => !notice.active)];
+  redraw("owner", [latest?.name, latest?.link, latest?.logo], () => drawOwner(latest || {}));
+  redraw("notices", active, () => $("notices").replaceChildren(...active.map(noticeBox)));
+  redraw("targets", [latest?.updated_at?.slice(0, 10), targets.map(target => ({ ...target, uptime: uptimeText(target) }))],
+    () => drawTargets(targets));
+  redraw("past", [ended, targets.map(({ title, outages }) => [title, outages])], () => drawPast(ended, targets));
+}
+
+/** Drawing anew loses the reader's focus, so it happens only when a text changes. */
+function redraw(part, content, action) {
+  const key = JSON.stringify(content);
+  if (key !== drawn[part]) action();
+  drawn[part] = key;
+}
+
+function drawOwner({ name, link, logo }) {
+  $("owner").hidden = !(name || link || logo);
+  $("name").textContent = name || (link && !logo ? new URL(link).host : "");
+  if (link) $("owner").href = link; else $("owner").removeAttribute("href");
+  Object.assign($("logo"), { hidden: !logo, alt: name ? "" : "Logo" }, logo && { src: logo });
+}
+
+function noticeBox({ text, title, start, end, active }) {
+  return el("div", { className: "notice" }, el("p", {}, title && el("b", {}, `${title}: `), text),
+    el("small", {}, moment(start), end && (active ? `, until ${moment(end)}` : `, for ${duration(start, end)}`)));
+}
+
+/** Each day with an ended notice, by the reader's calendar: its outages, and under them its notices. */
+function drawPast(ended, targets) {
+  const dayOf = time => new Date(time).toLocaleDateString([], { dateStyle: "long" });
+  const days = [...new Set(ended.map(notice => dayOf(notice.start)))].flatMap(day => {
+    const notices = ended.filter(notice => dayOf(notice.start) === day);
+    const [from, to] = [0, 24].map(hour => new Date(notices[0].start).setHours(hour, 0, 0, 0));
+    const outages = targets.flatMap(({ title, outages }) => outages.map(outage => ({ title, ...outage })))
+      .filter(({ start, end }) => Date.parse(start) < to && (!end || Date.parse(end) > from))
+      .sort((one, other) => other.down_seconds - one.down_seconds);
+    const items = outages.slice(0, mostOutagesOfDay).map(outage => el("li", {}, `${outage.title} was down: ${outageText(outage)}`));
+    if (outages.length > items.length) items.push(el("li", {}, `and ${outages.length - items.length} more`));
+    return [el("h3", {}, day), el("ul", {}, ...items), ...notices.map(noticeBox)];
+  });
+  $("past").replaceChildren(...days.length > 0 ? [el("h2", {}, "Past notices"), ...days] : []);
+}
+
+/** Its length is its downtime, as in the bars. A node of version 0.2.0 tells only its start and end. */
+function outageText({ start, end, down_seconds: down }) {
+  const length = down === undefined ? end && duration(start, end) : span(down);
+  return [moment(start), length && `for ${length}`, !end && "not yet resolved"].filter(Boolean).join(", ");
 }
 
 function headline(targets) {
   if (targets.length === 0) return ["unknown", "No service is listed."];
-  for (const [state, words] of [["down", "down"], ["unknown", "in an unknown state"], ["maintenance", "in maintenance"]]) {
+  const sentences = Object.entries(stateWords).flatMap(([state, words]) => {
     const found = targets.filter(target => target.state === state);
-    if (found.length > 0) return [state, found.length === 1 ? `${found[0].title} is ${words}.` : `${found.length} services are ${words}.`];
-  }
-  return ["up", "All services are up."];
+    return found.length > 0 ? [[state, `${found.length === 1 ? `${found[0].title} is` : `${found.length} services are`} ${words}.`]] : [];
+  });
+  if (sentences.length === 0) return ["up", "All services are up."];
+  return [sentences[0][0], sentences.filter(([state], at) => at === 0 || state === "degraded").map(([, text]) => text).join(" ")];
 }
 
 function drawTargets(targets) {
@@ -96,8 +149,7 @@ function drawTargets(targets) {
 function card(target, open) {
   const { title, group, state, outages, maintenance_until: until, planned_maintenance: planned } = target;
   const key = JSON.stringify([group, title]);
-  const items = outages.map(({ start, end }) =>
-    el("li", {}, `${moment(start)}, ${end ? `for ${duration(start, end)}` : "not yet resolved"}`));
+  const items = outages.map(outage => el("li", {}, outageText(outage)));
   return el("article", {},
     el("header", {}, el("h3", {}, title), marked(el("span", {}, state), "state", state)),
     until && el("p", {}, `Maintenance until ${moment(until)}.`),

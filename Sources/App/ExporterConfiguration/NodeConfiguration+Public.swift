@@ -1,0 +1,78 @@
+extension NodeConfiguration {
+    /// How the public status page looks.
+    public struct PublicLook: Equatable, Sendable {
+        public let name: String?
+        /// An HTTP or HTTPS URL.
+        public let link: String?
+        public let logo: Logo?
+        public let showsDegraded: Bool
+
+        static func read(_ reader: inout SettingsReader, files: ConfigurationFiles) -> PublicLook {
+            PublicLook(
+                name: reader.value(of: OptionTable.webPublicName)?.value, link: reader.value(of: OptionTable.webPublicLink)?.value,
+                logo: Logo.read(&reader, files: files), showsDegraded: reader.value(of: OptionTable.webPublicDegraded)?.value ?? false)
+        }
+    }
+
+    /// An image. Its first bytes decide its type, not the file's name.
+    public struct Logo: Equatable, Sendable {
+        public let contentType: String
+        public let bytes: [UInt8]
+
+        /// Strangers can ask for it as often as they like.
+        private static let maximumBytes: Int = 256 << 10
+
+        fileprivate static func read(_ reader: inout SettingsReader, files: ConfigurationFiles) -> Logo? {
+            guard let path = reader.value(of: OptionTable.webPublicLogo) else { return nil }
+            do throws(FileProblem) {
+                let bytes: [UInt8] = try files.read(path.value)
+                guard bytes.count <= maximumBytes else { throw FileProblem("is too large") }
+                guard let type = type(of: bytes) else { throw FileProblem("is no such image") }
+                return Logo(contentType: "image/" + type, bytes: bytes)
+            } catch {
+                let allowed: String = "a PNG, JPEG, WebP or SVG file of at most \(maximumBytes >> 10) KiB"
+                reader.note(path.place, path.value, error.text, allowed: allowed)
+                return nil
+            }
+        }
+
+        private static func type(of bytes: [UInt8]) -> String? {
+            if bytes.starts(with: [0x89, 0x50, 0x4E, 0x47]) { return "png" }
+            if bytes.starts(with: [0xFF, 0xD8, 0xFF]) { return "jpeg" }
+            if bytes.starts(with: "RIFF".utf8), bytes.dropFirst(8).starts(with: "WEBP".utf8) { return "webp" }
+            // The first element, after the XML declaration, comments and the document type.
+            let tags: [ArraySlice<UInt8>] = bytes.split(separator: UInt8(ascii: "<"))
+            let root: ArraySlice<UInt8>? = tags.first { (0x61...0x7A).contains(($0.first ?? 0) | 0x20) }
+            return bytes.contains(UInt8(ascii: "<")) && root?.starts(with: "svg".utf8) == true ? "svg+xml" : nil
+        }
+    }
+}
+
+extension OptionTable {
+    static let publicLook: [OptionDescription] = [
+        webPublicName.description, webPublicLink.description, webPublicLogo.description, webPublicDegraded.description,
+    ]
+
+    fileprivate static let webPublicName: ConfigurationOption<String> = ConfigurationOption(
+        "web.public-name", "TEXT", help: "Name at the top of the public page.",
+        parse: { (text: String) throws(ValueProblem) -> String in
+            guard text.utf8.count <= 200, !text.allSatisfy(\.isWhitespace), text.utf8.allSatisfy({ $0 >= 0x20 }) else {
+                throw ValueProblem(found: "is not a name", allowed: "one line of at most 200 bytes")
+            }
+            return text
+        })
+    fileprivate static let webPublicLink: ConfigurationOption<String> = ConfigurationOption(
+        "web.public-link", "URL", help: "Where the public page's name and logo link to.",
+        parse: { (text: String) throws(ValueProblem) -> String in
+            guard text.utf8.count <= ValueParsers.maximumTextBytes, text.utf8.allSatisfy({ $0 > 0x20 }),
+                WebURL(String(text.prefix { $0 != "?" && $0 != "#" })) != nil
+            else { throw ValueProblem(found: "is not a usable URL", allowed: "http://… or https://…, without a user or a space") }
+            return text
+        })
+    fileprivate static let webPublicLogo: ConfigurationOption<String> = ConfigurationOption(
+        "web.public-logo", "FILE", help: "PNG, JPEG, WebP or SVG file with the public page's logo. It is read at the start.",
+        parse: ValueParsers.path)
+    fileprivate static let webPublicDegraded: ConfigurationOption<Bool> = ConfigurationOption(
+        "web.public-degraded", "", .boolean, default: "false",
+        help: "Shows a target that is unreliable, slow or flapping as degraded on the public page.", parse: ValueParsers.boolean)
+}

@@ -1,0 +1,85 @@
+import ClusterHealth
+import MetricsServer
+import NodeReplica
+import Redaction
+import StatusDocuments
+import WireFormat
+
+extension AdminRoutes {
+    var noticeRoutes: [Route] {
+        [
+            Route(.get, "/api/v1/notices", handler: listNotices), Route(.post, "/api/v1/notices", handler: addNotice),
+            Route(.delete, "/api/v1/notices", handler: endNotice),
+        ]
+    }
+
+    private func listNotices(_ request: WebRequest) throws -> WebResponse {
+        let view: ClusterHealthView = driver.snapshot.view
+        guard let wall = view.wallTime else { return try refused(notCaughtUp) }
+        let notices: [NoticeDocument] = view.roster.notices.kept(at: wall).reversed().map { notice in
+            NoticeDocument(
+                id: notice.id, text: notice.text, target: notice.target.isEmpty ? nil : Redaction.text(notice.target),
+                start: Timestamp(milliseconds: notice.start.milliseconds), end: notice.end.map { Timestamp(milliseconds: $0.milliseconds) },
+                isActive: notice.isActive(at: wall))
+        }
+        return try json(notices)
+    }
+
+    private func addNotice(_ request: WebRequest) async throws -> WebResponse {
+        let roster: Roster = driver.snapshot.view.roster
+        let (text, seconds, target): (String, UInt32?, String)
+        do throws(HTTPError) {
+            (text, seconds, target) = (try noticeText(request), try noticeSeconds(request), try noticeTarget(request, in: roster))
+        } catch {
+            return try refused(error)
+        }
+        let command: RosterCommand = .notice(.add(text: text, target: target, seconds: seconds))
+        let outcome: OperatorOutcome = await driver.request(.changeRoster(command), within: budget(of: request))
+        let length: String = seconds.map { "for \(Words.span(seconds: Double($0)))" } ?? "until 'quorum-exporter notice end'"
+        let wayBack: String = roster.requiredLevel < FeatureLevel.notices ? ". The cluster can no longer go back to version 0.2.0" : ""
+        return try answer(outcome, done: "the text is public now: it is at the top of the status page \(length)\(wayBack)")
+    }
+
+    private func endNotice(_ request: WebRequest) async throws -> WebResponse {
+        let (given, deletes): (String?, Bool) = (request.queryValue("id"), request.queryValue("delete") == "true")
+        let id: UInt32? = given.flatMap { UInt32($0) }
+        guard id != nil || given == nil else { return try refused(refusal(400, "bad_request", "id: not a number")) }
+        let command: RosterCommand = .notice(.end(id: id, deletes: deletes))
+        let outcome: OperatorOutcome = await driver.request(.changeRoster(command), within: budget(of: request))
+        return try answer(outcome, done: deletes ? "the notice is deleted" : "the notice has ended, and stays public among the past ones")
+    }
+
+    /// On one line.
+    private func noticeText(_ request: WebRequest) throws(HTTPError) -> String {
+        let text: String = Redaction.text((request.queryValue("text") ?? "").split(whereSeparator: \.isWhitespace).joined(separator: " "))
+        guard (1...Notice.maximumTextBytes).contains(text.utf8.count), !text.unicodeScalars.contains(where: \.isControl) else {
+            throw refusal(400, "bad_request", "text: allowed are 1 to \(Notice.maximumTextBytes) bytes, without control characters")
+        }
+        return text
+    }
+
+    private func noticeSeconds(_ request: WebRequest) throws(HTTPError) -> UInt32? {
+        guard let text = request.queryValue("for") else { return nil }
+        guard let seconds = UInt32(text), (1...Self.maximumMaintenanceSeconds).contains(UInt64(seconds)) else {
+            throw refusal(400, "bad_request", "for: allowed are 1 to \(Self.maximumMaintenanceSeconds) seconds")
+        }
+        return seconds
+    }
+
+    /// The name of a public target; empty when the request has none.
+    private func noticeTarget(_ request: WebRequest, in roster: Roster) throws(HTTPError) -> String {
+        guard let name = request.queryValue("target") else { return "" }
+        let (titles, selection): (TargetTitles, PublicSelection) = (TargetTitles(roster.targets), PublicSelection(roster.targets))
+        let meant: [Int] = titles.positions(meantBy: name)
+        let shown: [Int] = meant.filter(selection.contains)
+        guard let first = shown.first else {
+            let cause: String = meant.isEmpty ? "no target is named \(name)" : "\(name) is not on the public page"
+            throw refusal(409, "no_such_server", cause + "; give a public target, or none")
+        }
+        // Of several with one title, any will do.
+        if Set(shown.map { roster.targets[$0].chosenTitle }).count > 1, let message = titles.ambiguity(of: name, shown) {
+            throw refusal(409, "no_such_server", message)
+        }
+        return roster.targets[first].name
+    }
+}

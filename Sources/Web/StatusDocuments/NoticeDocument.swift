@@ -1,0 +1,20 @@
+/// An item of `GET /api/v1/notices` on the admin socket.
+public struct NoticeDocument: Codable, Equatable, Sendable {
+    public var id: UInt32
+    public var text: String
+    /// The name of the target that it is about.
+    public var target: String?
+    public var start: Timestamp
+    /// Absent while it lasts until an operator ends it.
+    public var end: Timestamp?
+    public var isActive: Bool
+
+    enum CodingKeys: String, CodingKey {
+        case id, text, target, start, end
+        case isActive = "active"
+    }
+
+    public init(id: UInt32, text: String, target: String?, start: Timestamp, end: Timestamp?, isActive: Bool) {
+        (self.id, self.text, self.target, self.start, self.end, self.isActive) = (id, text, target, start, end, isActive)
+    }
+}

@@ -1,0 +1,27 @@
+import Testing
+
+@testable import ExporterConfiguration
+
+@Suite struct PublicLookTests {
+    private func logoType(_ bytes: [UInt8]) -> String? {
+        let disk = ConfigurationFiles(read: { _ in bytes }, folderProblem: { _ in nil })
+        guard case .success(let loaded) = Result(catching: { try load(["--web.public-logo=logo.png"], files: disk) }) else { return nil }
+        return loaded.web.publicLook.logo?.contentType
+    }
+
+    @Test func `the content decides a logo's type, and a page is no logo`() {
+        #expect([[0x89, 0x50, 0x4E, 0x47], [0xFF, 0xD8, 0xFF]].map(logoType) == ["image/png", "image/jpeg"])
+        let texts = ["RIFF1234WEBP", "\u{FEFF}<?xml version='1.0'?>\n<!-- drawn -->\n<svg/>", "<html><svg/>", "<HTML><svg/>", "svg", ""]
+        #expect(texts.map { logoType(Array($0.utf8)) } == ["image/webp", "image/svg+xml", nil, nil, nil, nil])
+        #expect(logoType([0xFF, 0xD8] + Array(repeating: 0xFF, count: 256 << 10)) == nil)
+    }
+
+    @Test(arguments: ["link=javascript:alert(1)", "link=example.org", "link=https://me:pw@example.org", "name= ", "name=a\nb", "logo=none"])
+    func `this is refused`(flag: String) {
+        #expect(mistakes(["--web.public-" + flag]).count == 1)
+    }
+
+    @Test func `a link stays as it is written`() throws {
+        #expect(try load(["--web.public-link=https://example.org/help/?a=b#c"]).web.publicLook.link == "https://example.org/help/?a=b#c")
+    }
+}
