@@ -134,7 +134,8 @@ def test_nothing_internal_appears(site):
         assert not re.search(f"hush|{re.escape(HOST)}|refused", f"{headers}{body}"), path
     targets = status(url)["targets"]
     assert {key for target in targets for key in target} == {
-        "title", "group", "key", "state", "degraded", "maintenance_until", "planned_maintenance", "uptime", "days", "down_seconds", "outages"}
+        "title", "group", "key", "state", "degraded", "maintenance_until", "planned_maintenance", "uptime", "days", "down_seconds",
+        "outages"}
     assert [list(outage) for target in targets for outage in target["outages"]] == [["down_seconds", "start"]]
     assert "leaves out hush5: quorum_title is missing" in cluster.log("hushnode") and "is neither" in cluster.log("hushnode")
 
@@ -216,6 +217,26 @@ def test_old_copies_that_take_turns_stay_grey(site, browser):
       [latest, newest, advances] = [null, "", []];
       return Array.from({ length: 20 }, (_, at) => take(copies[at % 2]) || isCurrent()).filter(Boolean).length;
     })()""") == 0
+
+
+def test_an_outage_that_runs_into_maintenance_has_one_length(site, browser, cleanup):
+    """It ends the outage that the tests above look at."""
+    cluster, url = site
+    cluster.succeed("maintenance", "on", "hush1", "--for", "1h", "--reason", "hushreason", name="hushnode")
+    time.sleep(2)
+    Target(cleanup, cluster.targets("hushnode")["hush1"]["address"])
+
+    def ended():
+        [search] = [target for target in status(url)["targets"] if target["title"] == "Search"]
+        assert "end" in search["outages"][0]
+        return search["outages"][0], sum(search["down_seconds"])
+    outage, down = eventually(ended)
+    # Across midnight, each day is rounded up.
+    assert down - outage["down_seconds"] in [0, 1]
+    assert datetime.fromisoformat(outage["end"]) - datetime.fromisoformat(outage["start"]) > timedelta(seconds=outage["down_seconds"])
+    browser.open(url)
+    length = browser.value(f"span({outage['down_seconds']})")
+    browser.wait("document.querySelector('details li')?.textContent ?? ''", re.compile(f", for {length}$"))
 
 
 def test_any_node_serves_it_and_a_stale_copy_is_grey(cleanup, tmp_path, start_cluster, browser):
