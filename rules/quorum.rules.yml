@@ -13,8 +13,8 @@
 # scrape configuration gives the nodes labels of their own, see the rule server:quorum_server_labels:checksum.
 #
 # ALERTS FROM THE CLUSTER. With --alert.alertmanager, the nodes post QuorumNoLeader, QuorumNodeDown, QuorumServerDown,
-# QuorumMostServersDown and QuorumServersUnwatched themselves, and with --alert.warnings also QuorumProberImpaired and the warnings of
-# targets. While they deliver, these rules start none of those, and end none early.
+# QuorumMostServersDown, QuorumServersUnwatched and QuorumProbersMissing themselves, and with --alert.warnings also QuorumProberImpaired
+# and the warnings of targets. While they deliver, these rules start none of those, and end none early.
 #
 # MISSING DATA RESOLVES NOTHING. Only the leader serves the view, so its `instance` changes, and at times there is none. The records drop
 # `instance`, and a record that reads itself holds its last value while the data is missing.
@@ -1279,6 +1279,18 @@ groups:
             unless on (cluster, job) (quorum_view_term and on (cluster, job, instance) instance:quorum_servers:view)
           )
 
+      # --- How many targets are unknown because too few of the probers that they name are left. Held like those.
+      - record: probers:quorum_targets_without_probers:held
+        expr: |
+          max by (cluster, job, probers, missing, titles, planned) (
+            quorum_targets_without_probers and on (cluster, job, instance) instance:quorum_servers:view
+          )
+          or
+          (
+            probers:quorum_targets_without_probers:held and on (cluster, job) job:quorum_job:recent
+            unless on (cluster, job) (quorum_view_term and on (cluster, job, instance) instance:quorum_servers:view)
+          )
+
       # --- Targets that an alert is about.
       - record: server:quorum_server:alerting
         expr: |
@@ -1340,7 +1352,7 @@ groups:
           (
             0 * server:quorum_server_labels:checksum
             * on (cluster, job, member) group_left (
-              quorum_title, quorum_public, quorum_group, quorum_key,
+              quorum_title, quorum_public, quorum_group, quorum_key, quorum_probers,
               quorum_unreliable_failures, quorum_slow_above, quorum_partial_after, quorum_certificate_within
             )
             topk by (cluster, job, member) (1, server:quorum_server_down:lasting)
@@ -1447,7 +1459,7 @@ groups:
           (
             job:quorum_servers:blind == 1
             or
-            job:quorum_servers:count > 2 * sum by (cluster, job) (state:quorum_servers:last)
+            job:quorum_servers:count > 2 * sum by (cluster, job) (state:quorum_servers:last or probers:quorum_targets_without_probers:held)
             and on (cluster, job)
             (
               increase(quorum_target_probes_total{result=~"none|name server silent"}[5m]) > 0
@@ -1473,6 +1485,32 @@ groups:
             DNS lookups fail: check the resolver of the nodes.
             {{- end }}
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumserversunwatched{{ end }}'
+
+      - alert: QuorumProbersMissing
+        # One for each value of the label quorum_probers. They have no `member`, so those of one site share a notification.
+        expr: |
+          max by (cluster, job, probers) (probers:quorum_targets_without_probers:held{planned="false"})
+          unless on (cluster, job, probers)
+          (
+            probers:quorum_targets_without_probers:held and on (cluster, job) job:quorum_servers:delivering == 1
+            unless on (cluster, job, probers) ALERTS{alertname="QuorumProbersMissing",alertstate="firing"}
+          )
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: >-
+            {{ with printf "probers:quorum_targets_without_probers:held{cluster=%q,job=%q,probers=%q}"
+            $labels.cluster $labels.job $labels.probers | query -}}
+            No data on {{ . | first | label "titles" }}: {{ . | first | label "missing" }}
+            {{- else }}Targets have too few probers{{ end }}
+          description: |-
+            The label quorum_probers is "{{ $labels.probers }}", and too few of these nodes can vote. A failure now is not noticed.
+            Restore the probers, or change the label.
+          runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumprobersmissing{{ end }}'
+          page_url: >-
+            {{ with printf "job:quorum_page:info{cluster=%q,job=%q}" $labels.cluster $labels.job | query -}}
+            {{ . | first | label "url" }}/?state=unknown{{ end }}
 
   # These read a series of each target, and can wait.
   - name: quorum-servers
@@ -1507,7 +1545,7 @@ groups:
           (
             0 * server:quorum_server_labels:checksum
             * on (cluster, job, member) group_left (
-              quorum_title, quorum_public, quorum_group, quorum_key,
+              quorum_title, quorum_public, quorum_group, quorum_key, quorum_probers,
               quorum_unreliable_failures, quorum_slow_above, quorum_partial_after, quorum_certificate_within
             )
             topk by (cluster, job, member) (1, server:quorum_server_warning:labels)

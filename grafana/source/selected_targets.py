@@ -97,7 +97,8 @@ def latency_by_target() -> Panel:
 def slowest() -> Panel:
     rows = f"{_with_prober(selected(LATENCY))} and on (member) topk({MOST_GRAPHED}, max by (member) {selected(LATENCY)})"
     return matrix(
-        "Slowest now", f"The {MOST_GRAPHED} slowest selected targets, with a column for each prober. An empty cell: no successful probe.",
+        "Slowest now", f"The {MOST_GRAPHED} slowest selected targets, with a column for each prober. "
+        "An empty cell: the probe failed, or the target names other probers.",
         f"sort_desc(max by (member, prober) ({rows}))", "member", "prober", {},
     ).override_by_field_type("number", [DynamicConfigValue("unit", "s"), DynamicConfigValue("custom.displayMode", "auto")])
 

@@ -85,10 +85,13 @@ def down_list() -> Panel:
 def warning_list(rows: str) -> Panel:
     words = {"partial": "lost by some probers", "certificate": "certificate expiring", "not_ready": "not ready"}
     probers = f'label_replace({view("quorum_prober_warning")}, "member", "prober $1", "member", "(.*)")'
-    found = f"group by (member, kind) ({probers} or topk(200, {rows}))"
+    lost = f'label_replace({view("quorum_targets_without_probers")}, "member", "$1", "titles", "(.*)")'
+    lost = f'label_replace({lost}, "kind", "no data: $1", "missing", "(.*)")'
+    found = f"group by (member, kind) ({probers} or {lost} or topk(200, {rows}))"
     style = {"mappings": mappings({kind: (text, "text") for kind, text in words.items()})}
     return listing(
-        "Warnings", "Targets that are unreliable, slow, lost by some probers or near their certificate's expiry, and impaired probers.",
+        "Warnings",
+        "Targets that are unreliable, slow, lost by or short of probers, or near their certificate's expiry, and impaired probers.",
         Column("Name", label="member"), Column("Warning", _or_placeholder(found, "member"), label="kind", style=style),
         sort="Warning",
     )

@@ -5,7 +5,7 @@ public struct Alert: Equatable, Sendable {
     /// Ascending by name, none empty.
     public let labels: [Target.Label]
     public let annotations: [Target.Label]
-    /// The labels `alertname` and `member`. A cluster has at most one alert for each pair.
+    /// The labels `alertname` and `member`, or `probers` for `probersMissing`. A cluster has at most one alert for each pair.
     let subject: Subject
 
     /// What the cluster sends.
@@ -14,6 +14,7 @@ public struct Alert: Equatable, Sendable {
         case nodeDown = "QuorumNodeDown"
         case serverDown = "QuorumServerDown"
         case serversUnwatched = "QuorumServersUnwatched"
+        case probersMissing = "QuorumProbersMissing"
         case serverFlapping = "QuorumServerFlapping"
         case serverUnreliable = "QuorumServerUnreliable"
         case serverSlow = "QuorumServerSlow"
@@ -36,7 +37,8 @@ public struct Alert: Equatable, Sendable {
     public init(labels: [Target.Label], annotations: [Target.Label]) {
         self.labels = labels.filter { !$0.value.isEmpty }.sorted { $0.name < $1.name }
         self.annotations = annotations.filter { !$0.value.isEmpty }
-        subject = Subject(name: labels.value(of: "alertname") ?? "", member: labels.value(of: "member") ?? "")
+        let name: String = labels.value(of: "alertname") ?? ""
+        subject = Subject(name: name, member: labels.value(of: name == Name.probersMissing.rawValue ? "probers" : "member") ?? "")
     }
 
     public var name: Name? { Name(rawValue: subject.name) }

@@ -55,7 +55,10 @@ extension AlertSender {
         if overview.count(.down) > overview.count(.up) { rules.evaluate(view, titles: view.roster.targets.map(\.name)) }
         let most: [Alert] = rules.firing.filter { $0.name == .mostServersDown }
         let blind: [ExpectedAlert] = view.roster.isBlind ? [expected(.serversUnwatched, ["severity": "critical"])] : []
-        return members + targets + blind + most.map { ExpectedAlert($0.labels) }
+        let losses: [ExpectedAlert] = view.proberLosses.filter { !$0.isPlanned }.map {
+            expected(.probersMissing, ["probers": $0.probers, "severity": "critical"])
+        }
+        return members + targets + blind + losses + most.map { ExpectedAlert($0.labels) }
     }
 
     private var ofOutagesAtOnce: AlertSender {

@@ -1,7 +1,7 @@
 public import ClusterHealth
 import RaftCore
 
-/// The part of `AlertRules` about the warnings of targets and probers, and about a cluster that has no data.
+/// The part of `AlertRules` about the warnings of targets and probers, and about targets that have no data.
 ///
 /// Each finding has to last before it alerts, as with `for` in a Prometheus rule. A new leader waits anew, unless the alert fires already.
 struct WarningRules: Sendable {
@@ -52,7 +52,12 @@ struct WarningRules: Sendable {
     ) -> [Alert] {
         guard let time = view.clusterTime, let wall = view.wallTime else { return [] }
         let moment: Moment = Moment(view: view, overview: overview, time: time, wall: wall, probes: probes, former: former)
-        var results: [Result] = unwatched(at: moment).map { [$0] } ?? []
+        let losses: [ProberLoss] = overview.count(.unknown) > 0 ? view.proberLosses : []
+        var results: [Result] = unwatched(besides: losses, at: moment).map { [$0] } ?? []
+        for loss in losses where !loss.isPlanned {
+            let finding: Finding = finding(.probersMissing, loss.probers, at: moment)
+            results.append((finding, isDue(finding, after: targetWait, at: moment) ? sender.probersMissing(loss, titles: titles) : nil))
+        }
         if sender.sendsWarnings, view.supportsWarningAlerts { results += probers(at: moment) + targets(titles, at: moment) }
         findings = results.map(\.finding).sorted { $0.subject < $1.subject }
         return results.compactMap(\.alert)
@@ -67,9 +72,9 @@ struct WarningRules: Sendable {
         .milliseconds(moment.time.millisecondsSince(finding.since)) >= wait || moment.held(finding.subject) != nil
     }
 
-    private func unwatched(at moment: Moment) -> Result? {
+    private func unwatched(besides losses: [ProberLoss], at moment: Moment) -> Result? {
         let roster: Roster = moment.view.roster
-        guard !roster.rows.isEmpty, roster.isBlind || lacksMostData(at: moment) else { return nil }
+        guard !roster.rows.isEmpty, roster.isBlind || lacksMostData(besides: losses, at: moment) else { return nil }
         var finding: Finding = finding(.serversUnwatched, "", at: moment)
         // So that leader changes do not put the page off.
         if roster.isBlind, let event = roster.events.last(where: { $0.kind == .blind }) {
@@ -78,12 +83,15 @@ struct WarningRules: Sendable {
         return (finding, isDue(finding, after: unwatchedWait, at: moment) ? sender.serversUnwatched(moment.view) : nil)
     }
 
-    /// Targets that alert as down do not count, nor do new ones that wait for their first probe.
-    private func lacksMostData(at moment: Moment) -> Bool {
+    /// Targets that alert as down do not count, nor do those that have lost their probers, or wait for their first probe.
+    private func lacksMostData(besides losses: [ProberLoss], at moment: Moment) -> Bool {
         let (overview, roster): (RosterOverview, Roster) = (moment.overview, moment.view.roster)
         let half: Int = (roster.rows.count - overview.count(.maintenance)) / 2
         guard overview.count(.unknown) > half else { return false }
-        let unknown: [Int] = roster.rows.indices.filter { overview.states[$0] == .unknown && !moment.isDown($0) }
+        let explained: [Int] = losses.flatMap(\.positions).sorted()
+        let unknown: [Int] = roster.rows.indices.filter {
+            overview.states[$0] == .unknown && !moment.isDown($0) && explained.position(of: $0) == nil
+        }
         return unknown.count { roster.rows[$0].hasNoData || moment.probes(roster.rows[$0].id, roster.targets[$0]) != nil } > half
     }
 

@@ -63,6 +63,19 @@ extension AlertSender {
             ])
     }
 
+    /// It has no `member`, so the alerts about one site share a notification.
+    func probersMissing(_ loss: ProberLoss, titles: [String]) -> Alert {
+        alert(
+            .probersMissing, ["probers": loss.probers, "severity": "critical"],
+            texts: [
+                "summary": "No data on \(loss.titles { titles[$0] }): \(loss.missing)".plain, "page_url": url + "/?state=unknown",
+                "description": """
+                The label quorum_probers is "\(loss.probers.plain)", and too few of these nodes can vote. A failure now is not noticed.
+                Restore the probers, or change the label.
+                """,
+            ])
+    }
+
     func serversUnwatched(_ view: ClusterHealthView) -> Alert {
         let probers: [String] = view.rows.compactMap { node, row in
             guard row.role == .voter else { return nil }

@@ -46,6 +46,14 @@ extension Catalog {
                 }
             }),
         .gauge(
+            "quorum_targets_without_probers",
+            help: "Targets that are unknown because too few of their named probers are left; planned if maintenance explains it",
+            .by("probers", "missing", "titles", "planned") { view in
+                view.facts.view.proberLosses.map { loss -> ([String], Int?) in
+                    ([loss.probers, loss.missing, loss.titles(view.title), "\(loss.isPlanned)"], loss.positions.count)
+                }
+            }),
+        .gauge(
             "quorum_target_labels_checksum",
             help: "Checksum of a target that can alert: of its labels, repeated as label_NAME, and its title, as quorum_display_name",
             .noMembers,
@@ -64,6 +72,10 @@ extension Catalog {
 extension ScrapedView {
     fileprivate var list: RosterChange.ListMark? { facts.view.roster.list }
     fileprivate var hasTargetSet: Bool { list != nil || !facts.view.roster.sources.isEmpty }
+
+    fileprivate func title(at position: Int) -> String {
+        position < facts.targetTitles.count ? facts.targetTitles[position] : facts.view.roster.targets[position].name
+    }
 }
 
 extension TargetFacts {

@@ -48,12 +48,13 @@ extension ExampleFacts {
     static func roster(isBlind: Bool = false) -> Roster {
         let rack = Target.Label(name: "rack", value: "r7")
         let job = Target.Label(name: "job", value: "db")
+        let probers: Target.Label = Target.Label(name: Target.probersLabel, value: "gamma")
         let targets: [(Target, TargetRow)] = [
             (Target(name: "db1:5432", address: "db1:5432", labels: [job, rack]), row(1, isUp: true)),
             (Target(name: "db2:5432", address: "10.0.0.2:5432", labels: [job, rack]), row(2, isUp: false, .refused)),
             (Target(name: "db3:5432", address: "db3:5432", labels: [rack]), row(3, isUp: false, .silent, changeWeight: 9_000)),
             (Target(name: "shop", address: "https://shop.example/health", probe: .http), row(4, isUp: true)),
-            (Target(name: "new", address: "10.0.0.9", probe: .icmp), row(5, isUp: nil)),
+            (Target(name: "new", address: "10.0.0.9", probe: .icmp, labels: [probers]), row(5, isUp: nil)),
             // A label of the list has no way to change ours.
             (
                 Target(
@@ -79,7 +80,7 @@ extension ExampleFacts {
             digest: ListDigest(checksum: 0xABC), source: "alpha", isByHand: false, wallTime: WallTime(milliseconds: 1_772_361_000_000))
         let roster = Roster(
             rows: targets.map(\.1), targets: targets.map(\.0), lastID: TargetID(7), list: mark, files: NodeMap(), maintained: maintained,
-            isBlind: isBlind, events: [], revision: 12, chain: 34, warnings: warnings)
+            isBlind: isBlind, events: [], revision: 12, chain: 34, requiredLevel: FeatureLevel.probers, warnings: warnings)
         return roster ?? Roster()
     }
 

@@ -6,7 +6,8 @@ import Testing
 
 /// The cluster's own alerts against the rules, on the same timelines.
 struct BothPathsTests {
-    private static let names: [Alert.Name] = [.serverDown, .mostServersDown, .nodeDown, .serversUnwatched, .proberImpaired] + ofWarnings
+    private static let names: [Alert.Name] =
+        [.serverDown, .mostServersDown, .nodeDown, .serversUnwatched, .probersMissing, .proberImpaired] + ofWarnings
     private static let ofWarnings: [Alert.Name] = [.serverFlapping, .serverUnreliable, .serverSlow, .serverPartial, .certificateEnds]
 
     /// The alerts at every fifth second. Each leader starts with nothing but what the former one has left in Alertmanager.
@@ -76,7 +77,7 @@ struct BothPathsTests {
                 ]
             }
             $0.at(200) { world in
-                world.servers.labels["r1-1"] = ["quorum_title": "New", "quorum_public": "true"]
+                world.servers.labels["r1-1"] = ["quorum_title": "New", "quorum_public": "true", "quorum_probers": "a,b"]
                 world.servers.labels["r1-2"]?["quorum_slow_above"] = nil
                 world.servers.labels["r2-1"] = ["team": "db", "quorum_group": "Shop"]
                 world.servers.addresses["r1-1"] = "elsewhere:22"
@@ -131,6 +132,9 @@ struct BothPathsTests {
                 }
                 world.kill("c")
                 world.set(.down, "c")
+                world.servers.labels["r5-3"] = ["quorum_probers": "c,x"]
+                world.servers.set(.unknown, ["r5-3"])
+                world.servers.losses = ["c,x": ("prober c is down, x is no voter", false)]
             }
             $0.at(140) { world in
                 world.servers.set(.down, World.rack("r4"))
@@ -139,13 +143,13 @@ struct BothPathsTests {
             }
         }
         let firing = try alerts(in: timeline)
-        #expect(firing[120]?.count == 9 && firing[300]?.count == 13)
+        #expect(firing[120]?.count == 10 && firing[300]?.count == 14)
         func values(_ labels: [Target.Label], without: [String]) -> [String: String] {
             Dictionary(uniqueKeysWithValues: labels.filter { !without.contains($0.name) }.map { ($0.name, $0.value) })
         }
         var tests: [[String: Any]] = []
         for seconds in [120, 300] {
-            for name in [Alert.Name.serverDown, .mostServersDown, .nodeDown] {
+            for name in [Alert.Name.serverDown, .mostServersDown, .nodeDown, .probersMissing] {
                 let expected = (firing[seconds] ?? []).filter { $0.name == name }.map { alert in
                     let own: [String] = ["cause", "down_since", "failed_group", "failed_group_size"]
                     var texts = values(alert.annotations, without: own + (name == .mostServersDown ? ["description"] : []))

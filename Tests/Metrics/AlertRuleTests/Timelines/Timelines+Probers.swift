@@ -41,6 +41,36 @@ extension Timeline {
             for alert in alerts { $0.fires(alert) }
             $0.moments += [(360, alerts), (840, alerts), (1_020, [])]
         },
+        Timeline("site-dies", "The only prober of most targets dies, while one of them is down. The label is edited before.", probing) {
+            let (down, missing) = (Alert("QuorumServerDown", member: "r1-1"), Alert("QuorumProbersMissing"))
+            $0.at(20) { $0.servers.set(.down, ["r1-1"]) }
+            $0.at(180) { world in for name in World.rack("r1") { world.servers.labels[name] = ["quorum_probers": "c"] } }
+            $0.at(300) { world in
+                world.kill("c")
+                world.set(.down, "c")
+                world.servers.set(.unknown, World.rack("r1"))
+                world.servers.losses = ["c": ("prober c is down", false)]
+            }
+            $0.at(500) { $0.loseLeader() }
+            $0.at(515) { $0.elect("b", term: 2) }
+            $0.at(800) { world in
+                (world.servers.labels, world.servers.losses) = ([:], [:])
+                world.servers.set(.up, World.rack("r1"))
+            }
+            let node: [Alert] = [Alert("QuorumNodeDown", member: "c"), Alert("QuorumAtRisk")]
+            for alert in node + [down, missing] { $0.fires(alert) }
+            $0.moments += [(720, node + [down, missing]), (900, node)]
+        },
+        Timeline("prober-in-maintenance", "The only prober of a target is off for maintenance.", probing) {
+            $0.at(60) { world in
+                world.kill("c")
+                world.set(.maintenance(up: 0), "c")
+                world.servers.labels["r1-1"] = ["quorum_probers": "c"]
+                world.servers.set(.unknown, ["r1-1"])
+                world.servers.losses = ["c": ("prober c is down for maintenance", true)]
+            }
+            $0.fires(Alert("QuorumAtRisk"))
+        },
         Timeline("module-file-refused", "One node refuses its new file, so its modules differ.", probing) {
             $0.worlds[0].change { node in
                 node.further["quorum_modules_differ"] = 1

@@ -10,6 +10,8 @@ extension World {
         var titles: [String: String] = [:]
         /// The trouble of probers, by member.
         var probers: [String: String] = [:]
+        /// What the leader says of the probers that unknown targets name, by that label.
+        var losses: [String: (missing: String, isPlanned: Bool)] = [:]
         /// When certificates end, in seconds since 1970.
         var certificates: [String: Int] = [:]
         /// For how many seconds before that the probers warn, where it is not two weeks. Far below zero for `off`.
@@ -50,6 +52,12 @@ extension World {
             guard !states.isEmpty else { return [:] }
             var series = ["quorum_targets_blind{\(target)}": isBlind ? 1 : 0]
             for (name, kind) in probers { series["quorum_prober_warning{\(target),member=\"\(name)\",kind=\"\(kind)\"}"] = 1 }
+            for (probers, loss) in losses {
+                let names: [String] = states.keys.filter { labels[$0]?["quorum_probers"] == probers }.sorted()
+                let texts: String = #"missing="\#(loss.missing)",titles="\#(names.joined(separator: ", "))""#
+                series[#"quorum_targets_without_probers{\#(target),probers="\#(probers)",\#(texts),planned="\#(loss.isPlanned)"}"#] =
+                    names.count
+            }
             var counts = ["up": 0, "down": 0, "unknown": 0, "maintenance": 0]
             for (name, standing) in standings {
                 let own = target + ",member=\"" + name + "\",role=\"target\""

@@ -56,7 +56,9 @@ extension World {
         let stored = Roster(
             rows: targetRows, targets: targets, lastID: TargetID(UInt32(targets.count)), list: nil, files: NodeMap(),
             maintained: maintained,
-            isBlind: servers.isBlind, events: [], revision: 0, chain: 0, warnings: warnings)
+            isBlind: servers.isBlind, events: [], revision: 0, chain: 0,
+            requiredLevel: targets.contains { $0.proberNames != nil } ? FeatureLevel.probers : FeatureLevel.watchedServers,
+            warnings: warnings)
         let roster: Roster = try #require(stored)
         var recorder: ClusterHealthView = ClusterHealthView(
             membership: nil, rows: NodeMap(), clusterTime: former?.clusterTime, wallTime: former?.wallTime, transitions: [], roster: roster,

@@ -1,0 +1,58 @@
+import RaftCore
+
+/// Targets that are unknown because too few of their named probers are left. Metrics, alerts and pages tell it in the same words.
+public struct ProberLoss: Equatable, Sendable {
+    /// The names in their label, such as `a,b`.
+    public let probers: String
+    /// Such as `prober a is down, x is no voter`.
+    public let missing: String
+    /// Of the targets, ascending. At least one, and none in maintenance.
+    public let positions: [Int]
+    /// Whether enough probers would be left with those in maintenance.
+    public let isPlanned: Bool
+
+    /// Names that are no voters can make a set of probers for each target.
+    fileprivate static let maximumCount: Int = 200
+    private static let maximumTitles: Int = 5
+    private static let maximumCharacters: Int = 80
+
+    /// Such as `db1, db2 and 3 more`.
+    ///
+    /// - Parameter title: of the target at a position.
+    public func titles(_ title: (Int) -> String) -> String {
+        let shown: [String] = positions.prefix(Self.maximumTitles).map(title).sorted().map {
+            $0.count > Self.maximumCharacters ? $0.prefix(Self.maximumCharacters - 1) + "…" : $0
+        }
+        return shown.joined(separator: ", ") + (positions.count > shown.count ? " and \(positions.count - shown.count) more" : "")
+    }
+}
+
+extension ClusterHealthView {
+    /// Ascending by the names of the probers.
+    ///
+    /// - Complexity: O(targets) while probers are missing, otherwise that of `proberCoverage`.
+    public var proberLosses: [ProberLoss] { Array(proberCoverage.compactMap(loss).prefix(ProberLoss.maximumCount)) }
+
+    private func loss(_ coverage: ProberCoverage) -> ProberLoss? {
+        guard coverage.isLacking, let names = coverage.group.names, let time = clusterTime else { return nil }
+        let positions: [Int] = coverage.group.positions.filter { position in
+            let row: TargetRow = roster.rows[position]
+            return (roster.isBlind || row.hasNoData || row.isUp == nil) && !row.isMissing && roster.maintenance(of: row.id, at: time) == nil
+        }
+        guard !positions.isEmpty else { return nil }
+        var (reasons, unplanned): ([String], Int) = ([], 0)
+        for name in coverage.lost {
+            let voter: (id: NodeID, value: MemberRow)? = rows.first { $1.name == name && $1.role == .voter }
+            if voter?.value.state != .maintenance { unplanned += 1 }
+            reasons.append(voter.map { "prober \(name) is \(absence(of: $0.id, $0.value))" } ?? "\(name) is no voter")
+        }
+        return ProberLoss(
+            probers: names.joined(separator: ","), missing: reasons.joined(separator: ", "), positions: positions,
+            isPlanned: names.count - unplanned >= coverage.fewest)
+    }
+
+    private func absence(of node: NodeID, _ row: MemberRow) -> String {
+        if row.isUp == false { return row.state == .maintenance ? "down for maintenance" : "down" }
+        return roster.warnings.probers[node].flatMap { $0 == .notReady ? nil : $0.label } ?? "not ready"
+    }
+}
