@@ -3,10 +3,12 @@ import MetricsServer
 import NodeReplica
 import ProbeKinds
 import ProbeRuntime
+import RaftCore
 import ServiceLifecycle
 import TargetProbes
 
-/// blackbox_exporter's `/probe`: the committed verdict where there is one, otherwise a probe by this node alone.
+/// blackbox_exporter's `/probe`: the committed verdict where there is one, otherwise a probe by this node alone, unless the
+/// target names other probers.
 ///
 /// Its probes have their own threads and their own limit, so they delay neither other routes nor scheduled probes.
 struct ProbeRoute: Service {
@@ -57,6 +59,9 @@ struct ProbeRoute: Service {
             return ProbeResponse(isUp: false, isVerdict: false, result: result)
         }
         if target.builtInModule != nil, let verdict = verdict(on: target) { return verdict }
+        if index.excludes(documents.own.name, from: target, in: driver.snapshot.view.roster) {
+            throw .init(status: 503, text: "This node has no verdict, and the label \(Target.probersLabel) of the target names other nodes")
+        }
         switch modules.module(for: target) {
         case .failure(let reason): throw reason.isDefined ? .init(status: 503, text: reason.description) : query.unknownModule
         case .success(let module):
@@ -76,8 +81,9 @@ struct ProbeRoute: Service {
     private func verdict(on target: Target) -> ProbeResponse? {
         let snapshot = driver.snapshot
         guard !documents.isStale(documents.age(of: snapshot, at: SystemClock.moment()), serveLimit: snapshot.serveLimit),
-            let (id, isUp) = index.verdict(on: target, in: snapshot.view.roster)
+            let (id, isUp, isProbedHere) = index.verdict(on: target, in: snapshot.view.roster, at: documents.own.name)
         else { return nil }
+        guard isProbedHere else { return ProbeResponse(isUp: isUp, isVerdict: true, result: nil) }
         let measurements: ProbeMeasurements? = watcher.measurements
         // A single probe without a result leaves no gap.
         let fresh: ProbeResult? = measurements?.conclusiveResult(of: id).flatMap {

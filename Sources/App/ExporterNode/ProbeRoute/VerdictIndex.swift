@@ -3,34 +3,43 @@ import Synchronization
 
 /// Finds a target's verdict by what is probed and how, because `/probe` is not given the target's name.
 final class VerdictIndex: Sendable {
-    private let state = Mutex<(targets: [Target], positions: [Key: [Int]])>(([], [:]))
+    private let state = Mutex<(targets: [Target], byAddress: [String: [Int]])>(([], [:]))
 
-    private struct Key: Hashable {
-        let address: String
-        let module: String
-        let hostname: String
-        let probe: Target.Probe?
-
-        init(_ target: Target) {
-            (address, module, hostname) = (target.address, target.module, target.hostname)
-            probe = target.module.isEmpty ? target.probe : nil
-        }
-    }
-
+    /// Sites can use the same private address. Then the target that this node probes is meant.
+    ///
     /// - Returns: nil when no such target has a verdict that is kept current.
-    func verdict(on wanted: Target, in roster: Roster) -> (id: TargetID, isUp: Bool)? {
+    func verdict(on wanted: Target, in roster: Roster, at member: String) -> (id: TargetID, isUp: Bool, isProbedHere: Bool)? {
         guard !roster.isBlind else { return nil }
-        let positions = state.withLock { state in
-            // Arrays that share their storage compare in constant time.
-            if state.targets != roster.targets {
-                state.positions = Dictionary(grouping: roster.targets.indices) { Key(roster.targets[$0]) }
-            }
-            state.targets = roster.targets
-            return state.positions[Key(wanted)] ?? []
-        }
-        for row in positions.map({ roster.rows[$0] }) where !row.hasNoData && !row.isMissing {
-            if let isUp = row.isUp { return (row.id, isUp) }
+        let same: [Int] = positions(of: wanted.address, in: roster).filter { roster.targets[$0].isProbed(like: wanted) }
+        let own: [Int] = same.filter { roster.isProbed(at: $0, by: member) }
+        for row in (own.isEmpty ? same : own).map({ roster.rows[$0] }) where !row.hasNoData && !row.isMissing {
+            if let isUp = row.isUp { return (row.id, isUp, !own.isEmpty) }
         }
         return nil
+    }
+
+    /// Whether the label `quorum_probers` keeps a node from this probe. One that is not listed goes by the targets with its address.
+    func excludes(_ member: String, from wanted: Target, in roster: Roster) -> Bool {
+        guard roster.hasNamedProbers else { return false }
+        let all: [Int] = positions(of: wanted.address, in: roster)
+        let same: [Int] = all.filter { roster.targets[$0].isProbed(like: wanted) }
+        return !all.isEmpty && !(same.isEmpty ? all : same).contains { roster.isProbed(at: $0, by: member) }
+    }
+
+    private func positions(of address: String, in roster: Roster) -> [Int] {
+        state.withLock { state in
+            // Arrays that share their storage compare in constant time.
+            if state.targets != roster.targets {
+                state.byAddress = Dictionary(grouping: roster.targets.indices) { roster.targets[$0].address }
+            }
+            state.targets = roster.targets
+            return state.byAddress[address] ?? []
+        }
+    }
+}
+
+extension Target {
+    fileprivate func isProbed(like other: Target) -> Bool {
+        module == other.module && hostname == other.hostname && (!module.isEmpty || probe == other.probe)
     }
 }
