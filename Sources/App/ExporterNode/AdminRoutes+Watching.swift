@@ -62,12 +62,14 @@ extension AdminRoutes {
         let (time, wallTime) = (view.clusterTime ?? ClusterTime(milliseconds: 0), view.wallTime ?? WallTime(milliseconds: 0))
         let change: RosterChange?
         do throws(RosterRefusal) {
+            if let refusal = view.levelRefusal(of: .apply(list, at: node)) { throw refusal }
             change = try view.roster.change(for: .apply(list, at: node), members: view.membership, at: time, wallTime: wallTime)
         } catch {
             return try answer(.refused(OperatorWords.reason(error)), done: "")
         }
         var document = TargetChangesDocument(change, of: view.roster)
-        let warnings = modules.current.obstacles(for: list.targets)
+        let warnings =
+            modules.current.obstacles(for: list.targets) + list.targets.strangeProbers(besides: view.membership?.voterNames ?? [])
         if !warnings.isEmpty { document.warnings = warnings }
         return try json(document)
     }

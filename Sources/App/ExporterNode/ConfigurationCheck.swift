@@ -54,7 +54,8 @@ extension Exporter {
                 { windows = try $0.maintenanceFile.map { try WindowFile(path: $0) } },
             ] + checksOfEachStart, configuration)
         let planned: [String] = windows?.summary(targets: configuration.prometheus.servers.isEmpty ? watched.targets : nil) ?? []
-        let warnings = configuration.warnings + [configuration.web.certificateWarning].compactMap(\.self)
+        let strangers: [String] = strangeProbers(of: watched.targets ?? [], configuration.cluster, store)
+        let warnings = strangers + configuration.warnings + [configuration.web.certificateWarning].compactMap(\.self)
         let alerts: String = configuration.alerts.summary.map { "\nit \($0)" } ?? ""
         return start(configuration.cluster, store) + watched.summary + alerts
             + (planned + warnings.map { "warning: \($0)" }).map { "\n\($0)" }.joined()
@@ -79,6 +80,15 @@ extension Exporter {
         }
         guard errors.isEmpty else { throw ConfigurationMistakes(lines: errors) }
         return (summary + warnings.map { "\nwarning: \($0)" }.joined(), targets)
+    }
+
+    /// The store of a running node is not read, and a node that joins knows no members yet.
+    private static func strangeProbers(of targets: [Target], _ cluster: NodeConfiguration.Cluster, _ store: StoreCheck) -> [String] {
+        if case .found(let recovered) = store, let members = recovered.membership {
+            return targets.strangeProbers(besides: members.voterNames)
+        }
+        let initial: [String] = cluster.initialMembers.map(\.name)
+        return initial.isEmpty ? [] : targets.strangeProbers(besides: initial, noun: "initial voter")
     }
 
     private static func start(_ cluster: NodeConfiguration.Cluster, _ store: StoreCheck) -> String {

@@ -22,6 +22,7 @@ extension Documents {
             },
             revision: view.roster.revision)
         if down.contains(where: { titles.title(at: $0) != nil }) { summary.downTitles = down.map { titles.all[$0] } }
+        summary.namedProbers = NamedProbersDocument(view, titles: titles.all)
         let warned: [Int] = overview.warnings.indices.filter { !overview.warnings[$0].isEmpty }
         guard !warned.isEmpty else { return summary }
         summary.counts.warning = warned.count
@@ -61,7 +62,8 @@ extension Documents {
         }
         let resumedAt = view.targetsResumedAt
         let titles: TargetTitles = titleCache.titles(of: view.roster)
-        document.targets = positions.prefix(question.limit).map { self.document(at: $0, overview, view, resumedAt, titles) }
+        let losses: [ProberLoss] = view.proberLosses
+        document.targets = positions.prefix(question.limit).map { self.document(at: $0, overview, view, resumedAt, titles, losses) }
         return document
     }
 
@@ -78,9 +80,10 @@ extension Documents {
         }
     }
 
-    func document(at position: Int, _ overview: RosterOverview, _ view: ClusterHealthView, _ resumed: WallTime?, _ titles: TargetTitles)
-        -> TargetDocument
-    {
+    func document(
+        at position: Int, _ overview: RosterOverview, _ view: ClusterHealthView, _ resumed: WallTime?, _ titles: TargetTitles,
+        _ losses: [ProberLoss]
+    ) -> TargetDocument {
         let (row, target, state) = (view.roster.rows[position], view.roster.targets[position], overview.states[position])
         let isUp = view.roster.isBlind || row.hasNoData ? nil : row.isUp
         let maintenance = view.clusterTime.flatMap { view.roster.maintenance(of: row.id, at: $0) }
@@ -96,7 +99,10 @@ extension Documents {
             maintenance: maintenance.flatMap { document($0, view) })
         item.title = titles.title(at: position)
         if !overview.warnings[position].isEmpty { item.warnings = overview.warnings[position].labels }
-        explainer?.explain(&item, target, id: row.id)
+        explainer?.explain(&item, target, id: row.id, isProbedHere: view.roster.isProbed(at: position, by: own.name))
+        if isUp == nil, let loss = losses.first(where: { $0.positions.position(of: position) != nil }) {
+            (item.detail, item.phases) = ("too few probers: \(loss.missing)", nil)
+        }
         return item
     }
 

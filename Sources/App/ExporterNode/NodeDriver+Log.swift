@@ -113,6 +113,16 @@ extension NodeDriver {
         }
     }
 
+    /// Warns of the names in `quorum_probers` that no voter has, when the targets or the voters have changed.
+    func logProberNames(_ new: ReplicaSnapshot) {
+        guard new.caughtUp, new.view.roster.hasNamedProbers else { return }
+        let (old, voters): (ReplicaSnapshot, [String]) = (snapshot, new.view.membership?.voterNames ?? [])
+        let formerVoters: [String] = old.view.membership?.voterNames ?? []
+        guard !old.caughtUp || voters != formerVoters || new.view.roster.proberGroups != old.view.roster.proberGroups else { return }
+        let known: [String] = old.caughtUp ? old.view.roster.targets.strangeProbers(besides: formerVoters) : []
+        for line in new.view.roster.targets.strangeProbers(besides: voters) where !known.contains(line) { logger.warning("\(line)") }
+    }
+
     /// Tells which planned maintenance of targets has begun, also when it has found none.
     func logPlans(_ new: ReplicaSnapshot) {
         let (roster, former): (Roster, [MaintenancePlan]) = (new.view.roster, snapshot.view.roster.schedule.plans)

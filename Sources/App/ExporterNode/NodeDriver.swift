@@ -156,6 +156,7 @@ actor NodeDriver {
             case .publish(let snapshot):
                 logCatchingUp(snapshot)
                 logProbers(snapshot)
+                logProberNames(snapshot)
                 logPlans(snapshot)
                 published.withLockedValue { $0 = snapshot }
             case .log(let fact): log(fact)

@@ -162,7 +162,7 @@ struct WebRoutes: Sendable {
         for position in document.peers.indices where emptied.contains(document.peers[position].id) {
             document.peers[position].hasLostStore = true
         }
-        document.targets?.obstacle = facts.watcher.obstacle(in: snapshot.view.roster)
+        document.targets?.obstacle = facts.watcher.obstacle(in: snapshot.view.roster, of: facts.member)
         let sources = await driver.sources(polled: polledSources)
         if !sources.isEmpty { document.targetSources = sources }
         if let errors = await driver.errors(of: facts.ownList), !errors.isEmpty { document.targetListErrors = errors }

@@ -7,7 +7,9 @@ struct TargetDetailText {
     /// Since 1970, for how long the state has lasted.
     let nowMilliseconds: Int64
 
-    var lines: [String] { Array([[headline], facts, probers, failures, windows, outages].filter { !$0.isEmpty }.joined(separator: [""])) }
+    var lines: [String] {
+        Array([[headline] + advice, facts, probers, failures, windows, outages].filter { !$0.isEmpty }.joined(separator: [""]))
+    }
 
     private var headline: String {
         let target = detail.target
@@ -23,13 +25,17 @@ struct TargetDetailText {
         return colour.bold(colour.text(text.printable, level: detail.isStale ? "warning" : levels[target.state] ?? "warning"))
     }
 
+    private var advice: [String] {
+        [detail.target.isUp == nil ? detail.target.detail : nil, detail.hint].compactMap { $0?.printable }
+    }
+
     private var facts: [String] {
         let target = detail.target
         let since = target.since.map { "\($0) (\(Words.span(seconds: Double(nowMilliseconds - $0.milliseconds) / 1_000)))" }
         let certificate = detail.certificateExpires.map { "\($0.milliseconds < nowMilliseconds ? "expired" : "expires") \($0)" }
         let facts: [(String, String?)] = [
             ("Name", target.title.map { _ in target.name }), ("Since", since), ("Address", target.address), ("Module", detail.module),
-            ("Labels", target.labels.text),
+            ("Labels", target.labels.text), ("Probers", target.labels.labels.first { $0.name == "quorum_probers" }?.value),
             ("Certificate", certificate), ("Maintenance", target.maintenance.map { "until \($0.until): \($0.reason)" }),
         ]
         return TextColumns.lines(facts.map { [$0, $1?.printable ?? ""] }.filter { !$0[1].isEmpty })

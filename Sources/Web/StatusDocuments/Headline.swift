@@ -184,19 +184,24 @@ private struct Headline {
             return FindingDocument(
                 level: "warning", title: title, detail: "No failure tolerance left: too few of them hold the log.", runbook: "QuorumNoSpare"
             )
-        default: return FindingDocument(level: "ok", title: title, detail: "\(spare) of them may fail without harm.")
+        default:
+            let limited: String? = dependence.map { "The cluster survives the loss of \(spare) of them, but \($0)." }
+            return FindingDocument(level: "ok", title: title, detail: limited ?? "\(harmless) of them may fail without harm.")
         }
     }
 
     private var voters: [MemberStateDocument] { view.members.filter { $0.role == "voter" } }
 
     private var spareLeft: String {
-        switch spare {
-        case 0: "No failure tolerance left."
-        case 1: "1 more voter may fail."
-        case let count: "\(count) more voters may fail."
-        }
+        guard spare > 0 else { return "No failure tolerance left." }
+        let count: Int = dependence == nil ? harmless : spare
+        return "\(count) more \(count == 1 ? "voter" : "voters") may fail" + (dependence.map { ", but \($0)." } ?? ".")
     }
+
+    private var dependence: String? { status.targets?.namedProbers?.dependence }
+
+    /// How many voters may fail before the cluster or a target with named probers suffers.
+    private var harmless: Int { min(spare, status.targets?.namedProbers?.failureTolerance ?? .max) }
 
     /// How many voters may still fail, as voters and as probers. Every node counts by the view; the leader also knows which voters are in contact right now.
     private var spare: Int {

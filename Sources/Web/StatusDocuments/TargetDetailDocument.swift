@@ -10,15 +10,17 @@ public struct TargetDetailDocument: Codable, Equatable, Sendable {
     public var module: String?
     /// The earliest that any prober has seen.
     public var certificateExpires: Timestamp?
-    /// Every voter, ascending by name.
+    /// Those that its label names, or else every voter, ascending by name.
     public var probers: [ProberDocument] = []
+    /// Suggests the label `quorum_probers` for a target that seems to be private.
+    public var hint: String?
     /// Absent until all members support it.
     public var history: HistoryDocument?
     /// The next plan or window that will cover it.
     public var planned: PlannedMaintenanceDocument?
 
     enum CodingKeys: String, CodingKey {
-        case kind, target, module, probers, history, planned
+        case kind, target, module, probers, hint, history, planned
         case ageSeconds = "age_seconds"
         case isStale = "stale"
         case isBlind = "blind"
@@ -29,12 +31,26 @@ public struct TargetDetailDocument: Codable, Equatable, Sendable {
         self.kind = kind
         self.target = target
     }
+
+    /// Sets `hint` if the target has never been up, while some probers always reach it and the others never do.
+    public mutating func suggestProbers() {
+        guard target.transitions.allSatisfy({ $0.to != "up" || $0.count == 0 }) else { return }
+        func names(always result: String) -> [String] {
+            probers.filter { $0.result == result && ($0.recent ?? []).allSatisfy { [result, "no_result"].contains($0.result) } }.map(\.name)
+        }
+        let (reaching, failing): ([String], [String]) = (names(always: "success"), names(always: "failure"))
+        let withResult: Int = probers.count { $0.result == "success" || $0.result == "failure" }
+        guard !reaching.isEmpty, !failing.isEmpty, reaching.count + failing.count == withResult else { return }
+        hint =
+            "Only \(Words.list(reaching)) \(reaching.count == 1 ? "reaches" : "reach") it, and it has never been up. "
+            + "If it is in a private network, give it the label quorum_probers: \"\(reaching.joined(separator: ","))\"."
+    }
 }
 
 /// One prober's latest probe of a target.
 public struct ProberDocument: Codable, Equatable, Sendable {
     public var name: String
-    /// `success`, `failure`, `no_result`, or `no_response` when the prober did not respond in time.
+    /// `success`, `failure`, `no_result`, `no_response` when the prober did not respond in time, or `not_a_voter`.
     public var result: String
     public var reason: String?
     /// May contain text from the target.

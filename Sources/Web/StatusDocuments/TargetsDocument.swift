@@ -173,6 +173,8 @@ public struct TargetsSummaryDocument: Codable, Equatable, Sendable {
     public var downTitles: [String]?
     /// One for each kind that a target has.
     public var warnings: [WarningDocument]?
+    /// Absent while no target has the label `quorum_probers`.
+    public var namedProbers: NamedProbersDocument?
     /// What those that are down have in common, such as a rack; worst first.
     public var groups: [TargetGroupDocument]
     public var list: TargetListMarkDocument?
@@ -183,6 +185,7 @@ public struct TargetsSummaryDocument: Codable, Equatable, Sendable {
     enum CodingKeys: String, CodingKey {
         case counts, obstacle, down, warnings, groups, list, revision
         case downTitles = "down_titles"
+        case namedProbers = "named_probers"
         case isBlind = "blind"
     }
 

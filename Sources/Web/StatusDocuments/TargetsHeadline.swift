@@ -10,9 +10,9 @@ struct TargetsHeadline {
         guard counts.total > 0 else { return [] }
         if targets.isBlind {
             let title = "Too few probers are ready, so the state of the \(Words.number(counts.total)) \(servers) is unknown."
-            return [FindingDocument(level: "critical", title: title, detail: obstacle, runbook: "QuorumServersUnwatched")]
+            return [FindingDocument(level: "critical", title: title, detail: obstacle, runbook: "QuorumServersUnwatched")] + ofProbers
         }
-        let problems: [FindingDocument] = [outage, flapping, warnings, noData, maintenance].compactMap { $0 }
+        let problems: [FindingDocument] = [outage, flapping, warnings, noData, maintenance].compactMap { $0 } + ofProbers
         guard problems.isEmpty else { return problems }
         let all =
             counts.total == 1
@@ -21,6 +21,8 @@ struct TargetsHeadline {
     }
 
     private var obstacle: String? { targets.obstacle.map(Words.sentence) }
+
+    private var ofProbers: [FindingDocument] { targets.namedProbers?.findings ?? [] }
 
     private var outage: FindingDocument? {
         guard counts.down > 0 else { return nil }
@@ -42,7 +44,9 @@ struct TargetsHeadline {
 
     private var noData: FindingDocument? {
         let runbook: String? = obstacle.map { _ in "QuorumServersNotProbed" }
-        guard counts.unknown > 0 else { return obstacle.map { FindingDocument(level: "notice", title: $0, runbook: runbook) } }
+        guard counts.unknown > targets.namedProbers?.unknown ?? 0 else {
+            return obstacle.map { FindingDocument(level: "notice", title: $0, runbook: runbook) }
+        }
         let isAll: Bool = counts.unknown == counts.total - counts.maintenance
         let title: String =
             counts.unknown == counts.total && counts.total > 1

@@ -90,12 +90,12 @@ import Testing
 
     @Test func anObstacleIsNamedWhileItMayKeepAServerFromBeingJudged() throws {
         let watcher = TargetWatcher(ProbeLoop.Settings(observer: NodeID(7)), logger: LogLines().logger) { _ in }
-        #expect(watcher.obstacle(in: try order(probe: .icmp).roster) == nil)
+        #expect(watcher.obstacle(in: try order(probe: .icmp).roster, of: "a") == nil)
         for notice in [ProbeNotice.localTrouble("no memory"), .noAuthorities, .echoesNotPermitted] { watcher.received(notice) }
-        #expect(watcher.obstacle(in: try order(probe: .icmp).roster) == ProbeNotice.echoesNotPermitted.description)
-        #expect(watcher.obstacle(in: try order(probe: .http).roster) == ProbeNotice.noAuthorities.description)
-        #expect(watcher.obstacle(in: try order(probe: .tcp).roster) == nil)
-        #expect(watcher.obstacle(in: try order(probe: .icmp, isUp: true).roster) == nil, "it is judged")
+        #expect(watcher.obstacle(in: try order(probe: .icmp).roster, of: "a") == ProbeNotice.echoesNotPermitted.description)
+        #expect(watcher.obstacle(in: try order(probe: .http).roster, of: "a") == ProbeNotice.noAuthorities.description)
+        #expect(watcher.obstacle(in: try order(probe: .tcp).roster, of: "a") == nil)
+        #expect(watcher.obstacle(in: try order(probe: .icmp, isUp: true).roster, of: "a") == nil, "it is judged")
     }
 
     @Test func everyListReachesTheProbesAnEmptyOneToo() async throws {

@@ -42,6 +42,48 @@ import Testing
         #expect(headline(TargetsSummaryDocument(counts: TargetCountsDocument())).line == well)
     }
 
+    @Test func `no failure is harmless while targets depend on one node`() {
+        var (targets, named): (TargetsSummaryDocument, NamedProbersDocument) = (summary(0), NamedProbersDocument())
+        named.failureTolerance = 1
+        targets.namedProbers = named
+        #expect(headline(targets).line.hasSuffix(well))
+        (named.failureTolerance, named.dependent, named.indispensable) = (0, 3, ["a", "b"])
+        targets.namedProbers = named
+        #expect(headline(targets).line.hasSuffix("The cluster survives the loss of 1 of them, but 3 targets depend on one node: a or b."))
+    }
+
+    @Test func `lost probers, strange names and a label that waits are warnings`() {
+        var named: NamedProbersDocument = NamedProbersDocument()
+        (named.unknown, named.notVoters, named.isWaiting) = (1, ["x"], true)
+        named.losses = [NamedProbersDocument.Loss(probers: "x", missing: "x is no voter", titles: "db", planned: false)]
+        var targets: TargetsSummaryDocument = TargetsSummaryDocument(counts: TargetCountsDocument(up: 2, unknown: 1))
+        targets.namedProbers = named
+        let found: HeadlineDocument = headline(targets)
+        #expect(found.level == "warning" && found.line == "1 target has too few probers. No data on db: x is no voter.")
+        #expect(
+            found.others?.filter { $0.level != "ok" }.map(\.title) == [
+                "The label quorum_probers names x, which is no voter.", "The label quorum_probers has no effect yet.",
+            ])
+    }
+
+    @Test(arguments: [
+        ("+++ --- ---", 0, "a"), ("+++ +++ ---", 0, "a,b"), ("+++ --- ---", 1, nil), ("+-+ --- ---", 0, nil), ("+++ -+- ---", 0, nil),
+    ])
+    func `the label is suggested for a target that only some probers have ever reached`(probes: String, timesUp: Int, names: String?) {
+        let transitions: [TransitionCountDocument] = [TransitionCountDocument(to: "up", count: UInt64(timesUp))]
+        var detail: TargetDetailDocument = TargetDetailDocument(
+            kind: "target", target: TargetDocument(name: "db", address: "db:1", state: "down", transitions: transitions))
+        detail.probers = zip(["a", "b", "c"], probes.split(separator: " ")).map { name, marks in
+            let results: [String] = marks.map { $0 == "+" ? "success" : "failure" }
+            var prober: ProberDocument = ProberDocument(name: name, result: results[2])
+            prober.recent = results.map { ProberDocument.Probe(result: $0, seconds: nil) }
+            return prober
+        }
+        detail.suggestProbers()
+        let suggested: String? = detail.hint.map { String($0.split(separator: "\"")[1]) }
+        #expect(suggested == names)
+    }
+
     @Test func `the rack in which most are down is named`() {
         let one = headline(summary(23, [rack("r7", down: 20, of: 40)]))
         #expect(one.title == "23 of 10,000 targets are down, 20 of them in rack r7.")

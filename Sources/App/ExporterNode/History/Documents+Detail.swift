@@ -7,14 +7,19 @@ extension Documents {
     /// - Parameter measurements: of the voters that have responded; nil when none was asked.
     func detail(ofTargetAt position: Int, _ view: ClusterHealthView, _ measurements: NodeMap<TargetMeasurement>?) -> TargetDetailDocument {
         let overview = RosterOverview(view.roster, at: view.clusterTime ?? ClusterTime(milliseconds: 0))
+        let titles: TargetTitles = titleCache.titles(of: view.roster)
         var detail = TargetDetailDocument(
-            kind: "target", target: document(at: position, overview, view, view.targetsResumedAt, titleCache.titles(of: view.roster)))
+            kind: "target", target: document(at: position, overview, view, view.targetsResumedAt, titles, view.proberLosses))
         detail.module = detail.target.module
         detail.history = history(of: UInt64(view.roster.rows[position].id.rawValue), in: view.uptime?.targets, wall: view.wallTime)
         detail.planned = nextPlan(in: view) { $0.covers(view.roster.targets[position]) }
         guard let measurements else { return detail }
         let voters = view.rows.filter { $1.role == .voter }
-        detail.probers = voters.map { ProberDocument(name: $1.name, measurements[$0]) }.sorted { $0.name < $1.name }
+        detail.probers = (view.roster.proberNames(at: position) ?? voters.map(\.value.name).sorted()).map { name in
+            voters.first { $1.name == name }.map { ProberDocument(name: name, measurements[$0.id]) }
+                ?? ProberDocument(name: name, result: "not_a_voter")
+        }
+        if !view.roster.hasWaitingProbers { detail.suggestProbers() }
         detail.certificateExpires = detail.probers.compactMap(\.certificateExpires).min()
         return detail
     }

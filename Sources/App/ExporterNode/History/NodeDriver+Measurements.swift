@@ -19,12 +19,12 @@ struct MeasurementPoll {
 }
 
 extension NodeDriver {
-    /// The latest probe of a target by this node, and by each other voter that responds in time.
-    func measurements(of target: TargetID, within timeout: Duration) async -> NodeMap<TargetMeasurement> {
+    /// The latest probe of a target by this node, and by each other of its probers that responds in time.
+    func measurements(of target: TargetID, by probers: [NodeID], within timeout: Duration) async -> NodeMap<TargetMeasurement> {
         let snapshot = snapshot
         var own = NodeMap<TargetMeasurement>()
         own[snapshot.status.id] = watcher?.measurement(of: target)
-        let peers = (snapshot.status.membership?.voters ?? []).filter { snapshot.peers[$0]?.isUp == true }
+        let peers = probers.filter { snapshot.peers[$0]?.isUp == true }
         guard !peers.isEmpty, polls.count < MeasurementPoll.maximumInFlight else { return own }
         // Random, so that a late reply to this node's former process matches nothing.
         let sequence = UInt64.random(in: 0 ... .max)

@@ -25,7 +25,8 @@ extension WebRoutes {
         let meant: [Int] = view.rows.contains { $1.name == name } ? [] : titles.positions(meantBy: name)
         if meant.count == 1, let position = meant.first {
             let (id, asksProbers) = (view.roster.rows[position].id, request.queryValue("probers") != "false")
-            let measurements = asksProbers ? await driver.measurements(of: id, within: WebRoutes.measurementTimeout) : nil
+            let probers: [NodeID] = view.probers(ofTargetAt: position).voters
+            let measurements = asksProbers ? await driver.measurements(of: id, by: probers, within: WebRoutes.measurementTimeout) : nil
             document = documents.detail(ofTargetAt: position, view, measurements)
         } else if let (id, row) = view.rows.first(where: { $1.name == name }) {
             document = documents.detail(ofNode: id, row, view)

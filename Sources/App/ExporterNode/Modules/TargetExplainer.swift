@@ -9,11 +9,11 @@ struct TargetExplainer: Sendable {
     let modules: ActiveModules
     let watcher: TargetWatcher
 
-    func explain(_ document: inout TargetDocument, _ target: Target, id: TargetID) {
+    func explain(_ document: inout TargetDocument, _ target: Target, id: TargetID, isProbedHere: Bool) {
         let modules = modules.current
         document.probe = modules.prober(of: target)
         document.module = target.builtInModule ?? target.module
-        guard document.isUp != true else { return }
+        guard document.isUp != true, isProbedHere else { return }
         if document.isUp == nil, case .failure(let reason) = modules.module(for: target) {
             document.detail = reason.description
             return

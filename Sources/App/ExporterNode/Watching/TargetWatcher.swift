@@ -117,11 +117,12 @@ final class TargetWatcher: Sendable {
     /// Why this node cannot probe some of the servers that were never judged; nil when it knows no reason.
     ///
     /// An obstacle may be gone by now. Then those servers are judged soon.
-    func obstacle(in roster: Roster) -> String? {
+    func obstacle(in roster: Roster, of member: String) -> String? {
         let (obstacles, modules) = state.withLock { ($0.obstacles, $0.modules) }
         return obstacles.first { obstacle in
-            zip(roster.rows, roster.targets).contains {
-                ($0.isUp == nil || $0.hasNoData) && modules.prober(of: $1) == obstacle.impossible?.label
+            roster.rows.indices.contains {
+                (roster.rows[$0].isUp == nil || roster.rows[$0].hasNoData) && roster.isProbed(at: $0, by: member)
+                    && modules.prober(of: roster.targets[$0]) == obstacle.impossible?.label
             }
         }?.description
     }

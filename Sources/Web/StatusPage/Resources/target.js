@@ -12,6 +12,7 @@ const probeResults = {
   success: { mark: "up", word: "succeeded", summary: "Succeeds from" },
   no_result: { mark: "unknown", word: "no result", summary: "No result from" },
   no_response: { mark: "unknown", word: "prober does not respond", summary: "No response from prober" },
+  not_a_voter: { mark: "unknown", word: "is no voter", summary: "Named, but no voter:" },
 };
 
 const requestSubject = () => subjectFeed.request(`api/v1/target?name=${encodeURIComponent(subject)}`);
@@ -37,7 +38,7 @@ function drawSubject() {
 }
 
 /** The banner's level, title and further lines. */
-function verdict({ target, stale, blind, kind, probers, history }, now) {
+function verdict({ target, stale, blind, kind, probers, hint, history }, now) {
   const absence = answer.view.stale ? "This node has no current data." : "It may have been removed.";
   if (!target) return ["unknown", `No target is named ${subject}.`, absence];
   const { word, level } = targetStates[stateOf(target)] || { word: target.state, level: "warning" };
@@ -51,7 +52,7 @@ function verdict({ target, stale, blind, kind, probers, history }, now) {
   const outages = history?.windows.map(({ uptime }) => uptime.outages);
   return [
     level, target.state === "unknown" ? `The state of ${title} is unknown.` : `${title} is ${predicate}.`, maintenance(target),
-    cause && sentence(cause), warningText(target), since && `${lead} ${since}`, whence(probers),
+    cause && sentence(cause), warningText(target), since && `${lead} ${since}`, whence(probers), hint,
     outages && `${plural(outages[0], "outage")} in 24 hours, ${outages[3]} in 90 days.`, ...silenceLines(target, now),
   ];
 }
@@ -107,6 +108,7 @@ function facts({ target, module, planned, certificate_expires: expires }, now) {
     Object.assign(el("a", "", `${name} ${value}`), { href: `?${new URLSearchParams({ label: `${name}:${value}` })}` }));
   return [
     ["Name", target.title && target.name], ["Address", target.address], ["Module", module], ["Labels", labels.length > 0 && el("span", "labels", ...labels)],
+    ["Probers", target.labels.quorum_probers],
     ["Certificate", expires && `${left > 0 ? `Expires in ${span(left)}` : `Expired ${ago(-left)}`} (${moment(expires, now)})`],
     ["Maintenance", maintenance(target) || "None"], ["Planned", planned && `${plannedTime(planned, now)}: ${planned.reason}`],
   ];

@@ -1,0 +1,48 @@
+import ClusterHealth
+import DocumentFiles
+import RaftCore
+import StatusDocuments
+
+// What people are told about the label `quorum_probers`.
+
+extension NamedProbersDocument {
+    /// Nil while no target has the label.
+    init?(_ view: ClusterHealthView, titles: [String]) {
+        guard view.roster.hasNamedProbers || view.roster.hasWaitingProbers else { return nil }
+        self.init()
+        isWaiting = view.roster.hasWaitingProbers
+        let named: [ProberCoverage] = view.proberCoverage.filter { $0.group.names != nil }
+        for coverage in named where !coverage.isLacking {
+            let healthy: [String] = coverage.present.filter { !coverage.troubled.contains($0) }
+            let tolerance: Int = max(0, healthy.count - coverage.fewest)
+            failureTolerance = min(failureTolerance ?? .max, tolerance)
+            guard tolerance == 0 else { continue }
+            dependent += coverage.group.positions.count
+            indispensable = Set(indispensable + (healthy.count < coverage.fewest ? coverage.present : healthy)).sorted()
+        }
+        notVoters = Array(Set(named.flatMap(\.absent)).sorted().prefix(TargetsSummaryDocument.maximumItems))
+        let all: [ProberLoss] = view.proberLosses
+        unknown = all.reduce(0) { $0 + $1.positions.count }
+        losses = (all.filter { !$0.isPlanned } + all.filter(\.isPlanned)).prefix(TargetsSummaryDocument.maximumItems).map { loss in
+            Loss(probers: loss.probers, missing: loss.missing, titles: loss.titles { titles[$0] }, planned: loss.isPlanned)
+        }
+    }
+}
+
+extension [Target] {
+    /// One line for each of the first probers that these targets name, and that is not among `voters`.
+    ///
+    /// - Parameter noun: what those are called.
+    func strangeProbers(besides voters: [String], noun: String = "voter") -> [String] {
+        var counts: [String: Int] = [:]
+        for name in lazy.flatMap({ $0.proberNames ?? [] }) where !voters.contains(name) { counts[name, default: 0] += 1 }
+        return counts.sorted { $0.key < $1.key }.prefix(20).map { name, count in
+            "the label \(Target.probersLabel) of \(count) target\(count == 1 ? "" : "s") names \(name.quoted), which is no \(noun), "
+                + "so that prober is absent; the \(noun)s are: \(voters.sorted().joined(separator: ", "))"
+        }
+    }
+}
+
+extension Membership {
+    var voterNames: [String] { members.filter { $0.role == .voter }.map(\.name) }
+}
