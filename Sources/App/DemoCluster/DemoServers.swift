@@ -13,28 +13,34 @@ struct DemoServers: Equatable, Sendable {
         var delaySeconds: Double?
         /// Whether some of its responses have status 500.
         var isUnreliable: Bool = false
+        /// The label `quorum_probers`.
+        var probers: String?
     }
 
     /// Ten racks, so that each has a digit as its key.
     static let racks = (1...10).map { "r\($0)" }
     static let serversPerRack = 20
 
-    /// All servers, rack by rack. The last two are unwell.
+    /// All servers, rack by rack. Of the last three, one is private and two are unwell.
     static let all: [Server] =
         racks.enumerated().flatMap { index, rack in
             (1...serversPerRack).map { number in
                 Server(name: "\(rack)-\(number < 10 ? "0" : "")\(number)", rack: rack, address: "127.77.\(index + 1).\(number)")
             }
-        }.dropLast(2) + unwell(in: "r10")
+        }.dropLast(3) + [privateDatabase(in: "r10")] + unwell(in: "r10")
 
     /// The targets of the demo without `--watch`.
     static let services =
         [
             Server(name: "api", rack: "front", address: "127.77.0.2", delaySeconds: 0.01),
-            Server(name: "database", rack: "back", address: "127.77.0.4"), Server(name: "cache", rack: "back", address: "127.77.0.5"),
+            privateDatabase(in: "back"), Server(name: "cache", rack: "back", address: "127.77.0.5"),
             Server(name: "queue", rack: "back", address: "127.77.0.6"),
         ] + unwell(in: "front")
     static let slowService = "slow-search"
+
+    private static func privateDatabase(in rack: String) -> Server {
+        Server(name: "private-db", rack: rack, address: "127.77.0.4", probers: "a,b")
+    }
 
     private static func unwell(in rack: String) -> [Server] {
         [
@@ -51,7 +57,8 @@ struct DemoServers: Equatable, Sendable {
     static func list(_ servers: [Server] = all, port: UInt16) -> String {
         let groups = servers.map { server in
             let (scheme, module) = server.delaySeconds == nil ? ("", "tcp_connect") : ("http://", "http_2xx")
-            let labels = #"{"member": "\#(server.name)", "rack": "\#(server.rack)", "__param_module": "\#(module)"}"#
+            let probers: String = server.probers.map { #", "quorum_probers": "\#($0)""# } ?? ""
+            let labels = #"{"member": "\#(server.name)", "rack": "\#(server.rack)", "__param_module": "\#(module)"\#(probers)}"#
             return #"{"targets": ["\#(scheme)\#(server.address):\#(port)"], "labels": \#(labels)}"#
         }
         return "[\n  " + groups.joined(separator: ",\n  ") + "\n]\n"

@@ -8,6 +8,8 @@ struct DemoServersPicture: Equatable {
     private(set) var down: [Down] = []
     /// Such as `slow-search is slow`.
     private var warnings: [String] = []
+    /// How many are unknown because their probers are missing.
+    private var withoutProbers: Int = 0
 
     /// A server that is down.
     struct Down: Equatable {
@@ -31,13 +33,17 @@ struct DemoServersPicture: Equatable {
             } else if line.starts(with: "quorum_target_warning{".utf8) {
                 let sample: SampleLine = SampleLine(line)
                 warnings.append("\(sample["member"]) is \(WarningDocument.words(sample["kind"]))")
+            } else if line.starts(with: "quorum_targets_without_probers{".utf8) {
+                let sample: SampleLine = SampleLine(line)
+                withoutProbers += sample.value
+                warnings.insert("\(sample["titles"]) has too few probers", at: 0)
             }
         }
         if counts.isEmpty { return nil }
     }
 
-    /// Whether the nodes know each server's state.
-    var isKnown: Bool { counts["unknown", default: 0] == 0 }
+    /// Whether the nodes know the state of each server that has its probers.
+    var isKnown: Bool { counts["unknown", default: 0] == withoutProbers }
 
     /// Such as `200 servers: 180 up, 20 down (rack r7: refused)`.
     var line: String {

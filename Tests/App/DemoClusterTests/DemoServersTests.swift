@@ -21,6 +21,7 @@ import Testing
         #expect(groups.count == 200 && Set(groups.flatMap(\.targets)).count == 200)
         #expect(groups[122].targets == ["127.77.7.3:4711"])
         #expect(groups[122].labels == ["member": "r7-03", "rack": "r7", "__param_module": "tcp_connect"])
+        #expect(groups.compactMap { $0.labels["quorum_probers"] } == ["a,b"])
     }
 
     @Test mutating func `without racks a digit does nothing, and s breaks a service`() {
