@@ -266,9 +266,10 @@ bench-sites: $(if $(BINARY),,build)
 	@$(call require,python3 iproute2 util-linux etcd-server)
 	python3 -B Tests/Consensus/Acceptance/bench_sites.py $(PROGRAM) $(BENCH_SITES_OPTIONS)
 
-bench-watch: lab
+bench-watch: $(if $(BINARY),,build)
+	$(BUILD_RELEASE) --product quorum-lab
 	@$(call require,iproute2 nftables util-linux prometheus-blackbox-exporter nginx openssl ca-certificates chromium)
-	$(LAB) bench-watch .build-release/release/quorum-exporter $(BENCH_WATCH_OPTIONS)
+	$(LAB) bench-watch $(PROGRAM) $(BENCH_WATCH_OPTIONS)
 
 soak: lab
 	@$(call require,iproute2 nftables)

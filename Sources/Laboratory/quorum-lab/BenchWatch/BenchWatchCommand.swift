@@ -77,7 +77,7 @@ struct WatchInsideCommand: AsyncParsableCommand {
         let load = (try? String(contentsOfFile: "/proc/loadavg", encoding: .utf8))?.split(separator: " ").first ?? "unknown"
         return [
             "Ours: three nodes on loopback, \(ProcessInfo.processInfo.activeProcessorCount) cores, load \(load) at the end. CPU per probe "
-                + "and overload are of a single node.",
+                + "and overload are of a single node, and spread is of five.",
             "A death counts from the command that cuts the target off to the end of the first scrape that shows it down.",
             "A known miss does not reach its goal, and passes up to \(Comparison.tolerancePercent) % above our own baseline.",
             "blackbox_exporter is measured in the same run. The other baselines are not:",

@@ -6,17 +6,7 @@ enum Cost {
         let count = stage.options.targets
         let baseline = try await Blackbox(stage).measure((0..<count).map(Server.name), module: "tcp")
         return try await stage.withCluster(watching: count) { watching in
-            // The first round of probes and its memory are over.
-            await pause(for: .seconds(10))
-            let processes = watching.cluster.nodes.compactMap(\.current)
-            let before = processes.map(\.processorSeconds)
-            let began = ContinuousClock.now
-            await pause(for: stage.options.duration)
-            let seconds = began.duration(to: .now) / .seconds(1)
-            var load = Series()
-            for (process, before) in zip(processes, before) {
-                load.record(process.processorSeconds.flatMap { after in before.map { (after - $0) / seconds } })
-            }
+            let load: Series = await Self.load(of: watching.cluster.nodes, over: stage.options.duration)
             // On a busy machine, fewer probes begin. So the figure is made from the cost of one.
             let theirs = baseline.secondsPerProbe * Double(count) / 5
             return [
@@ -28,5 +18,21 @@ enum Cost {
                     baselines: [.init(name: "blackbox_exporter", median: baseline.mebibytes)]),
             ]
         }
+    }
+
+    /// Each node's share of a core.
+    static func load(of nodes: [HarnessNode], over duration: Duration) async -> Series {
+        // The first round of probes and its memory are over.
+        await pause(for: .seconds(10))
+        let processes = nodes.compactMap(\.current)
+        let before = processes.map(\.processorSeconds)
+        let began = ContinuousClock.now
+        await pause(for: duration)
+        let seconds = began.duration(to: .now) / .seconds(1)
+        var load = Series()
+        for (process, before) in zip(processes, before) {
+            load.record(process.processorSeconds.flatMap { after in before.map { (after - $0) / seconds } })
+        }
+        return load
     }
 }

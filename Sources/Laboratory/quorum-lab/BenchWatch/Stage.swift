@@ -88,12 +88,12 @@ enum Server {
     static func name(_ number: Int) -> String { "\(address(number)):\(Listener.port)" }
 
     /// Writes a list of the first ones, 40 in a rack.
-    static func writeList(of count: Int, to path: String) throws {
-        let groups = stride(from: 0, to: count, by: 40).map { first in
-            [
-                "targets": (first..<min(first + 40, count)).map(name),
-                "labels": ["job": "database", "rack": "r\(first / 40)"],
-            ] as [String: Any]
+    /// - Parameter probers: values of `quorum_probers`, which the racks take in turn.
+    static func writeList(of count: Int, to path: String, probers: [String] = []) throws {
+        let groups: [[String: Any]] = stride(from: 0, to: count, by: 40).map { first in
+            var labels: [String: String] = ["job": "database", "rack": "r\(first / 40)"]
+            if !probers.isEmpty { labels["quorum_probers"] = probers[first / 40 % probers.count] }
+            return ["targets": (first..<min(first + 40, count)).map(name), "labels": labels]
         }
         try JSONSerialization.data(withJSONObject: groups).write(to: URL(filePath: path), options: .atomic)
     }

@@ -14,7 +14,7 @@ struct WatchOptions: ParsableArguments {
 
     /// Each can be measured alone.
     enum Part: String, CaseIterable, ExpressibleByArgument {
-        case cpu, channels, overload, cost, death, hanging, slow, churn, history, quick, rack, lossy, restart, scrape
+        case cpu, channels, overload, cost, spread, death, hanging, slow, churn, history, quick, rack, lossy, restart, scrape
 
         var summary: String {
             switch self {
@@ -22,6 +22,7 @@ struct WatchOptions: ParsableArguments {
             case .channels: "the same for a minimal prober on NIO channels"
             case .overload: "more HTTPS targets than a node can probe"
             case .cost: "CPU time and memory with 10,000 targets"
+            case .spread: "CPU time of five nodes, with three probers for each target and with all"
             case .death: "seconds until a dead target is shown down"
             case .hanging: "the same, and memory, beside 1,000 targets that hang"
             case .slow: "the same, and elections, while all targets turn slow"
@@ -41,6 +42,7 @@ struct WatchOptions: ParsableArguments {
             case .channels: try await ProbeCost.measureChannels(on: stage)
             case .overload: try await Overload.measure(on: stage)
             case .cost: try await Cost.measure(on: stage)
+            case .spread: try await Spread.measure(on: stage)
             case .death: try await Deaths.measure(on: stage)
             case .hanging: try await Deaths.measureBesideHanging(on: stage)
             case .slow: try await AllSlow.measure(on: stage)
