@@ -43,7 +43,7 @@ public struct NamedProbersDocument: Codable, Equatable, Sendable {
     var dependence: String? {
         guard dependent > 0 else { return nil }
         let subject: String = dependent == 1 ? "1 target depends" : "\(Words.number(dependent)) targets depend"
-        return "\(subject) on one node: \(indispensable.joined(separator: " or "))"
+        return "\(subject) on one node: \(Words.list(indispensable, joinedBy: "or"))"
     }
 
     var findings: [FindingDocument] { [lossFinding, nameFinding, waitingFinding].compactMap { $0 } }

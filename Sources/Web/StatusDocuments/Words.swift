@@ -13,9 +13,9 @@ public enum Words {
     }
 
     /// `a`, `a and b`, `a, b and c`.
-    public static func list(_ names: [String]) -> String {
+    public static func list(_ names: [String], joinedBy word: String = "and") -> String {
         guard let last = names.last, names.count > 1 else { return names.first ?? "" }
-        return names.dropLast().joined(separator: ", ") + " and " + last
+        return names.dropLast().joined(separator: ", ") + " \(word) " + last
     }
 
     /// The first few names, and how many more there are.

@@ -61,7 +61,7 @@ def test_a_private_target_pages_once_and_a_dead_site_makes_only_its_own_unknown(
     sites = Sites(cleanup, tmp_path, binary)
     cluster, webhook, states = sites.cluster, sites.webhook, dict.fromkeys(sites.addresses, "up")
     cluster.wait_for(states | {"forgotten": "down"}, name="b")
-    assert "6 targets depend on one node: a or b or c" in sites.headline()
+    assert "6 targets depend on one node: a, b or c" in sites.headline()
     assert 'give it the label quorum_probers: "a"' in cluster.succeed("watch", "show", "forgotten", name="b")
     assert [prober["name"] for prober in json.loads(cluster.get("/api/v1/target?name=db-a", "b"))["probers"]] == ["a"]
     assert sites.probe("db-a", "b") == {"probe_success": 1, "quorum_probe_from_verdict": 1}
