@@ -42,7 +42,7 @@ RELEASE += -Xcc -fno-asynchronous-unwind-tables -Xcc -fno-unwind-tables
 # A node spends little time in these modules, so they are optimised for size.
 COLD := X509 SwiftASN1 Crypto _CryptoExtras ArgumentParser ArgumentParserToolInfo Yams NIOHTTP2 NIOHPACK AsyncAlgorithms OrderedCollections
 COLD += SystemPackage ServiceLifecycle GRDB Certificates DemoCluster ExporterConfiguration OperatorCommands ProbeOptions quorum_exporter
-COLD += MaintenanceCalendar
+COLD += MaintenanceCalendar SetupFiles
 BUILD_RELEASE = SWIFT_EXEC=$$(Tests/Support/optimising-toolchain .build-release/toolchain -Osize $(COLD)) swift build $(RELEASE)
 
 # Python 3.11 or later with the packages of requirements.txt. A target that uses it depends on PYTHON_READY.

@@ -1,12 +1,8 @@
 // swift-tools-version: 6.2
 import PackageDescription
 
-let strict: [SwiftSetting] = [
-    .strictMemorySafety(),
-    .enableUpcomingFeature("ExistentialAny"),
-    .enableUpcomingFeature("InternalImportsByDefault"),
-    .enableUpcomingFeature("MemberImportVisibility"),
-]
+let features: [String] = ["ExistentialAny", "InternalImportsByDefault", "MemberImportVisibility"]
+let strict: [SwiftSetting] = [.strictMemorySafety()] + features.map { .enableUpcomingFeature($0) }
 
 /// For the modules in which tests spend most of their CPU time. `make` optimises them, and plain `swift build` keeps them debuggable.
 let hot = strict + (Context.environment["QUORUM_OPTIMISE"] == "1" ? [.unsafeFlags(["-O"])] : [])
@@ -14,6 +10,7 @@ let hot = strict + (Context.environment["QUORUM_OPTIMISE"] == "1" ? [.unsafeFlag
 /// `make` sets it. `Context.gitInformation` would go stale, because SwiftPM caches this manifest across commits.
 let commit = Context.environment["QUORUM_COMMIT"] ?? ""
 
+func embedded(_ name: String) -> Resource { .embedInCode("Resources/\(name)") }
 func nio(_ name: String) -> Target.Dependency { .product(name: name, package: "swift-nio") }
 let (nioCore, nioPosix, nioConcurrencyHelpers) = (nio("NIOCore"), nio("NIOPosix"), nio("NIOConcurrencyHelpers"))
 let (nioHTTP1, nioEmbedded, nioTLS) = (nio("NIOHTTP1"), nio("NIOEmbedded"), nio("NIOTLS"))
@@ -218,7 +215,7 @@ let otherTargets: [Target] = [
             "arrows.js", "details.js", "feed.js", "filters.js", "findings.js", "grid.js", "history.js", "list.js", "members.js",
             "page.css", "page.html", "page.js", "planned.js", "report.js", "silences.js", "target.js", "targets.js", "tools.js",
             "uptime.js",
-        ].map { .embedInCode("Resources/\($0)") }),
+        ].map(embedded)),
     .target(
         name: "WebSecurity",
         dependencies: [
@@ -254,9 +251,13 @@ let otherTargets: [Target] = [
         name: "OperatorCommands",
         dependencies: [
             "Addresses", "Certificates", "ClusterHealth", "ClusterRecovery", "DocumentFiles", "ExporterConfiguration", "LogStorage",
-            "MaintenanceCalendar", "NameResolution", "ProbeHTTP", "ProbeOptions", "ProbeRuntime", "RaftCore", "StatusDocuments",
-            "WatchList", argumentParser,
+            "MaintenanceCalendar", "NameResolution", "ProbeHTTP", "ProbeOptions", "ProbeRuntime", "RaftCore", "SetupFiles",
+            "StatusDocuments", "WatchList", argumentParser,
         ], path: "Sources/App/OperatorCommands"),
+    .target(
+        name: "SetupFiles", dependencies: ["Addresses", "Certificates", "DocumentFiles", "ExporterConfiguration"],
+        path: "Sources/App/SetupFiles",
+        resources: ["alertmanager.example.yml", "alertmanager.tmpl", "install-machine.sh", "quorum.rules.yml"].map(embedded)),
     .executableTarget(
         name: "quorum-exporter",
         dependencies: [
@@ -394,6 +395,4 @@ for target in package.targets where !(target.name.hasPrefix("C") && target.name.
 }
 
 // `make test-core` builds only the core, which takes a fraction of the time.
-if Context.environment["QUORUM_PURE"] == "1" {
-    (package.products, package.dependencies, package.targets) = ([], [], coreTargets)
-}
+if Context.environment["QUORUM_PURE"] == "1" { (package.products, package.dependencies, package.targets) = ([], [], coreTargets) }

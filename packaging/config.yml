@@ -1,5 +1,7 @@
 # The configuration of quorum-exporter. All options: man quorum-exporter
 #
+# `quorum-exporter init` generates a whole set-up, which replaces this file.
+#
 # Lines that begin with # are examples. After a change, check the file and restart the service:
 #
 #     quorum-exporter check-config --config.file /etc/quorum-exporter/config.yml

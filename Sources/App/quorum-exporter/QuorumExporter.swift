@@ -11,10 +11,8 @@ struct QuorumExporter: ParsableCommand {
         discussion: "Without a command it runs a node, as 'serve' does. 'quorum-exporter serve --help' lists the options.",
         version: BuildInfo.version,
         subcommands: [
-            Serve.self, DemoCommand.self, StatusCommand.self, MembersCommand.self, WatchCommand.self, MaintenanceCommand.self,
-            NoticeCommand.self,
-            AlertsCommand.self, TransferLeadershipCommand.self, BackupCommand.self, RecoverCommand.self, CertificatesCommand.self,
-            CheckConfig.self,
-            Probe.self, DemoNode.self, DemoServersCommand.self,
+            Serve.self, InitCommand.self, DemoCommand.self, StatusCommand.self, MembersCommand.self, WatchCommand.self,
+            MaintenanceCommand.self, NoticeCommand.self, AlertsCommand.self, TransferLeadershipCommand.self, BackupCommand.self,
+            RecoverCommand.self, CertificatesCommand.self, CheckConfig.self, Probe.self, DemoNode.self, DemoServersCommand.self,
         ])
 }

@@ -1,0 +1,82 @@
+public import ArgumentParser
+import Foundation
+import SetupFiles
+import StatusDocuments
+
+/// `quorum-exporter init`.
+public struct InitCommand: ParsableCommand {
+    public static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "init", abstract: "Writes the files of a new cluster, with an installer for each machine.",
+        discussion: """
+              quorum-exporter init a.example b.example c.example --notify URL
+
+            Each machine gets a directory with the configuration and certificates of its node and its Alertmanager, and the script \
+            'install', which puts them in place and starts both. Beside them are the CAs' keys, and optional files for Prometheus. \
+            The command overwrites nothing, contacts nobody, and needs no root.
+            """)
+
+    @Argument(
+        help: ArgumentHelp(
+            "1, 3, 5 or 7 host names or IP addresses, at which the machines reach each other. NAME=HOST also names the member.",
+            valueName: "machine"))
+    var machines: [String]
+
+    @Option(help: ArgumentHelp("Slack's incoming webhook, or a receiver of Alertmanager's webhook format.", valueName: "url"))
+    var notify: String?
+
+    @Option(
+        help: ArgumentHelp("'slack' or 'webhook'. Default: 'slack' for Slack's own URLs, otherwise 'webhook'.", valueName: "format"))
+    var notifyFormat: String?
+
+    @Option(help: ArgumentHelp("A dead man's switch, which gets a request every minute while the cluster works.", valueName: "url"))
+    var heartbeat: String?
+
+    @Option(
+        help: ArgumentHelp("An Alertmanager that you run already; repeat it for each peer. Writes routes to merge.", valueName: "url"))
+    var alertmanager: [String] = []
+
+    @Option(name: .customLong("cluster.name"), help: ArgumentHelp("The name of the cluster.", valueName: "name"))
+    var cluster: String = "default"
+
+    @Option(help: ArgumentHelp("Where to write. It must be new or empty.", valueName: "directory"))
+    var output: String = "setup"
+
+    public init() {}
+
+    public func run() throws {
+        let plan: SetupPlan = try plan()
+        let directory: String = try emptyDirectory()
+        let files: [SetupFile] = try plan.files(now: SystemCalls.wallMilliseconds() / 1_000)
+        try PrivateFiles.write(files.map { (directory + "/" + $0.path, $0.text, $0.mode) }, replacing: false)
+        print(plan.nextSteps(in: directory.printable))
+    }
+
+    private func plan() throws -> SetupPlan {
+        let format: SetupPlan.Format? = notifyFormat.flatMap { SetupPlan.Format(rawValue: $0) }
+        guard format != nil || notifyFormat == nil else { throw ValidationError("--notify-format is unknown; allowed: slack or webhook") }
+        do throws(SetupError) {
+            return try SetupPlan(
+                machines: machines, cluster: cluster, notify: notify, format: format, heartbeat: heartbeat, alertmanagers: alertmanager)
+        } catch {
+            throw ValidationError(error.description)
+        }
+    }
+
+    /// `--output` without a final slash. Files of two runs must not mix, because each run has its own CAs.
+    private func emptyDirectory() throws -> String {
+        guard !output.isEmpty else { throw ValidationError("--output is empty; allowed: the path of a directory") }
+        if FileManager.default.fileExists(atPath: output), !isEmptyDirectory {
+            throw CommandFailure(description: "\(output.printable) exists, and init overwrites nothing. Give another --output")
+        }
+        return output.count > 1 && output.hasSuffix("/") ? String(output.dropLast()) : output
+    }
+
+    private var isEmptyDirectory: Bool {
+        do {
+            return try FileManager.default.contentsOfDirectory(atPath: output).isEmpty
+        } catch {
+            // A file, or a directory that may hold anything.
+            return false
+        }
+    }
+}

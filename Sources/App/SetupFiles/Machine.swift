@@ -1,0 +1,68 @@
+import DocumentFiles
+import ExporterConfiguration
+
+/// A machine of the new cluster.
+struct Machine: Equatable, Sendable {
+    /// Of the member, and of its directory.
+    let name: String
+    /// A lower-case host name or IP address, without brackets.
+    let host: String
+
+    /// The directories beside those of the machines, and the name of a CA's own files.
+    private static let reservedNames: [String] = ["alertmanager", "authority", "ca", "prometheus"]
+
+    /// Reads `HOST` or `NAME=HOST`. A machine is named after the first label of its host, or after all of it where that is ambiguous.
+    static func all(_ arguments: [String]) throws(SetupError) -> [Machine] {
+        var given: [(name: String?, host: String)] = []
+        for argument in arguments { given.append(try parse(argument)) }
+        guard [1, 3, 5, 7].contains(given.count) else {
+            throw SetupError("\(given.count) machines; allowed: 1, 3, 5 or 7. An even number tolerates no more failures than one fewer")
+        }
+        let short: [String] = given.map { $0.name ?? firstLabel(of: $0.host) }
+        let areDistinct: Bool = Set(short + reservedNames).count == short.count + reservedNames.count
+        let machines: [Machine] = zip(given, short).map { one, short in
+            Machine(name: areDistinct ? short : one.name ?? one.host.replacing(":", with: "-"), host: one.host)
+        }
+        for (index, machine) in machines.enumerated() { try machine.check(after: machines[..<index]) }
+        return machines
+    }
+
+    /// `host:port`, an IPv6 address in brackets.
+    func address(_ port: Port) -> String { (host.contains(":") ? "[\(host)]" : host) + ":\(port.rawValue)" }
+
+    private static func parse(_ argument: String) throws(SetupError) -> (name: String?, host: String) {
+        guard !argument.contains("/") else {
+            throw SetupError("a machine is given as a URL or a path; allowed: HOST or NAME=HOST. A receiver's URL follows --notify")
+        }
+        let parts: [Substring] = argument.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
+        let written: String = parts[parts.count - 1].lowercased()
+        let host: String = written.hasPrefix("[") && written.hasSuffix("]") ? String(written.dropFirst().dropLast()) : written
+        guard HostAndPort.problem(dialling: Machine(name: "", host: host).address(.cluster)) == nil else {
+            throw SetupError("\(argument.quoted) is not a machine; allowed: a host name or IP address without a port, or NAME=HOST")
+        }
+        return (parts.count == 2 ? String(parts[0]) : nil, host)
+    }
+
+    private static func firstLabel(of host: String) -> String {
+        if host.contains(":") { return host.replacing(":", with: "-") }
+        return host.allSatisfy { $0.isNumber || $0 == "." } ? host : String(host.prefix { $0 != "." })
+    }
+
+    private func check(after earlier: ArraySlice<Machine>) throws(SetupError) {
+        guard !earlier.contains(where: { $0.host == host }) else { throw SetupError("the machine \(host) is given twice") }
+        let isTaken: Bool = Machine.reservedNames.contains(name) || earlier.contains { $0.name == name }
+        guard !isTaken else { throw SetupError("the name \(name.quoted) is taken; give another one as NAME=\(host)") }
+        guard name.wholeMatch(of: /[A-Za-z0-9][A-Za-z0-9._\-]{0,62}/.matchingSemantics(.unicodeScalar)) != nil else {
+            throw SetupError(
+                "\(name.quoted) cannot name a member; allowed: NAME=\(host), with 1 to 63 of A-Z a-z 0-9 . _ - and a letter or digit first")
+        }
+    }
+}
+
+/// The ports of a generated set-up.
+enum Port: Int {
+    case web = 10_310
+    case cluster = 10_311
+    case alertmanager = 9_093
+    case gossip = 9_094
+}

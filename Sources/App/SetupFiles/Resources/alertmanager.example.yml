@@ -1,0 +1,1 @@
+../../../../rules/alertmanager.example.yml

@@ -1,0 +1,1 @@
+../../../../rules/quorum.rules.yml

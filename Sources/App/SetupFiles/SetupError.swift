@@ -1,0 +1,6 @@
+/// Why no set-up can be generated; one line. It never repeats a receiver's URL.
+public struct SetupError: Error, Equatable, Sendable, CustomStringConvertible {
+    public let description: String
+
+    init(_ description: String) { self.description = description }
+}

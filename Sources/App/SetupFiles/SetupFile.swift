@@ -1,0 +1,34 @@
+import Certificates
+
+/// A generated file.
+public struct SetupFile: Equatable, Sendable {
+    /// Relative to the output directory.
+    public let path: String
+    public let text: String
+    /// The permission bits.
+    public let mode: UInt32
+
+    init(_ path: String, _ text: String, mode: UInt32 = 0o600) {
+        self.path = path
+        self.text = text.hasSuffix("\n") ? text : text + "\n"
+        self.mode = mode
+    }
+
+    /// `PATH.pem` and `PATH.key`.
+    static func pair(_ path: String, _ issued: IssuedCertificate) -> [SetupFile] {
+        [SetupFile(path + ".pem", issued.certificate, mode: 0o644), SetupFile(path + ".key", issued.key)]
+    }
+
+    func moved(into directory: String) -> SetupFile { SetupFile(directory + "/" + path, text, mode: mode) }
+}
+
+/// The files of `rules/` and `packaging/` that are compiled into the program.
+enum Bundled {
+    static var routes: String { String(decoding: PackageResources.alertmanager_example_yml, as: UTF8.self) }
+    static var template: String { String(decoding: PackageResources.alertmanager_tmpl, as: UTF8.self) }
+    static var rules: String { String(decoding: PackageResources.quorum_rules_yml, as: UTF8.self) }
+    static var installer: String { String(decoding: PackageResources.install_machine_sh, as: UTF8.self) }
+}
+
+/// A YAML list of texts that contain neither a double quote nor a backslash.
+func yamlList(_ texts: [String]) -> String { "[" + texts.map { "\"\($0)\"" }.joined(separator: ", ") + "]" }
