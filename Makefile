@@ -227,13 +227,12 @@ container: $(if $(BINARY),,build)
 kubernetes:
 	packaging/kubernetes/monitoring/generate-rule rules/quorum.rules.yml >packaging/kubernetes/monitoring/prometheus-rule.yaml
 
-# The first run bootstraps Debian 12 and 13 in ROOTS, by default .build-roots. The long walkthrough mostly waits, so it runs beside the rest.
+# The first run bootstraps Debian 12 and 13 in ROOTS, by default .build-roots. The guide mostly waits, so it runs beside the rest.
 test-package: package container .build-release/unicode.flags $(PYTHON_READY)
-	@$(call require,debootstrap buildah systemd-container iproute2 procps openssh-client python3,--no-install-recommends)
+	@$(call require,debootstrap buildah systemd-container iproute2 procps openssh-client openssl python3,--no-install-recommends)
 	packaging/tests/base-system bookworm
-	packaging/tests/walkthrough .build-package docs/three-machines.md & \
+	$(CHECK_DEPLOYMENT) Tests/App/Deployment/check_guide.py & \
 	packaging/tests/compare-foundation $$(cat .build-release/unicode.flags) && \
-	packaging/tests/walkthrough .build-package README.md && \
 	$(CHECK_DEPLOYMENT) Tests/App/Deployment/check_packages.py; \
 	status=$$?; wait $$! && exit $$status
 

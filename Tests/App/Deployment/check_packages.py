@@ -3,19 +3,16 @@
 import base64
 import http.server
 import json
-import os
 import re
 import socket
 import ssl
-import subprocess
-import tempfile
 from pathlib import Path
 
 import pytest
 from containers import run, wait_for_targets
+from machines import PACKAGES, SCRIPTS, Machine, base_system
 from programs import ROOT, eventually, fetch, request, serve, start
 
-PACKAGES, SCRIPTS = ROOT / ".build-package", ROOT / "packaging/tests"
 METRICS = "http://127.0.0.1:10310/metrics"
 LOGIN = {"Authorization": "Basic " + base64.b64encode(b"reader:secret").decode()}
 TARGET = "https://localhost:8443/"
@@ -28,7 +25,7 @@ INSTALL = {
 @pytest.fixture(scope="session")
 def roots():
     """Of wider scope than `network`, so that it comes first and can download."""
-    return {release: subprocess.check_output([SCRIPTS / "base-system", release], text=True).strip() for release in ["bookworm", "trixie"]}
+    return {release: base_system(release) for release in ["bookworm", "trixie"]}
 
 
 @pytest.fixture(scope="module")
@@ -43,7 +40,7 @@ def settings(stack, network, binary):
     server.socket = context.wrap_socket(server.socket, server_side=True)
     serve(stack, server)
     etc = "/etc/quorum-exporter"
-    page = {"preferred_ip_protocol": "ip4", "fail_if_body_not_matches_regexp": ["walk.+ugh"], "tls_config": {"ca_file": f"{etc}/ca.pem"}}
+    page = {"preferred_ip_protocol": "ip4", "fail_if_body_not_matches_regexp": ["base.+tem"], "tls_config": {"ca_file": f"{etc}/ca.pem"}}
     return {
         "ca.pem": (directory / "authority.pem").read_text(),
         "modules.yml": json.dumps({"modules": {"page": {"prober": "http", "http": page}, "ping": {"prober": "icmp"}}}),
@@ -76,42 +73,10 @@ def check_notices(text):
         assert name in headings
 
 
-def children(pid):
-    return Path(f"/proc/{pid}/task/{pid}/children").read_text().split()
-
-
-class Machine:
-    """A Debian with a running systemd. It has a cgroup of its own below the test's."""
-
-    def __init__(self, stack, directory, root):
-        own = re.search(r"^0::(.*)", Path("/proc/self/cgroup").read_text(), re.MULTILINE)[1]
-        cgroup = tempfile.mkdtemp(dir=run("findmnt", "--types=cgroup2", "--first-only", "--noheadings", "--output=TARGET").strip() + own)
-        stack.callback(eventually, lambda: [os.rmdir(path) for path, _, _ in os.walk(cgroup, topdown=False)])
-        process = start(stack, directory, "boot", "sh", "-ec", 'echo $$ >"$0/cgroup.procs"; exec "$@"', cgroup, "unshare", "--mount",
-                        "--cgroup", "--pid", "--fork", "--kill-child", "--mount-proc", SCRIPTS / "boot", root, PACKAGES)
-
-        def has_booted():
-            if process.poll() is not None:
-                pytest.fail((directory / "boot.log").read_text())
-            found = [pid for one in children(process.pid) for pid in children(one) if Path(f"/proc/{pid}/comm").read_text() == "systemd\n"]
-            assert found
-            self.init = found[0]
-            self.sh("systemctl is-active basic.target")
-        eventually(has_booted)
-
-    def sh(self, commands, **options):
-        environment = {"PATH": "/usr/sbin:/usr/bin:/sbin:/bin"}
-        return run("nsenter", "--target", self.init, "--all", "--root", "--wd", "sh", "-ec", commands, env=environment, **options)
-
-    def expect(self, commands, pattern):
-        def check():
-            assert re.search(pattern, self.sh(commands))
-        eventually(check, seconds=60)
-
-    def fail_to_restart(self, flags, state, message):
-        self.sh(f"systemctl reset-failed; echo 'ARGS={flags}' >/etc/default/quorum-exporter; ! systemctl restart quorum-exporter")
-        self.expect("systemctl show --value --property=SubState quorum-exporter", state)
-        self.expect("journalctl --identifier=quorum-exporter", message)
+def fail_to_restart(machine, flags, state, message):
+    machine.sh(f"systemctl reset-failed; echo 'ARGS={flags}' >/etc/default/quorum-exporter; ! systemctl restart quorum-exporter")
+    machine.expect("systemctl show --value --property=SubState quorum-exporter", state)
+    machine.expect("journalctl --identifier=quorum-exporter", message)
 
 
 def test_checksums_and_symbol_versions(tmp_path):
@@ -149,13 +114,13 @@ def test_the_service_runs_under_systemd(roots, settings, cleanup, tmp_path, rele
     check_probes_and_password()
     machine.expect("systemctl stop quorum-exporter; systemctl show --value --property=Result quorum-exporter", "success")
 
-    machine.fail_to_restart("--log.level=loud", "^failed$", "log.level.*loud")
-    machine.fail_to_restart("--probe.config-file=/missing.yml", "^failed$", "/missing.yml")
+    fail_to_restart(machine, "--log.level=loud", "^failed$", "log.level.*loud")
+    fail_to_restart(machine, "--probe.config-file=/missing.yml", "^failed$", "/missing.yml")
     # These two can pass by themselves, so systemd tries again.
     with socket.create_server(("127.0.0.1", 10399)):
-        machine.fail_to_restart("--web.listen-address=127.0.0.1:10399", "auto-restart", "127.0.0.1:10399")
+        fail_to_restart(machine, "--web.listen-address=127.0.0.1:10399", "auto-restart", "127.0.0.1:10399")
         machine.sh("systemctl stop quorum-exporter")
-    machine.fail_to_restart("--web.listen-address=192.0.2.1:10310", "auto-restart", "192.0.2.1")
+    fail_to_restart(machine, "--web.listen-address=192.0.2.1:10310", "auto-restart", "192.0.2.1")
 
     if kind == "package":
         machine.sh("systemctl disable quorum-exporter; dpkg --remove quorum-exporter")

@@ -25,8 +25,8 @@ class Webhook(http.server.ThreadingHTTPServer):
         def log_message(self, *words):
             pass
 
-    def __init__(self, stack, host=HOST):
-        super().__init__((host, 0), self.Handler)
+    def __init__(self, stack, host=HOST, port=0):
+        super().__init__((host, port), self.Handler)
         self.notifications, self.url = [], "http://{}:{}/".format(*self.server_address)
         serve(stack, self)
 
