@@ -13,6 +13,7 @@ func wireRosterRound(_ round: RosterRound) -> WireRosterRound {
     wire.problems = round.verdicts.map { wireProblem($0.problem) }
     if let reasons = wireReasons(round.verdicts.lazy.map(\.problem)) { wire.reasons = reasons }
     wire.places = .init(round.verdicts.map(\.places))
+    if round.verdicts.contains(where: { $0.abstaining != 0 }) { wire.abstaining = .init(round.verdicts.map(\.abstaining)) }
     wire.dataLost = round.dataLost.map(\.rawValue)
     wire.dataRegained = round.dataRegained.map(\.rawValue)
     wire.requiredLevel = wireLevel(round.requiredLevel)
@@ -33,6 +34,8 @@ func readRosterRound(_ wire: WireRosterRound) throws(WireFormatError) -> RosterR
     for (position, places) in wire.places.enumerated() {
         round.verdicts.append(TargetVerdict(target: TargetID(wire.targets[position]), problem: problems[position], places: places))
     }
+    if !wire.abstaining.isEmpty { try checkPaired([wire.abstaining.count], with: wire.targets.count, field + ".abstaining") }
+    for (position, abstaining) in wire.abstaining.enumerated() { round.verdicts[position].abstaining = abstaining }
     try checkTargets(wire.dataLost, field + ".data_lost", pairedWith: [])
     try checkTargets(wire.dataRegained, field + ".data_regained", pairedWith: [])
     round.dataLost = wire.dataLost.map(TargetID.init)

@@ -74,6 +74,7 @@ func wireTargetReport(_ report: TargetReport) -> WireTargetReport {
     wire.silenceTenths = report.exceptions.map(\.silenceTenths)
     if let opinions = report.opinions { wire.opinions = wireOpinions(opinions) }
     wire.overloaded = report.isOverloaded
+    wire.skippedSteps = zip([TargetID(0)] + report.skipped, report.skipped).map { $1.rawValue &- $0.rawValue }
     if let timing = report.timing {
         func milliseconds(_ duration: Duration) -> UInt32 { UInt32(clamping: duration.wholeNanoseconds / 1_000_000) }
         wire.timing.intervalMilliseconds = milliseconds(timing.interval)
@@ -113,6 +114,12 @@ func readTargetReport(_ wire: WireTargetReport, _ field: String) throws(WireForm
     report.timing = wire.hasTiming ? try readTiming(wire.timing, field + ".timing") : nil
     report.opinions = wire.hasOpinions ? try readOpinions(wire.opinions, field + ".opinions") : nil
     report.isOverloaded = wire.overloaded
+    var last: UInt32 = 0
+    report.skipped = wire.skippedSteps.map { step in
+        last &+= step
+        return TargetID(last)
+    }
+    try checkTargets(report.skipped, field + ".skipped_steps", pairedWith: [])
     return report
 }
 

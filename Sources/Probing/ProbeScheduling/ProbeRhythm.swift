@@ -20,20 +20,27 @@ struct ProbeRhythm: Sendable {
 
     /// The rhythms of all targets, at the positions of their timings.
     ///
+    /// Only the targets of one set of probers are on the list of each of them. So each set is spread by itself, or they would not take turns.
+    ///
+    /// - Parameters:
+    ///   - sets: for each target, its position in `turns`.
+    ///   - turns: the position of this prober in each set, and the size of that.
     /// - Complexity: O(n log n)
-    static func spread(_ timings: [TargetTiming], turn: Int, of probers: Int) -> [ProbeRhythm] {
+    static func spread(_ timings: [TargetTiming], sets: [Int], turns: [(turn: Int, probers: Int)]) -> [ProbeRhythm] {
         let intervals = timings.map(\.interval.wholeNanoseconds)
-        var groups: [(interval: Int64, count: Int64, placed: Int64)] = []
-        for interval in intervals.sorted() {
-            if groups.last?.interval == interval { groups[groups.count - 1].count += 1 } else { groups.append((interval, 1, 0)) }
+        var groups: [[(interval: Int64, count: Int64, placed: Int64)]] = turns.map { _ in [] }
+        for (interval, set) in zip(intervals, sets).sorted(by: { $0.0 < $1.0 }) {
+            if groups[set].last?.interval != interval { groups[set].append((interval, 0, 0)) }
+            groups[set][groups[set].count - 1].count += 1
         }
         let catchUpTime = catchUpSpacing * Int64(timings.count { $0.interval > $0.pace })
-        return zip(timings, intervals).map { timing, interval in
-            let group = groups.position(of: interval, by: \.interval) ?? 0
-            let (_, count, rank) = groups[group]
-            groups[group].placed += 1
+        return timings.indices.map { position in
+            let (timing, interval, set) = (timings[position], intervals[position], sets[position])
+            let group = groups[set].position(of: interval, by: \.interval) ?? 0
+            let (_, count, rank) = groups[set][group]
+            groups[set][group].placed += 1
             let pace = timing.pace.wholeNanoseconds
-            let offset = pace / Int64(max(1, probers)) * Int64(max(0, turn))
+            let offset = pace / Int64(max(1, turns[set].probers)) * Int64(max(0, turns[set].turn))
             let catchUp = min(interval, max(pace, catchUpTime))
             func slot(in period: Int64) -> Int64 { period / count * rank + period % count * rank / count + offset }
             return ProbeRhythm(

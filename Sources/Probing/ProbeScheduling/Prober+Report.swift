@@ -23,7 +23,7 @@ extension Prober {
             exception.isSlow = stage != .unprobed && targets[position].failedSlowly
             report.exceptions.append(exception)
         }
-        report.opinions = opinions
+        (report.opinions, report.skipped) = (opinions, skipped)
         if !report.exceptions.isEmpty { report.timing = settings }
         return report
     }
@@ -33,7 +33,7 @@ extension Prober {
 
     /// Nil for a target that is reached.
     private func stage(at position: Int) -> TargetException.Stage? {
-        guard targets[position].disturbance == disturbances, targets[position].noResultSince == nil else { return .unprobed }
+        guard !targets[position].isOwed, targets[position].noResultSince == nil else { return .unprobed }
         switch targets[position].history.stage {
         case .reached: return nil
         case .unprobed: return .unprobed

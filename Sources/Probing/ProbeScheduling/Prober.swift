@@ -16,7 +16,7 @@ public import RaftCore
 ///
 /// **Fitness.** The place can judge once it has probed every target since its last disturbance, or has had the time that plain targets
 /// need. Disturbances are its start, a miss of its own deadlines by half the default interval, and a time in which it saw almost no target.
-/// During and right after such a time, its report is provisional.
+/// During and right after such a time, its report is provisional. That time concerns only the targets of one `Sight`.
 public struct Prober: Sendable {
     public let timing: RosterTiming
     /// Probes that may be under way at once. Others are late then.
@@ -36,78 +36,34 @@ public struct Prober: Sendable {
     /// Those that are not being probed right now.
     private var queue = DueQueue()
     private(set) var knownThrough = TargetID(0)
+    private(set) var skipped: [TargetID] = []
     private(set) var settings: ProberTiming?
     private var underWay = 0
     /// The wall clock minus the monotonic one, in nanoseconds.
     private var wallOffset: Int64 = 0
 
-    /// When the last disturbance ended, and how many there were.
-    private var anewSince: MonotonicInstant
-    private(set) var disturbances: UInt32 = 0
-    /// Targets that were not probed since then.
+    /// Targets that were not probed since their last disturbance.
     private var owed = 0
     /// When the prober stops waiting for those; nil once it has.
     private var readyBy: MonotonicInstant?
-    /// Targets with a result, and those among them whose machine answered the last probe in any way.
-    private var withResult = 0
-    private var seen = 0
-    private var isBlind = false
+    /// That of all voters, then one for each part of the share.
+    private var sights: [Sight] = []
+    /// The positions of those among them that speak for this machine's network.
+    private var widest: [Int] = []
     /// The last disturbance was only the end of a blindness, so the report goes on.
     private var isRecovering = false
     private(set) var lastShortage: MonotonicInstant?
-    /// The last time at which `isIsolated` held.
-    private var isolatedUntil: MonotonicInstant?
     private(set) var overload: OverloadWatch
 
     /// Every target of the longest list, because a silent one is nearly always in flight when its timeout exceeds its interval.
     public static let standardMaximumAtOnce = TargetList.maximumTargets
     /// Probes that begin together. The host handles events before it begins more.
     public static let maximumPerTurn = 256
-    /// With fewer targets, a place that reaches none of them can still judge.
-    static let fewTargets = 10
-
-    struct Probed: Sendable {
-        var rhythm: ProbeRhythm
-        var history = TargetHistory()
-        /// When the last probe of the normal rhythm began.
-        var regular: MonotonicInstant
-        /// When the last probe of all began.
-        var began: MonotonicInstant
-        /// The last answer, or the first probe when there was none.
-        var silentSince: MonotonicInstant
-        /// The disturbance after which `history` begins; nil while the target is owed a probe since the start.
-        var disturbance: UInt32?
-        /// When the last probe that succeeded began.
-        var succeeded: MonotonicInstant?
-        var isUnderWay = false
-        /// The next probe, or the one under way, was put off to a whole interval after that one.
-        var isPutOff = false
-        /// The next probe, or the one under way, only confirms the one before it.
-        var confirms = false
-        var hasResult = false
-        var isSeen = false
-        var failedSlowly = false
-        /// Set while probes end without a result.
-        var noResultSince: MonotonicInstant?
-        var isInMaintenance: Bool = false
-        /// When its last maintenance ended.
-        var releasedAt: MonotonicInstant?
-
-        /// Whether it was failing in a maintenance that has ended, and no probe has begun since.
-        var hasStaleFailure: Bool { history.stage != .reached && releasedAt.map { began < $0 } == true }
-
-        mutating func setMaintenance(_ isOn: Bool, at now: MonotonicInstant) {
-            guard isOn != isInMaintenance else { return }
-            isInMaintenance = isOn
-            if isOn { history.maintenanceBegins() } else { releasedAt = now }
-        }
-    }
 
     public init(timing: RosterTiming, startedAt: MonotonicInstant, maximumAtOnce: Int = Prober.standardMaximumAtOnce) {
         self.timing = timing
         self.maximumAtOnce = max(1, maximumAtOnce)
         interval = timing.interval.wholeNanoseconds
-        anewSince = startedAt
         overload = OverloadWatch(timing: timing)
     }
 
@@ -127,16 +83,24 @@ public struct Prober: Sendable {
     ///   - thresholds: at the same positions; nil for the defaults.
     ///   - settings: what the timings follow from, for the leader.
     ///   - maintained: the targets in maintenance, ascending. Their failures count neither for flapping nor for warnings.
+    ///   - share: the sets of those targets that have named probers.
     ///   - knownThrough: the greatest number of a target that this list takes into account.
     ///   - turn: the position of this place among the `places` that probe, from 0.
     /// - Complexity: O(n log n)
     public mutating func watch(
         _ wanted: [TargetID], timings: [TargetTiming]? = nil, thresholds: [WarningThresholds]? = nil, settings: ProberTiming? = nil,
-        maintained: [TargetID] = [], knownThrough: TargetID, turn: Int, of places: Int, at now: MonotonicInstant, wall: WallTime
+        maintained: [TargetID] = [], share: ProberShare = ProberShare(), knownThrough: TargetID, turn: Int, of places: Int,
+        at now: MonotonicInstant, wall: WallTime
     ) {
         setWall(wall, at: now)
-        let rhythms = ProbeRhythm.spread(timings ?? Array(repeating: timing.ofPlainTarget, count: wanted.count), turn: turn, of: places)
-        (self.knownThrough, self.settings) = (knownThrough, settings)
+        var sets: [Int] = Array(repeating: 0, count: wanted.count)
+        for (number, part) in share.parts.enumerated() {
+            for position in part.targets.compactMap({ wanted.position(of: $0) }) { sets[position] = number + 1 }
+        }
+        let rhythms = ProbeRhythm.spread(
+            timings ?? Array(repeating: timing.ofPlainTarget, count: wanted.count), sets: sets,
+            turns: [(turn, places)] + share.parts.map { ($0.turn, $0.set.voters.count) })
+        (self.knownThrough, self.settings, skipped) = (knownThrough, settings, share.skipped)
         let isFirst = ids.isEmpty
         if isFirst { readyBy = now + warmUp }
         var kept: [Probed] = []
@@ -162,7 +126,7 @@ public struct Prober: Sendable {
                 }
                 queue.add(position, at: due)
             } else {
-                kept.append(Probed(rhythm: rhythm, regular: now, began: now, silentSince: now, disturbance: isFirst ? nil : disturbances))
+                kept.append(Probed(rhythm: rhythm, regular: now, began: now, silentSince: now, anewSince: now, isOwed: isFirst))
                 kept[position].setMaintenance(maintained.position(of: id) != nil, at: now)
                 queue.add(position, at: soon)
             }
@@ -174,11 +138,9 @@ public struct Prober: Sendable {
         }
         (ids, targets) = (wanted, kept)
         underWay = targets.count { $0.isUnderWay }
-        owed = targets.count { $0.disturbance != disturbances }
-        withResult = targets.count { $0.hasResult }
-        seen = targets.count { $0.isSeen }
+        owed = targets.count { $0.isOwed }
         revision += 1
-        updateSight(at: now)
+        countSights(sets, share, at: now)
     }
 
     // MARK: Probes
@@ -232,15 +194,18 @@ public struct Prober: Sendable {
         let began = targets[position].began
         // A lookup, a first address and the other addresses may each take a timeout.
         let longest = max(interval, 3 * targets[position].rhythm.timeout + interval / 2)
-        if began >= anewSince, now.nanoseconds - began.nanoseconds > longest { beginAnew(at: now) }
+        if began >= targets[position].anewSince, now.nanoseconds - began.nanoseconds > longest { beginAnew(at: now) }
         // The process stood still while this probe was under way. So it was perhaps not the target that was silent.
-        guard problem == nil || began >= anewSince else { return false }
-        let wasIsolated: Bool = isIsolated
+        guard problem == nil || began >= targets[position].anewSince else { return false }
+        let sight: Int = targets[position].sight
+        let wasIsolated: Bool = sights[sight].isIsolated
         record(problem, at: position, now)
-        if isIsolated, !wasIsolated { for other in qualities.indices { qualities[other].excuseLatestFailures() } }
-        if isIsolated || wasIsolated { isolatedUntil = now }
+        if sights[sight].isIsolated, !wasIsolated {
+            for other in qualities.indices where targets[other].sight == sight { qualities[other].excuseLatestFailures() }
+        }
+        if sights[sight].isIsolated || wasIsolated { sights[sight].isolatedUntil = now }
         let isRegular: Bool = !targets[position].confirms
-        let isExcused: Bool = targets[position].isInMaintenance || isolatedUntil.map { began <= $0 } == true
+        let isExcused: Bool = targets[position].isInMaintenance || sights[sight].isolatedUntil.map { began <= $0 } == true
         qualities[position].record(
             facts ?? ProbeFacts(duration: now - began), isSuccess: problem == nil, isRegular: isRegular,
             isExcused: isExcused, isLost: targets[position].history.stage == .lost, at: now)
@@ -291,17 +256,16 @@ public struct Prober: Sendable {
             (targets[position].silentSince, targets[position].succeeded) = (now, targets[position].began)
         }
         let isSeen = problem?.isAnswer ?? true
-        if !targets[position].hasResult { withResult += 1 }
-        if isSeen != targets[position].isSeen { seen += isSeen ? 1 : -1 }
-        (targets[position].hasResult, targets[position].isSeen) = (true, isSeen)
-        updateSight(at: now)
+        sights[targets[position].sight].record(isSeen: isSeen, was: targets[position].isSeen)
+        targets[position].isSeen = isSeen
+        updateSight(targets[position].sight, at: now)
         if statement(at: position) != former { revision += 1 }
     }
 
     /// Forgets what was known of a target before the last disturbance.
     private mutating func beginHistory(at position: Int) {
-        guard targets[position].disturbance != disturbances else { return }
-        targets[position].disturbance = disturbances
+        guard targets[position].isOwed else { return }
+        targets[position].isOwed = false
         targets[position].history = TargetHistory()
         owed -= 1
     }
@@ -309,10 +273,15 @@ public struct Prober: Sendable {
     // MARK: Fitness
 
     /// Whether almost no target has responded to its last probe, so that this machine's network may be the cause.
-    public var isIsolated: Bool { ProberReach.isIsolated(reached: seen, missed: withResult - seen) }
+    ///
+    /// Only the targets with the most probers count, so a private network neither hides that nor feigns it.
+    public var isIsolated: Bool {
+        let seen: Int = widest.reduce(0) { $0 + sights[$1].seen }
+        return ProberReach.isIsolated(reached: seen, missed: widest.reduce(-seen) { $0 + sights[$1].withResult })
+    }
 
     /// Whether the place can judge, as long as it meets its deadlines.
-    var isFit: Bool { isWarm && !isBlind }
+    var isFit: Bool { isWarm && !widest.contains { sights[$0].isBlind } }
     /// Whether the report has results.
     var isReady: Bool { isWarm || isRecovering }
     private var isWarm: Bool { owed == 0 || readyBy == nil }
@@ -323,27 +292,38 @@ public struct Prober: Sendable {
         return now.nanoseconds - first.nanoseconds > interval / 2
     }
 
-    private mutating func beginAnew(at now: MonotonicInstant) {
+    /// - Parameter sight: whose targets are concerned; nil for all.
+    private mutating func beginAnew(in sight: Int? = nil, at now: MonotonicInstant) {
         if isReady { revision += 1 }
         isRecovering = false
-        disturbances &+= 1
-        anewSince = now
-        owed = ids.count
+        for position in targets.indices where sight == nil || targets[position].sight == sight {
+            (targets[position].isOwed, targets[position].anewSince) = (true, now)
+        }
+        owed = targets.count { $0.isOwed }
         readyBy = now + warmUp
-        // All results are forgotten, and a target with a long interval must not stay without one.
+        // Their results are forgotten, and a target with a long interval must not stay without one.
         queue.bringForward { [targets, wallOffset] in
-            targets[$0].rhythm.isLong ? targets[$0].rhythm.soon(after: now, wallOffset: wallOffset) : .never
+            targets[$0].isOwed && targets[$0].rhythm.isLong ? targets[$0].rhythm.soon(after: now, wallOffset: wallOffset) : .never
         }
     }
 
+    /// - Parameter sets: the position in `sights` of each target.
+    private mutating func countSights(_ sets: [Int], _ share: ProberShare, at now: MonotonicInstant) {
+        sights = [Sight(of: nil, after: sights)] + share.parts.map { Sight(of: $0.set, after: sights) }
+        for (position, sight) in sets.enumerated() {
+            targets[position].sight = sight
+            sights[sight].add(isSeen: targets[position].isSeen)
+        }
+        let width: Int? = sights.map(\.width).max()
+        widest = sights.indices.filter { sights[$0].width == width }
+        for sight in sights.indices { updateSight(sight, at: now) }
+    }
+
     /// A place that saw almost nothing has called targets lost that are not. When it sees again, it begins anew.
-    private mutating func updateSight(at now: MonotonicInstant) {
-        let isEnough = withResult >= Prober.fewTargets && withResult >= ids.count / 2
-        let wasBlind = isBlind
-        isBlind = isEnough && seen < (withResult + 9) / 10
-        guard wasBlind, !isBlind else { return }
+    private mutating func updateSight(_ sight: Int, at now: MonotonicInstant) {
+        guard sights[sight].update() else { return }
         let wasReady = isReady
-        beginAnew(at: now)
+        beginAnew(in: sight, at: now)
         isRecovering = wasReady
     }
 
@@ -351,7 +331,7 @@ public struct Prober: Sendable {
 
     private mutating func schedule(_ position: Int, at now: MonotonicInstant) {
         let target = targets[position]
-        let lacksResult = target.noResultSince != nil || target.disturbance != disturbances
+        let lacksResult = target.noResultSince != nil || target.isOwed
         targets[position].confirms = target.history.isUndecided && (target.rhythm.isLong ? !lacksResult : !target.confirms)
         let confirmation = max(now, target.began.moved(byNanoseconds: target.rhythm.confirmation))
         let due: MonotonicInstant

@@ -50,6 +50,7 @@ public final class ProbeLoop: Sendable {
     struct Order {
         var targets: [(TargetID, Target)]
         var maintained: [TargetID]
+        var share: ProberShare
         var knownThrough: TargetID
         var turn: Int
         var places: Int
@@ -95,12 +96,16 @@ public final class ProbeLoop: Sendable {
     /// - Parameters:
     ///   - targets: ascending by number.
     ///   - maintained: those in maintenance, ascending.
+    ///   - share: that the targets were chosen by.
     ///   - knownThrough: `Roster.lastID` of the roster that they come from.
     ///   - turn: the position of this node among the voters, from 0.
     ///   - places: how many voters there are.
-    public func watch(_ targets: [(TargetID, Target)], maintained: [TargetID] = [], knownThrough: TargetID, turn: Int, of places: Int) {
+    public func watch(
+        _ targets: [(TargetID, Target)], maintained: [TargetID] = [], share: ProberShare = ProberShare(), knownThrough: TargetID, turn: Int,
+        of places: Int
+    ) {
         changes.withLock {
-            $0.order = Order(targets: targets, maintained: maintained, knownThrough: knownThrough, turn: turn, places: places)
+            $0.order = Order(targets: targets, maintained: maintained, share: share, knownThrough: knownThrough, turn: turn, places: places)
         }
         applyChanges()
     }

@@ -68,7 +68,8 @@ final class ProbeScheduler {
         }
         prober.watch(
             ids, timings: timings, thresholds: new.targets.map { owner.settings.thresholds($0.1) }, settings: settings,
-            maintained: new.maintained, knownThrough: new.knownThrough, turn: new.turn, of: new.places, at: now, wall: wall)
+            maintained: new.maintained, share: new.share, knownThrough: new.knownThrough, turn: new.turn, of: new.places, at: now,
+            wall: wall)
         tick()
     }
 

@@ -76,6 +76,12 @@ import WireFormat
         #expect(try await format(after: [write(1, round(part)), write(2, round(Self.withModules))]) == 5)
     }
 
+    @Test func anEntryThatNeedsNamedProbersRaisesItOnceMore() async throws {
+        var part = RosterRound()
+        part.requiredLevel = FeatureLevel.probers
+        #expect(try await format(after: [write(1, round(Self.withModules)), write(2, round(part))]) == 6)
+    }
+
     @Test func anEntryThatNeedsModulesRaisesItForGood() async throws {
         let plain = round(RosterRound(isBlind: true))
         #expect(try await format(after: [write(1, plain), write(2, round(Self.withModules)), write(3, plain)]) == 4)

@@ -19,13 +19,13 @@ struct TestedNode {
     /// - Parameters:
     ///   - memberships: the log at the start, all of term 1.
     ///   - provesNames: whether certificates prove the names of all nodes.
+    ///   - rounds: follow the memberships in the log.
     init(
         _ start: NodeSettings.Start = .member, stored memberships: [Membership] = [], firstPeers: [PeerEndpoint] = [],
-        provesNames: Bool = false
+        provesNames: Bool = false, rounds: [HealthRound] = []
     ) throws {
-        let entries = memberships.enumerated().map {
-            LogEntry(index: LogIndex(UInt64($0.offset) + 1), term: Term(1), content: .membership($0.element))
-        }
+        let contents: [LogEntry.Content] = memberships.map { .membership($0) } + rounds.map { .command(HealthRoundCoding.encode($0)) }
+        let entries = contents.enumerated().map { LogEntry(index: LogIndex(UInt64($0.offset) + 1), term: Term(1), content: $0.element) }
         let state = RecoveredState(hardState: HardState(term: entries.isEmpty ? .zero : Term(1)), entries: entries)
         let moment = Moment(monotonic: now, wall: WallTime(milliseconds: 1_700_000_000_000))
         let replica = try Replica(

@@ -49,6 +49,33 @@ import WireFormat
         #expect(SnapshotCoding.digest(of: views[0], at: LogIndex(1)) == SnapshotCoding.digest(of: views[1], at: LogIndex(1)))
     }
 
+    @Test func namedProbersFollowFromTheLabelsOfASnapshot() throws {
+        var (view, round) = (Examples.view, Examples.round)
+        round.roster = RosterRound(change: RosterChange())
+        round.roster?.change?.added = [Target(name: "p", address: "p:80", labels: [Target.Label(name: Target.probersLabel, value: "b,a")])]
+        for (level, names) in [(FeatureLevel.plans, nil), (FeatureLevel.probers, ["a", "b"])] {
+            round.roster?.requiredLevel = level
+            _ = view.apply(round)
+            round.roster?.change = nil
+            let stored: Roster = try SnapshotCoding.decode(SnapshotCoding.encode(view)).roster
+            #expect(stored == view.roster && stored.proberNames(at: stored.rows.count - 1) == names)
+        }
+    }
+
+    @Test func abstentionsAndSkippedTargetsAreKept() throws {
+        var round: HealthRound = Examples.round
+        round.roster = RosterRound(fit: 7, verdicts: [TargetVerdict(target: TargetID(1), problem: nil, places: 3, abstaining: 4)])
+        #expect(try HealthRoundCoding.decode(HealthRoundCoding.encode(round)) == round)
+        var report: TargetReport = Examples.targetReport
+        report.skipped = [TargetID(2), TargetID(3), TargetID(.max)]
+        func frame() -> Frame {
+            .raft(Message(term: Term(1), body: .heartbeatReply(HeartbeatReply(round: 1))), HealthAttachment(targets: report))
+        }
+        #expect(try FrameCoding.decode(FrameCoding.encode(frame())) == frame())
+        report.skipped.reverse()
+        #expect(throws: WireFormatError.self) { try FrameCoding.decode(FrameCoding.encode(frame())) }
+    }
+
     @Test func plansAreKeptAndChangeTheDigest() throws {
         var (view, other, round) = (Examples.view, Examples.view, Examples.round)
         round.roster = RosterRound(change: RosterChange())

@@ -45,7 +45,9 @@ struct RosterFixture {
         let time = ClusterTime(milliseconds: milliseconds)
         let change = try view.roster.change(for: command, members: view.membership, at: time, wallTime: wall)
         guard let change else { return false }
-        apply(RosterRound(change: change))
+        var part = RosterRound(change: change)
+        if command.requiredLevel == FeatureLevel.probers { part.requiredLevel = FeatureLevel.probers }
+        apply(part)
         return true
     }
 

@@ -223,7 +223,7 @@ import Testing
 
     @Test(arguments: [(1, 1, 1), (1, 3, 2), (2, 3, 2), (3, 3, 2), (3, 5, 2), (4, 5, 3), (5, 5, 3), (7, 7, 4)])
     func aStrictMajorityOfTheFitPlacesDecidesAndAtLeastTwo(fit: Int, voters: Int, needed: Int) {
-        #expect(RosterRule.needed(fit: fit, voters: voters) == needed)
+        #expect(ProberSet(names: nil, in: RosterFixture(voters: voters, targets: 1).view.membership).needed(voting: fit) == needed)
     }
 
     @Test func aVerdictWithoutEnoughEvidenceIsADivergence() {

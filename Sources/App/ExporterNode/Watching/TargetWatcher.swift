@@ -54,13 +54,15 @@ final class TargetWatcher: Sendable {
         }
     }
 
-    /// Probes exactly the targets of a roster, as one of several places.
+    /// Probes exactly its share of the targets of a roster, as one of several places.
     func watch(_ order: WatchOrder) { state.withLock { begin(order, &$0) } }
 
     private func begin(_ order: WatchOrder, _ state: inout State) {
         guard let loop = loop(for: order, &state) else { return }
-        let targets = zip(order.roster.rows, order.roster.targets).map { ($0.id, $1) }
-        loop.watch(targets, maintained: order.maintained, knownThrough: order.roster.lastID, turn: order.turn, of: order.places)
+        let share: ProberShare = order.share
+        loop.watch(
+            share.targets(of: order.roster), maintained: order.maintained, share: share, knownThrough: order.roster.lastID,
+            turn: order.turn, of: order.places)
     }
 
     /// Begins what could not begin before, such as when the process had no descriptor left.

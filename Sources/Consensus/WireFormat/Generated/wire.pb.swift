@@ -2369,84 +2369,60 @@ nonisolated struct WireSnapshotLevel: Sendable {
   fileprivate var _roster: WireSnapshotLevel.Part? = nil
 }
 
-nonisolated struct WireHealthRound: @unchecked Sendable {
+nonisolated struct WireHealthRound: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
-  var clusterTimeMilliseconds: UInt64 {
-    get {_storage._clusterTimeMilliseconds}
-    set {_uniqueStorage()._clusterTimeMilliseconds = newValue}
-  }
+  var clusterTimeMilliseconds: UInt64 = 0
 
-  var wallTimeMilliseconds: Int64 {
-    get {_storage._wallTimeMilliseconds}
-    set {_uniqueStorage()._wallTimeMilliseconds = newValue}
-  }
+  var wallTimeMilliseconds: Int64 = 0
 
-  var ruleVersion: UInt32 {
-    get {_storage._ruleVersion}
-    set {_uniqueStorage()._ruleVersion = newValue}
-  }
+  var ruleVersion: UInt32 = 0
 
   var settings: WireVerdictSettings {
-    get {_storage._settings ?? WireVerdictSettings()}
-    set {_uniqueStorage()._settings = newValue}
+    get {_settings ?? WireVerdictSettings()}
+    set {_settings = newValue}
   }
   /// Returns true if `settings` has been explicitly set.
-  var hasSettings: Bool {_storage._settings != nil}
+  var hasSettings: Bool {self._settings != nil}
   /// Clears the value of `settings`. Subsequent reads from it will return its default value.
-  mutating func clearSettings() {_uniqueStorage()._settings = nil}
+  mutating func clearSettings() {self._settings = nil}
 
   /// Ascending by member.
-  var samples: [WireHealthRound.MemberSample] {
-    get {_storage._samples}
-    set {_uniqueStorage()._samples = newValue}
-  }
+  var samples: [WireHealthRound.MemberSample] = []
 
   /// Ascending by observer.
-  var reports: [WireObserverReport] {
-    get {_storage._reports}
-    set {_uniqueStorage()._reports = newValue}
-  }
+  var reports: [WireObserverReport] = []
 
   /// Ascending by member.
-  var decisions: [WireHealthRound.Decision] {
-    get {_storage._decisions}
-    set {_uniqueStorage()._decisions = newValue}
-  }
+  var decisions: [WireHealthRound.Decision] = []
 
   /// Set when no view existed before this round for longer than a change of leader takes.
   var unwatched: WireUnwatched {
-    get {_storage._unwatched ?? WireUnwatched()}
-    set {_uniqueStorage()._unwatched = newValue}
+    get {_unwatched ?? WireUnwatched()}
+    set {_unwatched = newValue}
   }
   /// Returns true if `unwatched` has been explicitly set.
-  var hasUnwatched: Bool {_storage._unwatched != nil}
+  var hasUnwatched: Bool {self._unwatched != nil}
   /// Clears the value of `unwatched`. Subsequent reads from it will return its default value.
-  mutating func clearUnwatched() {_uniqueStorage()._unwatched = nil}
+  mutating func clearUnwatched() {self._unwatched = nil}
 
   /// Ascending by member: all that are known.
-  var floors: [WireFloor] {
-    get {_storage._floors}
-    set {_uniqueStorage()._floors = newValue}
-  }
+  var floors: [WireFloor] = []
 
   /// Absent while nothing about watched servers changes.
   var roster: WireRosterRound {
-    get {_storage._roster ?? WireRosterRound()}
-    set {_uniqueStorage()._roster = newValue}
+    get {_roster ?? WireRosterRound()}
+    set {_roster = newValue}
   }
   /// Returns true if `roster` has been explicitly set.
-  var hasRoster: Bool {_storage._roster != nil}
+  var hasRoster: Bool {self._roster != nil}
   /// Clears the value of `roster`. Subsequent reads from it will return its default value.
-  mutating func clearRoster() {_uniqueStorage()._roster = nil}
+  mutating func clearRoster() {self._roster = nil}
 
   /// An encoded UptimeHistory, for replicas that have less. Empty in almost all rounds.
-  var uptime: Data {
-    get {_storage._uptime}
-    set {_uniqueStorage()._uptime = newValue}
-  }
+  var uptime: Data = Data()
 
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -2494,80 +2470,106 @@ nonisolated struct WireHealthRound: @unchecked Sendable {
 
   init() {}
 
-  fileprivate var _storage = unsafe _StorageClass.defaultInstance
+  fileprivate var _settings: WireVerdictSettings? = nil
+  fileprivate var _unwatched: WireUnwatched? = nil
+  fileprivate var _roster: WireRosterRound? = nil
 }
 
 /// The part of a round about watched servers.
-nonisolated struct WireRosterRound: Sendable {
+nonisolated struct WireRosterRound: @unchecked Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
   var change: WireRosterChange {
-    get {_change ?? WireRosterChange()}
-    set {_change = newValue}
+    get {_storage._change ?? WireRosterChange()}
+    set {_uniqueStorage()._change = newValue}
   }
   /// Returns true if `change` has been explicitly set.
-  var hasChange: Bool {self._change != nil}
+  var hasChange: Bool {_storage._change != nil}
   /// Clears the value of `change`. Subsequent reads from it will return its default value.
-  mutating func clearChange() {self._change = nil}
+  mutating func clearChange() {_uniqueStorage()._change = nil}
 
   var blind: Bool {
-    get {_blind ?? false}
-    set {_blind = newValue}
+    get {_storage._blind ?? false}
+    set {_uniqueStorage()._blind = newValue}
   }
   /// Returns true if `blind` has been explicitly set.
-  var hasBlind: Bool {self._blind != nil}
+  var hasBlind: Bool {_storage._blind != nil}
   /// Clears the value of `blind`. Subsequent reads from it will return its default value.
-  mutating func clearBlind() {self._blind = nil}
+  mutating func clearBlind() {_uniqueStorage()._blind = nil}
 
   /// The places that could judge: a bit for each voter, in ascending order.
-  var fit: UInt32 = 0
+  var fit: UInt32 {
+    get {_storage._fit}
+    set {_uniqueStorage()._fit = newValue}
+  }
 
   /// The targets whose state changes, ascending. The next two have one item for each.
-  var targets: [UInt32] = []
+  var targets: [UInt32] {
+    get {_storage._targets}
+    set {_uniqueStorage()._targets = newValue}
+  }
 
   /// Kind and status of the problem; 0 for a target that is up.
-  var problems: [UInt32] = []
+  var problems: [UInt32] {
+    get {_storage._problems}
+    set {_uniqueStorage()._problems = newValue}
+  }
 
   /// The places that have lost it, or reach it, as in fit.
-  var places: Data = Data()
+  var places: Data {
+    get {_storage._places}
+    set {_uniqueStorage()._places = newValue}
+  }
 
   /// Targets for which too few probers get a result from now on, and those whose state is confirmed again. Both ascend.
-  var dataLost: [UInt32] = []
+  var dataLost: [UInt32] {
+    get {_storage._dataLost}
+    set {_uniqueStorage()._dataLost = newValue}
+  }
 
-  var dataRegained: [UInt32] = []
+  var dataRegained: [UInt32] {
+    get {_storage._dataRegained}
+    set {_uniqueStorage()._dataRegained = newValue}
+  }
 
   /// The least feature level that can apply the round. Absent: 1.
-  var requiredLevel: UInt32 = 0
+  var requiredLevel: UInt32 {
+    get {_storage._requiredLevel}
+    set {_uniqueStorage()._requiredLevel = newValue}
+  }
 
   var reasons: WireReasons {
-    get {_reasons ?? WireReasons()}
-    set {_reasons = newValue}
+    get {_storage._reasons ?? WireReasons()}
+    set {_uniqueStorage()._reasons = newValue}
   }
   /// Returns true if `reasons` has been explicitly set.
-  var hasReasons: Bool {self._reasons != nil}
+  var hasReasons: Bool {_storage._reasons != nil}
   /// Clears the value of `reasons`. Subsequent reads from it will return its default value.
-  mutating func clearReasons() {self._reasons = nil}
+  mutating func clearReasons() {_uniqueStorage()._reasons = nil}
 
   /// All warnings from now on. Absent: they stay.
   var warnings: WireWarnings {
-    get {_warnings ?? WireWarnings()}
-    set {_warnings = newValue}
+    get {_storage._warnings ?? WireWarnings()}
+    set {_uniqueStorage()._warnings = newValue}
   }
   /// Returns true if `warnings` has been explicitly set.
-  var hasWarnings: Bool {self._warnings != nil}
+  var hasWarnings: Bool {_storage._warnings != nil}
   /// Clears the value of `warnings`. Subsequent reads from it will return its default value.
-  mutating func clearWarnings() {self._warnings = nil}
+  mutating func clearWarnings() {_uniqueStorage()._warnings = nil}
+
+  /// For each of targets: its probers that are in fit only because they vote on targets with other probers. Absent when there are none.
+  var abstaining: Data {
+    get {_storage._abstaining}
+    set {_uniqueStorage()._abstaining = newValue}
+  }
 
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
   init() {}
 
-  fileprivate var _change: WireRosterChange? = nil
-  fileprivate var _blind: Bool? = nil
-  fileprivate var _reasons: WireReasons? = nil
-  fileprivate var _warnings: WireWarnings? = nil
+  fileprivate var _storage = unsafe _StorageClass.defaultInstance
 }
 
 /// No digest includes them, because version 0.1.0 drops them.
@@ -3144,6 +3146,12 @@ nonisolated struct WireTargetReport: @unchecked Sendable {
   var overloaded: Bool {
     get {_storage._overloaded}
     set {_uniqueStorage()._overloaded = newValue}
+  }
+
+  /// The targets that only others probe, ascending, each as its distance from the one before. From feature level 4 on.
+  var skippedSteps: [UInt32] {
+    get {_storage._skippedSteps}
+    set {_uniqueStorage()._skippedSteps = newValue}
   }
 
   var unknownFields = SwiftProtobuf.UnknownStorage()
@@ -7543,137 +7551,81 @@ nonisolated extension WireHealthRound: SwiftProtobuf.Message, SwiftProtobuf._Mes
   static let protoMessageName: String = _protobuf_package + ".HealthRound"
   static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_time_milliseconds\0\u{3}wall_time_milliseconds\0\u{3}rule_version\0\u{1}settings\0\u{1}samples\0\u{1}reports\0\u{1}decisions\0\u{1}unwatched\0\u{1}floors\0\u{1}roster\0\u{2}\u{1e}uptime\0")
 
-  fileprivate class _StorageClass {
-    var _clusterTimeMilliseconds: UInt64 = 0
-    var _wallTimeMilliseconds: Int64 = 0
-    var _ruleVersion: UInt32 = 0
-    var _settings: WireVerdictSettings? = nil
-    var _samples: [WireHealthRound.MemberSample] = []
-    var _reports: [WireObserverReport] = []
-    var _decisions: [WireHealthRound.Decision] = []
-    var _unwatched: WireUnwatched? = nil
-    var _floors: [WireFloor] = []
-    var _roster: WireRosterRound? = nil
-    var _uptime: Data = Data()
-
-      // This property is used as the initial default value for new instances of the type.
-      // The type itself is protecting the reference to its storage via CoW semantics.
-      // This will force a copy to be made of this reference when the first mutation occurs;
-      // hence, it is safe to mark this as `nonisolated(unsafe)`.
-      static nonisolated(unsafe) let defaultInstance = _StorageClass()
-
-    private init() {}
-
-    init(copying source: _StorageClass) {
-      _clusterTimeMilliseconds = source._clusterTimeMilliseconds
-      _wallTimeMilliseconds = source._wallTimeMilliseconds
-      _ruleVersion = source._ruleVersion
-      _settings = source._settings
-      _samples = source._samples
-      _reports = source._reports
-      _decisions = source._decisions
-      _unwatched = source._unwatched
-      _floors = source._floors
-      _roster = source._roster
-      _uptime = source._uptime
-    }
-  }
-
-  fileprivate mutating func _uniqueStorage() -> _StorageClass {
-    if !isKnownUniquelyReferenced(&_storage) {
-      _storage = _StorageClass(copying: _storage)
-    }
-    return _storage
-  }
-
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
-    _ = _uniqueStorage()
-    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
-      while let fieldNumber = try decoder.nextFieldNumber() {
-        // The use of inline closures is to circumvent an issue where the compiler
-        // allocates stack space for every case branch when no optimizations are
-        // enabled. https://github.com/apple/swift-protobuf/issues/1034
-        switch fieldNumber {
-        case 1: try { try decoder.decodeSingularUInt64Field(value: &_storage._clusterTimeMilliseconds) }()
-        case 2: try { try decoder.decodeSingularSInt64Field(value: &_storage._wallTimeMilliseconds) }()
-        case 3: try { try decoder.decodeSingularUInt32Field(value: &_storage._ruleVersion) }()
-        case 4: try { try decoder.decodeSingularMessageField(value: &_storage._settings) }()
-        case 5: try { try decoder.decodeRepeatedMessageField(value: &_storage._samples) }()
-        case 6: try { try decoder.decodeRepeatedMessageField(value: &_storage._reports) }()
-        case 7: try { try decoder.decodeRepeatedMessageField(value: &_storage._decisions) }()
-        case 8: try { try decoder.decodeSingularMessageField(value: &_storage._unwatched) }()
-        case 9: try { try decoder.decodeRepeatedMessageField(value: &_storage._floors) }()
-        case 10: try { try decoder.decodeSingularMessageField(value: &_storage._roster) }()
-        case 40: try { try decoder.decodeSingularBytesField(value: &_storage._uptime) }()
-        default: break
-        }
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt64Field(value: &self.clusterTimeMilliseconds) }()
+      case 2: try { try decoder.decodeSingularSInt64Field(value: &self.wallTimeMilliseconds) }()
+      case 3: try { try decoder.decodeSingularUInt32Field(value: &self.ruleVersion) }()
+      case 4: try { try decoder.decodeSingularMessageField(value: &self._settings) }()
+      case 5: try { try decoder.decodeRepeatedMessageField(value: &self.samples) }()
+      case 6: try { try decoder.decodeRepeatedMessageField(value: &self.reports) }()
+      case 7: try { try decoder.decodeRepeatedMessageField(value: &self.decisions) }()
+      case 8: try { try decoder.decodeSingularMessageField(value: &self._unwatched) }()
+      case 9: try { try decoder.decodeRepeatedMessageField(value: &self.floors) }()
+      case 10: try { try decoder.decodeSingularMessageField(value: &self._roster) }()
+      case 40: try { try decoder.decodeSingularBytesField(value: &self.uptime) }()
+      default: break
       }
     }
   }
 
   func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
-    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
-      // The use of inline closures is to circumvent an issue where the compiler
-      // allocates stack space for every if/case branch local when no optimizations
-      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
-      // https://github.com/apple/swift-protobuf/issues/1182
-      if _storage._clusterTimeMilliseconds != 0 {
-        try visitor.visitSingularUInt64Field(value: _storage._clusterTimeMilliseconds, fieldNumber: 1)
-      }
-      if _storage._wallTimeMilliseconds != 0 {
-        try visitor.visitSingularSInt64Field(value: _storage._wallTimeMilliseconds, fieldNumber: 2)
-      }
-      if _storage._ruleVersion != 0 {
-        try visitor.visitSingularUInt32Field(value: _storage._ruleVersion, fieldNumber: 3)
-      }
-      try { if let v = _storage._settings {
-        try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
-      } }()
-      if !_storage._samples.isEmpty {
-        try visitor.visitRepeatedMessageField(value: _storage._samples, fieldNumber: 5)
-      }
-      if !_storage._reports.isEmpty {
-        try visitor.visitRepeatedMessageField(value: _storage._reports, fieldNumber: 6)
-      }
-      if !_storage._decisions.isEmpty {
-        try visitor.visitRepeatedMessageField(value: _storage._decisions, fieldNumber: 7)
-      }
-      try { if let v = _storage._unwatched {
-        try visitor.visitSingularMessageField(value: v, fieldNumber: 8)
-      } }()
-      if !_storage._floors.isEmpty {
-        try visitor.visitRepeatedMessageField(value: _storage._floors, fieldNumber: 9)
-      }
-      try { if let v = _storage._roster {
-        try visitor.visitSingularMessageField(value: v, fieldNumber: 10)
-      } }()
-      if !_storage._uptime.isEmpty {
-        try visitor.visitSingularBytesField(value: _storage._uptime, fieldNumber: 40)
-      }
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    if self.clusterTimeMilliseconds != 0 {
+      try visitor.visitSingularUInt64Field(value: self.clusterTimeMilliseconds, fieldNumber: 1)
+    }
+    if self.wallTimeMilliseconds != 0 {
+      try visitor.visitSingularSInt64Field(value: self.wallTimeMilliseconds, fieldNumber: 2)
+    }
+    if self.ruleVersion != 0 {
+      try visitor.visitSingularUInt32Field(value: self.ruleVersion, fieldNumber: 3)
+    }
+    try { if let v = self._settings {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
+    } }()
+    if !self.samples.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.samples, fieldNumber: 5)
+    }
+    if !self.reports.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.reports, fieldNumber: 6)
+    }
+    if !self.decisions.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.decisions, fieldNumber: 7)
+    }
+    try { if let v = self._unwatched {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 8)
+    } }()
+    if !self.floors.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.floors, fieldNumber: 9)
+    }
+    try { if let v = self._roster {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 10)
+    } }()
+    if !self.uptime.isEmpty {
+      try visitor.visitSingularBytesField(value: self.uptime, fieldNumber: 40)
     }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   static func ==(lhs: WireHealthRound, rhs: WireHealthRound) -> Bool {
-    if lhs._storage !== rhs._storage {
-      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
-        let _storage = _args.0
-        let rhs_storage = _args.1
-        if _storage._clusterTimeMilliseconds != rhs_storage._clusterTimeMilliseconds {return false}
-        if _storage._wallTimeMilliseconds != rhs_storage._wallTimeMilliseconds {return false}
-        if _storage._ruleVersion != rhs_storage._ruleVersion {return false}
-        if _storage._settings != rhs_storage._settings {return false}
-        if _storage._samples != rhs_storage._samples {return false}
-        if _storage._reports != rhs_storage._reports {return false}
-        if _storage._decisions != rhs_storage._decisions {return false}
-        if _storage._unwatched != rhs_storage._unwatched {return false}
-        if _storage._floors != rhs_storage._floors {return false}
-        if _storage._roster != rhs_storage._roster {return false}
-        if _storage._uptime != rhs_storage._uptime {return false}
-        return true
-      }
-      if !storagesAreEqual {return false}
-    }
+    if lhs.clusterTimeMilliseconds != rhs.clusterTimeMilliseconds {return false}
+    if lhs.wallTimeMilliseconds != rhs.wallTimeMilliseconds {return false}
+    if lhs.ruleVersion != rhs.ruleVersion {return false}
+    if lhs._settings != rhs._settings {return false}
+    if lhs.samples != rhs.samples {return false}
+    if lhs.reports != rhs.reports {return false}
+    if lhs.decisions != rhs.decisions {return false}
+    if lhs._unwatched != rhs._unwatched {return false}
+    if lhs.floors != rhs.floors {return false}
+    if lhs._roster != rhs._roster {return false}
+    if lhs.uptime != rhs.uptime {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -7765,83 +7717,146 @@ nonisolated extension WireHealthRound.Decision: SwiftProtobuf.Message, SwiftProt
 
 nonisolated extension WireRosterRound: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".RosterRound"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}change\0\u{1}blind\0\u{1}fit\0\u{1}targets\0\u{1}problems\0\u{1}places\0\u{3}data_lost\0\u{3}data_regained\0\u{3}required_level\0\u{1}reasons\0\u{1}warnings\0\u{c}\u{c}\u{1}")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}change\0\u{1}blind\0\u{1}fit\0\u{1}targets\0\u{1}problems\0\u{1}places\0\u{3}data_lost\0\u{3}data_regained\0\u{3}required_level\0\u{1}reasons\0\u{1}warnings\0\u{2}\u{2}abstaining\0\u{c}\u{c}\u{1}")
+
+  fileprivate class _StorageClass {
+    var _change: WireRosterChange? = nil
+    var _blind: Bool? = nil
+    var _fit: UInt32 = 0
+    var _targets: [UInt32] = []
+    var _problems: [UInt32] = []
+    var _places: Data = Data()
+    var _dataLost: [UInt32] = []
+    var _dataRegained: [UInt32] = []
+    var _requiredLevel: UInt32 = 0
+    var _reasons: WireReasons? = nil
+    var _warnings: WireWarnings? = nil
+    var _abstaining: Data = Data()
+
+      // This property is used as the initial default value for new instances of the type.
+      // The type itself is protecting the reference to its storage via CoW semantics.
+      // This will force a copy to be made of this reference when the first mutation occurs;
+      // hence, it is safe to mark this as `nonisolated(unsafe)`.
+      static nonisolated(unsafe) let defaultInstance = _StorageClass()
+
+    private init() {}
+
+    init(copying source: _StorageClass) {
+      _change = source._change
+      _blind = source._blind
+      _fit = source._fit
+      _targets = source._targets
+      _problems = source._problems
+      _places = source._places
+      _dataLost = source._dataLost
+      _dataRegained = source._dataRegained
+      _requiredLevel = source._requiredLevel
+      _reasons = source._reasons
+      _warnings = source._warnings
+      _abstaining = source._abstaining
+    }
+  }
+
+  fileprivate mutating func _uniqueStorage() -> _StorageClass {
+    if !isKnownUniquelyReferenced(&_storage) {
+      _storage = _StorageClass(copying: _storage)
+    }
+    return _storage
+  }
 
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
-    while let fieldNumber = try decoder.nextFieldNumber() {
-      // The use of inline closures is to circumvent an issue where the compiler
-      // allocates stack space for every case branch when no optimizations are
-      // enabled. https://github.com/apple/swift-protobuf/issues/1034
-      switch fieldNumber {
-      case 1: try { try decoder.decodeSingularMessageField(value: &self._change) }()
-      case 2: try { try decoder.decodeSingularBoolField(value: &self._blind) }()
-      case 3: try { try decoder.decodeSingularUInt32Field(value: &self.fit) }()
-      case 4: try { try decoder.decodeRepeatedUInt32Field(value: &self.targets) }()
-      case 5: try { try decoder.decodeRepeatedUInt32Field(value: &self.problems) }()
-      case 6: try { try decoder.decodeSingularBytesField(value: &self.places) }()
-      case 7: try { try decoder.decodeRepeatedUInt32Field(value: &self.dataLost) }()
-      case 8: try { try decoder.decodeRepeatedUInt32Field(value: &self.dataRegained) }()
-      case 9: try { try decoder.decodeSingularUInt32Field(value: &self.requiredLevel) }()
-      case 10: try { try decoder.decodeSingularMessageField(value: &self._reasons) }()
-      case 11: try { try decoder.decodeSingularMessageField(value: &self._warnings) }()
-      default: break
+    _ = _uniqueStorage()
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      while let fieldNumber = try decoder.nextFieldNumber() {
+        // The use of inline closures is to circumvent an issue where the compiler
+        // allocates stack space for every case branch when no optimizations are
+        // enabled. https://github.com/apple/swift-protobuf/issues/1034
+        switch fieldNumber {
+        case 1: try { try decoder.decodeSingularMessageField(value: &_storage._change) }()
+        case 2: try { try decoder.decodeSingularBoolField(value: &_storage._blind) }()
+        case 3: try { try decoder.decodeSingularUInt32Field(value: &_storage._fit) }()
+        case 4: try { try decoder.decodeRepeatedUInt32Field(value: &_storage._targets) }()
+        case 5: try { try decoder.decodeRepeatedUInt32Field(value: &_storage._problems) }()
+        case 6: try { try decoder.decodeSingularBytesField(value: &_storage._places) }()
+        case 7: try { try decoder.decodeRepeatedUInt32Field(value: &_storage._dataLost) }()
+        case 8: try { try decoder.decodeRepeatedUInt32Field(value: &_storage._dataRegained) }()
+        case 9: try { try decoder.decodeSingularUInt32Field(value: &_storage._requiredLevel) }()
+        case 10: try { try decoder.decodeSingularMessageField(value: &_storage._reasons) }()
+        case 11: try { try decoder.decodeSingularMessageField(value: &_storage._warnings) }()
+        case 13: try { try decoder.decodeSingularBytesField(value: &_storage._abstaining) }()
+        default: break
+        }
       }
     }
   }
 
   func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
-    // The use of inline closures is to circumvent an issue where the compiler
-    // allocates stack space for every if/case branch local when no optimizations
-    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
-    // https://github.com/apple/swift-protobuf/issues/1182
-    try { if let v = self._change {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
-    } }()
-    try { if let v = self._blind {
-      try visitor.visitSingularBoolField(value: v, fieldNumber: 2)
-    } }()
-    if self.fit != 0 {
-      try visitor.visitSingularUInt32Field(value: self.fit, fieldNumber: 3)
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every if/case branch local when no optimizations
+      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+      // https://github.com/apple/swift-protobuf/issues/1182
+      try { if let v = _storage._change {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+      } }()
+      try { if let v = _storage._blind {
+        try visitor.visitSingularBoolField(value: v, fieldNumber: 2)
+      } }()
+      if _storage._fit != 0 {
+        try visitor.visitSingularUInt32Field(value: _storage._fit, fieldNumber: 3)
+      }
+      if !_storage._targets.isEmpty {
+        try visitor.visitPackedUInt32Field(value: _storage._targets, fieldNumber: 4)
+      }
+      if !_storage._problems.isEmpty {
+        try visitor.visitPackedUInt32Field(value: _storage._problems, fieldNumber: 5)
+      }
+      if !_storage._places.isEmpty {
+        try visitor.visitSingularBytesField(value: _storage._places, fieldNumber: 6)
+      }
+      if !_storage._dataLost.isEmpty {
+        try visitor.visitPackedUInt32Field(value: _storage._dataLost, fieldNumber: 7)
+      }
+      if !_storage._dataRegained.isEmpty {
+        try visitor.visitPackedUInt32Field(value: _storage._dataRegained, fieldNumber: 8)
+      }
+      if _storage._requiredLevel != 0 {
+        try visitor.visitSingularUInt32Field(value: _storage._requiredLevel, fieldNumber: 9)
+      }
+      try { if let v = _storage._reasons {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 10)
+      } }()
+      try { if let v = _storage._warnings {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 11)
+      } }()
+      if !_storage._abstaining.isEmpty {
+        try visitor.visitSingularBytesField(value: _storage._abstaining, fieldNumber: 13)
+      }
     }
-    if !self.targets.isEmpty {
-      try visitor.visitPackedUInt32Field(value: self.targets, fieldNumber: 4)
-    }
-    if !self.problems.isEmpty {
-      try visitor.visitPackedUInt32Field(value: self.problems, fieldNumber: 5)
-    }
-    if !self.places.isEmpty {
-      try visitor.visitSingularBytesField(value: self.places, fieldNumber: 6)
-    }
-    if !self.dataLost.isEmpty {
-      try visitor.visitPackedUInt32Field(value: self.dataLost, fieldNumber: 7)
-    }
-    if !self.dataRegained.isEmpty {
-      try visitor.visitPackedUInt32Field(value: self.dataRegained, fieldNumber: 8)
-    }
-    if self.requiredLevel != 0 {
-      try visitor.visitSingularUInt32Field(value: self.requiredLevel, fieldNumber: 9)
-    }
-    try { if let v = self._reasons {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 10)
-    } }()
-    try { if let v = self._warnings {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 11)
-    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
   static func ==(lhs: WireRosterRound, rhs: WireRosterRound) -> Bool {
-    if lhs._change != rhs._change {return false}
-    if lhs._blind != rhs._blind {return false}
-    if lhs.fit != rhs.fit {return false}
-    if lhs.targets != rhs.targets {return false}
-    if lhs.problems != rhs.problems {return false}
-    if lhs.places != rhs.places {return false}
-    if lhs.dataLost != rhs.dataLost {return false}
-    if lhs.dataRegained != rhs.dataRegained {return false}
-    if lhs.requiredLevel != rhs.requiredLevel {return false}
-    if lhs._reasons != rhs._reasons {return false}
-    if lhs._warnings != rhs._warnings {return false}
+    if lhs._storage !== rhs._storage {
+      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
+        let _storage = _args.0
+        let rhs_storage = _args.1
+        if _storage._change != rhs_storage._change {return false}
+        if _storage._blind != rhs_storage._blind {return false}
+        if _storage._fit != rhs_storage._fit {return false}
+        if _storage._targets != rhs_storage._targets {return false}
+        if _storage._problems != rhs_storage._problems {return false}
+        if _storage._places != rhs_storage._places {return false}
+        if _storage._dataLost != rhs_storage._dataLost {return false}
+        if _storage._dataRegained != rhs_storage._dataRegained {return false}
+        if _storage._requiredLevel != rhs_storage._requiredLevel {return false}
+        if _storage._reasons != rhs_storage._reasons {return false}
+        if _storage._warnings != rhs_storage._warnings {return false}
+        if _storage._abstaining != rhs_storage._abstaining {return false}
+        return true
+      }
+      if !storagesAreEqual {return false}
+    }
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -8552,7 +8567,7 @@ nonisolated extension WireRoster.Event: SwiftProtobuf.Message, SwiftProtobuf._Me
 
 nonisolated extension WireTargetReport: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".TargetReport"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}observer\0\u{1}fit\0\u{3}known_through\0\u{1}targets\0\u{1}stages\0\u{1}problems\0\u{3}silence_tenths\0\u{1}provisional\0\u{1}reasons\0\u{1}slow\0\u{1}timing\0\u{1}opinions\0\u{1}overloaded\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}observer\0\u{1}fit\0\u{3}known_through\0\u{1}targets\0\u{1}stages\0\u{1}problems\0\u{3}silence_tenths\0\u{1}provisional\0\u{1}reasons\0\u{1}slow\0\u{1}timing\0\u{1}opinions\0\u{1}overloaded\0\u{3}skipped_steps\0")
 
   fileprivate class _StorageClass {
     var _observer: UInt64 = 0
@@ -8568,6 +8583,7 @@ nonisolated extension WireTargetReport: SwiftProtobuf.Message, SwiftProtobuf._Me
     var _timing: WireTargetReport.Timing? = nil
     var _opinions: WireTargetReport.Opinions? = nil
     var _overloaded: Bool = false
+    var _skippedSteps: [UInt32] = []
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -8591,6 +8607,7 @@ nonisolated extension WireTargetReport: SwiftProtobuf.Message, SwiftProtobuf._Me
       _timing = source._timing
       _opinions = source._opinions
       _overloaded = source._overloaded
+      _skippedSteps = source._skippedSteps
     }
   }
 
@@ -8622,6 +8639,7 @@ nonisolated extension WireTargetReport: SwiftProtobuf.Message, SwiftProtobuf._Me
         case 11: try { try decoder.decodeSingularMessageField(value: &_storage._timing) }()
         case 12: try { try decoder.decodeSingularMessageField(value: &_storage._opinions) }()
         case 13: try { try decoder.decodeSingularBoolField(value: &_storage._overloaded) }()
+        case 14: try { try decoder.decodeRepeatedUInt32Field(value: &_storage._skippedSteps) }()
         default: break
         }
       }
@@ -8673,6 +8691,9 @@ nonisolated extension WireTargetReport: SwiftProtobuf.Message, SwiftProtobuf._Me
       if _storage._overloaded != false {
         try visitor.visitSingularBoolField(value: _storage._overloaded, fieldNumber: 13)
       }
+      if !_storage._skippedSteps.isEmpty {
+        try visitor.visitPackedUInt32Field(value: _storage._skippedSteps, fieldNumber: 14)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -8695,6 +8716,7 @@ nonisolated extension WireTargetReport: SwiftProtobuf.Message, SwiftProtobuf._Me
         if _storage._timing != rhs_storage._timing {return false}
         if _storage._opinions != rhs_storage._opinions {return false}
         if _storage._overloaded != rhs_storage._overloaded {return false}
+        if _storage._skippedSteps != rhs_storage._skippedSteps {return false}
         return true
       }
       if !storagesAreEqual {return false}

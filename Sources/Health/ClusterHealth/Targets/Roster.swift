@@ -21,7 +21,7 @@ public struct Roster: Equatable, Sendable {
     /// Also for members.
     public private(set) var schedule: MaintenanceSchedule = MaintenanceSchedule()
     public private(set) var notices: Notices = Notices()
-    /// Too few places can judge, so that no state is known.
+    /// Too few places can judge in every `ProberSet`, so that no state is known.
     public private(set) var isBlind = false
     /// Also those that maintenance hides.
     public private(set) var warnings: ClusterWarnings = ClusterWarnings()
@@ -109,8 +109,8 @@ public struct Roster: Equatable, Sendable {
 
     /// Takes the roster's part of a round.
     ///
-    /// - Parameter voters: how many there are in the configuration before the round.
-    mutating func apply(_ round: RosterRound, voters: Int, at time: ClusterTime, wallTime: WallTime) -> Outcome {
+    /// - Parameter members: the configuration before the round.
+    mutating func apply(_ round: RosterRound, members: Membership?, at time: ClusterTime, wallTime: WallTime) -> Outcome {
         var outcome = Outcome()
         revision += 1
         let isLevelRaised: Bool = round.requiredLevel > requiredLevel
@@ -125,7 +125,10 @@ public struct Roster: Equatable, Sendable {
             outcome.events.append(
                 RosterEvent(kind: isBlind ? .blind : .sighted, count: UInt32(rows.count), clusterTime: time, wallTime: wallTime))
         }
-        outcome.divergence = round.verdicts.first { !RosterRule.isJustified($0, fit: round.fit, voters: voters) }.map {
+        outcome.divergence = round.verdicts.first { verdict in
+            let set: ProberSet = ProberSet(names: position(of: verdict.target).flatMap(proberNames(at:)), in: members)
+            return !RosterRule.isJustified(verdict, fit: round.fit, set: set)
+        }.map {
             "the verdict about \($0.target) does not follow from its evidence"
         }
         events += outcome.events

@@ -6,7 +6,7 @@ public struct RosterRound: Equatable, Sendable {
     public var change: RosterChange?
     /// Set when the places lose their sight or have it again.
     public var isBlind: Bool?
-    /// The places that could judge, each as the bit of its position among the voters.
+    /// The places that could judge some targets, each as the bit of its position among the voters.
     public var fit: UInt8
     /// Ascending by target: only those whose state changes.
     public var verdicts: [TargetVerdict]
@@ -34,13 +34,16 @@ public struct TargetVerdict: Equatable, Sendable {
     public var problem: TargetProblem?
     /// The fit places that have lost it, or that reach it when it is up, as in `RosterRound.fit`.
     public var places: UInt8
+    /// Probers of this target that `RosterRound.fit` has only because they vote on targets with other probers.
+    public var abstaining: UInt8
 
     public var isUp: Bool { problem == nil }
 
-    public init(target: TargetID, problem: TargetProblem?, places: UInt8) {
+    public init(target: TargetID, problem: TargetProblem?, places: UInt8, abstaining: UInt8 = 0) {
         self.target = target
         self.problem = problem
         self.places = places
+        self.abstaining = abstaining
     }
 }
 

@@ -2,7 +2,7 @@ public import RaftCore
 
 /// What one place says of all targets. A place is a voter that probes them.
 ///
-/// It names exceptions only. A target that is not among them answered its last probe.
+/// It names exceptions only. A target that it covers and that is not among them answered its last probe.
 public struct TargetReport: Equatable, Sendable {
     public var observer: NodeID
     /// Whether the place can judge. It cannot before it has probed each target once, after it missed its own deadlines, and while it
@@ -13,7 +13,7 @@ public struct TargetReport: Equatable, Sendable {
     public var isProvisional: Bool
     /// The last target that the place knows. It has no opinion of later ones.
     public var knownThrough: TargetID
-    /// The targets that it does not probe, ascending. Its list may be older than the leader's, so it has to say which.
+    /// The targets that it does not probe, ascending; none unless `isReady`. Its list may be older than the leader's, so it says which.
     public var skipped: [TargetID] = []
     /// Ascending by target. None unless `isReady`.
     public var exceptions: [TargetException]
@@ -40,12 +40,25 @@ public struct TargetReport: Equatable, Sendable {
     /// - Complexity: O(log n)
     public func covers(_ target: TargetID) -> Bool { target <= knownThrough && skipped.position(of: target) == nil }
 
-    /// The exception of a target, for a caller that asks in ascending order.
-    ///
-    /// - Parameter next: where the search goes on; 0 at first.
-    func exception(for target: TargetID, from next: inout Int) -> TargetException? {
-        while next < exceptions.count, exceptions[next].target < target { next += 1 }
-        return next < exceptions.count && exceptions[next].target == target ? exceptions[next] : nil
+    /// Where a search through a report goes on, for a caller that asks in ascending order.
+    struct Cursor {
+        /// The silence of a skipped target's exception.
+        var skippedTenths: UInt32 = 0
+        var exception: Int = 0
+        var skipped: Int = 0
+        var opinion: Int = 0
+    }
+
+    func skips(_ target: TargetID, from next: inout Cursor) -> Bool {
+        while next.skipped < skipped.count, skipped[next.skipped] < target { next.skipped += 1 }
+        return next.skipped < skipped.count && skipped[next.skipped] == target
+    }
+
+    /// The exception of a target. A skipped one counts as not probed yet.
+    func exception(for target: TargetID, from next: inout Cursor) -> TargetException? {
+        if skips(target, from: &next) { return TargetException(target: target, stage: .unprobed, silenceTenths: next.skippedTenths) }
+        while next.exception < exceptions.count, exceptions[next.exception].target < target { next.exception += 1 }
+        return next.exception < exceptions.count && exceptions[next.exception].target == target ? exceptions[next.exception] : nil
     }
 }
 

@@ -10,7 +10,7 @@ public struct TargetRow: Equatable, Sendable {
     public internal(set) var sinceWall: WallTime
     /// The start of the `Incident` that the target went down in. Set exactly while `isUp` is false.
     public internal(set) var incident: WallTime?
-    /// Too few probers get a result, so `isUp` is only the last known state.
+    /// Too few of its probers vote or get a result, so `isUp` is only the last known state.
     public internal(set) var hasNoData = false
     public internal(set) var listing = TargetListing()
     public internal(set) var timesUp: UInt32

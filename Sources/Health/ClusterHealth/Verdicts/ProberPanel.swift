@@ -1,6 +1,6 @@
 import RaftCore
 
-/// Decides which probers vote, by judging each against the others.
+/// Decides which probers of one `ProberSet` vote, by judging each against the others on the targets of that set.
 ///
 /// A prober that reaches almost nothing cannot tell whether the targets have died or its own uplink has. It abstains while another prober
 /// reaches clearly more. Otherwise it votes, so that targets which all probers have lost are down.
@@ -13,7 +13,7 @@ import RaftCore
 ///   `RosterTiming.restartGrace` after that, when targets that had really died would be down already.
 struct ProberPanel: Equatable, Sendable {
     private let timing: RosterTiming
-    /// When the former leader last judged. Any prober may have been ready until then.
+    /// When the targets were last judged, by the former leader or in another set. Any prober may have been ready until then.
     private let lastView: MonotonicInstant?
     private var seats = NodeMap<Seat>()
 
@@ -25,6 +25,7 @@ struct ProberPanel: Equatable, Sendable {
         var notReadySince: MonotonicInstant?
         var isolatedAt: MonotonicInstant?
         var witnessCycle: UInt32 = 0
+        var skippingSince: MonotonicInstant?
         /// How long after `readyAt` isolated probers wait for it. It does not shrink meanwhile, because a new target shortens their silence.
         var grace = Duration.zero
     }
@@ -35,6 +36,15 @@ struct ProberPanel: Equatable, Sendable {
         var at: MonotonicInstant
     }
 
+    /// A fresh report of a voter, with what all sets need of it.
+    struct Heard {
+        let arrival: Arrival
+        /// As in `RosterRound.fit`.
+        let bit: UInt8
+        /// Nil for a prober that reaches all targets.
+        let classes: TimingClasses?
+    }
+
     init(timing: RosterTiming, lastView: MonotonicInstant?) {
         self.timing = timing
         self.lastView = lastView
@@ -42,28 +52,30 @@ struct ProberPanel: Equatable, Sendable {
 
     /// The probers that vote now.
     ///
+    /// - Parameter positions: of the set's targets among the rows.
     /// - Complexity: O(targets × voters)
-    mutating func voting(_ fresh: [Arrival], of voters: [NodeID], _ roster: Roster, at now: MonotonicInstant) -> [RosterRule.Place] {
+    mutating func voting(
+        _ fresh: [Heard], of voters: [NodeID], _ rows: [TargetRow], _ positions: [Int], at now: MonotonicInstant
+    ) -> [RosterRule.Place] {
         seats.keep { node, _ in voters.contains(node) }
         var ready: [(bit: UInt8, arrival: Arrival, reach: ProberReach, classes: TimingClasses?)] = []
         var absent: [(voter: NodeID, reach: ProberReach)] = []
-        for (position, voter) in voters.prefix(UInt8.bitWidth).enumerated() {
+        for voter in voters {
             var seat = seats[voter] ?? Seat(readyAt: lastView, isolatedAt: lastView)
-            let arrival = fresh.first { $0.report.observer == voter }
-            if let arrival, arrival.report.isReady {
-                let reach = ProberReach(arrival.report, of: roster)
-                let known = ready.first { $0.classes != nil && $0.arrival.report.timing == arrival.report.timing }?.classes
-                let classes =
-                    arrival.report.exceptions.isEmpty
-                    ? nil : known ?? TimingClasses(roster.targets, of: arrival.report.timing, defaults: timing)
-                let witnessCycle = classes?.witnessCycle(of: arrival.report, roster.rows) ?? 0
+            let heard = fresh.first { $0.arrival.report.observer == voter }
+            if let heard, heard.arrival.report.isReady {
+                let arrival = heard.arrival
+                let reach = ProberReach(arrival.report, of: rows, at: positions)
+                let witnessCycle = heard.classes?.witnessCycle(of: arrival.report, rows, at: positions) ?? 0
                 // When quicker targets respond again, an isolation may have ended before the slow ones could show it.
                 let isolatedAt = reach.isIsolated || witnessCycle < seat.witnessCycle ? now : seat.isolatedAt
-                seat = Seat(reach: reach, readyAt: arrival.at, isolatedAt: isolatedAt, witnessCycle: witnessCycle)
-                ready.append((1 << UInt8(position), arrival, reach, classes))
+                seat = Seat(
+                    reach: reach, readyAt: arrival.at, isolatedAt: isolatedAt, witnessCycle: witnessCycle,
+                    skippingSince: reach.skipsSome ? seat.skippingSince ?? now : nil)
+                ready.append((heard.bit, arrival, reach, heard.classes))
             } else {
-                seat.notReadySince = seat.notReadySince ?? arrival?.at
-                absent.append((voter, seat.reach ?? ProberReach(presumedFrom: roster)))
+                seat.notReadySince = seat.notReadySince ?? heard?.arrival.at
+                absent.append((voter, seat.reach ?? ProberReach(presumedFrom: rows, at: positions)))
             }
             seats[voter] = seat
         }
@@ -85,6 +97,7 @@ struct ProberPanel: Equatable, Sendable {
                 bit: bit, report: arrival.report, ageTenths: (now - arrival.at).tenths, classes: classes,
                 witnessCycle: seats[arrival.report.observer]?.witnessCycle ?? 0,
                 sinceIsolationTenths: seats[arrival.report.observer]?.isolatedAt.map { (now - $0).tenths } ?? .max,
+                skippingTenths: seats[arrival.report.observer]?.skippingSince.map { (now - $0).tenths } ?? 0,
                 awaitsAnother: !awaited.isEmpty)
         }
     }

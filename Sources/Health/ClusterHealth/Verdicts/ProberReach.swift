@@ -1,18 +1,23 @@
-/// How many targets a prober reaches. Any response of the target itself counts, also a refused connection, because it shows that the prober's network works.
+/// How many targets of one `ProberSet` a prober reaches.
+///
+/// Any response of the target itself counts, also a refused connection, because it shows that the prober's network works.
 public struct ProberReach: Equatable, Sendable {
     private(set) var reached = 0
     private(set) var missed = 0
     /// The shortest silence among the missed targets. If the prober has lost its uplink, that is when.
     private(set) var silenceTenths = UInt32.max
+    /// The prober has not heard yet that it is named for some of them.
+    private(set) var skipsSome: Bool = false
 
     /// One or two targets say nothing about a prober's network.
     private static let fewestTargets = 3
 
     /// - Complexity: O(targets)
-    init(_ report: TargetReport, of roster: Roster) {
-        var next = 0
-        for row in roster.rows where row.id <= report.knownThrough {
-            let exception = report.exception(for: row.id, from: &next)
+    init(_ report: TargetReport, of rows: [TargetRow], at positions: [Int]) {
+        var next = TargetReport.Cursor()
+        for position in positions where rows[position].id <= report.knownThrough {
+            let exception = report.exception(for: rows[position].id, from: &next)
+            skipsSome = skipsSome || report.skips(rows[position].id, from: &next)
             if exception?.stage == .unprobed { continue }
             if let exception, !exception.problem.isAnswer {
                 missed += 1
@@ -24,9 +29,9 @@ public struct ProberReach: Equatable, Sendable {
     }
 
     /// The reach of a prober that agrees with the view.
-    init(presumedFrom roster: Roster) {
-        missed = roster.rows.count { $0.problem?.isAnswer == false }
-        reached = roster.rows.count - missed
+    init(presumedFrom rows: [TargetRow], at positions: [Int]) {
+        missed = positions.count { rows[$0].problem?.isAnswer == false }
+        reached = positions.count - missed
     }
 
     /// Whether the prober reaches almost nothing: less than a tenth.

@@ -8,18 +8,26 @@ public struct RosterPlanner: Equatable, Sendable {
     public let timing: RosterTiming
     private let leadingSince: MonotonicInstant
     private var reports = NodeMap<ProberPanel.Arrival>()
-    private var panel: ProberPanel
+    private var benches: [Bench] = []
+    /// When this leader or the one before it last judged the targets.
+    private var lastView: MonotonicInstant?
     private var warner: WarningPlanner
-    /// Since when too few places can judge; nil while enough can.
-    private var blindSince: MonotonicInstant?
     /// When a round last had only targets that came back. A thousand that return within seconds need no round each.
     private var lastRecovery: MonotonicInstant?
     /// Something may have to be decided from then on.
     private var lookAgain: MonotonicInstant
 
+    /// What is remembered of one set of probers.
+    private struct Bench: Equatable, Sendable {
+        let set: ProberSet
+        var panel: ProberPanel
+        /// Since when too few places can judge; nil while enough can.
+        var blindSince: MonotonicInstant?
+    }
+
     /// - Parameter lastView: when this node last applied a round of an earlier leader.
     public init(timing: RosterTiming = .standard, leadingSince: MonotonicInstant, lastView: MonotonicInstant? = nil) {
-        panel = ProberPanel(timing: timing, lastView: lastView)
+        self.lastView = lastView
         warner = WarningPlanner(timing: timing)
         self.timing = timing
         self.leadingSince = leadingSince
@@ -56,56 +64,77 @@ public struct RosterPlanner: Equatable, Sendable {
         let fresh = reports.filter { now < $0.value.at + timing.reportFreshness }
         // A report that ends its freshness may change what the others mean.
         if let oldest = fresh.map(\.value.at).min() { lookAgain = oldest + timing.reportFreshness }
-        let reporting = voters.count { voter in fresh.contains { $0.id == voter } }
-        guard reporting >= Quorum.majority(of: voters.count) else {
-            // A new leader has not heard all places yet.
-            let allHeard = leadingSince + timing.reportFreshness
-            guard now >= allHeard else {
-                lookAgain = min(lookAgain, allHeard)
-                return nil
-            }
-            return blindness(roster, at: now)
+        let heard: [ProberPanel.Heard] = heard(fresh.map(\.value), of: voters, roster)
+        let hasMajority: Bool = heard.count >= Quorum.majority(of: voters.count)
+        let sets: [(set: ProberSet, positions: [Int])] = roster.proberSets(in: view.membership)
+        benches = sets.map { set, _ in
+            benches.first { $0.set.isSame(as: set) } ?? Bench(set: set, panel: ProberPanel(timing: timing, lastView: lastView))
         }
-        let places = panel.voting(fresh.map(\.value), of: voters, roster, at: now)
-        var round: RosterRound = verdicts(roster, places, voters: voters, at: now) ?? RosterRound()
-        round.warnings = warner.plan(
-            roster, reports: fresh.map(\.value.report), voting: places.map(\.report), voters: voters,
-            down: voters.filter { view.rows[$0]?.isUp == false }, time: time, at: now)
+        var juries: [RosterRule.Jury] = []
+        for (number, (set, positions)) in sets.enumerated() {
+            let places = hasMajority ? benches[number].panel.voting(heard, of: set.voters, roster.rows, positions, at: now) : []
+            juries.append(RosterRule.Jury(set: set, positions: positions, places: places))
+        }
+        var round: RosterRound = verdicts(roster, juries, heard: hasMajority ? heard.map(\.arrival.report.observer) : [], at: now)
+        if hasMajority {
+            lastView = now
+            round.warnings = warner.plan(
+                roster, reports: fresh.map(\.value.report), juries: juries, voters: voters,
+                down: voters.filter { view.rows[$0]?.isUp == false }, time: time, at: now)
+        }
         return round == RosterRound() ? nil : round
     }
 
-    private mutating func verdicts(_ roster: Roster, _ places: [RosterRule.Place], voters: [NodeID], at now: MonotonicInstant)
-        -> RosterRound?
+    private func heard(_ fresh: [ProberPanel.Arrival], of voters: [NodeID], _ roster: Roster) -> [ProberPanel.Heard] {
+        var heard: [ProberPanel.Heard] = []
+        for (position, voter) in voters.prefix(UInt8.bitWidth).enumerated() {
+            guard let arrival = fresh.first(where: { $0.report.observer == voter }) else { continue }
+            let known = heard.first { $0.classes != nil && $0.arrival.report.timing == arrival.report.timing }?.classes
+            let classes: TimingClasses? =
+                arrival.report.exceptions.isEmpty
+                ? nil : known ?? TimingClasses(roster.targets, of: arrival.report.timing, defaults: timing)
+            heard.append(ProberPanel.Heard(arrival: arrival, bit: 1 << UInt8(position), classes: classes))
+        }
+        return heard
+    }
+
+    /// - Parameter juries: at the positions of their benches.
+    /// - Returns: an empty round when nothing changes.
+    private mutating func verdicts(_ roster: Roster, _ juries: [RosterRule.Jury], heard: [NodeID], at now: MonotonicInstant) -> RosterRound
     {
-        guard places.count >= RosterRule.needed(fit: places.count, voters: voters.count) else { return blindness(roster, at: now) }
-        blindSince = nil
-        let finding = RosterRule.judge(roster, places: places, voters: voters.count, timing: timing)
+        var (able, blind): ([RosterRule.Jury], [RosterRule.Jury]) = ([], [])
+        let allHeard: MonotonicInstant = leadingSince + timing.reportFreshness
+        for (number, jury) in juries.enumerated() {
+            let deadline: MonotonicInstant
+            if now < allHeard, jury.set.voters.count(where: heard.contains) < Quorum.majority(of: jury.set.voters.count) {
+                // A new leader has not heard all places yet.
+                deadline = allHeard
+            } else if jury.places.count < jury.needed {
+                let since: MonotonicInstant = benches[number].blindSince ?? now
+                (benches[number].blindSince, deadline) = (since, since + timing.blindAfter)
+            } else {
+                benches[number].blindSince = nil
+                able.append(jury)
+                continue
+            }
+            if now < deadline { lookAgain = min(lookAgain, deadline) }
+            if now >= deadline || roster.isBlind { blind.append(jury) }
+        }
+        guard blind.count < juries.count else { return RosterRound(isBlind: roster.isBlind ? nil : true) }
+        let finding = RosterRule.judge(roster, juries: able, timing: timing)
         if let wait = finding.waitTenths { lookAgain = min(lookAgain, now + .milliseconds(100 * Int64(wait))) }
         var round = RosterRound(isBlind: roster.isBlind ? false : nil, verdicts: finding.verdicts)
-        (round.dataLost, round.dataRegained) = (finding.dataLost, finding.dataRegained)
-        guard round != RosterRound() else { return nil }
+        let unprobed: [TargetID] = blind.flatMap { $0.positions.compactMap { roster.rows[$0].hasNoData ? nil : roster.rows[$0].id } }
+        (round.dataLost, round.dataRegained) = ((finding.dataLost + unprobed).sorted(), finding.dataRegained.sorted())
+        guard round != RosterRound() else { return round }
         if !roster.isBlind, finding.verdicts.allSatisfy(\.isUp) {
             if let last = lastRecovery, now < last + timing.second {
                 lookAgain = min(lookAgain, last + timing.second)
-                return nil
+                return RosterRound()
             }
             lastRecovery = now
         }
-        round.fit = places.reduce(0) { $0 | $1.bit }
+        round.fit = finding.fit
         return round
-    }
-
-    /// Too few probers vote.
-    ///
-    /// - Returns: the round that says so, once it has lasted.
-    private mutating func blindness(_ roster: Roster, at now: MonotonicInstant) -> RosterRound? {
-        let since = blindSince ?? now
-        blindSince = since
-        guard !roster.isBlind else { return nil }
-        guard now >= since + timing.blindAfter else {
-            lookAgain = min(lookAgain, since + timing.blindAfter)
-            return nil
-        }
-        return RosterRound(isBlind: true)
     }
 }

@@ -2,10 +2,10 @@ import RaftCore
 
 /// Decides which targets are up, from the reports of the places that probe them.
 ///
-/// Let F be the voters whose reports are fresh and that vote, by `ProberPanel`.
+/// Let F be the voters of a target's `ProberSet` whose reports are fresh and that vote, by `ProberPanel`.
 ///
 /// - Nothing is decided before a majority of the voters has reported: a new leader has not heard enough.
-/// - A target is down once a strict majority of F has lost it, and at least two places have. In a cluster of one, its only place decides.
+/// - A target is down once a strict majority of F has lost it, and at least two places have. The only one in a cluster or a label decides alone.
 /// - It is up, at first and again, once as many reach it.
 /// - While one prober reaches a target, others that get no response may have lost their own uplink. Their votes count once the target has
 ///   been silent for so long that they have probed their other targets too, and only if they are not isolated.
@@ -19,38 +19,66 @@ import RaftCore
 ///
 /// A change of leader does not extend the wait, because the silences travel in the reports.
 enum RosterRule {
-    /// How many places must agree. Places that cannot judge are left out, so that they do not keep a dead target up.
-    static func needed(fit: Int, voters: Int) -> Int { voters == 1 ? 1 : max(2, fit / 2 + 1) }
+    /// Whether a verdict follows from its evidence, and from that of its target's probers alone.
+    static func isJustified(_ verdict: TargetVerdict, fit: UInt8, set: ProberSet) -> Bool {
+        let voting: UInt8 = fit & set.bits & ~verdict.abstaining
+        return verdict.places & ~voting == 0 && verdict.places.nonzeroBitCount >= set.needed(voting: voting.nonzeroBitCount)
+    }
 
-    /// Whether a verdict follows from its evidence.
-    static func isJustified(_ verdict: TargetVerdict, fit: UInt8, voters: Int) -> Bool {
-        verdict.places & ~fit == 0 && verdict.places.nonzeroBitCount >= needed(fit: fit.nonzeroBitCount, voters: voters)
+    /// A set of probers at one moment.
+    struct Jury {
+        let set: ProberSet
+        /// Of its targets, ascending.
+        let positions: [Int]
+        /// The reports of F.
+        let places: [Place]
+
+        var needed: Int { self.set.needed(voting: places.count) }
+        var fit: UInt8 { places.reduce(0) { $0 | $1.bit } }
     }
 
     /// What the reports of one moment show.
     struct Finding: Equatable, Sendable {
         /// The verdicts to commit now, ascending.
         var verdicts: [TargetVerdict] = []
+        /// As in `RosterRound`.
+        var fit: UInt8 = 0
+        /// In no order.
         var dataLost: [TargetID] = []
         var dataRegained: [TargetID] = []
         /// How long those that are lost may wait for others, in tenths of a second; nil when none waits.
         var waitTenths: UInt32?
     }
 
-    /// Judges every target.
+    /// Judges the targets of some sets. Those of different sets may die together too.
     ///
-    /// - Parameters:
-    ///   - places: the reports of F, each with the bit of its voter and its age in tenths of a second.
-    ///   - voters: how many there are.
+    /// - Parameter juries: each with as many places as it needs.
     /// - Complexity: O(targets × places)
-    static func judge(_ roster: Roster, places: [Place], voters: Int, timing: RosterTiming) -> Finding {
-        let needed = needed(fit: places.count, voters: voters)
-        guard places.count >= needed else { return Finding() }
-        var cursors = places.map { _ in 0 }
+    static func judge(_ roster: Roster, juries: [Jury], timing: RosterTiming) -> Finding {
         var finding = Finding()
         var cohorts: [Cohort] = []
-        let noResult = timing.blindAfter.tenths
-        for (position, row) in roster.rows.enumerated() {
+        finding.fit = juries.reduce(0) { $0 | $1.fit }
+        for jury in juries { judge(roster, jury, timing, &finding, &cohorts) }
+        for cohort in cohorts where !cohort.lost.isEmpty {
+            if cohort.someoneFollows, cohort.waitTenths > 0 {
+                finding.waitTenths = min(finding.waitTenths ?? .max, cohort.waitTenths)
+            } else {
+                finding.verdicts += cohort.lost
+            }
+        }
+        finding.verdicts.sort { $0.target < $1.target }
+        return finding
+    }
+
+    private static func judge(_ roster: Roster, _ jury: Jury, _ timing: RosterTiming, _ finding: inout Finding, _ cohorts: inout [Cohort]) {
+        let (places, needed, noResult) = (jury.places, jury.needed, timing.blindAfter.tenths)
+        var cursors = places.map { TargetReport.Cursor(skippedTenths: $0.skippingTenths) }
+        let abstaining: UInt8 = finding.fit & jury.set.bits & ~jury.fit
+        func verdict(_ target: TargetID, _ problem: TargetProblem?, by places: UInt8) -> TargetVerdict {
+            TargetVerdict(target: target, problem: problem, places: places, abstaining: abstaining)
+        }
+        for position in jury.positions {
+            let row = roster.rows[position]
             let evidence = TargetEvidence(of: row.id, at: position, places, &cursors, noResult: noResult)
             // Its source no longer lists it, so it was probably switched off on purpose.
             if row.isMissing, row.isUp != false, evidence.reaching.nonzeroBitCount < needed { continue }
@@ -64,25 +92,16 @@ enum RosterRule {
                 guard row.isUp != false else { continue }
                 let limit = evidence.isSlow ? evidence.togetherWhenSlow : evidence.together
                 let cohort = Cohort.position(in: &cohorts, interval: evidence.interval, isSlow: evidence.isSlow)
-                cohorts[cohort].lost.append(TargetVerdict(target: row.id, problem: evidence.problem, places: evidence.lost))
+                cohorts[cohort].lost.append(verdict(row.id, evidence.problem, by: evidence.lost))
                 let silence: UInt32 = evidence.silence(sharedBy: needed)
                 cohorts[cohort].waitTenths = min(cohorts[cohort].waitTenths, limit - min(limit, silence))
             } else if evidence.reaching.nonzeroBitCount >= needed {
-                if row.isUp != true { finding.verdicts.append(TargetVerdict(target: row.id, problem: nil, places: evidence.reaching)) }
+                if row.isUp != true { finding.verdicts.append(verdict(row.id, nil, by: evidence.reaching)) }
             } else if row.isUp != false, (evidence.lost | evidence.failing).nonzeroBitCount >= needed {
                 let cohort = Cohort.position(in: &cohorts, interval: evidence.interval, isSlow: evidence.isSlow)
                 cohorts[cohort].someoneFollows = true
             }
         }
-        for cohort in cohorts where !cohort.lost.isEmpty {
-            if cohort.someoneFollows, cohort.waitTenths > 0 {
-                finding.waitTenths = min(finding.waitTenths ?? .max, cohort.waitTenths)
-            } else {
-                finding.verdicts += cohort.lost
-            }
-        }
-        finding.verdicts.sort { $0.target < $1.target }
-        return finding
     }
 
     /// Targets that may wait for each other.
@@ -111,12 +130,14 @@ enum RosterRule {
         let witnessCycle: UInt32
         /// How long ago the prober last reached almost nothing, or almost none of its quickest targets.
         let sinceIsolationTenths: UInt32
+        /// For how long its list has lacked targets that name it.
+        let skippingTenths: UInt32
         /// A prober that reached more is expected back.
         let awaitsAnother: Bool
     }
 }
 
-/// What all fit places say of one target.
+/// What the fit places of its set say of one target.
 private struct TargetEvidence {
     private(set) var reaching: UInt8 = 0
     private(set) var lost: UInt8 = 0
@@ -132,15 +153,16 @@ private struct TargetEvidence {
 
     /// - Parameter cursors: the place in each report up to which targets were judged already.
     init(
-        of target: TargetID, at position: Int, _ places: [RosterRule.Place], _ cursors: inout [Int], noResult: UInt32
+        of target: TargetID, at position: Int, _ places: [RosterRule.Place], _ cursors: inout [TargetReport.Cursor], noResult: UInt32
     ) {
         for (number, place) in places.enumerated() where target <= place.report.knownThrough {
             if place.report.exception(for: target, from: &cursors[number]) == nil { reaching |= place.bit }
         }
         guard reaching.nonzeroBitCount < places.count else { return }
         for (number, place) in places.enumerated() where target <= place.report.knownThrough {
-            guard let exception = place.report.exception(for: target, from: &cursors[number]), let classes = place.classes
-            else { continue }
+            guard let exception = place.report.exception(for: target, from: &cursors[number]) else { continue }
+            if exception.stage == .unprobed, exception.silenceTenths >= noResult { withoutResult += 1 }
+            guard let classes = place.classes else { continue }
             let limits = classes.limits[classes.ofRow[position]]
             interval = max(interval, limits.interval)
             (together, togetherWhenSlow) = (max(together, limits.together), max(togetherWhenSlow, limits.togetherWhenSlow))
@@ -148,8 +170,7 @@ private struct TargetEvidence {
             let disputed = limits.disputed + (max(place.witnessCycle, limits.cycle) - limits.cycle)
             isSlow = isSlow || exception.isSlow
             switch exception.stage {
-            case .unprobed: if exception.silenceTenths >= noResult { withoutResult += 1 }
-            case .wavering: break
+            case .unprobed, .wavering: break
             case .failing: failing |= place.bit
             case .lost where isDisputed && exception.silenceTenths < disputed:
                 // With a shorter silence it has responded since it was lost. "No route" comes long before a module's timeout.

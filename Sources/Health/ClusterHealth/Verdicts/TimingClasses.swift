@@ -56,12 +56,12 @@ struct TimingClasses {
     ///
     /// - Returns: 0 when that is the shortest cycle of all that it has probed, or when it is isolated.
     /// - Complexity: O(targets)
-    func witnessCycle(of report: TargetReport, _ rows: [TargetRow]) -> UInt32 {
+    func witnessCycle(of report: TargetReport, _ rows: [TargetRow], at positions: [Int]) -> UInt32 {
         guard limits.count > 1, !report.exceptions.isEmpty else { return 0 }
         var counts = limits.map { _ in (reached: 0, probed: 0) }
-        var next = 0
-        for (row, number) in zip(rows, ofRow) where row.id <= report.knownThrough {
-            let exception = report.exception(for: row.id, from: &next)
+        var next = TargetReport.Cursor()
+        for position in positions where rows[position].id <= report.knownThrough {
+            let (exception, number) = (report.exception(for: rows[position].id, from: &next), ofRow[position])
             guard exception?.stage != .unprobed else { continue }
             counts[number].probed += 1
             if exception?.problem.isAnswer ?? true { counts[number].reached += 1 }

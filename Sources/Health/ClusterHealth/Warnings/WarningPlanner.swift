@@ -2,7 +2,7 @@ import RaftCore
 
 /// A leader's helper: decides the warnings from the probers' reports.
 ///
-/// - A majority of all voters raises a warning, and a majority clears it. Absent ones count, so that a restart cannot turn the vote.
+/// - A majority of a target's `ProberSet` raises a warning, and a majority clears it. Absent ones count, so that a restart cannot turn the vote.
 /// - One prober raises `partial` while another reaches the target, and all clear it.
 /// - A warning lasts at least a minute. While its target is not up, or in maintenance, only `certificate` changes.
 /// - After ten minutes down, only `certificate` stays.
@@ -14,13 +14,18 @@ struct WarningPlanner: Equatable, Sendable {
     private var nextChange: MonotonicInstant?
     /// Each voter's trouble at the last look, and since when it has been so.
     private var seen: NodeMap<Finding> = NodeMap()
-    /// Since when some voter has not voted.
-    private var incompleteSince: MonotonicInstant?
+    /// The sets in which some voter does not vote.
+    private var incomplete: [Gap] = []
     /// Probers of a version that drops warnings. Once one is upgraded, it needs all of them again.
     private var outdated: NodeMap<Bool> = NodeMap()
 
     private struct Finding: Equatable, Sendable {
         let trouble: ProberTrouble?
+        let since: MonotonicInstant
+    }
+
+    private struct Gap: Equatable, Sendable {
+        let set: ProberSet
         let since: MonotonicInstant
     }
 
@@ -30,26 +35,31 @@ struct WarningPlanner: Equatable, Sendable {
     ///
     /// - Parameters:
     ///   - reports: all fresh ones.
-    ///   - voting: those among them that `ProberPanel` lets vote.
+    ///   - juries: every set, with the reports that `ProberPanel` lets vote.
     ///   - down: the voters whose nodes are down.
     /// - Complexity: O(targets × probers), at most once a second.
     mutating func plan(
-        _ roster: Roster, reports: [TargetReport], voting: [TargetReport], voters: [NodeID], down: [NodeID], time: ClusterTime,
+        _ roster: Roster, reports: [TargetReport], juries: [RosterRule.Jury], voters: [NodeID], down: [NodeID], time: ClusterTime,
         at now: MonotonicInstant
     ) -> ClusterWarnings? {
         guard now >= nextLook ?? now else { return nil }
-        incompleteSince = voting.count == voters.count ? nil : incompleteSince ?? now
+        incomplete = juries.filter { $0.places.count < $0.set.voters.count }.map { jury in
+            incomplete.first { $0.set.isSame(as: jury.set) } ?? Gap(set: jury.set, since: now)
+        }
         var warnings: ClusterWarnings = ClusterWarnings()
         seen.keep { node, _ in voters.contains(node) }
         for voter in voters {
             let report: TargetReport? = reports.first { $0.observer == voter }
-            let found: ProberTrouble? = down.contains(voter) ? nil : trouble(report, votes: voting.contains { $0.observer == voter })
+            let votes: Bool = juries.allSatisfy { !$0.set.voters.contains(voter) || $0.places.contains { $0.report.observer == voter } }
+            let found: ProberTrouble? = down.contains(voter) ? nil : trouble(report, votes: votes)
             warnings.probers[voter] = settle(found, of: voter, committed: roster.warnings.probers[voter], at: now)
         }
-        let awaitsProber: Bool = incompleteSince.map { now < $0 + timing.restartGrace } ?? false
         warnings.targets = roster.warnings.targets
         if now >= nextChange ?? now {
-            warnings.targets = judge(roster, voting, majority: Quorum.majority(of: voters.count), awaitsProber: awaitsProber, time: time)
+            warnings.targets = juries.flatMap { jury in
+                let awaitsProber: Bool = incomplete.contains { $0.set.isSame(as: jury.set) && now < $0.since + timing.restartGrace }
+                return judge(roster, jury, awaitsProber: awaitsProber, time: time)
+            }.sorted { $0.target < $1.target }
             if warnings.targets != roster.warnings.targets { nextChange = now + timing.second * (2 + warnings.targets.count / 500) }
         }
         let isNews: Bool = noteVersions(of: reports) || warnings != roster.warnings
@@ -72,14 +82,13 @@ struct WarningPlanner: Equatable, Sendable {
         return now >= finding.since + wait ? found : committed
     }
 
-    private func judge(
-        _ roster: Roster, _ voting: [TargetReport], majority: Int, awaitsProber: Bool, time: ClusterTime
-    ) -> [ClusterWarnings.Item] {
+    private func judge(_ roster: Roster, _ jury: RosterRule.Jury, awaitsProber: Bool, time: ClusterTime) -> [ClusterWarnings.Item] {
+        let (voting, majority): ([TargetReport], Int) = (jury.places.map(\.report), jury.set.majority)
         let minute: UInt64 = UInt64((timing.second * 60).wholeNanoseconds / 1_000_000)
-        var cursors: [Int] = voting.map { _ in 0 }
+        var cursors: [TargetReport.Cursor] = voting.map { _ in TargetReport.Cursor() }
         var opinions: [WarningOpinion] = voting.map { _ in WarningOpinion() }
         var items: [ClusterWarnings.Item] = []
-        for row in roster.rows {
+        for row in jury.positions.lazy.map({ roster.rows[$0] }) {
             var raisedByAny: TargetWarnings = []
             for position in voting.indices {
                 opinions[position] = voting[position].opinion(of: row.id, from: &cursors[position])
@@ -130,11 +139,9 @@ struct WarningPlanner: Equatable, Sendable {
 
 extension TargetReport {
     /// For a caller that asks in ascending order. Of a prober of version 0.1.0 it is only known whether it reaches the target.
-    ///
-    /// - Parameter next: where the search goes on; 0 at first.
-    fileprivate func opinion(of target: TargetID, from next: inout Int) -> WarningOpinion {
-        guard target <= knownThrough else { return WarningOpinion() }
-        return opinions?.opinion(of: target, from: &next)
+    fileprivate func opinion(of target: TargetID, from next: inout Cursor) -> WarningOpinion {
+        guard target <= knownThrough, !skips(target, from: &next) else { return WarningOpinion() }
+        return opinions?.opinion(of: target, from: &next.opinion)
             ?? WarningOpinion(clears: exception(for: target, from: &next) == nil ? .partial : [])
     }
 }

@@ -1,0 +1,45 @@
+import RaftCore
+
+extension Prober {
+    /// What the schedule holds of one target.
+    struct Probed: Sendable {
+        var rhythm: ProbeRhythm
+        var history = TargetHistory()
+        /// When the last probe of the normal rhythm began.
+        var regular: MonotonicInstant
+        /// When the last probe of all began.
+        var began: MonotonicInstant
+        /// The last answer, or the first probe when there was none.
+        var silentSince: MonotonicInstant
+        /// When its last disturbance ended.
+        var anewSince: MonotonicInstant
+        /// It was not probed since then, so `history` is void.
+        var isOwed: Bool
+        /// Its position in `sights`.
+        var sight: Int = 0
+        /// When the last probe that succeeded began.
+        var succeeded: MonotonicInstant?
+        var isUnderWay = false
+        /// The next probe, or the one under way, was put off to a whole interval after that one.
+        var isPutOff = false
+        /// The next probe, or the one under way, only confirms the one before it.
+        var confirms = false
+        /// Whether its machine answered the last probe in any way; nil before the first result.
+        var isSeen: Bool?
+        var failedSlowly = false
+        /// Set while probes end without a result.
+        var noResultSince: MonotonicInstant?
+        var isInMaintenance: Bool = false
+        /// When its last maintenance ended.
+        var releasedAt: MonotonicInstant?
+
+        /// Whether it was failing in a maintenance that has ended, and no probe has begun since.
+        var hasStaleFailure: Bool { history.stage != .reached && releasedAt.map { began < $0 } == true }
+
+        mutating func setMaintenance(_ isOn: Bool, at now: MonotonicInstant) {
+            guard isOn != isInMaintenance else { return }
+            isInMaintenance = isOn
+            if isOn { history.maintenanceBegins() } else { releasedAt = now }
+        }
+    }
+}

@@ -1,0 +1,66 @@
+import ClusterHealth
+import RaftCore
+import Testing
+import WireFormat
+
+@testable import NodeReplica
+
+/// The label `quorum_probers` in a cluster of one, named `a`.
+@Suite struct NamedProbersTests {
+    private func list(_ probers: String) -> TargetList {
+        let label: Target.Label = Target.Label(name: Target.probersLabel, value: probers)
+        return TargetList([Target(name: "p", address: "p:80", labels: [label]), Target(name: "w", address: "w:80")])
+    }
+
+    private func node(level: UInt32, rounds: [HealthRound] = []) throws -> TestedNode {
+        var tested: TestedNode = try TestedNode(
+            stored: [Membership(clusterID: TestedNode.clusterID, members: [TestedNode.own])], rounds: rounds)
+        _ = install(level, on: &tested)
+        return tested
+    }
+
+    private func install(_ level: UInt32, on tested: inout TestedNode) -> [NodeEffect] {
+        tested.take(.sample(HealthSample(measuredAt: WallTime(milliseconds: 1), version: "test", featureLevel: level)))
+            + tested.pass(.seconds(3))
+    }
+
+    /// The names of the targets in each order.
+    private func probed(_ effects: [NodeEffect]) -> [[String]] {
+        effects.compactMap { if case .watch(let order) = $0 { order.share.targets(of: order.roster).map(\.1.name) } else { nil } }
+    }
+
+    @Test func aNodeProbesWhatNamesItOrNobody() throws {
+        var tested: TestedNode = try node(level: FeatureLevel.own)
+        for (probers, expected) in [("b", ["w"]), ("b, a", ["p", "w"]), ("c", ["w"]), ("", ["p", "w"])] {
+            let effects: [NodeEffect] = tested.take(.ownList(list(probers))) + tested.pass(.seconds(6))
+            #expect(probed(effects) == [expected])
+        }
+    }
+
+    @Test func listsAndPollsWithTheLabelWaitForTheLastUpgrade() throws {
+        var tested: TestedNode = try node(level: FeatureLevel.plans)
+        tested.take(.ownList(list("b")))
+        tested.take(.polled(SourcePoll(source: "P", interval: .seconds(30), result: .listed(list("b")))))
+        tested.pass(.seconds(2))
+        for refusal in [tested.node.ownListRefusal, tested.node.sourceRefusal] {
+            #expect(refusal?.contains("member a is too old for the label quorum_probers") == true)
+        }
+        #expect(tested.node.published.view.roster.isUnused)
+        let effects: [NodeEffect] = install(FeatureLevel.probers, on: &tested)
+        #expect(probed(effects) == [["w"]] && tested.node.published.view.roster.requiredLevel == FeatureLevel.probers)
+    }
+
+    @Test func aLabelThatAnOlderLeaderHasAcceptedTakesEffectAfterTheLastUpgrade() throws {
+        var change: RosterChange = RosterChange()
+        change.added = list("b").targets
+        var round: HealthRound = HealthRound(
+            clusterTime: ClusterTime(milliseconds: 1), wallTime: WallTime(milliseconds: 1), ruleVersion: 0, settings: VerdictSettings())
+        round.roster = RosterRound(change: change)
+        round.samples[TestedNode.own.id] = HealthSample(
+            measuredAt: WallTime(milliseconds: 1), version: "", featureLevel: FeatureLevel.plans)
+        var tested: TestedNode = try node(level: FeatureLevel.plans, rounds: [round])
+        #expect(probed(tested.effects) == [["p", "w"]] && tested.node.published.view.roster.hasWaitingProbers)
+        let effects: [NodeEffect] = install(FeatureLevel.probers, on: &tested)
+        #expect(probed(effects) == [["w"]] && tested.node.published.view.roster.requiredLevel == FeatureLevel.probers)
+    }
+}
