@@ -31,6 +31,8 @@ public enum FaultKind: Int, CaseIterable, Sendable {
     case warningRaised
     // An operator plans or cancels maintenance, or the windows change; and how often a plan began.
     case maintenancePlanned, planBegun
+    // How often a target got other probers; and in a settled cluster, a named prober died.
+    case probersEdited, proberLost
 
     /// Drawn for a run, and then coming and going.
     static let passing: [FaultKind] = allCases.filter { $0.rawValue < laterVersion.rawValue }

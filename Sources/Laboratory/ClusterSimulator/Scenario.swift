@@ -17,6 +17,8 @@ enum Scenario: CaseIterable, Sendable {
     case slowDisks
     /// A voter starts on an older copy of its store, and must exit.
     case oldStore
+    /// Private targets are up, and do not hide that most probers lose their uplinks. Then a prober dies, and only its targets are unknown.
+    case privateNetworks
 
     /// A prime, so that each scenario meets all settings that follow from a seed's remainders.
     private static let period: UInt64 = 23
@@ -30,7 +32,8 @@ enum Scenario: CaseIterable, Sendable {
 
     var losesBootstrap: Bool { self == .lostBootstrap || self == .lostBootstrapWithJoin }
     var killsRack: Bool { self == .rack || self == .slowRack }
-    var needsTargets: Bool { killsRack || self == .lostUplinks }
+    var losesUplinks: Bool { self == .lostUplinks || self == .privateNetworks }
+    var needsTargets: Bool { killsRack || losesUplinks }
     /// A real store cannot be copied, and cannot be made to lose a certain write.
     var needsModelledStores: Bool { losesBootstrap || self == .oldStore }
 }

@@ -14,9 +14,19 @@ struct TargetPlan: Sendable {
     let faults: [RunPlan.FaultPlan]
     /// How each server is probed; empty when all are plain TCP targets.
     private(set) var kinds: [Kind] = []
+    private(set) var probers: ProberChoice = .all
     /// The timeout of the module `slow`, which is twice as long in the module file of one machine.
     private var slowTimeout = Duration.zero
     private var oddMachine = -1
+
+    /// Whom the lists name as probers.
+    enum ProberChoice: Sendable {
+        case all
+        /// Sets of any size.
+        case drawn
+        /// A third of the servers is public, a third private to two machines, and a third to another one.
+        case sites
+    }
 
     struct Kind: Sendable {
         var module = ""
@@ -46,7 +56,9 @@ struct TargetPlan: Sendable {
         // A list would not fit into entries that are hardly larger than a round.
         let isScheduled = plan.scenario?.needsTargets == true
         let isOn = (random.number(below: 2) == 0 || isScheduled) && !plan.isCalm && !plan.hasSmallBytes
-        count = isOn ? random.element(of: [3, 4, 5, 6, 8, 8, 12, 20]) : 0
+        let hasSites: Bool = plan.scenario == .privateNetworks
+        count = isOn ? random.element(of: hasSites ? [9, 12] : [3, 4, 5, 6, 8, 8, 12, 20]) : 0
+        probers = hasSites ? .sites : isOn && plan.scenario == nil && plan.seed % 5 < 2 ? .drawn : .all
         // A rack that dies needs two targets beside the one that some probers cannot reach.
         let killsRack = plan.scenario?.killsRack == true
         racks = 1 + Int(random.number(below: UInt64(max(1, count / (killsRack ? 3 : 2)))))

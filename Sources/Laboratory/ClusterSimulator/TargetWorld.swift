@@ -9,9 +9,10 @@ struct TargetWorld {
     /// Its own, so that the cluster's run does not depend on the probes.
     var random: RandomSource
     var servers: [Server]
+    var labels: ProberLabels
     /// By machine. Nil before its process has had something to watch.
     var places: [Place?]
-    /// How many faults cut the way from a place to a server, by place × servers + server.
+    /// How many faults or private networks cut the way from a place to a server, by place × servers + server.
     var cuts: [Int]
     /// How many faults leave such probes without a result, in the same order.
     var obstacles: [Int]
@@ -33,6 +34,8 @@ struct TargetWorld {
 
     /// The roster at the newest index that any node has applied.
     var shown = Roster()
+    /// When its targets last changed, in a run with named probers.
+    var probersChangedAt: Int64?
     var trial: TargetTrial?
     /// Set while probers lose their uplinks and all servers work: until when that is watched.
     var uplinkTrialEnds: Int64?
@@ -56,21 +59,23 @@ struct TargetWorld {
         self.plan = plan
         random = RandomSource(seed: seed &* 0x6C62_272E &+ 0x07BB_0142)
         servers = (0..<plan.count).map { Server(rack: plan.rack(of: $0)) }
+        labels = ProberLabels(plan, machines: machines, seed: seed)
         places = Array(repeating: nil, count: machines)
         cuts = Array(repeating: 0, count: machines * plan.count)
         obstacles = cuts
         files = Array(repeating: nil, count: machines)
         guard plan.isOn else { return }
-        lists = [TargetList(servers.indices.map { target($0, port: 80, isRelabelled: false) })]
+        for way in cuts.indices where labels.isOutside(way / plan.count, of: way % plan.count) { cuts[way] = 1 }
+        lists = [TargetList(servers.indices.map { target($0, port: 80, isRelabelled: false, probers: labels.first(of: $0)) })]
         if plan.hasFiles { for slot in files.indices where random.number(below: 4) > 0 { files[slot] = 0 } }
     }
 
     // MARK: Lists
 
-    private func target(_ server: Int, port: Int, isRelabelled: Bool) -> Target {
+    private func target(_ server: Int, port: Int, isRelabelled: Bool, probers: Target.Label? = nil) -> Target {
         let name = TargetWorld.name(of: server)
         let rack = Target.Label(name: "rack", value: "r\(servers[server].rack)")
-        let label = isRelabelled ? [Target.Label(name: "job", value: "web"), rack] : [rack]
+        let label = [isRelabelled ? Target.Label(name: "job", value: "web") : nil, probers, rack].compactMap { $0 }
         var target = Target(name: name, address: "\(name):\(port)", labels: label)
         let kind = plan.kinds.isEmpty ? TargetPlan.Kind() : plan.kinds[server]
         (target.module, target.intervalMilliseconds) = (kind.module, kind.intervalMilliseconds)
@@ -93,8 +98,10 @@ struct TargetWorld {
 
     mutating func drawTargets() -> [Target] {
         var targets: [Target] = []
+        let probers: [Target.Label?] = labels.edited(count: servers.count)
         for server in servers.indices where random.number(below: 6) > 0 || (targets.isEmpty && server == servers.count - 1) {
-            targets.append(target(server, port: random.number(below: 8) == 0 ? 81 : 80, isRelabelled: random.number(below: 4) == 0))
+            let port: Int = random.number(below: 8) == 0 ? 81 : 80
+            targets.append(target(server, port: port, isRelabelled: random.number(below: 4) == 0, probers: probers[server]))
         }
         return targets
     }
@@ -145,6 +152,8 @@ struct Place {
     var prober: Prober
     /// The servers behind the targets, ascending by target.
     var servers: [(target: TargetID, server: Int, timing: TargetTiming)] = []
+    /// The other targets of its node's view, ascending.
+    var skipped: [TargetID] = []
     /// In the order in which they end, by true time.
     var underWay: [(began: Int64, ends: Int64, target: TargetID, problem: TargetProblem?, hasResult: Bool)] = []
     /// The earliest event that is on its way.

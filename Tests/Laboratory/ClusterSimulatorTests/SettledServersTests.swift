@@ -11,7 +11,7 @@ import Testing
         let seed = try #require(
             try (UInt64(1)...100).first { seed in
                 let plan = RunPlan(seed: seed, eventBudget: 0)
-                return try plan.voters == 3 && !plan.isFoundingTroubled && TargetPlan(plan).isOn
+                return try plan.voters == 3 && !plan.isFoundingTroubled && TargetPlan(plan).isOn && TargetPlan(plan).probers == .all
             })
         let simulator = try SettledClusterTests.settled(seed: seed)
         #expect(simulator.targets.shown.rows.count > 2)

@@ -17,14 +17,16 @@ struct TargetCheckers {
         _ round: HealthRound, in entry: LogEntry, by id: NodeID, _ replica: SimulatedNode, local: MonotonicInstant
     ) throws(Violation) {
         let (roster, voters) = (replica.inspectedView.roster, replica.membership?.voters ?? [])
-        if round.roster?.change == nil { evidence.looked(by: id, in: entry.term, roster, voters: voters, local: local) }
+        let members: Membership? = replica.membership
+        if round.roster?.change == nil { evidence.looked(by: id, in: entry.term, roster, voters: voters, members, local: local) }
         try PlannedTruth.proposed(round, replica.inspectedView)
         guard let part = round.roster else { return }
         if let change = part.change { lists.proposed(change, in: entry) }
         try imports.proposed(part, at: round.clusterTime, roster)
-        try evidence.proposed(part, in: entry, by: id, roster, voters: voters, local: local)
+        try evidence.proposed(part, in: entry, by: id, roster, voters: voters, members, local: local)
         guard let warnings = part.warnings else { return }
         let fresh: [TargetReport] = evidence.reports(at: id, in: entry.term, of: voters, local: local)
-        try WarningEvidence.check(warnings, at: round.clusterTime, roster, fresh, voters: voters.count, minute: evidence.freshness * 20)
+        try WarningEvidence.check(
+            warnings, at: round.clusterTime, roster, fresh, voters: voters.count, members, minute: evidence.freshness * 20)
     }
 }

@@ -9,6 +9,8 @@ struct TargetHonesty {
     private var deaf: Set<Int> = []
     /// By machine: when it has waited long enough for its first results, and may vote without the missing ones.
     var warmAt: [Int: MonotonicInstant] = [:]
+    /// By machine: its targets have different probers. Then it is deaf to each set apart, which is not counted here.
+    var hasSeveralSets: [Int: Bool] = [:]
 
     /// A target as its probes from one place have found it.
     private struct Record {
@@ -116,7 +118,8 @@ struct TargetHonesty {
 
     /// A place that has reached none of ten servers or more cannot judge. Once it reaches a tenth of them again, it begins anew.
     private mutating func listen(_ slot: Int) {
-        guard let records = places[slot], records.count >= 10, records.values.allSatisfy({ $0.results > 0 }) else {
+        guard let records = places[slot], records.count >= 10, hasSeveralSets[slot] != true, records.values.allSatisfy({ $0.results > 0 })
+        else {
             deaf.remove(slot)
             return
         }

@@ -6,15 +6,19 @@ enum WarningEvidence {
     /// - Parameters:
     ///   - roster: of the view that the round was drawn from.
     ///   - fresh: the voters' reports that count.
+    ///   - members: nil when no target has named probers.
     static func check(
-        _ warnings: ClusterWarnings, at time: ClusterTime, _ roster: Roster, _ fresh: [TargetReport], voters: Int, minute: Duration
+        _ warnings: ClusterWarnings, at time: ClusterTime, _ roster: Roster, _ fresh: [TargetReport], voters count: Int,
+        _ members: Membership? = nil, minute: Duration
     ) throws(Violation) {
         guard warnings != roster.warnings else { throw Violation("log-growth", "a round repeats the warnings") }
-        for row in roster.rows {
+        for (row, target) in zip(roster.rows, roster.targets) {
+            let set: Probers? = members.map { Probers(of: target, among: $0.voters, $0) }
+            let voters: Int = set?.voters.count ?? count
             let (former, new): (ClusterWarnings.Item?, TargetWarnings) = (
                 roster.warnings.item(of: row.id), warnings.item(of: row.id)?.kinds ?? []
             )
-            let opinions: [WarningOpinion] = fresh.compactMap { report in
+            let opinions: [WarningOpinion] = (set?.own(fresh) ?? fresh).filter { !$0.skipped.contains(row.id) }.compactMap { report in
                 var next: Int = 0
                 return row.id <= report.knownThrough ? report.opinions?.opinion(of: row.id, from: &next) : nil
             }
@@ -22,7 +26,7 @@ enum WarningEvidence {
                 let isRaised: Bool = new.contains(kind)
                 if !isRaised, row.isUp == false, .milliseconds(time.millisecondsSince(row.since) + 10) >= minute * 10 { continue }
                 let agreeing: Int = opinions.count { (isRaised ? $0.raises : $0.clears).contains(kind) }
-                guard isRaised && kind == .partial ? agreeing > 0 : 2 * agreeing > voters else {
+                guard isRaised && kind == .partial ? agreeing > 0 : 2 * agreeing > voters && agreeing >= set?.fewest ?? 1 else {
                     throw Violation("warning-evidence", "\(label) of \(row.id) changes by \(agreeing) of \(voters) voters")
                 }
                 guard kind == .certificate || (row.isUp == true && roster.maintenance(of: row.id, at: time) == nil) else {

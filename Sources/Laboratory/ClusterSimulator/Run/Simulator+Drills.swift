@@ -21,12 +21,15 @@ enum Drill: Equatable {
     case slowDisks(SlowDiskDrill)
     /// A voter starts on an older copy of its store: it exits.
     case oldStore(slot: Int)
+    /// A named prober dies: after so many nanoseconds, the targets that it leaves with too few are unknown.
+    case proberLost(wait: Int64)
 
     /// The one whose assertion it makes.
     var scenario: Scenario? {
         switch self {
         case .slowDisks: .slowDisks
         case .oldStore: .oldStore
+        case .proberLost: .privateNetworks
         case .end, .transfer, .putAside, .remove, .demote, .join, .stall: nil
         }
     }
@@ -37,6 +40,7 @@ enum Drill: Equatable {
         // A node that joins asks twice a second. One that was to found the cluster waits for three seconds first.
         case .join: 6 * RunPlan.second
         case .slowDisks(let drill): 12 * drill.slowness
+        case .proberLost(let wait): wait
         case .end, .transfer, .putAside, .remove, .demote, .stall, .oldStore: 0
         }
     }
@@ -44,7 +48,7 @@ enum Drill: Equatable {
     /// The command that must be carried out.
     var ticket: UInt64? {
         switch self {
-        case .end, .join, .stall, .slowDisks, .oldStore: nil
+        case .end, .join, .stall, .slowDisks, .oldStore, .proberLost: nil
         case .transfer(_, let ticket), .putAside(let ticket), .remove(_, let ticket), .demote(_, let ticket): ticket
         }
     }
@@ -67,6 +71,7 @@ extension Simulator {
         let id = machines[victim].identity.id
         let isVoter = governing.voters.contains(id)
         if pendingScenario == .slowDisks { return try slowDownDisks(of: running, voting: voting, leading: leading, governing) }
+        if pendingScenario == .privateNetworks { return try loseProber() == leading ? nil : leader }
         switch random.number(below: 14) {
         case _ where pendingScenario == .oldStore:
             drill = .oldStore(slot: victim)
@@ -168,6 +173,7 @@ extension Simulator {
                 throw fail("\(machines[slot].name) is \(role.map { "a \($0)" } ?? "no member") long after it asked to join")
             }
         case .slowDisks(let drill): try check(drill)
+        case .proberLost: try checkLostProber()
         case .oldStore(let slot):
             guard machines[slot].state == .lost else { throw fail("\(machines[slot].name) runs on an older copy of its store") }
         case .stall(let id):

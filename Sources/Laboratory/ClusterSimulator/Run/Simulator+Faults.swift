@@ -47,7 +47,7 @@ extension Simulator {
         case .permanent, .deadForGood, .frozenForGood, .fullForGood, .stalledForGood, .framesLostForGood, .leaderHitForGood, .laterVersion,
             .serverDead, .rackDead, .halfDeafPlace, .answersLost, .answersLate, .listChanged, .listApplied, .oldList, .listInPartition,
             .serversDie, .rackDiesAlone, .deafPlace, .serversAside, .sourcePolled, .noResults, .uplinkLost, .warningRaised, .slowDisks,
-            .maintenancePlanned, .planBegun:
+            .maintenancePlanned, .planBegun, .probersEdited, .proberLost:
             break
         }
     }

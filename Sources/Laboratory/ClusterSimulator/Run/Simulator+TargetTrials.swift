@@ -11,7 +11,8 @@ extension Simulator {
         if let trial = targets.trial, try isUndecided(trial) { return true }
         if let end = targets.uplinkTrialEnds {
             guard now >= end else { return true }
-            (targets.uplinkTrialEnds, pendingScenario) = (nil, nil)
+            targets.uplinkTrialEnds = nil
+            if pendingScenario == .lostUplinks { pendingScenario = nil }
         }
         if try awaitsFile() { return true }
         if targets.stage.phase != phaseNumber { targets.stage = (phaseNumber, 0) }
@@ -59,7 +60,7 @@ extension Simulator {
             for slot in machines.indices { machines[slot].clock.correctWall() }
             let voters = voterSlots
             let order = targets.random.shuffled(voters.count).prefix(Quorum.tolerance(of: voters.count))
-            if targets.random.number(below: 2) == 0, pendingScenario != .lostUplinks {
+            if targets.random.number(below: 2) == 0, pendingScenario?.losesUplinks != true {
                 let server = targets.random.element(of: Array(targets.servers.indices))
                 for position in order {
                     begin(ActiveTargetFault(kind: .halfDeafPlace, servers: [server], place: voters[position]), for: Simulator.forGood)
@@ -68,7 +69,7 @@ extension Simulator {
             // In a new cluster no target has been flapping, and the probes only have to reach their slots.
             let intervals: Int64 = pendingScenario == nil ? 10 : 3
             heap.push(.phaseEnds(number: phaseNumber), at: now + longest(\.interval) * intervals + longest(\.connectTimeout))
-        case 2 where pendingScenario == .lostUplinks: try beginUplinkTrial()
+        case 2 where pendingScenario?.losesUplinks == true: try beginUplinkTrial()
         case 2 where pendingScenario?.killsRack == true:
             let rack: [Int] = servers(inRackOf: 0).filter(steadyServers.contains)
             guard rack.count >= 2 else { throw unmet("only \(rack) of the rack are up and steady") }
@@ -88,6 +89,8 @@ extension Simulator {
     // MARK: Trials
 
     /// Most probers, but not all, lose their uplinks for a while. No target may go down, neither then nor when they return.
+    ///
+    /// Their private networks go on working.
     private mutating func beginUplinkTrial() throws(Violation) {
         guard steadyServers.count == targets.servers.count else { throw unmet("only \(steadyServers) are up and steady") }
         let voters: [Int] = voterSlots
@@ -95,8 +98,9 @@ extension Simulator {
         let cycle = longest(\.interval) + longest(\.connectTimeout)
         let duration = targets.random.number(from: targets.plan.interval, to: 3 * cycle)
         let count = Int(targets.random.number(from: Int64(Quorum.majority(of: voters.count)), to: Int64(voters.count)))
+        let shared: [Int] = targets.servers.indices.filter { targets.labels.first(of: $0) == nil }
         for position in targets.random.shuffled(voters.count).prefix(count) {
-            begin(ActiveTargetFault(kind: .uplinkLost, servers: Array(targets.servers.indices), place: voters[position]), for: duration)
+            begin(ActiveTargetFault(kind: .uplinkLost, servers: shared, place: voters[position]), for: duration)
         }
         let end = now + duration + cycle + 4 * longest(\.interval)
         targets.uplinkTrialEnds = end
@@ -106,15 +110,18 @@ extension Simulator {
     /// The machines of the voters; none while the configuration changes.
     private var voterSlots: [Int] { (checkers.ledger.configurations.settled?.voters ?? []).compactMap { slot(of: $0) } }
 
-    /// The others are called down still, or were lost so often that a place hesitates.
+    /// The others are called down still, were lost so often that a place hesitates, or have probers of whom no verdict is promised.
     private var steadyServers: [Int] {
-        let voters: [Int] = voterSlots
+        // Before calm, only a majority of all voters is sure to reach the leader.
+        let sets: [Probers] = proberSets.filter { set in
+            targets.plan.probers == .all || (canDecide(set) && (set.isAll || phase == .calm(isSettled: false)))
+        }
         return targets.servers.indices.filter { server in
             let listed: [TargetRow] = rows(of: [server]).map(\.row)
             return targets.servers[server].isUp && !listed.isEmpty
                 && listed.allSatisfy { row in
-                    row.isUp == true && !row.isMissing
-                        && voters.allSatisfy { !machines[$0].isRunning || checkers.targets.honesty.isSteady(row.id, from: $0) }
+                    guard row.isUp == true, !row.isMissing, let set = sets.first(where: { $0.has(row.id) }) else { return false }
+                    return running(set).allSatisfy { checkers.targets.honesty.isSteady(row.id, from: $0) }
                 }
         }
     }
@@ -185,17 +192,21 @@ extension Simulator {
 
     /// With nothing going on, each server that enough places reach is shown up.
     func checkSettledServers() throws(Violation) {
-        guard targets.plan.isOn else { return }
-        let voters = voterSlots
+        guard targets.plan.isOn, !areProbersNew else { return }
+        try checkLackingProbers()
+        let sets: [Probers] = proberSets
         // Recoveries share rounds, a second apart.
         let wait = targets.plan.timing.second.wholeNanoseconds + bound(for: targets.plan.timing.ofPlainTarget)
         for (row, target) in zip(targets.shown.rows, targets.shown.targets) where row.isUp != true || row.hasNoData || targets.shown.isBlind
         {
-            let reaching = voters.count { slot in
-                let since = local(slot).moved(byNanoseconds: -wait)
-                return machines[slot].isRunning && checkers.targets.honesty.reaches(row.id, from: slot, since: since)
+            guard let set = sets.first(where: { $0.has(row.id) }) else { continue }
+            let voters: [NodeID] = set.voters
+            let reaching = running(set).count { slot in
+                // One outside a private network may reach this target, and abstain because of the others.
+                if targets.plan.probers != .all, isIsolated(slot, in: set) { return false }
+                return checkers.targets.honesty.reaches(row.id, from: slot, since: local(slot).moved(byNanoseconds: -wait))
             }
-            guard reaching >= max(Quorum.majority(of: voters.count), min(2, voters.count)) else { continue }
+            guard reaching >= max(Quorum.majority(of: voters.count), set.fewest) else { continue }
             let state = targets.shown.isBlind || row.hasNoData ? "unknown" : row.isUp == nil ? "new" : "down"
             throw Violation("settled-servers", "\(target.name) is called \(state), \(reaching) of \(voters.count) places reach it")
         }
@@ -206,34 +217,37 @@ extension Simulator {
         let server = TargetWorld.server(named: name)
         if targets.uplinkTrialEnds != nil, !isUp { throw Violation("false-down", "\(name) is shown down, and only uplinks were lost") }
         guard phase == .calm(isSettled: true), wasKnown else { return }
-        let voters = voterSlots
         guard isUp != targets.servers[server].isUp else { return }
         guard !isUp else { throw Violation("undisturbed-server", "\(name) is dead, and is shown up") }
-        let reaching = voters.count { machines[$0].isRunning && checkers.targets.honesty.reaches(row.id, from: $0) }
+        guard let set = proberSets.first(where: { $0.has(row.id) }) else { return }
+        let (voters, reaching): ([NodeID], Int) = (set.voters, running(set).count { checkers.targets.honesty.reaches(row.id, from: $0) })
         guard reaching >= Quorum.majority(of: voters.count) else { return }
         throw Violation("undisturbed-server", "\(name) is shown down, and \(reaching) places of \(voters.count) reach it")
     }
 
-    /// All targets have become unknown. In calm, they may not while two probers run that are not isolated, because those vote.
+    /// All targets have become unknown. In calm, they may not while enough probers of a set run that are not isolated, because those vote.
     func checkBlindness() throws(Violation) {
         guard phase == .calm(isSettled: true) else { return }
-        let voting: [Int] = checkers.ledger.configurations.committed.voters.compactMap { slot(of: $0) }.filter { slot in
-            machines[slot].startedAt < phaseBegan && hasRun(slot, machines[slot].boot, since: phaseBegan) && !isIsolated(slot)
+        let members: Membership = checkers.ledger.configurations.committed
+        for set in Probers.all(in: targets.shown, among: members.voters, members) {
+            let voting: [Int] = set.voters.compactMap { slot(of: $0) }.filter { slot in
+                machines[slot].startedAt < phaseBegan && hasRun(slot, machines[slot].boot, since: phaseBegan) && !isIsolated(slot, in: set)
+            }
+            guard voting.count >= (set.isAll ? 2 : set.fewest) else { continue }
+            throw Violation("undisturbed-server", "all targets are unknown, though \(voting.map { machines[$0].name }) are not isolated")
         }
-        guard voting.count >= 2 else { return }
-        throw Violation("undisturbed-server", "all targets are unknown, though \(voting.map { machines[$0].name }) are not isolated")
     }
 
-    /// Whether fewer than a tenth of the targets respond to a prober, and at least three do not.
-    private func isIsolated(_ slot: Int) -> Bool {
+    /// Whether fewer than a tenth of a set's targets respond to a prober, and at least three do not.
+    private func isIsolated(_ slot: Int, in set: Probers) -> Bool {
         let since: MonotonicInstant = local(slot).moved(byNanoseconds: phaseBegan - now)
-        let missed: Int = zip(targets.shown.rows, targets.shown.targets).count { row, target in
-            let server: Int = TargetWorld.server(named: target.name)
+        let missed: Int = set.rows.count { row in
+            let server: Int = server(of: row)
             guard targets.cuts[slot * targets.servers.count + server] == 0 else { return true }
             // One that was flapping stays lost for some probes after its repair.
             if targets.servers[server].isUp { return !checkers.targets.honesty.reaches(row.id, from: slot, since: since) }
             return !targets.sees(targets.servers[server].lastWords ?? .silent)
         }
-        return missed >= 3 && (targets.shown.rows.count - missed) * 10 < targets.shown.rows.count
+        return missed >= 3 && (set.rows.count - missed) * 10 < set.rows.count
     }
 }

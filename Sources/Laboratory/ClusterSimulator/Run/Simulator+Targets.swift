@@ -45,28 +45,37 @@ extension Simulator {
             checkers.targets.opinions.thresholds = targets.plan.thresholds
         }
         if targets.places[slot]?.servers.isEmpty == true { beginWarmUp(slot) }
-        let ids = order.roster.rows.map(\.id)
-        // A node that has lost its vote may get it back before these end. Its prober no longer knows them then.
-        if ids.isEmpty { targets.places[slot]?.underWay = [] }
-        let settings = ProberTiming(targets.plan.timing, for: order.roster.targets) { targets.plan.timeout(of: $0.module, on: slot) }
+        let share: ProberShare = order.share
+        let own: [(TargetID, Target)] = share.targets(of: order.roster)
+        let (ids, listed): ([TargetID], [Target]) = (own.map(\.0), own.map(\.1))
+        // A node may get a target back before these end. Its prober no longer knows them then.
+        targets.places[slot]?.underWay.removeAll { ids.isEmpty || share.skipped.contains($0.target) }
+        let settings = ProberTiming(targets.plan.timing, for: listed) { targets.plan.timeout(of: $0.module, on: slot) }
         let thresholds: [WarningThresholds] = Array(repeating: targets.plan.thresholds, count: ids.count)
-        let timings = order.roster.targets.map { targets.plan.timing(of: $0, on: slot) }
-        targets.places[slot]?.servers = ids.indices.map { (ids[$0], TargetWorld.server(named: order.roster.targets[$0].name), timings[$0]) }
+        let timings = listed.map { targets.plan.timing(of: $0, on: slot) }
+        targets.places[slot]?.servers = ids.indices.map { (ids[$0], TargetWorld.server(named: listed[$0].name), timings[$0]) }
+        targets.places[slot]?.skipped = order.roster.rows.map(\.id).filter { !ids.contains($0) }
         targets.places[slot]?.prober.watch(
-            ids, timings: timings, thresholds: thresholds, settings: settings, maintained: order.maintained,
+            ids, timings: timings, thresholds: thresholds, settings: settings, maintained: order.maintained, share: share,
             knownThrough: order.roster.lastID, turn: order.turn, of: order.places,
             at: moment.monotonic,
             wall: moment.wall)
         checkers.targets.opinions.watches(ids, from: slot)
         checkers.targets.honesty.watches(ids, timings: timings, from: slot, at: moment.monotonic)
+        checkers.targets.honesty.hasSeveralSets[slot] = share.parts.contains { $0.targets.count < ids.count }
         armPlace(slot)
     }
 
-    /// Each voter probes exactly the servers in its view, and no other node probes any.
+    /// Each voter probes exactly those servers in its view that name it or nobody, and no other node probes any.
     func checkOrder(_ slot: Int, _ published: ReplicaSnapshot) throws(Violation) {
         let isVoter = published.view.membership?.member(machines[slot].identity.id)?.role == .voter
         let place = targets.places[slot].flatMap { $0.boot == machines[slot].boot ? $0 : nil }
-        let (watched, wanted) = (place?.servers ?? [], isVoter ? published.view.roster.rows : [])
+        let (watched, roster) = (place?.servers ?? [], published.view.roster)
+        var wanted: [TargetRow] = isVoter ? roster.rows : []
+        if isVoter, targets.plan.probers != .all {
+            let own: [NodeID] = [machines[slot].identity.id]
+            wanted = zip(wanted, roster.targets).filter { Probers(of: $1, among: own, published.view.membership).voters == own }.map(\.0)
+        }
         guard watched.count != wanted.count || zip(watched, wanted).contains(where: { $0.target != $1.id }) else { return }
         throw Violation("watch-order", "\(machines[slot].name) probes \(watched.map(\.target)), its view has \(wanted.map(\.id))")
     }
@@ -105,6 +114,9 @@ extension Simulator {
         }
         armPlace(slot)
         guard let report else { return }
+        guard !report.isReady || report.skipped == targets.places[slot]?.skipped else {
+            throw Violation("named-probers", "\(machines[slot].name) says that it skips \(report.skipped), and skips others")
+        }
         try checkers.targets.honesty.said(report, from: slot, machines[slot].identity.id, at: moment.monotonic)
         try checkers.targets.opinions.said(report, of: targets.places[slot]?.servers.map(\.target) ?? [], from: slot, at: moment.monotonic)
         try feed(.targetsObserved(report), to: slot)
@@ -228,6 +240,7 @@ extension Simulator {
         guard roster.revision != targets.shown.revision else { return }
         let former = targets.shown
         targets.shown = roster
+        noteProbers(since: former)
         let raised: Int = roster.warnings.targets.count { !(former.warnings.item(of: $0.target)?.kinds ?? []).isSuperset(of: $0.kinds) }
         report.faults.count(.warningRaised, raised)
         let waiting: [String] = former.schedule.upcoming.map(\.reason)

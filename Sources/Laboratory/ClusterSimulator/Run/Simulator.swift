@@ -93,7 +93,8 @@ struct Simulator {
         self.announce = announce
         configuration = try plan.replicaConfiguration()
         random = RandomSource(seed: plan.seed)
-        report = RunReport(seed: plan.seed, plan: plan.summary)
+        let drawn: TargetPlan = try targetPlan ?? TargetPlan(plan)
+        report = RunReport(seed: plan.seed, plan: plan.summary + (drawn.probers == .all ? "" : " probers"))
         let inside = plan.voters + plan.learners
         let count = inside + plan.spares
         var members: [Membership.Member] = []
@@ -112,7 +113,7 @@ struct Simulator {
                 Membership.Member(id: identity.id, name: name, role: .voter, address: "\(name):1", webURL: "http://\(name)"))
         }
         links = Array(repeating: Link(), count: count * count)
-        targets = TargetWorld(try targetPlan ?? TargetPlan(plan), machines: count, seed: plan.seed)
+        targets = TargetWorld(drawn, machines: count, seed: plan.seed)
         founding = Membership(clusterID: ClusterID(high: random.next(), low: random.next()), members: members)
         checkers = Checkers(
             founding: founding, configuration, members: count, plan)
