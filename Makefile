@@ -240,7 +240,7 @@ DEPLOY_TOOLS ?= .build-deploy
 
 test-deploy: $(if $(BINARY),,build) kubernetes $(DEPLOY_TOOLS)/bin/kube-apiserver $(PYTHON_READY)
 	@$(call require,ca-certificates dnsmasq-base iproute2 openssl procps prometheus prometheus-alertmanager)
-	PATH="$(abspath $(DEPLOY_TOOLS))/bin:$$PATH" $(CHECK_DEPLOYMENT) Tests/App/Deployment/check_{kubernetes,compose}.py
+	PATH="$(abspath $(DEPLOY_TOOLS))/bin:$$PATH" $(CHECK_DEPLOYMENT) Tests/App/Deployment/check_{kubernetes,pod_updates,compose}.py
 
 $(DEPLOY_TOOLS)/bin/kube-apiserver:
 	micromamba create --yes --quiet --prefix $(abspath $(DEPLOY_TOOLS)) --channel conda-forge \

@@ -1,0 +1,91 @@
+"""`packaging/kubernetes/update` on a real control plane, for `make test-deploy`. No node runs: the tests decide which pods are ready."""
+
+import json
+import os
+import subprocess
+
+import pytest
+from containers import GATEWAY, run
+from control_plane import NAMESPACE, ControlPlane
+from network import ip
+from programs import ROOT, eventually
+
+NAMES = [f"quorum-exporter-{number}" for number in range(3)]
+
+
+class Kubelet:
+    """Removes the pods that are stopping, and starts new ones with the image that the registry has now."""
+
+    def __init__(self, plane):
+        self.plane, self.image, self.images, self.stopped = plane, "sha256:old", {}, []
+
+    def step(self):
+        """A pod is ready when a majority has the right flags. Returns the number of ready pods."""
+        pods = self.plane.get("pods")["items"]
+        good = [pod for pod in pods if "--wrong" not in pod["spec"]["containers"][0]["args"] and "deletionTimestamp" not in pod["metadata"]]
+        for pod in pods:
+            name, is_ready = pod["metadata"]["name"], pod in good and len(good) >= 2
+            if "deletionTimestamp" in pod["metadata"]:
+                self.stopped.append((name, len(good)))
+                self.plane.kubectl("delete", "pod", name, "--force", "--wait=false")
+                continue
+            container = {"name": "quorum-exporter", "image": "any", "ready": is_ready, "restartCount": 0,
+                         "imageID": self.images.setdefault(pod["metadata"]["uid"], self.image)}
+            status = {"phase": "Running", "conditions": [{"type": "Ready", "status": str(is_ready)}], "containerStatuses": [container]}
+            if [one["ready"] for one in pod["status"].get("containerStatuses", [])] != [is_ready]:
+                self.plane.kubectl("patch", "pod", name, "--subresource=status", "--patch", json.dumps({"status": status}))
+        return len(good)
+
+    def update(self, patience=300):
+        """The script's exit status, and the pods that it has stopped, each with the number of good ones beside it."""
+        self.stopped = []
+        environment = os.environ | {"KUBECONFIG": "kubeconfig", "HOME": self.plane.directory, "SETTLE": "0", "PATIENCE": str(patience)}
+        with subprocess.Popen([ROOT / "packaging/kubernetes/update"], cwd=self.plane.directory, env=environment) as script:
+            def has_exited():
+                self.step()
+                assert script.poll() is not None
+            try:
+                eventually(has_exited, seconds=600, pause=1)
+            finally:
+                script.terminate()
+        return script.returncode, self.stopped
+
+    def change(self, field, value):
+        patch = [{"op": "replace", "path": f"/spec/template/spec/containers/0/{field}", "value": value}]
+        self.plane.kubectl("patch", "statefulset", "quorum-exporter", "--type=json", "--patch", json.dumps(patch))
+
+
+@pytest.fixture(scope="module")
+def kubelet(stack, network):
+    ip(f"address add {GATEWAY}/32 dev lo")
+    plane = ControlPlane(stack, network.directory)
+    plane.kubectl("create", "namespace", NAMESPACE)
+    for name in NAMES:
+        plane.add_machine(name)
+        volume = {"capacity": {"storage": "10Gi"}, "accessModes": ["ReadWriteOnce"], "hostPath": {"path": f"/{name}"}}
+        plane.create("PersistentVolume", name, spec=volume)
+    plane.kubectl("apply", "-f-", input=run("kustomize", "build", ROOT / "packaging/kubernetes").replace("- serve\n", "- --wrong\n"))
+
+    def are_scheduled():
+        assert [bool(pod["spec"].get("nodeName")) for pod in plane.get("pods")["items"]] == [True] * 3
+    eventually(are_scheduled, pause=1)
+    kubelet = Kubelet(plane)
+    kubelet.step()
+    return kubelet
+
+
+def test_unready_pods_are_not_called_fine(kubelet):
+    status, _ = kubelet.update(patience=1)
+    assert status == 1
+
+
+def test_pods_that_are_all_unready_are_replaced_together(kubelet):
+    kubelet.change("args", ["serve"])
+    status, stopped = kubelet.update()
+    assert status == 0 and sorted(name for name, _ in stopped) == NAMES
+
+
+def test_the_tag_latest_is_followed_one_pod_at_a_time(kubelet):
+    assert kubelet.update() == (0, [(NAMES[0], 2)])
+    kubelet.image = "sha256:new"
+    assert kubelet.update() == (0, [(name, 2) for name in NAMES])
