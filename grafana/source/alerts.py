@@ -9,8 +9,10 @@ _MATCHERS = 'alertname=~"Quorum.+",alertname!="QuorumWatchdog",alertstate="firin
 _OF_RULES = f'{series("ALERTS", _MATCHERS)} or ALERTS{{{_MATCHERS},job=""}}'
 # Prometheus does not know the alerts that a cluster posts itself, so what is down stands in for them.
 _DOWN = view("quorum_member_state", 'state="down"')
-_POSTED = f"group by ({MEMBER}) ({_DOWN} == 1 and on ({NODE}) {series('quorum_alerts_delivering')} == 1)"
-FIRING = f"({_OF_RULES} or on ({MEMBER}) {labelled(_POSTED, 'Down: the cluster alerts', 'alertname')})"
+_POSTED = f"group by ({MEMBER}, role) ({_DOWN} == 1 and on ({NODE}) {series('quorum_alerts_delivering')} == 1)"
+# Each has the name of its alert, which is the anchor of its runbook.
+_NAMED = f'label_replace({labelled(_POSTED, "QuorumNodeDown", "alertname")}, "alertname", "QuorumServerDown", "role", "target")'
+FIRING = f"({_OF_RULES} or on ({MEMBER}) {_NAMED})"
 RULES_MISSING = when('absent(ALERTS{alertname="QuorumWatchdog"})', NO_RULES)
 NONE_FIRING = when(complete(VIEW), 0)
 

@@ -37,6 +37,12 @@ def test_links_to_the_released_dashboard_keep_working():
     assert {panel["id"] for panel in panels_of(dashboard)} >= set(range(1, 38))
 
 
+def test_each_alert_that_the_dashboard_names_has_a_runbook():
+    queries = " ".join(one["expr"] for one in objects(json.loads(DASHBOARD.read_text())) if "expr" in one)
+    names = set(re.findall(r'"alertname", "([^"]+)"', queries)) - {"no rules", "none", "no data"}
+    assert names and names <= set(re.findall(r"(?m)^## (.*)", (ROOT / "docs/runbooks.md").read_text()))
+
+
 def test_the_first_screen_says_what_is_down():
     bottoms = {panel["title"]: panel["gridPos"]["y"] + panel["gridPos"]["h"] for panel in json.loads(DASHBOARD.read_text())["panels"]}
     # A grid row takes 38 pixels, so 16 fit on a laptop.
