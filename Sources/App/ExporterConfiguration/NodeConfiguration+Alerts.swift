@@ -1,5 +1,6 @@
 import Alerting
 public import ClusterHealth
+import DocumentFiles
 
 extension NodeConfiguration {
     /// The Alertmanagers to which the cluster posts, and what it posts.
@@ -21,7 +22,7 @@ extension NodeConfiguration {
         }
 
         static func read(_ reader: inout SettingsReader) -> Alerts? {
-            let alertmanagers: [String] = reader.servers(of: OptionTable.alertmanager)
+            let alertmanagers: [String] = reader.servers(of: OptionTable.alertmanager, without: ["/api/v2/alerts", "/api/v1/alerts"])
             let (isOn, needed): (Bool, String) = (reader.isGiven(OptionTable.alertmanager), "only with --alert.alertmanager")
             let file: String? = reader.value(of: OptionTable.alertmanagerConfigFile).map { given in
                 if !isOn { reader.note(given.place, given.value, "has no effect", allowed: needed) }
@@ -32,6 +33,11 @@ extension NodeConfiguration {
                 if !isOn { reader.note(given.place, given.value.name, "has no effect", allowed: needed) }
                 if labels.contains(where: { $0.name == given.value.name }) {
                     reader.note(given.place, given.value.name, "is given twice", allowed: "one value for each label")
+                }
+                if given.value.value.contains(/[\s;][a-zA-Z_]\w*=/) {
+                    reader.warnings.append(
+                        "\(given.place): the value of \(given.value.name) is \(MistakeText.quoted(given.value.value)); "
+                            + "separate several labels with commas, as in job=quorum,cluster=east")
                 }
                 labels.append(given.value)
             }
@@ -51,7 +57,7 @@ extension OptionTable {
 
     fileprivate static let alertmanager: ConfigurationOption<String> = ConfigurationOption(
         "alert.alertmanager", "URL", .repeatable, help: "Alertmanager to which the cluster posts its alerts. List every peer.",
-        parse: ValueParsers.url)
+        parse: ValueParsers.serverURL(credentialsIn: "--alert.alertmanager-config-file"))
     fileprivate static let alertmanagerConfigFile: ConfigurationOption<String> = ConfigurationOption(
         "alert.alertmanager-config-file", "FILE",
         help: "File with TLS and authentication for the Alertmanagers, in Prometheus's HTTP client format.", parse: ValueParsers.path)
@@ -67,7 +73,9 @@ extension OptionTable {
         help: "Posts the warnings of targets and probers too, once all members run version 0.3.0 or later.", parse: ValueParsers.boolean)
 
     private static func label(_ text: String) throws(ValueProblem) -> Target.Label {
-        guard text.utf8.count <= 256, let match = text.wholeMatch(of: /([a-zA-Z_][a-zA-Z0-9_]*)=(\P{Cc}+)/) else {
+        guard text.utf8.count <= 256, let match = text.unquoted.wholeMatch(of: /([a-zA-Z_][a-zA-Z0-9_]*)=(\P{Cc}+)/),
+            !String(match.2).unquoted.isEmpty
+        else {
             throw ValueProblem(
                 found: "is not a label",
                 allowed: "NAME=VALUE, such as job=quorum: a name of letters, digits and _, no digit first; a value; 256 bytes in all")
@@ -77,6 +85,6 @@ extension OptionTable {
                 found: "is a label that the alerts have themselves",
                 allowed: "any name but " + AlertSender.reservedLabels.joined(separator: ", "))
         }
-        return Target.Label(name: String(match.1), value: String(match.2))
+        return Target.Label(name: String(match.1), value: String(match.2).unquoted)
     }
 }

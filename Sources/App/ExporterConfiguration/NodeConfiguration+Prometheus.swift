@@ -11,7 +11,7 @@ extension NodeConfiguration {
         public let interval: Duration
 
         static func read(_ reader: inout SettingsReader) -> Prometheus? {
-            let servers: [String] = reader.servers(of: OptionTable.prometheus)
+            let servers: [String] = reader.servers(of: OptionTable.prometheus, without: ["/api/v1/targets", "/api/v1/query"])
             let (jobs, file) = (reader.value(of: OptionTable.prometheusJob), reader.value(of: OptionTable.prometheusConfigFile))
             for case let given? in [jobs, file] where !reader.isGiven(OptionTable.prometheus) {
                 reader.note(given.place, given.value, "has no effect", allowed: "only with --watch.prometheus")

@@ -140,7 +140,7 @@ public enum OptionTable {
 
     static let prometheus = ConfigurationOption(
         "watch.prometheus", "URL", .repeatable, help: "Prometheus server whose blackbox_exporter targets are imported.",
-        parse: ValueParsers.url)
+        parse: ValueParsers.serverURL(credentialsIn: "--watch.prometheus-config-file"))
     static let prometheusJob = ConfigurationOption(
         "watch.prometheus-job", "REGEX", derived: "all jobs that probe",
         help: "Jobs to import. It must match the whole name. The targets of an ordinary job are probed by TCP.", parse: { $0 })

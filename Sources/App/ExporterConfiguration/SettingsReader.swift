@@ -64,9 +64,17 @@ extension SettingsReader {
     private static let maximumURLBytes: Int = 256
 
     /// The URLs of an option, each once.
-    mutating func servers(of option: ConfigurationOption<String>) -> [String] {
+    ///
+    /// - Parameter endpoints: paths of the server's API that other programs want in their URL, and that the node adds itself.
+    mutating func servers(of option: ConfigurationOption<String>, without endpoints: [String]) -> [String] {
         var servers: [String] = []
-        for server in values(of: option) ?? [] where !servers.contains(server.value) {
+        for given in values(of: option) ?? [] {
+            let endpoint: String = endpoints.first { WebURL(given.value)?.path.hasSuffix($0) == true } ?? ""
+            let server: Located<String> = Located(value: String(given.value.dropLast(endpoint.count)), place: given.place)
+            if !endpoint.isEmpty {
+                warnings.append("\(given.place): \(endpoint) is left out, because the node adds the API's path; write \(server.value)")
+            }
+            guard !servers.contains(server.value) else { continue }
             guard servers.count < Self.maximumServers, server.value.utf8.count <= Self.maximumURLBytes else {
                 let allowed: String = "\(Self.maximumServers) URLs of at most \(Self.maximumURLBytes) bytes"
                 note(server.place, server.value, "exceeds a limit", allowed: allowed)

@@ -106,6 +106,18 @@ enum ValueParsers {
         return scheme + rest
     }
 
+    /// As `url`, for a server whose credentials belong into the file of another flag.
+    static func serverURL(credentialsIn flag: String) -> @Sendable (String) throws(ValueProblem) -> String {
+        { text throws(ValueProblem) in
+            guard !text.contains("@") else {
+                throw ValueProblem(
+                    found: "has a user or password",
+                    allowed: "the URL without them, and basic_auth: {username: NAME, password_file: FILE} in the file of \(flag)")
+            }
+            return try url(text)
+        }
+    }
+
     /// A path that none of the other pages has.
     static func telemetryPath(_ text: String) throws(ValueProblem) -> String {
         let allowed = "a path that begins with / and has the characters A-Z a-z 0-9 . _ - / only"

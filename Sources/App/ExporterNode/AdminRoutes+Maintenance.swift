@@ -80,7 +80,8 @@ extension AdminRoutes {
         let titles: TargetTitles = TargetTitles(roster.targets)
         let meant: [Int] = titles.positions(meantBy: name)
         if meant.count == 1 { return .success(.targets([roster.targets[meant[0]].name], title: titles.all[meant[0]])) }
-        let message = titles.ambiguity(of: name, meant) ?? refusal.document.message + "; no target has this name either"
+        let message =
+            titles.ambiguity(of: name, meant) ?? refusal.document.message + "; no target has this name either; " + titles.advice(for: name)
         return .failure(self.refusal(refusal.status, refusal.document.error, message))
     }
 

@@ -70,6 +70,7 @@ extension AdminRoutes {
         var document = TargetChangesDocument(change, of: view.roster)
         let warnings =
             modules.current.obstacles(for: list.targets) + list.targets.strangeProbers(besides: view.membership?.voterNames ?? [])
+            + thresholds.warnings(about: list.targets, modules.current)
         if !warnings.isEmpty { document.warnings = warnings }
         return try json(document)
     }

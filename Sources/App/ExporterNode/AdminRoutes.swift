@@ -18,6 +18,7 @@ struct AdminRoutes: Sendable {
     var listensForMembers = true
     /// Whether certificates prove the names of all nodes. Then a node that joins gets its vote without an operator.
     var provesNames = false
+    var thresholds: ThresholdCheck = ThresholdCheck()
     var modules = ActiveModules()
     /// The values of `--watch.prometheus`.
     var polledSources: [String] = []

@@ -19,10 +19,10 @@ extension Exporter {
     ///
     /// - Throws: its mistakes, and those in the lists of watched servers. Both can be corrected at once.
     public static func readToCheck(
-        arguments: [String], environment: [String: String]
+        arguments: [String], environment: [String: String], files: ConfigurationFiles = .system
     ) throws(ConfigurationMistakes) -> NodeConfiguration {
         do throws(ConfigurationMistakes) {
-            return try NodeConfiguration.load(arguments: arguments, environment: environment)
+            return try NodeConfiguration.load(arguments: arguments, environment: environment, files: files)
         } catch {
             let mistakes = error.lines
             do throws(ConfigurationMistakes) {
@@ -50,7 +50,8 @@ extension Exporter {
         var windows: WindowFile?
         try run(
             [
-                { store = try checkStore($0) }, { watched = try checkLists($0.watch.files, moduleFile: $0.moduleFile) },
+                { store = try checkStore($0) },
+                { watched = try checkLists($0.watch.files, moduleFile: $0.moduleFile, thresholds: ThresholdCheck($0.watch)) },
                 { windows = try $0.maintenanceFile.map { try WindowFile(path: $0) } },
             ] + checksOfEachStart, configuration)
         let planned: [String] = windows?.summary(targets: configuration.prometheus.servers.isEmpty ? watched.targets : nil) ?? []
@@ -61,7 +62,9 @@ extension Exporter {
             + (planned + warnings.map { "warning: \($0)" }).map { "\n\($0)" }.joined()
     }
 
-    private static func checkLists(_ files: [String], moduleFile: String?) throws(ConfigurationMistakes) -> (String, [Target]?) {
+    private static func checkLists(_ files: [String], moduleFile: String?, thresholds: ThresholdCheck = ThresholdCheck())
+        throws(ConfigurationMistakes) -> (String, [Target]?)
+    {
         var (modules, errors) = (ModuleSet.builtIn, [String]())
         do { modules = try ModuleSet(checking: moduleFile) } catch { errors = error.lines }
         var (summary, warnings) = ("", modules.warnings)
@@ -73,6 +76,7 @@ extension Exporter {
                 summary = ", and probes \(count) target\(count == 1 ? "" : "s")" + (count == 0 ? "" : ": \(servers.list.countsByModule)")
                 warnings += servers.warnings + servers.guesses + modules.obstacles(for: servers.list.targets)
                 warnings += modules.invalidAddresses(among: servers.list.targets) + PublicSelection(servers.list.targets).warnings
+                warnings += thresholds.warnings(about: servers.list.targets, modules)
                 targets = servers.list.targets
             }
         } catch {

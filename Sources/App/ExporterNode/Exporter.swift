@@ -329,7 +329,7 @@ public enum Exporter {
             routes: routes.routes
                 + AdminRoutes(
                     driver: driver, clusterName: configuration.cluster.name, listensForMembers: listensForMembers,
-                    provesNames: configuration.cluster.tls != nil,
+                    provesNames: configuration.cluster.tls != nil, thresholds: try ThresholdCheck(configuration.watch),
                     modules: modules, polledSources: configuration.prometheus.servers, alerts: alerts, silences: silences
                 ).routes
                 + [reload.reloader.route(isAllowed: true)], limits: AdminRoutes.limits, logger: logger,
@@ -357,6 +357,8 @@ public enum Exporter {
             all.append(SharedFileService(file: windows, driver: driver, member: own.name, logger: logger))
         }
         all.append(WindowService(file: windows, driver: driver, logger: logger))
+        let thresholds: ThresholdCheck = try ThresholdCheck(configuration.watch)
+        all.append(AdviceService(driver: driver, modules: modules, windows: windows, thresholds: thresholds, logger: logger))
         all += try configuration.prometheus.servers.map {
             try PrometheusService(server: $0, options: configuration.prometheus, driver: driver, modules: modules, logger: logger)
         }

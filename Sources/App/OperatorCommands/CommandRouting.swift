@@ -43,6 +43,13 @@ public enum CommandRouting {
         return nil
     }
 
+    /// Adds the usual cause to the parser's message about a word too many.
+    public static func explained(_ message: String) -> String {
+        let first: Substring = message.prefix { $0 != "\n" }
+        guard first.hasPrefix("Error: "), first.lowercased().contains("unexpected argument") else { return message }
+        return first + ". A value with spaces needs quotes, as in --reason \"new disk\"" + message[first.endIndex...]
+    }
+
     /// Words of other programs, and our names for the same.
     private static let synonyms = [
         "rm": ["remove"], "del": ["remove"], "delete": ["remove"], "ls": ["list"], "get": ["list"], "start": ["serve", "on"],

@@ -44,6 +44,8 @@ extension MaintenanceCommand {
 
         public func validate() throws {
             _ = try MaintenanceCommand.seconds(duration)
+            // Before the parser reports the second half of an unquoted start as a word too many.
+            _ = try at.map(MaintenanceCommand.start)
             guard !reason.isEmpty else { throw ValidationError("--reason: say what is done to the member") }
         }
 
@@ -68,7 +70,10 @@ extension MaintenanceCommand {
 
         /// Not in `validate`, which runs before an unknown flag is reported, and would take that flag's value for a name.
         func query() throws -> [(String, String?)] {
-            guard (name == nil) != label.isEmpty else { throw ValidationError("give either a name or --label") }
+            guard (name == nil) != label.isEmpty else {
+                let cause: String? = name.map { ". \"\($0.printable)\" was taken for a name; a value with spaces needs quotes" }
+                throw ValidationError("give either a name or --label" + (cause ?? ""))
+            }
             if let name { return [("member", name)] }
             return try label.map { ("label", try WatchCommand.label($0)) }
         }
@@ -121,13 +126,14 @@ extension MaintenanceCommand {
                 }
             let (targets, omitted) = (found.targets, found.total - found.targets.count)
             let more = omitted > 0 ? ["and \(Words.number(omitted)) more; --json shows all"] : []
+            let unmatched: [String] = output.isJSON ? [] : MaintenanceCommand.unmatched(status.plannedMaintenance ?? [], at: node)
             guard isPlanned else {
-                let planned: [String] = MaintenanceCommand.lines(status.plannedMaintenance ?? [])
+                let planned: [String] = MaintenanceCommand.lines(status.plannedMaintenance ?? []) + unmatched
                 let text: [String] = MaintenanceCommand.lines(status, targets) + more + (planned.isEmpty ? [] : [""] + planned)
                 return try output.write(MaintenanceCommand.items(status, targets), or: text)
             }
             let planned: [PlannedMaintenanceDocument] = status.plannedMaintenance ?? []
-            try output.write(planned, or: planned.isEmpty ? ["no maintenance is planned"] : MaintenanceCommand.lines(planned))
+            try output.write(planned, or: planned.isEmpty ? ["no maintenance is planned"] : MaintenanceCommand.lines(planned) + unmatched)
         }
     }
 
@@ -161,6 +167,20 @@ extension MaintenanceCommand {
             return [plan.title, zone.text(of: plan.start.milliseconds / 1_000), length, reason].map(\.printable)
         }
         return rows.isEmpty ? [] : TextColumns.lines([["PLANNED", "START", "FOR", "REASON"]] + rows)
+    }
+
+    /// Warnings about the plans and windows whose labels select nothing. It asks about the next 20 sets of labels.
+    private static func unmatched(_ planned: [PlannedMaintenanceDocument], at node: AskedNode) -> [String] {
+        var asked: [(title: String, request: HTTPRequest)] = []
+        for plan in planned where asked.count < 20 && !plan.hasBegun && !asked.contains(where: { $0.title == plan.title }) {
+            guard let labels = plan.labels?.labels, !labels.isEmpty else { continue }
+            let query: String = Administration.query([("limit", "1")] + labels.map { ("label", "\($0.name):\($0.value)") })
+            asked.append((plan.title, node.request("/api/v1/targets" + query)))
+        }
+        guard !asked.isEmpty else { return [] }
+        return zip(asked, HTTPFetch.all(asked.map(\.request), within: StatusCommand.budgetSeconds)).compactMap { plan, outcome in
+            DocumentReader.document(TargetsDocument.self, outcome)?.total == 0 ? "warning: there are no \(plan.title)".printable : nil
+        }
     }
 
     private struct Item: Encodable {

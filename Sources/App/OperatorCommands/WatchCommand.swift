@@ -1,5 +1,6 @@
 public import ArgumentParser
 import ClusterHealth
+import DocumentFiles
 import FoundationEssentials
 import Glibc
 import StatusDocuments
@@ -143,7 +144,7 @@ extension WatchCommand {
         guard let mark = text.firstIndex(of: "="), mark != text.startIndex else {
             throw ValidationError("--label: \"\(text.printable)\" is not name=value, such as rack=r7")
         }
-        return "\(text[..<mark]):\(text[text.index(after: mark)...])"
+        return "\(text[..<mark]):\(String(text[text.index(after: mark)...]).unquoted)"
     }
 }
 

@@ -18,7 +18,7 @@ enum Main {
             }
             try await run(QuorumExporter.parseAsRoot(arguments))
         } catch {
-            leave(error, QuorumExporter.fullMessage(for: error))
+            leave(error, CommandRouting.explained(QuorumExporter.fullMessage(for: error)))
         }
     }
 

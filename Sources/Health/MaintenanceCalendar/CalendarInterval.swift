@@ -25,9 +25,6 @@ struct CalendarInterval: Sendable {
 
     init(_ section: OptionSection, zone: ZoneRules) throws(OptionError) {
         self.zone = zone
-        let ranges: [OptionSection] = try section.sections("times")
-        try Self.checkCount(ranges.count, "times", section)
-        times = ranges.isEmpty ? [0..<86_400] : try ranges.map(Self.time)
         weekdays = try Self.bounds("weekdays", section, allowed: "names such as saturday or monday:friday, from sunday to saturday") {
             Self.weekdayNames.firstIndex(of: $0).map(Int64.init)
         }
@@ -38,6 +35,17 @@ struct CalendarInterval: Sendable {
             Self.monthNames.firstIndex(of: text).map { Int64($0 + 1) } ?? Int64(text).flatMap { 1...12 ~= $0 ? $0 : nil }
         }
         years = try Self.bounds("years", section, allowed: "years such as 2027 or 2027:2030") { UInt16($0).map(Int64.init) }
+        let ranges: [OptionSection] = try section.sections("times")
+        try Self.checkCount(ranges.count, "times", section)
+        let following: [String] = weekdays.flatMap { $0.first...$0.last }.map { Self.weekdayNames[Int($0 + 1) % 7] }
+        let nextDay: String? =
+            following.isEmpty ? (days.isEmpty ? nil : "the following days_of_month") : "weekdays: [\(following.joined(separator: ", "))]"
+        let morning: String = "one from 00:00" + (nextDay.map { " in a second interval with \($0)" } ?? "")
+        times = ranges.isEmpty ? [0..<86_400] : try ranges.map { range throws(OptionError) in try Self.time(range, morning: morning) }
+        let edges: [Range<Int64>] = times.filter { $0.count < 86_400 }
+        if following.count == 1, edges.contains(where: { $0.lowerBound == 0 }), edges.contains(where: { $0.upperBound == 86_400 }) {
+            section.warn("times", "has the start and the end of the same day; across midnight, write the \(morning)")
+        }
     }
 
     /// Its parts within a UTC day, in seconds since 1970 and in no order.
@@ -70,7 +78,8 @@ struct CalendarInterval: Sendable {
             && fits(date.day, days, end: CivilDate.days(ofMonth: date.month, year: date.year) + 1)
     }
 
-    private static func time(_ section: OptionSection) throws(OptionError) -> Range<Int64> {
+    /// - Parameter morning: how to write the part after midnight.
+    private static func time(_ section: OptionSection, morning: String) throws(OptionError) -> Range<Int64> {
         func seconds(_ key: String) throws(OptionError) -> Int64 {
             guard let text = try section.string(key) else { throw section.error(key, "is missing") }
             guard text != "24:00" else { return 86_400 }
@@ -81,7 +90,8 @@ struct CalendarInterval: Sendable {
         }
         let (start, end): (Int64, Int64) = (try seconds("start_time"), try seconds("end_time"))
         guard start < end else {
-            throw section.error("end_time", "is not after start_time; across midnight, write one range to 24:00 and one from 00:00")
+            let advice: String = end == 0 ? "for midnight, write 24:00" : "across midnight, write one range to 24:00, and \(morning)"
+            throw section.error("end_time", "is not after start_time; \(advice)")
         }
         return start..<end
     }

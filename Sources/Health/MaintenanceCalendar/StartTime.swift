@@ -14,6 +14,9 @@ public enum StartTime {
     ///
     /// - Parameter zone: for a text without an offset; nil when it is unknown.
     public static func parse(_ text: String, zone: ZoneRules?, now: Int64) throws(Refusal) -> Int64 {
+        guard seconds("\(text)T00:00:00Z") == nil else {
+            throw Refusal(text: "has no time of day; write \"\(text) HH:MM\" with the quotes, or \(text)THH:MM")
+        }
         let upper: String = text.uppercased()
         let separator: String.Index? = upper.firstIndex { "T ".contains($0) }
         let date: Substring? = separator.map { upper[..<$0] }

@@ -41,6 +41,9 @@ public struct WindowFile: Sendable {
         var zones: [String: ZoneRules] = ["UTC": .utc]
         func zone(of interval: OptionSection) throws(OptionError) -> ZoneRules {
             let name: String = try interval.string("location") ?? "UTC"
+            if name == "localtime" {
+                interval.warn("location", "is each machine's own zone, which may differ between nodes; name the zone")
+            }
             if zones[name] == nil { zones[name] = try Self.zone(name, of: interval, in: file, environment) }
             return zones[name] ?? .utc
         }
@@ -63,7 +66,9 @@ public struct WindowFile: Sendable {
     private static func window(
         _ section: OptionSection, zone: (OptionSection) throws(OptionError) -> ZoneRules
     ) throws(OptionError) -> MaintenanceWindow {
-        let reason: String = Redaction.text(try section.string("reason") ?? "").printable
+        // A YAML block ends with a line break, and may have more.
+        let lines: [Substring] = (try section.string("reason") ?? "").split(whereSeparator: \.isNewline)
+        let reason: String = Redaction.text(lines.joined(separator: " ")).printable
         let labels: OptionSection = try section.section("labels")
         let (maximumLabels, maximumLabelBytes): (Int, Int) = (MaintenanceSchedule.maximumLabels, MaintenanceSchedule.maximumLabelBytes)
         let wanted: [Target.Label] = try labels.keys.map { name throws(OptionError) in
@@ -74,6 +79,14 @@ public struct WindowFile: Sendable {
         }
         let intervals: [CalendarInterval] = try section.sections("time_intervals").map { interval throws(OptionError) in
             try CalendarInterval(interval, zone: zone(interval))
+        }
+        let items: [OptionSection] = try section.sections("time_intervals")
+        for (former, item) in zip(items, items.dropFirst()) where !former.keys.isEmpty && Set(former.keys).isDisjoint(with: item.keys) {
+            guard let key = item.keys.first else { continue }
+            item.warn(
+                key,
+                "is in an interval of its own, so it does not limit the \(Words.list(former.keys)) above, and each applies alone. "
+                    + "To combine them, remove the dash before it. To keep both, give each a location")
         }
         // A misspelt key explains a missing one.
         try section.rejectUnknownKeys()

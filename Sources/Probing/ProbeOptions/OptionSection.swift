@@ -94,7 +94,11 @@ public final class OptionSection {
             // A key without a value may be part of a secret: `{password:abc}`, `{password: a,bc}`.
             let what = if case .nothing = entry.value.content { "this" } else { shown(key).quoted }
             let known = knownKeys.sorted()
-            let hint = NearestName.of(key, among: known).map { "did you mean \($0)?" } ?? "allowed: \(known.joined(separator: ", "))"
+            var hint = NearestName.of(key, among: known).map { "did you mean \($0)?" } ?? "allowed: \(known.joined(separator: ", "))"
+            // Such as Alertmanager's `http_config` around the options of a client.
+            if case .map(let inner) = entry.value.content, !inner.isEmpty, inner.allSatisfy({ knownKeys.contains($0.key) }) {
+                hint = "remove it, and move the keys below it one level up"
+            }
             throw file.error(entry.place, "\(what) is not a known key in \(name); \(hint)")
         }
         for section in descendants { try section.rejectUnknownKeys() }

@@ -68,7 +68,7 @@ struct ActiveTarget {
         return result
     }
 
-    /// Within what the probers support. Weeks and years do not parse, and are beyond it too.
+    /// Within what the probers support.
     private static func milliseconds(_ node: ListNode?) -> UInt32 {
         guard let text = node?.text, !text.isEmpty else { return 0 }
         let range = RosterTiming.range

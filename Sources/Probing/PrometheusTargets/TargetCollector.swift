@@ -157,7 +157,7 @@ struct TargetCollector {
         guard active.pool.utf8.count <= nameBytes,
             labels.allSatisfy({ $0.name.utf8.count <= nameBytes && $0.value.utf8.count <= valueBytes })
         else { throw Omission(cause: "a label or the job's name is too long") }
-        for complaint in labels.compactMap(WarningSetting.complaint) { remark("in job \(active.pool.quoted), \(complaint)") }
+        for complaint in labels.compactMap(SettingLabel.complaint) { remark("in job \(active.pool.quoted), \(complaint)") }
         return labels.sorted { $0.name < $1.name }
     }
 

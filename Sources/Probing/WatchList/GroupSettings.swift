@@ -55,7 +55,7 @@ struct GroupSettings {
                 notes.warn(value.place, "the label \(written.quoted) is called \(name) in the metrics")
             }
             let label: Target.Label = Target.Label(name: name, value: value.text)
-            if let complaint = WarningSetting.complaint(about: label) { notes.warn(value.place, complaint) }
+            if let complaint = SettingLabel.complaint(about: label) { notes.warn(value.place, complaint) }
             labels.append(label)
         }
         labels.sort { $0.name < $1.name }

@@ -14,7 +14,7 @@ public enum WarningSetting: String, CaseIterable, Sendable {
     public var allowed: String {
         self == .unreliableFailures
             ? "a whole number from \(Self.failures.lowerBound) to \(Self.failures.upperBound), or off"
-            : "a duration such as 1500ms, 5m or 14d, up to 365d, or off"
+            : "a duration such as 1.5s, 5m or 2w, up to 365d, or off"
     }
 
     public func accepts(_ text: String) -> Bool { applying(text, to: WarningThresholds()) != nil }
@@ -23,7 +23,10 @@ public enum WarningSetting: String, CaseIterable, Sendable {
     public func applying(_ text: String, to thresholds: WarningThresholds) -> WarningThresholds? {
         let duration: Duration? = DurationText.parse(text).flatMap { $0 > .zero && $0 <= .seconds(365 * 86_400) ? $0 : nil }
         let count: Int? = Int(text).flatMap { Self.failures.contains($0) ? $0 : nil }
-        guard text == "off" || (self == .unreliableFailures ? count != nil : duration != nil) else { return nil }
+        // Programs that write YAML 1.1 turn `off` into `false`.
+        guard ["off", "false"].contains(text.lowercased()) || (self == .unreliableFailures ? count != nil : duration != nil) else {
+            return nil
+        }
         var changed: WarningThresholds = thresholds
         switch self {
         case .unreliableFailures: changed.unreliableFailures = count
@@ -32,12 +35,6 @@ public enum WarningSetting: String, CaseIterable, Sendable {
         case .certificateWithin: changed.certificateWithin = duration
         }
         return changed
-    }
-
-    /// The warning about a label that names a threshold and has no valid value; nil for any other label.
-    public static func complaint(about label: Target.Label) -> String? {
-        guard let setting = WarningSetting(rawValue: label.name), !setting.accepts(label.value) else { return nil }
-        return "the label \(label.name) is ignored, because it is \(label.value.quoted); allowed: \(setting.allowed)"
     }
 }
 

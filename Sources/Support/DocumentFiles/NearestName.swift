@@ -15,7 +15,7 @@ public enum NearestName {
     }
 
     /// Levenshtein's distance, over at most 128 characters of each.
-    static func edits(from first: String, to second: String) -> Int {
+    public static func edits(from first: String, to second: String) -> Int {
         let first = Array(first.prefix(128))
         let second = Array(second.prefix(128))
         var previous = Array(0...second.count)

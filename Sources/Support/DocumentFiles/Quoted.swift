@@ -1,6 +1,12 @@
 import Redaction
 
 extension String {
+    /// Without one pair of quotes around it, which people copy from PromQL and no shell has removed.
+    public var unquoted: String {
+        guard let mark = first, "\"'".contains(mark), dropFirst().firstIndex(of: mark) == indices.last else { return self }
+        return String(dropFirst().dropLast())
+    }
+
     /// In double quotes, on one line whatever it contains, without credentials, and cut when it is long.
     public var quoted: String {
         let limit = 120

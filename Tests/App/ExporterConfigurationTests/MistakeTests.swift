@@ -134,7 +134,7 @@ import Testing
         ("cluster.advertise-address", ":1"), ("cluster.advertise-address", "0.0.0.0:1"), ("cluster.advertise-address", "a:0"),
         ("cluster.initial-members", "box"), ("cluster.initial-members", "box=a"), ("cluster.initial-members", "=a:1"),
         ("storage.path", ""), ("raft.heartbeat-interval", "9ms"), ("raft.heartbeat-interval", "11s"),
-        ("raft.election-timeout", "11m"), ("raft.election-timeout", "1.5s"), ("health.interval", "99ms"),
+        ("raft.election-timeout", "11m"), ("raft.election-timeout", "1,5s"), ("health.interval", "99ms"),
         ("health.down-after", "2h"), ("health.up-after", "-1s"), ("health.up-after", "61m"), ("health.interval", "61s"),
         ("raft.snapshot-entries", "99"), ("raft.snapshot-entries", "1000001"), ("watch.interval", "199ms"), ("watch.interval", "61m"),
         ("cluster.join", "0.0.0.0:1"), ("log.level", "loud"), ("log.format", "text"),

@@ -51,7 +51,21 @@ import Testing
         #expect(DurationText.format(.milliseconds(milliseconds)) == text)
     }
 
-    @Test(arguments: ["", "1", "s", "1 s", "1.5s", "-1s", "30s1m", "1s1s", "9999999999s", "1S", "1w", "1sms"])
+    @Test(arguments: [("1.5s", "1s500ms"), ("0.25h", "15m"), ("2w", "14d"), ("1y1w1.5d", "373d12h"), ("0.001s", "1ms")])
+    func `fractions, weeks and years are read`(text: String, written: String) {
+        #expect(DurationText.parse(text).map(DurationText.format) == written)
+    }
+
+    @Test func `any number of milliseconds can be written as seconds`() {
+        for milliseconds in stride(from: 0, to: 5_000_000, by: 9_973) {
+            let text: String = "\(milliseconds / 1_000).\(String(1_000 + milliseconds % 1_000).dropFirst())s"
+            #expect(DurationText.parse(text) == .milliseconds(milliseconds), "\(text)")
+        }
+    }
+
+    @Test(arguments: [
+        "", "1", "s", "1 s", "1,5s", "1.s", ".s", "1.2.3s", "0.5ms", "-1s", "30s1m", "1s1s", "9999999999s", "999999999y", "1S", "1sms",
+    ])
     func `this is no duration`(text: String) {
         #expect(DurationText.parse(text) == nil)
     }

@@ -33,6 +33,15 @@ import Testing
     ])
     func `any unambiguous name finds its target`(text: String, positions: [Int]) { #expect(titles.positions(meantBy: text) == positions) }
 
+    @Test(arguments: [
+        ("db05", #"did you mean "db05.example:5432"?"#), ("db06", #"did you mean "db05.example:5432"?"#),
+        ("odrers", #"did you mean "orders"?"#), ("web SHOP", #"did you mean "Web shop"?"#), ("node2", #"did you mean "node1"?"#),
+        ("mail", "'quorum-exporter watch list' shows the targets"),
+    ])
+    func `an unknown name gets the nearest titles`(text: String, advice: String) {
+        #expect(titles.advice(for: text, members: ["node1"]) == advice)
+    }
+
     @Test func `an ambiguous name gets the titles that it fits`() {
         let twins = TargetTitles(["icmp", "ssh"].map { Self.target("h1#\($0)", "h1", module: $0) })
         let text = twins.ambiguity(of: "h1", twins.positions(meantBy: "h1"))

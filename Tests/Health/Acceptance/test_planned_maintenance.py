@@ -271,7 +271,7 @@ def test_check_config_prints_the_occurrences_of_the_manuals_example(tmp_path, bi
     command = [binary, "check-config", "--maintenance.file=windows.yml", "--watch.file=targets.yml", "--storage.path=data"]
     before = datetime.now(UTC)
     shown = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=True).stdout
-    assert 'maintenance "Weekly patching" for targets with team=db, now 1:' in shown and "quorum_public is neither" in shown
+    assert 'maintenance "Weekly patching" for targets with team=db, now 1:' in shown and "quorum_public is ignored" in shown
     ends = [datetime.fromisoformat(f"{day}T05:00{offset}") for day, offset in re.findall(r"to Sun (\S+) 05:00 CES?T \((.*)\)", shown)]
     assert len(ends) == 3 and before < ends[0] <= before + timedelta(days=7, hours=2)
     assert [end.astimezone(ZoneInfo("Europe/Berlin")).strftime("%A %H") for end in ends] == ["Sunday 05"] * 3

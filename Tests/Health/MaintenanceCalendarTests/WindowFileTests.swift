@@ -104,6 +104,12 @@ import Testing
         ("{days_of_month: ['-9223372036854775808']}", "invalid value"), ("{months: [13]}", "invalid value"),
         ("{years: ['2028:2027']}", "ends before"), ("{times: [{start_time: '22:00', end_time: '02:00'}]}", "across midnight"),
         ("{times: [{start_time: '2:00', end_time: '03:00'}]}", "start_time is no time"), ("{times: [{start_time: '02:00'}]}", "is missing"),
+        (
+            "{weekdays: ['friday:saturday'], times: [{start_time: '22:00', end_time: '02:00'}]}",
+            "interval with weekdays: [saturday, sunday]"
+        ),
+        ("{days_of_month: ['1'], times: [{start_time: '22:00', end_time: '02:00'}]}", "the following days_of_month"),
+        ("{times: [{start_time: '22:00', end_time: '00:00'}]}", "for midnight, write 24:00"),
         ("{location: Europe/Berlim}", "not a known time zone"), ("{location: Europe}", "not a known time zone"),
         ("{location: ../../../etc/localtime}", "no name of a time zone"), ("{location: Local}", "name the zone"), ("", "missing or empty"),
     ])
@@ -128,6 +134,37 @@ import Testing
         #expect(try read(file("{location: UTC}")).warnings.map { $0.contains("more than 30 days") } == [true])
         #expect(try read(file(sundays("02:00", "03:00"))).warnings == [])
         #expect(try next("{}", at: "2027-01-01T00:00") == ["now to over four years from now"])
+    }
+
+    private static let morning: String = "{start_time: '00:00', end_time: '02:00'}"
+
+    @Test(
+        arguments: [
+            ("{weekdays: [sunday]}, {times: [\(morning)]}", "times is in an interval of its own, so it does not limit the weekdays above"),
+            ("{weekdays: [tuesday]}, {days_of_month: ['8:14']}", "remove the dash"),
+            ("{weekdays: [sunday], location: UTC}, {times: [\(morning)], location: UTC}", nil),
+            ("{weekdays: [saturday], times: [{start_time: '22:00', end_time: '24:00'}, \(morning)]}", "interval with weekdays: [sunday]"),
+            ("{weekdays: ['monday:friday'], times: [{start_time: '22:00', end_time: '24:00'}, \(morning)]}", nil),
+            ("{weekdays: [sunday], times: [{start_time: '00:00', end_time: '24:00'}]}", nil),
+        ] as [(String, String?)])
+    func anIntervalThatMeansSomethingElseGetsAWarning(intervals: String, words: String?) throws {
+        let warnings: [String] = try read(file(intervals)).warnings
+        #expect(warnings.map { $0.contains(words ?? "") } == (words == nil ? [] : [true]), "\(warnings)")
+    }
+
+    @Test func theMachinesOwnZoneGetsAWarning() throws {
+        let folder: URL = FileManager.default.temporaryDirectory.appending(path: "zones-\(UUID())")
+        try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
+        defer { try? FileManager.default.removeItem(at: folder) }
+        try Data(contentsOf: URL(filePath: "/usr/share/zoneinfo/Europe/Berlin")).write(to: folder.appending(path: "localtime"))
+        let text: String = file("{weekdays: [sunday], location: localtime}")
+        let read = try WindowFile(OptionFile(path: "w.yml"), text: text, environment: ["TZDIR": folder.path], at: wall("2027-01-01T00:00"))
+        #expect(read.warnings.map { $0.contains("may differ between nodes") } == [true])
+    }
+
+    @Test(arguments: [">", "|", ">+"]) func aReasonInABlockIsOneLine(style: String) throws {
+        let text: String = "windows:\n- reason: \(style)\n    Weekly\n    patching\n\n  labels: {}\n  time_intervals: [{}]"
+        #expect(try read(text).windows[0].reason == "Weekly patching")
     }
 
     @Test func theDigestFollowsTheContentAlone() throws {

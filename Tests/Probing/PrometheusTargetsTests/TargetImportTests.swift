@@ -107,6 +107,12 @@ import Testing
         }
     }
 
+    @Test func aMisspeltSettingGetsAWarning() {
+        let warnings: [String] = read([entry("box/probe?target=a", labels: #","quorum_slow_abvoe":"10s""#)]).warnings
+        #expect(
+            warnings == [#"in job "web", the label "quorum_slow_abvoe" is no known setting; did you mean quorum_slow_above? (1 target)"#])
+    }
+
     @Test func theOrderDoesNotMatter() {
         let entries = [
             entry("box/probe?target=a", job: "y"), entry("box/probe?target=a", job: "x"), entry("box/probe?target=a&module=ping"),

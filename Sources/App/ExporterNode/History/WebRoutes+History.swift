@@ -31,7 +31,9 @@ extension WebRoutes {
         } else if let (id, row) = view.rows.first(where: { $1.name == name }) {
             document = documents.detail(ofNode: id, row, view)
         } else {
-            let message = titles.ambiguity(of: name, meant) ?? "no target or node is called \"\(name)\""
+            let message =
+                titles.ambiguity(of: name, meant) ?? "no target or node is called \"\(name)\"; "
+                + titles.advice(for: name, members: view.rows.map { $1.name })
             return try json(ErrorDocument(error: "not_found", message: message), status: 404)
         }
         (document.ageSeconds, document.isStale, document.isBlind) = freshness

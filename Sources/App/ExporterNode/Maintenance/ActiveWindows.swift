@@ -44,7 +44,13 @@ extension WindowFile: SharedContent {
             let count: String = covered.map { ", now \(Words.number($0))" } ?? ""
             let next: [String] = window.nextOccurrences(at: SystemClock.wall()).map { "  \($0)" }
             return ["maintenance \"\(window.reason)\" for \(Documents.title(of: window.labels))\(count):".printable] + next
-                + (covered == 0 ? ["warning: no target has the labels of \"\(window.reason)\""] : [])
-        } + warnings.map { "warning: \($0)" }
+        } + ((targets.map(unmatched) ?? []) + warnings).map { "warning: \($0)" }
+    }
+
+    /// One line for each window whose labels select nothing.
+    func unmatched(among targets: [Target]) -> [String] {
+        windows.filter { !$0.labels.isEmpty && !targets.contains(where: TargetSelector($0.labels).matches) }.map {
+            "no target matches the window \"\($0.reason)\", which is for \(Documents.title(of: $0.labels))".printable
+        }
     }
 }

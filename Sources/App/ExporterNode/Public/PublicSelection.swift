@@ -17,11 +17,8 @@ struct PublicSelection {
     private static let maximumPlans: Int = 3
 
     init(_ targets: [Target]) {
-        var (untitled, misspelt): ([Int], [Int]) = ([], [])
-        for (position, target) in targets.enumerated() {
-            let wish: String = target.value(ofLabel: "quorum_public")
-            if !["", "true", "false"].contains(wish) { misspelt.append(position) }
-            guard wish == "true" else { continue }
+        var untitled: [Int] = []
+        for (position, target) in targets.enumerated() where target.value(ofLabel: "quorum_public").lowercased() == "true" {
             if let title = target.chosenTitle {
                 listed.append((DictionaryKey(Redaction.text(target.value(ofLabel: "quorum_group"))), DictionaryKey(title), position))
             } else {
@@ -32,8 +29,7 @@ struct PublicSelection {
         let surplus: [Int] = listed.dropFirst(Self.maximumTargets).map(\.position)
         listed.removeLast(surplus.count)
         let causes: [([Int], String)] = [
-            (untitled, "quorum_title is missing"), (misspelt, #"quorum_public is neither "true" nor "false""#),
-            (surplus, "the page has room for \(Self.maximumTargets)"),
+            (untitled, "quorum_title is missing"), (surplus, "the page has room for \(Self.maximumTargets)"),
         ]
         warnings = causes.compactMap { positions, cause in
             let more: String = positions.count > 1 ? " and \(positions.count - 1) more" : ""

@@ -63,6 +63,29 @@ struct TargetTitles: Sendable {
         return "\"\(Redaction.text(text))\" fits \(positions.count) targets; did you mean \((shown + more).joined(separator: " or "))?"
     }
 
+    /// What to try for a text that fits nothing: the titles that contain it or differ in one spot, and else the list.
+    ///
+    /// - Parameter members: the nodes' names.
+    /// - Complexity: linear in the titles, because anybody who reaches the web port can ask.
+    func advice(for text: String, members: [String] = []) -> String {
+        let wanted: [UInt8] = Array(text.lowercased().utf8)
+        let near: [(gap: Int, title: String)] = (all + members).compactMap { title in
+            let whole: [UInt8] = Array(Self.bare(title).lowercased().utf8)
+            let host: [UInt8] = Array(whole.prefix { !".:/ ".utf8.contains($0) })
+            let gap: Int = whole.starts(with: wanted) ? 0 : min(Self.gap(wanted, whole), Self.gap(wanted, host))
+            return gap <= 2 && 2 * gap <= wanted.count ? (gap, title) : nil
+        }
+        let shown: [String] = near.sorted { $0 < $1 }.prefix(3).map { "\"\($0.title)\"" }
+        return shown.isEmpty ? "'quorum-exporter watch list' shows the targets" : "did you mean \(shown.joined(separator: " or "))?"
+    }
+
+    /// The longer of the parts that are left without the common beginning and end.
+    private static func gap(_ first: [UInt8], _ second: [UInt8]) -> Int {
+        let head: Int = zip(first, second).prefix { $0 == $1 }.count
+        let tail: Int = zip(first.dropFirst(head).reversed(), second.dropFirst(head).reversed()).prefix { $0 == $1 }.count
+        return max(first.count, second.count) - head - tail
+    }
+
     private static func bare(_ text: String) -> Substring {
         let rest: Substring = text.dropFirst(["http://", "https://"].first { text.hasPrefix($0) }?.count ?? 0)
         return rest.dropLast(rest.hasSuffix("/") ? 1 : 0)

@@ -1,0 +1,48 @@
+import ClusterHealth
+import DocumentFiles
+import ExporterConfiguration
+import ProbeKinds
+import WatchList
+
+/// Finds targets whose probes time out before they count as slow, so that a response which their user accepts is an outage.
+struct ThresholdCheck: Sendable {
+    var timing: RosterTiming = .standard
+    var thresholds: WarningThresholds = WarningThresholds()
+
+    private static let maximumLines: Int = 20
+
+    /// One line for each pair of threshold and timeout, with its first target.
+    func warnings(about targets: [Target], _ modules: ModuleSet) -> [String] {
+        var causes: [(text: String, first: String, count: Int)] = []
+        for target in targets {
+            guard let text = cause(for: target, modules) else { continue }
+            if let known = causes.firstIndex(where: { $0.text == text }) {
+                causes[known].count += 1
+            } else if causes.count < Self.maximumLines {
+                causes.append((text, target.name, 1))
+            }
+        }
+        return causes.map { $0.first.quoted + ($0.count > 1 ? " and \($0.count - 1) more" : "") + ": " + $0.text }
+    }
+
+    private func cause(for target: Target, _ modules: ModuleSet) -> String? {
+        let label: String = WarningSetting.slowAbove.rawValue
+        let hasLabel: Bool = target.label(label).map(WarningSetting.slowAbove.accepts) ?? false
+        guard let usual = WarningThresholds().slowAbove, let slow = thresholds.overridden(by: target.labels).slowAbove,
+            hasLabel || slow > usual, case .success(let module) = modules.module(for: target)
+        else { return nil }
+        let timeout: Duration = TargetTiming(of: target, moduleTimeout: module.timeout, defaults: timing).timeout
+        // The flag is not meant for probes that time out even below its default, such as plain connections.
+        guard slow >= timeout, hasLabel || timeout > usual else { return nil }
+        let own: String = target.source.isEmpty ? "the label __watch_timeout__" : "the job's scrape_timeout"
+        return "\(hasLabel ? label : "--watch.slow-above") is \(DurationText.format(slow)), but a probe fails after "
+            + "\(DurationText.format(timeout)), so a slow response counts as down. "
+            + "Raise \(module.timeout == timeout ? "the timeout of the module \(target.module.quoted)" : own)"
+    }
+}
+
+extension ThresholdCheck {
+    init(_ watch: NodeConfiguration.Watch) throws(HealthConfigurationError) {
+        self.init(timing: try RosterTiming(interval: watch.interval, timeout: watch.timeout), thresholds: watch.thresholds)
+    }
+}

@@ -1,0 +1,38 @@
+public import ClusterHealth
+import DocumentFiles
+
+/// The labels that configure a target, such as `quorum_title`. Files and imports check theirs here.
+public enum SettingLabel {
+    private static let publication: String = "quorum_public"
+    private static let prefix: String = "quorum_"
+    private static let names: [String] =
+        (WarningSetting.allCases.map(\.rawValue) + ["quorum_group", "quorum_key", "quorum_title", publication, Target.probersLabel])
+        .sorted()
+
+    /// The warning about a label that looks like a setting and has no effect; nil for any other label.
+    public static func complaint(about label: Target.Label) -> String? {
+        guard names.contains(label.name) else {
+            let hint: String? = meant(by: label).map { "did you mean \($0)?" }
+            guard label.isSetting || hint != nil else { return nil }
+            return "the label \(label.name.quoted) is no known setting; " + (hint ?? "known are \(names.joined(separator: ", "))")
+        }
+        return allowedInstead(of: label).map { "the label \(label.name) is ignored, because it is \(label.value.quoted); allowed: \($0)" }
+    }
+
+    private static func allowedInstead(of label: Target.Label) -> String? {
+        if label.name == publication { return ["true", "false"].contains(label.value.lowercased()) ? nil : "true, false" }
+        return WarningSetting(rawValue: label.name).flatMap { $0.accepts(label.value) ? nil : $0.allowed }
+    }
+
+    private static func meant(by label: Target.Label) -> String? {
+        guard label.isSetting else {
+            // The error may be in the prefix. Most labels are told apart without the cost of comparing them.
+            guard label.name.utf8.prefix(3).contains(where: { $0 | 0x20 == UInt8(ascii: "q") }) else { return nil }
+            return names.first { NearestName.edits(from: label.name.lowercased(), to: $0) <= 2 }
+        }
+        let word: String = label.name.dropFirst(prefix.count).lowercased()
+        let words: [String] = names.map { String($0.dropFirst(prefix.count)) }
+        let related: [String] = words.filter { $0.split(separator: "_").first == word.split(separator: "_").first }
+        return (related.first ?? NearestName.of(word, among: words)).map { prefix + $0 }
+    }
+}

@@ -1,0 +1,113 @@
+"""What people mistype is named, by `check-config`, by the commands and in a running node's log."""
+
+import json
+import os
+import re
+import shutil
+import subprocess
+import textwrap
+
+import pytest
+from programs import ROOT, eventually, free_addresses
+
+
+def check_config(binary, directory, files, *flags):
+    for name, text in files.items():
+        (directory / name).write_text(text)
+    result = subprocess.run([binary, "check-config", "--storage.path=data", *flags], cwd=directory, capture_output=True, text=True)
+    return result.stdout + result.stderr
+
+
+def test_check_config_without_options_checks_the_installed_service(binary, tmp_path):
+    if os.geteuid() != 0:
+        pytest.skip("a mount namespace needs root")
+    etc = tmp_path / "etc"
+    for directory in ["etc/systemd/system", "etc/default", "etc/quorum-exporter", "lib"]:
+        (tmp_path / directory).mkdir(parents=True)
+    (etc / "passwd").write_text("quorum-exporter:x:990:990::/:/bin/false\n")
+    shutil.copy(ROOT / "packaging/quorum-exporter.service", etc / "systemd/system")
+    configuration, defaults = shutil.copy(ROOT / "packaging/config.yml", etc / "quorum-exporter"), etc / "default/quorum-exporter"
+
+    def check(*words, **variables):
+        script = 'mount --bind etc /etc && mount --bind lib /var/lib && exec "$@"'
+        result = subprocess.run(["unshare", "--mount", "sh", "-c", script, "-", binary, "check-config", *words], cwd=tmp_path,
+                                env=os.environ | variables, capture_output=True, text=True)
+        return f"{result.returncode} {result.stdout}{result.stderr}"
+    assert re.match(r"0 ok: .*\nchecked the installed service: .*/etc/quorum-exporter/config.yml\n$", check())
+
+    (etc / "targets.yml").write_text("[]")
+    defaults.write_text('ARGS=""\nQUORUM_CLUSTER_NAME=east\nARGS="--watch.file /etc/targets.yml"\n')
+    assert " of east bootstraps a cluster of its own, and probes 0 targets" in check()
+    (etc / "targets.yml").chmod(0o600)
+    assert re.match("2 /etc/targets.yml.*Permission denied", check())
+
+    with open(configuration, "a") as file:
+        file.write("nonsense: 1\n")
+    assert re.match(r"2 /etc/quorum-exporter/config.yml:\d+:1: nonsense", check())
+    assert "nonsense" in check("--json")
+    assert check("--log.level=info").startswith("0 ok") and check(QUORUM_LOG_LEVEL="info").startswith("0 ok")
+
+
+@pytest.mark.parametrize(("labels", "flags", "advice"), [
+    ("module: http_2xx, quorum_slow_above: 10s", [], "fails after 5s, so a slow response counts as down. Raise the label __watch"),
+    ("module: http_2xx", ["--watch.slow-above=5s"], "--watch.slow-above is 5s"),
+    ("module: web, quorum_slow_above: 4s, __watch_timeout__: 9s", ["--probe.config-file=m.yml"], 'the timeout of the module "web"'),
+    ("module: tcp_connect", ["--watch.slow-above=10s"], None),
+    ("module: http_2xx, quorum_slow_above: off", ["--watch.slow-above=10s"], None),
+])
+def test_a_threshold_beyond_the_timeout_gets_a_warning(binary, tmp_path, labels, flags, advice):
+    files = {"t.yml": f"- {{targets: ['a.test:1'], labels: {{{labels}}}}}", "m.yml": "modules: {web: {prober: http, timeout: 3s}}"}
+    shown = check_config(binary, tmp_path, files, "--watch.file=t.yml", *flags)
+    assert shown.startswith("ok") and (advice in shown if advice else "warning" not in shown), shown
+
+
+def test_the_manuals_threshold_gets_none(binary, tmp_path):
+    example = re.search(r"```yaml\n(.*?)```", (ROOT / "docs/warnings.md").read_text(), re.DOTALL)[1]
+    assert re.fullmatch("ok: .*1 http_2xx\n", check_config(binary, tmp_path, {"t.yml": example}, "--watch.file=t.yml"))
+
+
+def test_a_client_file_in_alertmanagers_form_says_what_to_remove(binary, tmp_path):
+    files = {"c.yml": "http_config:\n  basic_auth: {username: a, password: b}\n"}
+    shown = check_config(binary, tmp_path, files, "--alert.alertmanager=http://127.0.0.1:1", "--alert.alertmanager-config-file=c.yml")
+    assert shown == 'c.yml:1:1: "http_config" is not a known key in the file; remove it, and move the keys below it one level up\n'
+
+
+@pytest.mark.parametrize(("words", "advice"), [
+    ("db1 --at 2027-03-01 02:00 --reason x", 'write "2027-03-01 HH:MM" with the quotes'),
+    ("--label a=b --at 2027-03-01 02:00 --reason x", 'write "2027-03-01 HH:MM" with the quotes'),
+    ("db1 --reason new disk", "A value with spaces needs quotes"),
+    ("--label a=b --reason new disk", '"disk" was taken for a name'),
+])
+def test_a_value_without_its_quotes_is_named(binary, tmp_path, words, advice):
+    command = [binary, "maintenance", "on", "--storage.path=absent", "--for=1h", *words.split()]
+    result = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True)
+    assert result.returncode == 2 and advice in result.stderr, result.stderr
+
+
+def test_a_running_node_names_what_has_no_effect(start_cluster, tmp_path):
+    (address,) = free_addresses(1)
+    labels = {"member": "db1", "team": "db", "module": "http_2xx", "quorum_slow_above": "10s", "quorum_titel": "Orders"}
+    (tmp_path / "t.json").write_text(json.dumps([{"targets": [address], "labels": labels}]))
+    windows = [{"reason": team, "labels": {"team": team}, "time_intervals": [{"months": ["february"], "days_of_month": ["29"]}]}
+               for team in ["db", "bd"]]
+    (tmp_path / "w.yml").write_text(json.dumps({"windows": windows}))
+    cluster = start_cluster("--watch.file=t.json", "--maintenance.file=w.yml", names="a")
+    about_list = ["did you mean quorum_title?", "a probe fails after 5s"]
+
+    def is_told():
+        assert all(words in cluster.log() for words in [*about_list, "which is for targets with team=bd"])
+        assert re.findall("warning: .*", cluster.succeed("maintenance", "list")) == ["warning: there are no targets with team=bd"]
+    eventually(is_told, pause=0.2)
+    applied = cluster.run("watch", "apply", "--dry-run", "t.json")
+    assert all(words in applied.stderr for words in about_list), applied.stderr
+    assert 'did you mean "db1"?' in cluster.run("watch", "show", "db0").stderr
+    assert "db1" in cluster.succeed("watch", "list", "--label", 'team="db"')
+
+
+@pytest.mark.parametrize("is_restored", [True, False])
+def test_the_kubernetes_recovery_deletes_volumes_only_after_the_restore(tmp_path, is_restored):
+    steps = re.search(r"(?m)^    kubectl .*--replicas 0\n(    .*\n)+", (ROOT / "docs/containers.md").read_text())[0]
+    kubectl = f'kubectl() {{ echo "$*"; case "$*" in *Succeeded*) return {int(not is_restored)};; esac; }}\n'
+    (tmp_path / "quorum.backup").touch()
+    calls = subprocess.run(["sh", "-c", kubectl + textwrap.dedent(steps)], cwd=tmp_path, capture_output=True, text=True).stdout
+    assert re.findall("attach|delete pvc|replicas 3", calls) == ["attach", *["delete pvc"] * is_restored, "replicas 3"]
