@@ -1,0 +1,89 @@
+import WatchList
+
+/// How systemd would start the installed node, by its unit, the unit's drop-ins and their environment files.
+///
+/// Source: systemd.exec(5), and "Command lines" in systemd.service(5).
+public struct InstalledService: Sendable {
+    public private(set) var environment: [String: String] = [:]
+    /// The files that were read for this.
+    public private(set) var paths: [String] = []
+    private var settings: [String: [String]] = [:]
+
+    private static let name: String = "quorum-exporter"
+    /// The first that has a file wins.
+    private static let directories: [String] = ["/etc/systemd/system", "/usr/lib/systemd/system", "/lib/systemd/system"]
+    private static let packagedFile: String = "/etc/quorum-exporter/config.yml"
+    /// For a machine that has the packaged configuration and another service manager.
+    private static let packagedUnit: String = """
+        Environment=QUORUM_CONFIG_FILE=\(packagedFile)
+        EnvironmentFile=-/etc/default/\(name)
+        ExecStart=\(name) serve $ARGS
+        """
+
+    /// Nil when nothing is installed.
+    ///
+    /// - Parameter matching: the existing files that fit a pattern.
+    public init?(files: ConfigurationFiles, matching: (String) -> [String]) throws(ConfigurationMistakes) {
+        if let unit = Self.directories.lazy.map({ "\($0)/\(Self.name).service" }).first(where: { !matching($0).isEmpty }) {
+            add(unit: try read(unit, files))
+        } else {
+            guard !matching(Self.packagedFile).isEmpty else { return nil }
+            add(unit: Self.packagedUnit)
+        }
+        let dropIns: [(name: Substring, path: String)] = Self.directories.flatMap { matching("\($0)/\(Self.name).service.d/*.conf") }
+            .map { ($0.split(separator: "/").last ?? "", $0) }
+        for (_, path) in Dictionary(dropIns, uniquingKeysWith: { first, _ in first }).sorted(by: { $0.key < $1.key }) {
+            add(unit: try read(path, files))
+        }
+        for word in all("Environment").flatMap(SystemdText.words) {
+            if let equals = word.firstIndex(of: "=") { environment[String(word[..<equals])] = String(word[equals...].dropFirst()) }
+        }
+        for pattern in all("EnvironmentFile") {
+            for path in pattern.hasPrefix("-") ? matching(String(pattern.dropFirst())) : [pattern] {
+                environment.merge(SystemdText.variables(try read(path, files))) { $1 }
+            }
+        }
+    }
+
+    /// This machine's service; nil when it has none.
+    public static func onThisMachine() throws(ConfigurationMistakes) -> InstalledService? {
+        try InstalledService(files: .system) { WatchFiles(patterns: [$0]).paths() }
+    }
+
+    /// Whether the environment has an option of `serve`.
+    public static func hasOptions(_ environment: [String: String]) -> Bool {
+        !EnvironmentSource.settings(environment, options: OptionTable.all).isEmpty
+    }
+
+    /// Those of `serve`. Nil when the unit starts another program, such as a script.
+    public var arguments: [String]? {
+        let words: [String] = SystemdText.words(all("ExecStart").last ?? "").flatMap { (word: String) -> [String] in
+            if let match = word.wholeMatch(of: /\$(\w+)/) { return SystemdText.words(environment[String(match.1)] ?? "") }
+            return [word.replacing(/\$\{(\w+)\}/) { environment[String($0.1)] ?? "" }]
+        }
+        guard words.first?.split(separator: "/").last == Self.name[...] else { return nil }
+        return Array(words.dropFirst(words.dropFirst().first == "serve" ? 2 : 1))
+    }
+
+    public var user: String? { all("User").last }
+    public var groups: [String] { all("Group").suffix(1) + all("SupplementaryGroups").flatMap(SystemdText.words) }
+    public var workingDirectory: String? { all("WorkingDirectory").last }
+    /// The directory that systemd creates for the node at its first start.
+    public var stateDirectory: String? { all("StateDirectory").last.map { "/var/lib/\($0)" } }
+
+    private func all(_ key: String) -> [String] { settings[key] ?? [] }
+
+    private mutating func add(unit text: String) {
+        // An empty value takes back the earlier ones.
+        for (key, value) in SystemdText.settings(text) { settings[key] = value.isEmpty ? [] : all(key) + [value] }
+    }
+
+    private mutating func read(_ path: String, _ files: ConfigurationFiles) throws(ConfigurationMistakes) -> String {
+        paths.append(path)
+        do {
+            return String(decoding: try files.read(path), as: UTF8.self)
+        } catch {
+            throw ConfigurationMistakes(lines: ["\(path) \(error.text)"])
+        }
+    }
+}

@@ -1,0 +1,34 @@
+import ExporterConfiguration
+import Glibc
+
+extension InstalledService {
+    /// Gives this process the service's variables, directory and, when it is root, user. It then finds and lacks the same files.
+    ///
+    /// - Returns: the file system as the service sees it, and a warning if this process has another user.
+    func enter() throws(ConfigurationMistakes) -> (files: ConfigurationFiles, warning: String?) {
+        for (name, value) in environment { _ = unsafe setenv(name, value, 1) }
+        let isFirstStart: Bool = stateDirectory.map { unsafe access($0, F_OK) != 0 } ?? false
+        if unsafe chdir(workingDirectory ?? "/") != 0 { _ = unsafe chdir("/") }
+        let (system, created): (ConfigurationFiles, String?) = (.system, isFirstStart ? stateDirectory : nil)
+        let files: ConfigurationFiles = ConfigurationFiles(
+            read: system.read,
+            folderProblem: { path in
+                let isCreated: Bool = created.map { !path.hasPrefix("/") || (path + "/").hasPrefix($0 + "/") } ?? false
+                return isCreated ? nil : system.folderProblem(path)
+            }, fileProblem: system.fileProblem)
+        return (files, try user.flatMap { name throws(ConfigurationMistakes) in try become(name) })
+    }
+
+    private func become(_ name: String) throws(ConfigurationMistakes) -> String? {
+        guard let entry = unsafe getpwnam(name) else { return "the service's user \(name) does not exist" }
+        let (user, own): (uid_t, gid_t) = unsafe (entry.pointee.pw_uid, entry.pointee.pw_gid)
+        guard geteuid() == 0 else { return geteuid() == user ? nil : "only root can check the files as the user \(name); use sudo" }
+        var (listed, count): ([gid_t], Int32) = ([gid_t](repeating: own, count: 256), 256)
+        _ = unsafe getgrouplist(name, own, &listed, &count)
+        let all: [gid_t] = listed.prefix(Int(count)) + groups.compactMap { unsafe getgrnam($0)?.pointee.gr_gid }
+        guard unsafe setgroups(all.count, all) == 0, setgid(own) == 0, setuid(user) == 0 else {
+            throw ConfigurationMistakes(lines: ["cannot check as the service's user \(name). Give the service's flags instead"])
+        }
+        return nil
+    }
+}
