@@ -21,6 +21,8 @@ final class Connection {
     private(set) var openedAt: NIODeadline?
     let acceptedAt = NIODeadline.now()
     var lastReceived = NIODeadline.now()
+    /// How long sent bytes may stay unacknowledged, once that differs from the configured time.
+    var unacknowledgedLimit: TimeAmount?
     private let decoder: FrameDecoder
     private var helloTimer: Scheduled<Void>?
 
@@ -41,13 +43,19 @@ final class Connection {
     /// Puts the handlers in place.
     func install(tls: TLSContexts?, onEvent: @escaping (ConnectionEvent) -> Void) throws {
         let pipeline = channel.pipeline.syncOperations
+        let counter: ByteCounter = ByteCounter { onEvent(.progress) }
+        try pipeline.addHandler(counter)
         if let tls {
             switch direction {
             case .inbound: try pipeline.addHandlers([TLSGuard(), NIOSSLServerHandler(context: tls.server)])
             case .outbound: try pipeline.addHandler(NIOSSLClientHandler(context: tls.client, serverHostname: nil))
             }
         }
-        try pipeline.addHandlers([ByteToMessageHandler(decoder), FrameHandler(onEvent: onEvent)])
+        let frames: FrameHandler = FrameHandler { event in
+            counter.unframedBytes = 0
+            onEvent(event)
+        }
+        try pipeline.addHandlers([ByteToMessageHandler(decoder), frames])
     }
 
     /// Runs the clock for the hellos.
@@ -99,6 +107,8 @@ enum ConnectionEvent {
     case frame(Frame, byteCount: Int)
     /// A frame that a later version may have added; frames are independent of each other.
     case unknownFrame
+    /// More of a large frame has arrived.
+    case progress
     /// Bytes that are no frame of this protocol.
     case malformed(Refusal)
     /// The socket or TLS failed.

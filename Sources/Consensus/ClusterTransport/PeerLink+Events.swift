@@ -14,6 +14,7 @@ extension PeerLink {
             if connection.hello == nil { cutOff(connection, .noHello) }
         case .malformed(let refusal): cutOff(connection, refusal)
         case .failed(let error): failed(error, on: connection)
+        case .progress: return
         case .writabilityChanged: drain()
         case .ended: ended(connection, problem: "closed by the peer")
         }

@@ -1,5 +1,6 @@
 import Logging
 import NIOCore
+import NodeReplica
 import RaftCore
 import WireFormat
 
@@ -35,8 +36,20 @@ extension PeerLink {
     /// - Returns: the time since it was sent; nil when it answers none of the last that were sent on this link.
     func answered(_ pong: Pong) -> Duration? {
         guard let elapsed = pings.end(pong.sequence, at: monotonicNanoseconds()) else { return nil }
-        if case .open = state { roundTrip = elapsed }
+        guard case .open(let connection, _) = state else { return elapsed }
+        roundTrip = elapsed
+        path.measured(elapsed)
+        limitUnacknowledged(on: connection)
         return elapsed
+    }
+
+    private func limitUnacknowledged(on connection: Connection) {
+        let timing: TransportConfiguration.Timing = core.configuration.timing
+        let limit: TimeAmount = timing.unacknowledged(roundTrip: path.roundTrip ?? .zero)
+        guard limit != connection.unacknowledgedLimit ?? timing.unacknowledged else { return }
+        connection.unacknowledgedLimit = limit
+        // It fails only on a connection that has ended, which is told anyway.
+        connection.channel.setOption(.tcpOption(unacknowledgedTimeout), value: .init(limit.nanoseconds / 1_000_000)).whenFailure { _ in }
     }
 
     /// What is sent within one turn of the event loop leaves in one system call.

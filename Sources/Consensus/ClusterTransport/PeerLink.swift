@@ -15,6 +15,7 @@ final class PeerLink {
     var learned: NodeID?
     var state = State.idle
     var roundTrip: Duration?
+    var path: PathDelay = PathDelay()
     var counters = Counters()
     var queue: OutboundQueue
     var backoff: Backoff

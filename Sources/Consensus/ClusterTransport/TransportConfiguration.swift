@@ -53,6 +53,10 @@ public struct TransportConfiguration: Sendable {
         public var inboundSilence: TimeAmount = .seconds(30)
 
         public init() {}
+
+        /// `unacknowledged` on a long path: time for TCP to repeat a packet three times, up to four times the usual wait. A new connection
+        /// would take longer there, and would begin a large frame again.
+        func unacknowledged(roundTrip: Duration) -> TimeAmount { min(max(unacknowledged, TimeAmount(roundTrip * 24)), unacknowledged * 4) }
     }
 
     /// - Throws: `TransportConfigurationError`, when an address is malformed, a limit or a time is not positive or does not fit another,

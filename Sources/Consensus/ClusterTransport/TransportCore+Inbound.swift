@@ -50,6 +50,13 @@ extension TransportCore {
         case .unknownFrame:
             connection.lastReceived = .now()
             if connection.hello == nil { cutOff(connection, .noHello) }
+        case .progress:
+            guard connection.hello != nil, .now() - connection.lastReceived >= .nanoseconds(configuration.timing.ping.nanoseconds / 2)
+            else {
+                return
+            }
+            connection.lastReceived = .now()
+            emit(.progress(connection.id))
         case .malformed(let refusal): cutOff(connection, refusal)
         case .failed(let error):
             if connection.hello == nil, let refusal = tlsRefusal(error) { return cutOff(connection, refusal) }

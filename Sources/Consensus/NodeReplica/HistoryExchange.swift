@@ -49,13 +49,15 @@ struct HistoryExchange: Sendable {
     }
 
     /// What to attach to a heartbeat or its reply.
-    mutating func message(for peer: NodeID, at now: MonotonicInstant) -> HistoryMessage? {
+    ///
+    /// - Parameter answeredThrough: when the last ping that the peer has answered was sent. A part that still travels holds that back.
+    mutating func message(for peer: NodeID, answeredThrough: MonotonicInstant, at now: MonotonicInstant) -> HistoryMessage? {
         expire(at: now)
         guard let mark = marks.last else { return nil }
         var message = HistoryMessage(mark: mark, part: owed[peer])
         owed[peer] = nil
         if let fetch, fetch.donor == peer, !fetch.isComplete,
-            fetch.askedAt.map({ now >= $0 + heartbeatInterval * HistoryExchange.repeatAfter }) ?? true
+            fetch.askedAt.map({ answeredThrough >= $0 + heartbeatInterval * HistoryExchange.repeatAfter }) ?? true
         {
             message.request = HistoryMessage.Request(earliest: fetch.viewIndex, offset: fetch.archive.count)
             self.fetch?.askedAt = now

@@ -16,6 +16,9 @@ struct LinkTable: Equatable, Sendable {
         /// A dial was refused since the last connection ended.
         var refused = false
         var roundTrip: Duration?
+        var path: PathDelay = PathDelay()
+        /// When the newest ping that has its answer was sent.
+        var deliveredThrough: MonotonicInstant?
 
         /// Whether this node's frames can leave for the peer.
         var isReached: Bool { outbound != nil && outbound == lastBoot }
@@ -66,10 +69,24 @@ struct LinkTable: Equatable, Sendable {
         return link.isDisconnected ? .processGone : .nothing
     }
 
-    mutating func measured(_ peer: NodeID, roundTrip: Duration) {
+    mutating func measured(_ peer: NodeID, roundTrip: Duration, at now: MonotonicInstant) {
         guard var link = links[peer] else { return }
         link.roundTrip = roundTrip
+        link.path.measured(roundTrip)
+        link.deliveredThrough = now + roundTrip * -1
         links[peer] = link
+    }
+
+    /// What was sent to a peer until then has arrived, or was lost with its connection, because a connection keeps the order. Nil before
+    /// the first round trip.
+    func deliveredThrough(_ peer: NodeID) -> MonotonicInstant? { links[peer]?.deliveredThrough }
+
+    /// The `PathDelay` of the farthest among some peers. One that has answered no ping sent since an instant does not count.
+    func farthest(of peers: [NodeID], since: MonotonicInstant) -> Duration {
+        peers.reduce(Duration.zero) { longest, peer in
+            guard let link = links[peer], let delivered = link.deliveredThrough, delivered >= since else { return longest }
+            return max(longest, link.path.roundTrip ?? .zero)
+        }
     }
 
     /// Forgets a peer, unless it is connected.

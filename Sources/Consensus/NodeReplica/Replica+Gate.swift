@@ -34,15 +34,21 @@ extension Replica {
         case .heartbeat(let heartbeat):
             heartbeats.sent(
                 round: heartbeat.round, to: outbound.to, at: now, interval: configuration.raft.heartbeatInterval, counters: &counters)
-            let health = HealthAttachment(digest: digests.agreed, history: history.message(for: outbound.to, at: now))
+            let health = HealthAttachment(digest: digests.agreed, history: historyMessage(for: outbound.to))
             effects.append(.send(outbound.message, health: health == HealthAttachment() ? nil : health, to: outbound.to))
         case .heartbeatReply:
             var health = attachment(for: outbound)
-            health.history = history.message(for: outbound.to, at: now)
+            health.history = historyMessage(for: outbound.to)
             effects.append(.send(outbound.message, health: health, to: outbound.to))
+            // The answer to this ping lets the next report leave.
+            if health.targets?.isLarge == true { effects.append(.probe(outbound.to)) }
         case .preVoteRequest, .preVoteReply, .voteRequest, .voteReply, .append, .appendReply, .timeoutNow, .snapshotChunk, .snapshotReply:
             effects.append(.send(outbound.message, health: nil, to: outbound.to))
         }
+    }
+
+    private mutating func historyMessage(for peer: NodeID) -> HistoryMessage? {
+        history.message(for: peer, answeredThrough: links.deliveredThrough(peer) ?? now, at: now)
     }
 
     private mutating func attachment(for outbound: OutboundMessage) -> HealthAttachment {

@@ -29,8 +29,22 @@ extension Replica {
     mutating func contact(_ peer: NodeID, roundTrip: Duration?) {
         observer.contact(peer, at: now)
         if isMember(peer) { lastContact[peer] = moment.wall }
-        if let roundTrip { links.measured(peer, roundTrip: roundTrip) }
+        guard let roundTrip else { return }
+        links.measured(peer, roundTrip: roundTrip, at: now)
+        let since: MonotonicInstant = now + configuration.raft.electionTimeout * -Replica.timeoutsWithoutRoundTrip
+        raft.measured(roundTrip: links.farthest(of: raft.membership?.voters ?? [], since: since))
     }
+
+    /// After so many election timeouts, the distance of a silent voter no longer counts.
+    private static let timeoutsWithoutRoundTrip: Int = 4
+
+    mutating func receiving(from peer: NodeID) {
+        contact(peer, roundTrip: nil)
+        raft.receiving(from: peer, now: now)
+    }
+
+    /// Whether what was sent to a peer at an instant no longer travels.
+    func hasDelivered(to peer: NodeID, sentAt: MonotonicInstant) -> Bool { links.deliveredThrough(peer) ?? sentAt >= sentAt }
 
     mutating func linkOpened(_ peer: NodeID, boot: BootID, direction: LinkDirection) {
         isStale = true

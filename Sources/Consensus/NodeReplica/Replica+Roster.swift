@@ -59,6 +59,9 @@ extension Replica {
     mutating func targetReport(for message: OutboundMessage) -> TargetReport? {
         guard let targetReport, raft.membership?.member(id)?.role == .voter else { return nil }
         if let sent = targetReportSentTo, sent == LeaderTerm(leader: message.to, term: message.message.term) { return nil }
+        // A narrow link carries fewer large reports than a prober makes. They would pile up in front of the replies to heartbeats.
+        if let sentAt = largeReportSentAt, !hasDelivered(to: message.to, sentAt: sentAt) { return nil }
+        largeReportSentAt = targetReport.isLarge ? now : nil
         targetReportSentTo = LeaderTerm(leader: message.to, term: message.message.term)
         return targetReport
     }
@@ -162,6 +165,11 @@ extension Replica {
             return "\(error)"
         }
     }
+}
+
+extension TargetReport {
+    /// Whether it takes more than a few packets.
+    var isLarge: Bool { exceptions.count + (opinions?.runs.count ?? 0) >= 256 }
 }
 
 /// A leadership: reports go to each leader anew.

@@ -63,6 +63,8 @@ public struct Replica: Sendable {
     /// This node's newest report about watched servers, and the leader that has it.
     var targetReport: TargetReport?
     var targetReportSentTo: LeaderTerm?
+    /// When a large one last left.
+    var largeReportSentAt: MonotonicInstant?
     var isStopping = false
     var lastContact = NodeMap<WallTime>()
 
@@ -111,6 +113,7 @@ public struct Replica: Sendable {
         switch input {
         case .received(let message, let health, let sender): received(message, health: health, from: sender)
         case .contact(let peer, let roundTrip): contact(peer, roundTrip: roundTrip)
+        case .receiving(let peer): receiving(from: peer)
         case .linkOpened(let peer, let boot, let direction): linkOpened(peer, boot: boot, direction: direction)
         case .linkClosed(let peer, let boot, let direction): linkClosed(peer, boot: boot, direction: direction)
         case .dialRefused(let peer): dialRefused(peer)

@@ -18,6 +18,8 @@ public enum ReplicaInput: Sendable {
     case received(Message, health: HealthAttachment?, from: NodeID)
     /// Any sign of life that is not a consensus message, such as a ping or its answer.
     case contact(NodeID, roundTrip: Duration?)
+    /// More of a large message has arrived.
+    case receiving(from: NodeID)
     /// A connection to or from a peer is established; its hello showed this boot.
     case linkOpened(NodeID, boot: BootID, direction: LinkDirection)
     /// A connection ended.

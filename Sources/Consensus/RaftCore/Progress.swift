@@ -1,6 +1,6 @@
 /// What a leader knows of one other node's log, and what it may send it.
 ///
-/// Legal transitions: probe → replicate on an acknowledgement; replicate → probe on a rejection or a lost append; probe or replicate →
+/// Legal transitions: probe → replicate on an acknowledgement; replicate → probe on a rejection or a new connection; probe or replicate →
 /// snapshot when the next entry is no longer held; snapshot → replicate on an acknowledgement of the snapshot or what lies beyond.
 /// Source: Raft, extended version, §5.3 (nextIndex, matchIndex) and §7.
 struct Progress: Equatable, Sendable {
@@ -13,6 +13,10 @@ struct Progress: Equatable, Sendable {
     private(set) var mode: Mode = .probe(sentAt: nil)
     /// The send time of the newest heartbeat it acknowledged.
     var acknowledgedSentAt: MonotonicInstant?
+    /// When its last reply arrived.
+    var heardAt: MonotonicInstant?
+    /// An append is overdue, so the next one has no entries. It only asks whether all that was sent is there.
+    private(set) var isInDoubt: Bool = false
     /// The newest proof round it acknowledged; 0 for none.
     var acknowledgedRound: UInt64 = 0
     /// When the oldest entry it lacks was appended here; nil when it is level.
@@ -49,6 +53,7 @@ struct Progress: Equatable, Sendable {
     func maySend(limits: RaftConfiguration.Limits) -> Bool {
         switch mode {
         case .probe(let sentAt): return sentAt == nil
+        case .replicate where isInDoubt: return true
         case .replicate(let inflight):
             return inflight.count < limits.inflightMessages && inflight.reduce(0) { $0 + $1.bytes } < limits.inflightBytes
         case .snapshot: return false
@@ -57,10 +62,13 @@ struct Progress: Equatable, Sendable {
 
     /// Notes an append with entries through `last`; an empty one when `last` is the entry before `next`.
     mutating func sent(through last: LogIndex, bytes: Int, now: MonotonicInstant) {
+        isInDoubt = false
         switch mode {
         case .probe: mode = .probe(sentAt: now)
         case .replicate(var inflight):
-            guard last >= next else { return }
+            guard last >= next else {
+                return mode = .replicate(inflight: inflight.map { Inflight(last: $0.last, bytes: $0.bytes, sentAt: now) })
+            }
             inflight.append(Inflight(last: last, bytes: bytes, sentAt: now))
             mode = .replicate(inflight: inflight)
             next = last.next
@@ -122,24 +130,29 @@ struct Progress: Equatable, Sendable {
         return .disagreement
     }
 
-    /// Gives up waiting for an append sent before an instant: it counts as lost.
-    mutating func expire(sentBefore limit: MonotonicInstant) {
+    /// Gives up waiting for what was sent before an instant. Entries are sent again only after a rejection, because they may be large, and
+    /// the peer may still be writing them.
+    mutating func doubt(sentBefore limit: MonotonicInstant) {
         switch mode {
-        case .probe(let sentAt?) where sentAt < limit: mode = .probe(sentAt: nil)
-        case .replicate(let inflight):
-            guard let oldest = inflight.first, oldest.sentAt < limit else { return }
-            next = match.next
-            mode = .probe(sentAt: nil)
-        case .snapshot(var transfer):
-            transfer.expire(sentBefore: limit)
-            mode = .snapshot(transfer)
+        case .probe(let sentAt?) where sentAt < limit: (mode, isInDoubt) = (.probe(sentAt: nil), true)
+        case .replicate(let inflight): isInDoubt = inflight.first.map { $0.sentAt < limit } ?? false
+        case .snapshot: transfer?.expire(sentBefore: limit)
         case .probe: break
+        }
+    }
+
+    /// There is a new connection, so what has no answer counts as lost.
+    mutating func reconnected() {
+        switch mode {
+        case .probe: mode = .probe(sentAt: nil)
+        case .replicate(let inflight): if !inflight.isEmpty { (next, mode) = (match.next, .probe(sentAt: nil)) }
+        case .snapshot: transfer?.expire(sentBefore: .never)
         }
     }
 
     /// Begins to send a snapshot: entries go on behind it.
     mutating func beginSnapshot(_ snapshot: Snapshot) {
-        mode = .snapshot(SnapshotTransfer(snapshot))
+        (mode, isInDoubt) = (.snapshot(SnapshotTransfer(snapshot)), false)
         next = max(match, snapshot.position.index).next
     }
 

@@ -136,7 +136,7 @@ extension RaftNode {
     var isLeaderAlive: Bool {
         if role.isLeader { return true }
         guard leader != nil, !leaderCrashed, let contact = leaderContact else { return false }
-        return now < contact + configuration.electionTimeout
+        return now < contact + silenceLimit
     }
 
     // MARK: Counting
@@ -250,12 +250,12 @@ extension RaftNode {
     /// When silence from now on means something: who may campaign does so then, any other node only stops naming the leader it had.
     mutating func deadlineForSilence() -> MonotonicInstant {
         if mayCampaign { return now + (leader == nil ? randomTimeout() : turnTimeout()) }
-        return leader == nil ? .never : now + configuration.electionTimeout * 2
+        return leader == nil ? .never : now + silenceLimit * 2
     }
 
     /// A wait in [1, 2) election timeouts (§5.2).
     mutating func randomTimeout() -> Duration {
-        random.duration(from: configuration.electionTimeout, to: configuration.electionTimeout * 2)
+        random.duration(from: silenceLimit, to: silenceLimit * 2)
     }
 
     /// A wait of one to two heartbeats: a refusal for a live leader is worth asking about again soon.

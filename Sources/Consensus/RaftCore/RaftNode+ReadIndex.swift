@@ -62,15 +62,16 @@ extension RaftNode {
         guard reply.round <= state.round else { return reject(from: sender, "acknowledged round \(reply.round), newest is \(state.round)") }
         if let sent = state.roundsSent.last(where: { $0.round <= reply.round }), sent.round == reply.round {
             progress.acknowledgedSentAt = max(progress.acknowledgedSentAt ?? sent.at, sent.at)
+            progress.doubt(sentBefore: sent.at + configuration.heartbeatInterval * -RaftNode.lostAfterHeartbeats)
         }
         progress.acknowledgedRound = max(progress.acknowledgedRound, reply.round)
-        progress.expire(sentBefore: now + configuration.heartbeatInterval * -RaftNode.lostAfterHeartbeats)
         role.leading?.progress[sender] = progress
         resolveProofs()
         replicate(to: sender)
     }
 
-    /// An append without an answer for so many heartbeat intervals, while heartbeats are answered, counts as lost.
+    /// A message may be lost when a heartbeat that was sent so many intervals after it is answered first. One that still travels holds the
+    /// heartbeats back.
     private static let lostAfterHeartbeats = 5
 
     /// Answers the requests whose round a majority of the voters has acknowledged. Learners count for nothing.
@@ -87,10 +88,10 @@ extension RaftNode {
 
     // MARK: The leader's deadlines
 
-    /// When a leader that hears nothing more has to stand down: one election timeout after it sent what a majority last acknowledged.
+    /// When a leader that hears nothing more has to stand down: one election timeout after it last heard a majority.
     func quorumDeadline(of state: LeaderState) -> MonotonicInstant {
-        let contacts = voters.map { $0 == id ? MonotonicInstant.never : state.progress[$0]?.acknowledgedSentAt ?? state.since }
-        return (Quorum.reached(contacts) ?? state.since) + configuration.electionTimeout
+        let contacts = voters.map { $0 == id ? MonotonicInstant.never : state.progress[$0]?.heardAt ?? state.since }
+        return (Quorum.reached(contacts) ?? state.since) + silenceLimit
     }
 
     mutating func leaderDeadline() {

@@ -29,11 +29,11 @@ extension RaftNode {
         let limits = configuration.limits
         while var progress = role.leading?.progress[peer], progress.maySend(limits: limits) {
             let isProbe = progress.mode == .probe(sentAt: nil)
-            guard isProbe || progress.next <= log.lastIndex else { return }
+            guard isProbe || progress.isInDoubt || progress.next <= log.lastIndex else { return }
             let previous = progress.next.previous
             guard let previousTerm = log.term(at: previous) else { return beginSnapshot(to: peer) }
             // A peer that denied what it had acknowledged is only asked whether it has it again.
-            let count = progress.denials > 0 ? 0 : limits.appendEntries
+            let count = progress.denials > 0 || progress.isInDoubt ? 0 : limits.appendEntries
             let entries = count == 0 ? [] : log.slice(from: progress.next, maximumCount: count, maximumBytes: limits.appendBytes)
             let request = AppendRequest(previousIndex: previous, previousTerm: previousTerm, entries: entries, commit: commitIndex)
             send(.append(request), to: peer)
@@ -81,7 +81,7 @@ extension RaftNode {
         switch role {
         case .leader:
             guard role.leading?.progress[peer] != nil else { return }
-            role.leading?.progress[peer]?.expire(sentBefore: .never)
+            role.leading?.progress[peer]?.reconnected()
             sendHeartbeat(to: peer)
             replicate(to: peer)
         case .preCandidate(let state):

@@ -9,10 +9,10 @@ extension RaftNode {
 
     /// The wait from the leader's last message to this node's turn, between one and two election timeouts.
     mutating func turnTimeout() -> Duration {
-        let slot = configuration.electionTimeout / (voters.count + 1)
+        let slot = silenceLimit / (voters.count + 1)
         // Voters that got the last heartbeat a little later would still refuse. The margin is random, because nodes with different
         // configurations may have the same rank.
-        return configuration.electionTimeout + slot * campaignRank + random.duration(from: slot / 8, to: slot / 4)
+        return silenceLimit + slot * campaignRank + random.duration(from: slot / 8, to: slot / 4)
     }
 
     /// Gives up the turn after granting a pre-vote, because a candidate with a slow disk needs more than one slot.
@@ -20,7 +20,7 @@ extension RaftNode {
     /// No number of pre-votes delays this node beyond two election timeouts after the leader's last message.
     mutating func yieldTurn() {
         guard role == .follower, !leaderCrashed, let contact = leaderContact else { return }
-        let timeout = configuration.electionTimeout
+        let timeout = silenceLimit
         guard electionDeadline < contact + timeout * 7 / 4 else { return }
         electionDeadline = contact + random.duration(from: timeout * 7 / 4, to: timeout * 2)
     }

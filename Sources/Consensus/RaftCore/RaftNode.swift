@@ -57,6 +57,8 @@ public struct RaftNode: Sendable {
     /// The leader's process is known to be gone; any message of its cancels that.
     var leaderCrashed = false
     var electionDeadline: MonotonicInstant
+    /// The election timeout, stretched when voters are far away.
+    var silenceLimit: Duration
     /// When a node that a committed change removed says so, unless a leader speaks to it before.
     var removalDeadline = MonotonicInstant.never
     /// Until then a failed campaign is repeated within milliseconds: the leader's process is gone, or there has never been one.
@@ -117,6 +119,7 @@ public struct RaftNode: Sendable {
         log = ReplicatedLog(baseIndex: recovered.start.index, baseTerm: recovered.start.term, entries: recovered.entries)
         durableIndex = log.lastIndex
         electionDeadline = .never
+        silenceLimit = configuration.electionTimeout
         voteSettlesAt = now
         quickRetryUntil = now + configuration.electionTimeout * 4
         restore(recovered)
@@ -144,6 +147,7 @@ public struct RaftNode: Sendable {
             case .preVoteRequest, .voteRequest, .preVoteReply, .voteReply, .appendReply, .heartbeatReply, .snapshotReply: break
             }
         }
+        noteContact(message, from: sender)
         switch message.body {
         case .preVoteRequest(let request): answerPreVote(request, term: message.term, from: sender)
         case .preVoteReply(let reply): takePreVote(reply, term: message.term, from: sender)
@@ -355,7 +359,7 @@ public struct RaftNode: Sendable {
     /// How many committed entries one `Ready` holds at most.
     private static let maximumHandedOut = 4_096
 
-    private mutating func advance(to instant: MonotonicInstant) {
+    mutating func advance(to instant: MonotonicInstant) {
         now = max(now, instant)
         noteStorageDelay()
     }

@@ -12,6 +12,12 @@ struct Link {
     var acceptorSees: Seen?
     /// No frame of an earlier time may overtake: when the last one arrives.
     var lastArrival: Int64 = 0
+    /// How long the path takes for a byte, in nanoseconds.
+    var byteTime: Int64 = Link.usualByteTime
+    /// When the last byte that was handed to it has left.
+    var busyUntil: Int64 = 0
+    /// Of all frames above `largeBytes` that were handed to it.
+    var bytesOfLargeFrames: Int = 0
     /// Frames that wait for the path to carry again.
     var held: [Delivery] = []
 
@@ -39,6 +45,9 @@ struct Link {
     }
 
     static let maximumHeld = 4_096
+    /// A gigabit per second.
+    static let usualByteTime: Int64 = 8
+    static let largeBytes: Int = 16 << 10
 
     /// A connection comes up: neither end has accepted the other one yet.
     mutating func begin() {
@@ -47,6 +56,7 @@ struct Link {
         dialerSees = nil
         acceptorSees = nil
         lastArrival = 0
+        busyUntil = 0
         held = []
     }
 

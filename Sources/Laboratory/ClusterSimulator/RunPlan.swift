@@ -98,7 +98,8 @@ struct RunPlan: Sendable {
         transport = TransportPlan(asFastAs: RunPlan.hasFastTransport(seed) ? heartbeat : nil)
         calmEvery = RunPlan.hasFastTransport(seed) ? 2 : 4
         network = NetworkPlan(
-            isStream: random.number(below: 2) == 0, latency: random.logarithmic(from: 20_000, to: heartbeat / 10),
+            isStream: random.number(below: 2) == 0 || scenario == .narrowLinks,
+            latency: random.logarithmic(from: 20_000, to: heartbeat / 10),
             jitter: random.logarithmic(from: 1_000, to: heartbeat / 5), lossRate: UInt64(random.logarithmic(from: 1_000, to: 300_000)),
             duplicateRate: UInt64(random.logarithmic(from: 1_000, to: 300_000)),
             reorderRate: UInt64(random.logarithmic(from: 1_000, to: 300_000)))

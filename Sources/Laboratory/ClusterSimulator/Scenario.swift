@@ -19,6 +19,8 @@ enum Scenario: CaseIterable, Sendable {
     case oldStore
     /// Private targets are up, and do not hide that most probers lose their uplinks. Then a prober dies, and only its targets are unknown.
     case privateNetworks
+    /// A list takes longer than `down-after` to cross a link. It is sent once, and costs no election. Nothing follows.
+    case narrowLinks
 
     /// A prime, so that each scenario meets all settings that follow from a seed's remainders.
     private static let period: UInt64 = 23
@@ -33,7 +35,7 @@ enum Scenario: CaseIterable, Sendable {
     var losesBootstrap: Bool { self == .lostBootstrap || self == .lostBootstrapWithJoin }
     var killsRack: Bool { self == .rack || self == .slowRack }
     var losesUplinks: Bool { self == .lostUplinks || self == .privateNetworks }
-    var needsTargets: Bool { killsRack || losesUplinks }
+    var needsTargets: Bool { killsRack || losesUplinks || self == .narrowLinks }
     /// A real store cannot be copied, and cannot be made to lose a certain write.
     var needsModelledStores: Bool { losesBootstrap || self == .oldStore }
 }

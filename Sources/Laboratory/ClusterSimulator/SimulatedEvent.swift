@@ -53,5 +53,21 @@ struct Delivery {
         case bytes([UInt8])
         case ping(sentLocal: Int64)
         case pong(echoedLocal: Int64)
+        /// A part of a frame that takes longer than a heartbeat.
+        case progress
+
+        /// About how many bytes it has on the wire.
+        var size: Int {
+            switch self {
+            case .bytes(let bytes): return bytes.count
+            case .frame(.raft(let message, let health)):
+                if case .append(let append) = message.body { return append.entries.reduce(Content.small) { $0 + $1.size } }
+                if case .snapshotChunk(let chunk) = message.body { return Content.small + chunk.bytes.count }
+                return Content.small + (health?.history?.part?.bytes.count ?? 0) + (health?.targets?.exceptions.count ?? 0) * 10
+            case .frame, .ping, .pong, .progress: return Content.small
+            }
+        }
+
+        private static let small: Int = 64
     }
 }

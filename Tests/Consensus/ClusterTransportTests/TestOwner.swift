@@ -8,6 +8,7 @@ import WireFormat
 enum TestEvent: Equatable, Sendable {
     case frame(from: NodeID, Frame)
     case contact(NodeID, roundTrip: Duration?)
+    case progress(NodeID)
     case linkOpened(NodeID, boot: BootID, direction: LinkDirection)
     case linkClosed(NodeID, boot: BootID, direction: LinkDirection)
     case dialRefused(PeerEndpoint)
@@ -51,6 +52,8 @@ final class TestOwner: Sendable {
             if let sender = connections[connection]?.hello.incarnation { events.record(.frame(from: sender, frame)) }
         case .contact(let connection, let roundTrip):
             if let sender = connections[connection]?.hello.incarnation { events.record(.contact(sender, roundTrip: roundTrip)) }
+        case .progress(let connection):
+            if let sender = connections[connection]?.hello.incarnation { events.record(.progress(sender)) }
         case .dialFailed(let peer, let problem, let isRefused):
             events.record(isRefused ? .dialRefused(peer) : .dialFailed(peer, problem: problem))
         case .refusedByPeer(let peer, let rejection): events.record(.refusedByPeer(peer, rejection))

@@ -53,7 +53,7 @@ import Testing
         #expect(appends(&bench, to: 2).map { $0.entries.map(\.index.rawValue) } == [[3, 4, 5], [6, 7], [8], [9], [10]])
     }
 
-    @Test func aLostAppendIsSentAgainOnceHeartbeatsAreAnsweredAndItIsNot() throws {
+    @Test func anOverdueAppendIsAskedAboutAndSentAgainOnlyWhenItIsMissing() throws {
         var bench = leader()
         bench.acknowledge([2])
         _ = try bench.propose()
@@ -63,8 +63,10 @@ import Testing
             bench.answerHeartbeat([2])
             let again = appends(&bench, to: 2)
             #expect(again.isEmpty == (beat < 6), "beat \(beat)")
-            if beat == 6 { #expect(again.map(\.previousIndex) == [index(2)]) }
+            if beat == 6 { #expect(again.map(\.previousIndex) == [index(3)] && again.flatMap(\.entries).isEmpty) }
         }
+        bench.receive(.appendReply(.rejected(rejected: index(3), hint: index(2), hintTerm: term(2))), term: 2, from: 2)
+        #expect(appends(&bench, to: 2).map { $0.entries.map(\.index) } == [[index(3)]])
     }
 
     @Test func aFullWindowWhoseMessagesWereAllLostRecovers() throws {
@@ -76,6 +78,8 @@ import Testing
             bench.pass(heartbeatInterval)
             bench.answerHeartbeat([2])
         }
+        #expect(appends(&bench, to: 2).map(\.previousIndex) == [index(4)])
+        bench.receive(.appendReply(.rejected(rejected: index(4), hint: index(2), hintTerm: term(2))), term: 2, from: 2)
         #expect(appends(&bench, to: 2).map { $0.entries.map(\.index.rawValue) } == [Array(3...8)])
     }
 

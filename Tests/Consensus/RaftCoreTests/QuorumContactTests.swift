@@ -28,17 +28,15 @@ import Testing
         #expect(bench.node.currentTerm == term(2), "it asks and does not disturb")
     }
 
-    @Test func contactCountsFromWhenTheAnsweredHeartbeatWasSent() {
+    @Test func contactCountsFromWhenTheReplyArrived() {
         var bench = leader()
         bench.pass(.milliseconds(300))
-        let sentAt = bench.now
         bench.freeze(.milliseconds(600))
         bench.answerHeartbeat([2])
-        #expect(bench.node.nextDeadline <= sentAt + electionTimeout)
-        bench.pass(.milliseconds(399))
+        bench.pass(electionTimeout - .milliseconds(1))
         #expect(bench.node.isLeader)
         bench.pass(.milliseconds(1))
-        #expect(!bench.node.isLeader, "the answer was late, what it proves is old")
+        #expect(!bench.node.isLeader)
     }
 
     @Test func learnersAndStrangersAreNoQuorum() {

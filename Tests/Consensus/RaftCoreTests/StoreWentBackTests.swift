@@ -46,7 +46,7 @@ import Testing
         let appends = converse(&bench, for: 100)
         #expect(bench.node.isLeader)
         #expect((3...25).contains(appends.count), "\(appends.count) appends in ten seconds")
-        #expect(appends.dropFirst(2).allSatisfy { $0.entries.isEmpty }, "it is only asked, and sent no entries")
+        #expect(appends.count { !$0.entries.isEmpty } <= 2, "then it is only asked, and sent no entries")
         let named = bench.facts.filter { if case .storeWentBack = $0 { true } else { false } }
         #expect(named == [.storeWentBack(node(3), acknowledged: index(22), last: index(1))], "once")
     }

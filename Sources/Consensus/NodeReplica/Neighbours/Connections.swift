@@ -67,6 +67,8 @@ public enum NetworkEvent: Equatable, Sendable {
     /// A ping, or the answer to one with its round trip. It arrives on the connection that the peer dialled, so it proves that the peer's
     /// replies arrive.
     case contact(ConnectionID, roundTrip: Duration?)
+    /// More of a large frame has arrived on an accepted connection. At most about once per heartbeat.
+    case progress(ConnectionID)
     /// A dial failed, or its connection ended before the hellos were exchanged.
     ///
     /// `isRefused`: the machine answered that no process listens there.

@@ -1,3 +1,4 @@
+import ClusterHealth
 public import RaftCore
 import WireFormat
 
@@ -19,6 +20,10 @@ extension Node {
             received(frame, from: sender)
         case .contact(let connection, let roundTrip):
             if let peer = neighbours[connection]?.id { hand(.contact(peer, roundTrip: roundTrip)) }
+        case .progress(let connection):
+            // A leader of 0.2.0 would answer the news by sending everything again.
+            guard let hello = neighbours[connection]?.greeting.hello, hello.featureLevel >= FeatureLevel.decisions else { return }
+            hand(.receiving(from: hello.incarnation))
         case .dialFailed(let peer, _, let isRefused):
             if isRefused, let id = peer.id { hand(.dialRefused(id)) }
         case .refusedByPeer(let peer, let rejection): refused(by: peer, rejection)

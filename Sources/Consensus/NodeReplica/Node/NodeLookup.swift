@@ -23,7 +23,7 @@ public struct NodeLookup: Equatable, Sendable {
         case .refusedByPeer(let peer, let rejection) where peer.address == address: return .nothing("it refuses: \(rejection.text)")
         case .dialFailed(let peer, let problem, let isRefused) where peer.address == address:
             return .nothing(isRefused ? "connection refused: no process listens there" : problem)
-        case .greeted, .closed, .frame, .contact, .dialFailed, .refusedByPeer: return nil
+        case .greeted, .closed, .frame, .contact, .progress, .dialFailed, .refusedByPeer: return nil
         }
     }
 

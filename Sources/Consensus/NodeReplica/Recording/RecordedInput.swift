@@ -37,7 +37,7 @@ public enum RecordedInput: Sendable {
         case start = 1
         case received, contact, linkOpened, linkClosed, dialRefused, sample, written, deadline, proofRequested, proofAbandoned, bootstrap
         case changeMembership, join, transferLeadership, requestAbandoned, snapshotEncoded, stopping, heldBack, released
-        case targetsObserved, changeRoster
+        case targetsObserved, changeRoster, receiving
     }
 
     func write(to bytes: inout RecordingBytes) {
@@ -61,6 +61,9 @@ public enum RecordedInput: Sendable {
             bytes.add(peer)
             bytes.add(roundTrip != nil)
             if let roundTrip { bytes.add(roundTrip) }
+        case .receiving(let peer):
+            bytes.add(byte: Kind.receiving.rawValue)
+            bytes.add(peer)
         case .linkOpened(let peer, let boot, let direction): write(.linkOpened, peer, boot, direction, to: &bytes)
         case .linkClosed(let peer, let boot, let direction): write(.linkClosed, peer, boot, direction, to: &bytes)
         case .dialRefused(let peer):
@@ -134,6 +137,7 @@ public enum RecordedInput: Sendable {
         case .linkClosed:
             let (peer, boot, direction) = try RecordedInput.link(&cursor)
             self = .input(.linkClosed(peer, boot: boot, direction: direction))
+        case .receiving: self = .input(.receiving(from: try cursor.node("receiving")))
         case .dialRefused: self = .input(.dialRefused(try cursor.node("dial")))
         case .sample: self = .input(try RecordedInput.sample(&cursor))
         case .written:

@@ -31,7 +31,7 @@ struct ObserverHonesty {
     /// An input is handed in.
     mutating func heard(_ input: ReplicaInput, by id: NodeID, at local: MonotonicInstant) {
         switch input {
-        case .received(_, _, let peer), .contact(let peer, _): contact(peer, id, local)
+        case .received(_, _, let peer), .contact(let peer, _), .receiving(let peer): contact(peer, id, local)
         case .linkOpened(let peer, _, _):
             observers[id]?.heard[peer, default: Heard()].refused = false
             contact(peer, id, local)

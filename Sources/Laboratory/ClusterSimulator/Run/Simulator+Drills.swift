@@ -23,6 +23,7 @@ enum Drill: Equatable {
     case oldStore(slot: Int)
     /// A named prober dies: after so many nanoseconds, the targets that it leaves with too few are unknown.
     case proberLost(wait: Int64)
+    case narrowLinks(NarrowLinkDrill)
 
     /// The one whose assertion it makes.
     var scenario: Scenario? {
@@ -30,6 +31,7 @@ enum Drill: Equatable {
         case .slowDisks: .slowDisks
         case .oldStore: .oldStore
         case .proberLost: .privateNetworks
+        case .narrowLinks: .narrowLinks
         case .end, .transfer, .putAside, .remove, .demote, .join, .stall: nil
         }
     }
@@ -41,6 +43,7 @@ enum Drill: Equatable {
         case .join: 6 * RunPlan.second
         case .slowDisks(let drill): 12 * drill.slowness
         case .proberLost(let wait): wait
+        case .narrowLinks(let drill): 2 * drill.crossing
         case .end, .transfer, .putAside, .remove, .demote, .stall, .oldStore: 0
         }
     }
@@ -48,7 +51,7 @@ enum Drill: Equatable {
     /// The command that must be carried out.
     var ticket: UInt64? {
         switch self {
-        case .end, .join, .stall, .slowDisks, .oldStore, .proberLost: nil
+        case .end, .join, .stall, .slowDisks, .oldStore, .proberLost, .narrowLinks: nil
         case .transfer(_, let ticket), .putAside(let ticket), .remove(_, let ticket), .demote(_, let ticket): ticket
         }
     }
@@ -72,6 +75,7 @@ extension Simulator {
         let isVoter = governing.voters.contains(id)
         if pendingScenario == .slowDisks { return try slowDownDisks(of: running, voting: voting, leading: leading, governing) }
         if pendingScenario == .privateNetworks { return try loseProber() == leading ? nil : leader }
+        if pendingScenario == .narrowLinks { return try narrowLinks(askingAt: asked, leading: leading) }
         switch random.number(below: 14) {
         case _ where pendingScenario == .oldStore:
             drill = .oldStore(slot: victim)
@@ -174,6 +178,7 @@ extension Simulator {
             }
         case .slowDisks(let drill): try check(drill)
         case .proberLost: try checkLostProber()
+        case .narrowLinks(let drill): try check(drill)
         case .oldStore(let slot):
             guard machines[slot].state == .lost else { throw fail("\(machines[slot].name) runs on an older copy of its store") }
         case .stall(let id):

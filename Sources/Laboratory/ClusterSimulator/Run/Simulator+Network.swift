@@ -232,7 +232,7 @@ extension Simulator {
         let held = links[at].held
         links[at].held = []
         for delivery in held where delivery.connection == links[at].connection {
-            schedule(delivery, at: at, arrival: now + plan.network.latency)
+            schedule(delivery, at: at, delay: plan.network.latency)
         }
     }
 
@@ -275,21 +275,35 @@ extension Simulator {
         plan.network.isStream ? stream(delivery, at) : scatter(delivery, at)
     }
 
-    /// As a connection does: in order, and late rather than lost.
+    /// As a connection does: in order, at the path's bandwidth, and late rather than lost.
     private mutating func stream(_ delivery: Delivery, _ at: Int) {
         if links[at].cuts > 0 || links[at].stalls > 0 {
             if links[at].held.count < Link.maximumHeld { links[at].held.append(delivery) }
             return
         }
-        var arrival = now + latency()
+        var delay = latency()
         if weather.isLossy, random.happens(inMillion: plan.network.lossRate) {
             report.faults.count(.drop)
-            arrival += plan.transport.retransmission
+            delay += plan.transport.retransmission
         }
-        schedule(delivery, at: at, arrival: arrival)
+        schedule(delivery, at: at, delay: delay)
     }
 
-    private mutating func schedule(_ delivery: Delivery, at: Int, arrival: Int64) {
+    /// - Parameter delay: from when a byte leaves until it arrives.
+    private mutating func schedule(_ delivery: Delivery, at: Int, delay: Int64) {
+        let size: Int = delivery.content.size
+        let first: Int64 = max(now, links[at].busyUntil)
+        links[at].busyUntil = first + Int64(size) * links[at].byteTime
+        if size > Link.largeBytes { links[at].bytesOfLargeFrames += size }
+        for left in stride(from: first + plan.timing.heartbeat, to: links[at].busyUntil, by: Int(plan.timing.heartbeat)) {
+            var part: Delivery = delivery
+            part.content = .progress
+            deliver(part, on: at, at: left + delay)
+        }
+        deliver(delivery, on: at, at: links[at].busyUntil + delay)
+    }
+
+    private mutating func deliver(_ delivery: Delivery, on at: Int, at arrival: Int64) {
         let ordered = max(arrival, links[at].lastArrival + 1)
         links[at].lastArrival = ordered
         heap.push(.deliver(delivery), at: ordered)
@@ -336,6 +350,7 @@ extension Simulator {
                 throw Violation("wire-format", "a frame of \(delivery.sender) cannot be read: \(error)")
             }
             try arrived(frame, on: connection, delivery)
+        case .progress: try feed(.network(.progress(connection)), to: delivery.to)
         case .ping(let sent):
             if machines[delivery.to].isRunning { transmit(.pong(echoedLocal: sent), from: delivery.to, to: delivery.from) }
             try feed(.network(.contact(connection, roundTrip: nil)), to: delivery.to)

@@ -90,6 +90,7 @@ extension Simulator {
             if drill?.scenario == pendingScenario { pendingScenario = nil }
             drill = nil
             for machine in machines { try checkers.detector.ended(machine.slot, machine.name, now) }
+            guard plan.scenario != .narrowLinks || pendingScenario != nil else { return isOver = true }
             try healEverything()
             beginPhase(.healing)
         }

@@ -108,6 +108,11 @@ struct Bench {
         collect()
     }
 
+    mutating func receiving(from peer: UInt64) {
+        node.receiving(from: NodeID(peer), now: now)
+        collect()
+    }
+
     // MARK: Ways to a role
 
     /// Wins an election with the votes of these peers; its first entry is durable here and on no peer.

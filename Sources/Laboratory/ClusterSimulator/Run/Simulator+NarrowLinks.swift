@@ -1,0 +1,48 @@
+import ClusterHealth
+import NodeReplica
+import RaftCore
+
+/// All links become narrow, and an operator applies a long list at any node. It becomes active, crosses no link twice, and causes no
+/// election. The detector's oracle sees to it that no member goes down.
+struct NarrowLinkDrill: Equatable {
+    let list: TargetList
+    /// How long the list takes on one link, in nanoseconds.
+    let crossing: Int64
+    let term: Term
+}
+
+extension Simulator {
+    /// - Returns: the leader, who must stay.
+    mutating func narrowLinks(askingAt asked: Int, leading: Int) throws(Violation) -> NodeID {
+        let shown: [Target] = targets.shown.targets.filter(\.source.isEmpty)
+        guard !shown.isEmpty else { throw unmet("there is no list") }
+        let list: TargetList = TargetList(shown.map { padded($0, labels: min(60, 100 / shown.count)) })
+        let crossing: Int64 = random.number(from: plan.timing.downAfter * 5 / 4, to: plan.timing.downAfter * 2)
+        for at in links.indices { (links[at].byteTime, links[at].bytesOfLargeFrames) = (crossing / Int64(list.size), 0) }
+        drill = .narrowLinks(NarrowLinkDrill(list: list, crossing: crossing, term: machines[leading].standing.term))
+        targets.lists.append(list)
+        try applyList(targets.lists.count - 1, at: asked)
+        return machines[leading].identity.id
+    }
+
+    /// The values differ, because the wire format stores equal ones once.
+    private func padded(_ target: Target, labels count: Int) -> Target {
+        var padded: Target = target
+        for number in 10..<10 + count {
+            let value: String = "\(target.name) \(number) " + String(repeating: "x", count: 4_000)
+            padded.labels.append(Target.Label(name: "zz\(number)", value: value))
+        }
+        return padded
+    }
+
+    func check(_ drill: NarrowLinkDrill) throws(Violation) {
+        let narrow: String = "with \(drill.crossing / RunPlan.millisecond) ms for a list on each link"
+        guard let leading = leadingSlot, machines[leading].standing.term == drill.term else {
+            throw fail("there was an election, \(narrow)")
+        }
+        guard targets.shown.list?.digest == drill.list.digest else { throw fail("the list is not active, \(narrow)") }
+        let most: Int = links.map(\.bytesOfLargeFrames).max() ?? 0
+        guard most > drill.list.size / 2 else { throw unmet("only \(most) bytes of the list have crossed a link") }
+        guard most < drill.list.size * 3 / 2 else { throw fail("a link has carried \(most) bytes for \(drill.list.size), \(narrow)") }
+    }
+}
