@@ -16,8 +16,14 @@ extension Checkers {
     ) {
         honesty.heard(input, by: id, at: local)
         stickyVote.handedIn(input, to: id, at: local)
+        silence.handedIn(input, to: id, at: local)
         switch input {
+        case .receiving(let sender): if let term { rounds.heard(sender, by: id, in: term, at: local) }
         case .received(let message, let health, let sender):
+            switch message.body {
+            case .heartbeatReply, .appendReply, .snapshotReply: rounds.heard(sender, by: id, in: message.term, at: local)
+            default: break
+            }
             guard let term, case .heartbeatReply = message.body else { return }
             rounds.delivered(message, from: sender, to: id, voters: voters())
             evidence.delivered(message, health, from: sender, to: id, term: term, local: local)
@@ -37,7 +43,7 @@ extension Checkers {
         local: MonotonicInstant, writing: Duration?
     ) throws(Violation) {
         guard id != planted else { return }
-        try namedLeader.stepped(id, input, to: after, local: local)
+        try namedLeader.stepped(id, input, to: after, local: local, electionTimeout: silence.of(id, at: local))
         if case .written = input { awaitingWrite.remove(id) }
         for case .write in effects { awaitingWrite.insert(id) }
         try refusals(of: input, effects, by: id, after, node, local, isWriting: writing != nil || awaitingWrite.contains(id))
@@ -73,7 +79,7 @@ extension Checkers {
     func awake(_ id: NodeID, _ replica: SimulatedNode, local: MonotonicInstant, writing: Duration?) throws(Violation) {
         let voters = replica.membership?.voters ?? []
         let patience = stalledDisk.electionTimeout
-        try rounds.awake(id, voters: voters, local: local, electionTimeout: patience)
+        try rounds.awake(id, voters: voters, local: local, electionTimeout: silence.of(id, at: local))
         try stalledDisk.awake(
             id, writing: writing, isTransferring: replica.inspection.isTransferring, local: local,
             reachable: voters.first { $0 != id && rounds.isHeard($0, by: id, since: local + patience / -2) })

@@ -33,11 +33,12 @@ struct Checkers {
     var pace = ClusterTimePace()
     var peerMatch = PeerMatch()
     var stickyVote: StickyVote
+    var silence: AllowedSilence
     var targets = TargetCheckers()
     var stalledDisk: StalledDisk
     private let serveLimit: Duration
     var views = ViewOracle()
-    var namedLeader: NamedLeader
+    var namedLeader: NamedLeader = NamedLeader()
     var published = PublishedState()
     var roundPace: RoundPace
     let guards: ChangeGuards
@@ -62,7 +63,7 @@ struct Checkers {
         stickyVote = StickyVote(electionTimeout: configuration.raft.electionTimeout)
         stalledDisk = StalledDisk(configuration.raft)
         serveLimit = configuration.serveLimit
-        namedLeader = NamedLeader(electionTimeout: configuration.raft.electionTimeout)
+        silence = AllowedSilence(electionTimeout: configuration.raft.electionTimeout)
         roundPace = RoundPace(configuration.rounds)
         guards = ChangeGuards(configuration.raft)
         unwatched = UnwatchedTruth(
@@ -235,6 +236,7 @@ struct Checkers {
         bounds.started(identity.id)
         awaitingWrite.remove(identity.id)
         namedLeader.started(identity.id)
+        silence.started(identity.id)
         published.started(identity.id, ledger)
         roundPace.started(identity.id)
     }

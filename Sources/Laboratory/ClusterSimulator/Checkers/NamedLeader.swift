@@ -3,7 +3,6 @@ import RaftCore
 
 /// The leader that a node names is the one that speaks to it, and has done so lately. `quorum_raft_has_leader` rests on that.
 struct NamedLeader {
-    private let electionTimeout: Duration
     /// The leader that each process has heard last.
     private var heard: [NodeID: Heard] = [:]
 
@@ -12,12 +11,10 @@ struct NamedLeader {
         var at: MonotonicInstant
     }
 
-    init(electionTimeout: Duration) { self.electionTimeout = electionTimeout }
-
     mutating func started(_ id: NodeID) { heard[id] = nil }
 
     mutating func stepped(
-        _ id: NodeID, _ input: ReplicaInput, to after: Machine.Standing, local: MonotonicInstant
+        _ id: NodeID, _ input: ReplicaInput, to after: Machine.Standing, local: MonotonicInstant, electionTimeout: Duration
     ) throws(Violation) {
         switch input {
         case .received(let message, _, let sender):
@@ -29,6 +26,7 @@ struct NamedLeader {
             heard[id] = Heard(leader: sender, at: local)
             guard after.leader != sender else { return }
             throw Violation("named-leader", "\(id) hears leader \(sender) of its term, and names \(words(after.leader))")
+        case .receiving(let sender): if heard[id]?.leader == sender { heard[id]?.at = local }
         case .deadline:
             guard let leader = after.leader, leader != id else { return }
             guard let last = heard[id], last.leader == leader else {

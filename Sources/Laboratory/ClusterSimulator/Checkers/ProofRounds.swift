@@ -15,6 +15,7 @@ struct ProofRounds {
         /// When each recent round was first sent, by its number.
         var sent: [UInt64: Round] = [:]
         var acknowledged = NodeMap<Round>()
+        var heard: NodeMap<MonotonicInstant> = NodeMap()
         /// The newest event such that a round sent then was acknowledged by a majority.
         var proven = -1
     }
@@ -44,6 +45,11 @@ struct ProofRounds {
         leading.newest = Round(event: event, local: local)
         leading.sent[heartbeat.round] = leading.newest
         leaders[id] = leading
+    }
+
+    /// A reply of any kind, or a part of a large message, is handed to a process.
+    mutating func heard(_ peer: NodeID, by id: NodeID, in term: Term, at local: MonotonicInstant) {
+        if leaders[id]?.term == term { leaders[id]?.heard[peer] = local }
     }
 
     /// A frame is handed to a leader.
@@ -83,10 +89,10 @@ struct ProofRounds {
     /// A leader has just seen to what was due: it has heard from its quorum within an election timeout.
     func awake(_ id: NodeID, voters: [NodeID], local: MonotonicInstant, electionTimeout: Duration) throws(Violation) {
         guard let leading = leaders[id] else { return }
-        let contacts = voters.map { $0 == id ? MonotonicInstant.never : leading.acknowledged[$0]?.local ?? leading.since.local }
+        let contacts = voters.map { $0 == id ? MonotonicInstant.never : leading.heard[$0] ?? leading.since.local }
         guard let contact = Quorum.reached(contacts), contact < local else { return }
         guard local - contact >= electionTimeout else { return }
         throw Violation(
-            "quorum-age", "\(id) leads term \(leading.term), its quorum's newest acknowledgement is \(local - contact) old")
+            "quorum-age", "\(id) leads term \(leading.term), its quorum's newest reply is \(local - contact) old")
     }
 }
