@@ -21,6 +21,9 @@ public enum SettingLabel {
 
     private static func allowedInstead(of label: Target.Label) -> String? {
         if label.name == publication { return ["true", "false"].contains(label.value.lowercased()) ? nil : "true, false" }
+        if label.name == Target.probersLabel {
+            return Target.proberNames(in: label.value) == nil ? #"names of voters, such as "a,b""# : nil
+        }
         return WarningSetting(rawValue: label.name).flatMap { $0.accepts(label.value) ? nil : $0.allowed }
     }
 
