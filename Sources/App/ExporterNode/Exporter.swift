@@ -115,6 +115,7 @@ public enum Exporter {
         let watcher = TargetWatcher(probing, logger: logger) { report in eventLoop.execute { driver.received(report) } }
         let modules = ActiveModules(path: configuration.moduleFile, logger: logger) { watcher.use($0) }
         try modules.reload()
+        let stored: StoredRoster? = configuration.web.allowsProbe ? StoredRoster(recovered.state) : nil
         await driver.start(transport: transport, watcher: watcher)
         do {
             let listensForMembers = cluster.listensForMembers || (recovered.membership?.members.count ?? 1) > 1
@@ -122,7 +123,7 @@ public enum Exporter {
             return try services(
                 configuration, own: own, driver: driver, transport: transport, watcher: watcher, store: store, recorder: recorder,
                 startedAt: head.moment, listensForMembers: listensForMembers, log: log, reload: reload, signals: signals,
-                stopLimit: stopLimit, modules: modules)
+                stopLimit: stopLimit, modules: modules, stored: stored)
         } catch {
             // What has begun ends before the loop it runs on does.
             await driver.shutDown()
@@ -261,7 +262,7 @@ public enum Exporter {
     private static func services(
         _ configuration: NodeConfiguration, own: Membership.Member, driver: NodeDriver, transport: ClusterTransport, watcher: TargetWatcher,
         store: LogStore, recorder: FlightRecorder?, startedAt: Moment, listensForMembers: Bool, log: NodeLog, reload: ReloadService,
-        signals: [UnixSignal], stopLimit: Duration, modules: ActiveModules
+        signals: [UnixSignal], stopLimit: Duration, modules: ActiveModules, stored: StoredRoster?
     ) throws -> ServiceGroup {
         let logger = log.makeLogger()
         let telemetry = NodeTelemetry()
@@ -291,7 +292,8 @@ public enum Exporter {
         var limits = WebLimits()
         limits.requests = configuration.web.maximumRequests
         let probe =
-            configuration.web.allowsProbe ? [ProbeRoute(driver: driver, documents: documents, watcher: watcher, modules: modules)] : []
+            configuration.web.allowsProbe
+            ? [ProbeRoute(driver: driver, documents: documents, watcher: watcher, modules: modules, stored: stored)] : []
         let probeRoutes = probe.isEmpty && configuration.web.telemetryPath != "/probe" ? [ProbeRoute.disabled] : probe.map(\.route)
         if !probe.isEmpty { limits.slowRequests = ProbeRoute.maximumProbes }
         // The libraries' own lines tell the same as those below, or list all parts of the program.

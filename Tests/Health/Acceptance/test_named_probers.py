@@ -90,6 +90,11 @@ def test_a_private_target_pages_once_and_a_dead_site_makes_only_its_own_unknown(
     assert "resolved" not in webhook.statuses("QuorumServerDown", "db-c")
     [down] = sites.alertmanager.alerts("QuorumServerDown")
     assert (down["labels"]["member"], down["labels"]["quorum_probers"]) == ("db-c", "c")
+
+    cluster.kill("a")
+    cluster.kill("b")
+    cluster.start("b")
+    assert eventually(lambda: sites.probe("db-a", "b"), pause=0.1) == 503, "also before it has a leader"
     assert "counter packets 0 " in subprocess.check_output(["nft", "list", "ruleset"], text=True)
 
 

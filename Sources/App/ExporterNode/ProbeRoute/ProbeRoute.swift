@@ -19,6 +19,7 @@ struct ProbeRoute: Service {
     let documents: Documents
     let watcher: TargetWatcher
     let modules: ActiveModules
+    let stored: StoredRoster?
     private let index = VerdictIndex()
     private let probes = OneOffProbes(ProbeSettings(userAgent: "quorum-exporter/\(BuildInfo.release)"), maximumInFlight: maximumProbes)
 
@@ -59,7 +60,8 @@ struct ProbeRoute: Service {
             return ProbeResponse(isUp: false, isVerdict: false, result: result)
         }
         if target.builtInModule != nil, let verdict = verdict(on: target) { return verdict }
-        if index.excludes(documents.own.name, from: target, in: driver.snapshot.view.roster) {
+        let (own, snapshot): (String, ReplicaSnapshot) = (documents.own.name, driver.snapshot)
+        if stored?.excludes(own, from: target, unlessIn: snapshot) ?? index.excludes(own, from: target, in: snapshot.view.roster) {
             throw .init(status: 503, text: "This node has no verdict, and the label \(Target.probersLabel) of the target names other nodes")
         }
         switch modules.module(for: target) {
