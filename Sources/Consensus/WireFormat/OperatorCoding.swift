@@ -72,6 +72,7 @@ func wireOperatorReply(_ reply: OperatorReply) -> WireOperatorReply {
     wire.refusal = reply.refusal ?? ""
     wire.logIndex = reply.index.rawValue
     wire.unavailable = reply.isUnavailable
+    wire.listNeeded = reply.needsList
     switch reply.ended {
     case .released(let count, let wasPlanned, let next):
         (wire.released.count, wire.released.wasPlanned) = (count, wasPlanned)
@@ -95,9 +96,11 @@ func readOperatorReply(_ wire: WireOperatorReply) throws(WireFormatError) -> Ope
         case .withdrawnStartWallMilliseconds(let start): .withdrawn(start: WallTime(milliseconds: start))
         case nil: nil
         }
-    return OperatorReply(
+    var reply: OperatorReply = OperatorReply(
         sequence: wire.sequence, refusal: refusal.isEmpty ? nil : refusal,
         index: try checkedIndex(wire.logIndex, "operator_reply.log_index"), isUnavailable: wire.unavailable, ended: ended)
+    reply.needsList = wire.listNeeded
+    return reply
 }
 
 private func wireChange(_ change: MembershipChange) -> WireMembershipChange {

@@ -117,14 +117,14 @@ private func readMark(_ wire: WireRosterChange.ListMark, _ field: String) throws
         wallTime: WallTime(milliseconds: wire.wallTimeMilliseconds))
 }
 
-private func wireFile(_ node: NodeID, _ digest: ListDigest) -> WireRosterChange.FileMark {
+func wireFile(_ node: NodeID, _ digest: ListDigest) -> WireRosterChange.FileMark {
     var wire = WireRosterChange.FileMark()
     wire.node = node.rawValue
     (wire.digest, wire.sha256) = (digest.checksum, Data(digest.sha256 ?? []))
     return wire
 }
 
-private func readFile(_ wire: WireRosterChange.FileMark, _ field: String) throws(WireFormatError) -> RosterChange.File {
+func readFile(_ wire: WireRosterChange.FileMark, _ field: String) throws(WireFormatError) -> RosterChange.File {
     RosterChange.File(node: NodeID(wire.node), digest: try readListDigest(wire.digest, wire.sha256, field))
 }
 

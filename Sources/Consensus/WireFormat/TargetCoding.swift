@@ -132,6 +132,7 @@ func wireRosterCommand(_ command: RosterCommand) -> WireRosterCommand {
         wire.file.node = node.rawValue
         wire.file.name = name
         wire.file.list = wireList(list)
+    case .offer(let digest, let node): wire.offer = wireFile(node, digest)
     case .apply(let list, let node):
         wire.apply.node = node
         wire.apply.list = wireList(list)
@@ -162,6 +163,10 @@ func readRosterCommand(_ wire: WireRosterCommand) throws(WireFormatError) -> Ros
     case .file(let file):
         return .file(
             try readList(file.list, field + ".file.list"), of: NodeID(file.node), name: try checkedName(file.name, field + ".file.name"))
+    case .offer(let offer):
+        let file: RosterChange.File = try readFile(offer, field + ".offer")
+        guard file.digest.sha256 != nil else { throw .missing(field: field + ".offer.sha256") }
+        return .offer(file.digest, of: file.node)
     case .apply(let apply):
         return .apply(try readList(apply.list, field + ".apply.list"), at: try checkedName(apply.node, field + ".apply.node"))
     case .maintain(let maintain):

@@ -20,7 +20,7 @@ public enum FeatureLevel {
     /// The same level: a leader continues the warnings that another has posted to Alertmanager. No entry needs it for that.
     public static let warningAlerts: UInt32 = probers
 
-    /// The same level: a leader compares lists by their SHA-256, and decides what `maintenance off` ends.
+    /// The same level: a leader compares lists by their SHA-256, takes offers of them, and decides what `maintenance off` ends.
     public static let decisions: UInt32 = warningAlerts
 
     /// The same level: operators may add notices. The first one ends the way back.
@@ -37,7 +37,7 @@ extension RosterCommand {
         case .file(let list, _, _), .apply(let list, _): list.requiredLevel
         // It only ends what the view has already.
         case .end: 0
-        case .maintain: FeatureLevel.watchedServers
+        case .maintain, .offer: FeatureLevel.watchedServers
         case .poll(let report): max(FeatureLevel.modules, report.listed.requiredLevel)
         case .dropSource: FeatureLevel.modules
         case .plan, .cancel, .windows: FeatureLevel.plans

@@ -101,7 +101,7 @@ import WireFormat
         for _ in 0..<100 {
             effects += tested.take(.network(.frame(.raft(Message(term: Term(2), body: .append(append)), nil), on: connection)))
             for case .send(.operatorRequest(let request), _) in effects {
-                guard case .changeRoster(.file) = request.command else { continue }
+                #expect(request.command == .changeRoster(.offer(one.digest, of: TestedNode.own.id)))
                 told += 1
                 let reply = OperatorReply(sequence: request.sequence, refusal: nil, index: .zero)
                 tested.take(.network(.frame(.operatorReply(reply), on: connection)))

@@ -208,6 +208,7 @@ enum Examples {
             changes.map { OperatorRequest.Command.changeMembership($0) }
             + [
                 .transferLeadership(nil), .transferLeadership(NodeID(0)), .changeRoster(.apply(TargetList(targets), at: "a")),
+                .changeRoster(.offer(TargetList([]).digest, of: NodeID(9))),
                 .changeRoster(.file(TargetList([]), of: NodeID(9), name: "b")), .changeRoster(.maintain(["db1:5432"], maintenance)),
                 .changeRoster(.maintain(["db1:5432", "db2:5432"], nil)), .changeRoster(.plan(schedule.plans[0])),
                 .changeRoster(.cancel(schedule.plans)), .changeRoster(.windows(schedule.plans)), .changeRoster(.windows([])),

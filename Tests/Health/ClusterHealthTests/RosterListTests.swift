@@ -56,6 +56,22 @@ import Testing
         #expect(cluster.view.roster.list?.source == "b")
     }
 
+    @Test func anOfferNeedsTheListOnlyWhenThatWouldTakeEffect() throws {
+        var cluster: RosterFixture = RosterFixture(targets: 0)
+        cluster.view.roster = Roster()
+        let (old, new): (TargetList, TargetList) = (RosterFixture.list(2), RosterFixture.list(3))
+        #expect(throws: RosterRefusal.listNeeded) { try cluster.change(.offer(old.digest, of: a)) }
+        try cluster.change(.file(new, of: a, name: "a"))
+        // A node's first content has no effect, and neither has the active one.
+        for list in [old, new] {
+            #expect(try cluster.change(.offer(list.digest, of: b)))
+            #expect(try !cluster.change(.offer(list.digest, of: b)))
+            #expect(cluster.view.roster.files[b] == list.digest && cluster.view.roster.targets == new.targets)
+        }
+        let twin: ListDigest = ListDigest(checksum: new.digest.checksum, sha256: old.digest.sha256)
+        for digest in [old.digest, twin] { #expect(throws: RosterRefusal.listNeeded) { try cluster.change(.offer(digest, of: b)) } }
+    }
+
     /// Its round was on the way when it was removed. A snapshot knows no such file, and all replicas must be equal.
     @Test func theFileOfANodeThatWasRemovedIsForgotten() throws {
         var cluster = RosterFixture(targets: 0)

@@ -50,8 +50,11 @@ struct Commands: Equatable, Sendable {
         let leader: NodeID
         let command: OperatorRequest.Command
         let asker: Asker
+        let sentAt: MonotonicInstant
         /// The leader may be gone, so the wait is short.
         var isDoubtful = false
+        /// It had not arrived when its time was last up.
+        var wasInTransit: Bool = false
     }
 
     struct Lookup: Equatable, Sendable {
@@ -77,6 +80,16 @@ struct Commands: Equatable, Sendable {
     mutating func takeForwarded(_ sequence: UInt64) -> Forwarded? {
         guard let position = forwarded.firstIndex(where: { $0.sequence == sequence }) else { return nil }
         return forwarded.remove(at: position)
+    }
+
+    /// Whether a command whose time is up gets more. A long list takes long on a narrow link, and this node would send it again. So its
+    /// own commands wait until the leader has had its whole time. An operator has chosen how long to wait.
+    mutating func extend(_ sequence: UInt64, hasArrived: (Forwarded) -> Bool) -> Bool {
+        guard let position = forwarded.firstIndex(where: { $0.sequence == sequence }), !forwarded[position].isDoubtful else { return false }
+        if case .operator = forwarded[position].asker { return false }
+        let wasInTransit: Bool = forwarded[position].wasInTransit
+        forwarded[position].wasInTransit = !hasArrived(forwarded[position])
+        return wasInTransit || forwarded[position].wasInTransit
     }
 
     /// Marks the commands that were sent to a node which leads no more, or whose connection has ended.

@@ -80,11 +80,14 @@ extension Node {
 
     /// A member has forwarded a command.
     mutating func received(_ request: OperatorRequest, from sender: NodeID) {
-        guard published.status.membership?.member(sender) != nil else { return }
+        guard let member = published.status.membership?.member(sender) else { return }
         let asker = Commands.Asker.member(sender, request)
         guard published.status.role == .leader else { return answer(asker, .unavailable(OperatorWords.noLeader)) }
         var command: OperatorRequest.Command = request.command
         if case .changeRoster(.windows(let plans, _)) = command { command = .changeRoster(.windows(plans, of: sender)) }
+        if case .changeRoster(.offer(let digest, let node)) = command, let list = ownList.content, list.digest == digest {
+            command = .changeRoster(.file(list, of: node, name: member.name))
+        }
         decide(command, for: asker, within: Commands.forwardedBudget)
     }
 
@@ -101,7 +104,7 @@ extension Node {
         guard commands.forwarded.count < Commands.maximumRequests else { return answer(asker, .unavailable(OperatorWords.tooMany)) }
         guard published.peers[leader]?.isUp == true else { return answer(asker, .unavailable(OperatorWords.noLeader)) }
         let sequence = commands.nextNumber()
-        commands.forward(Commands.Forwarded(sequence: sequence, leader: leader, command: command, asker: asker))
+        commands.forward(Commands.Forwarded(sequence: sequence, leader: leader, command: command, asker: asker, sentAt: now))
         timers.set(.commandForwarded(sequence), at: now + budget)
         emit(.send(.operatorRequest(OperatorRequest(sequence: sequence, command: command)), to: leader))
     }
@@ -124,6 +127,9 @@ extension Node {
 
     /// The time for a forwarded command is up.
     mutating func giveUp(_ sequence: UInt64) {
+        if commands.extend(sequence, hasArrived: { [replica] in replica.hasDelivered(to: $0.leader, sentAt: $0.sentAt) }) {
+            return timers.set(.commandForwarded(sequence), at: now + Commands.forwardedBudget)
+        }
         guard let waiting = commands.takeForwarded(sequence) else { return }
         let leader = published.status.leader
         var outcome = OperatorOutcome.unknown(waiting.isDoubtful ? OperatorWords.leaderLost : OperatorWords.timeIsUp)

@@ -5,7 +5,7 @@ import WireFormat
 /// This node's own list of servers to watch, as its files have it.
 ///
 /// The cluster remembers the content that each node last had. So a file takes effect when its content changes, and an old copy on another
-/// machine cannot undo a newer list.
+/// machine cannot undo a newer list. A follower offers the content's digest, and uploads the content only when the leader asks for it.
 struct OwnList: Equatable, Sendable {
     /// Nil without files.
     private(set) var content: TargetList?
@@ -20,6 +20,8 @@ struct OwnList: Equatable, Sendable {
     var isNews = false
     /// Some member's program was too old for the content when it was last sent.
     var awaitsUpgrade = false
+    /// The leader has asked for the content once, and gets time to read its own files.
+    var awaitsLeadersFiles: Bool = false
     /// The time until the next question.
     private(set) var pause = OwnList.shortestPause
 
@@ -27,11 +29,16 @@ struct OwnList: Equatable, Sendable {
     static let budget = Duration.seconds(10)
     /// After an answer, and when there was none. It grows while the leader refuses the list for the same reason, because a list is long.
     static let (shortestPause, longestPause) = (Duration.seconds(5), Duration.seconds(60))
+    /// Files usually change on all nodes together, and a node reads a change within two seconds.
+    static let leadersFilesDelay: Duration = .seconds(3)
+    /// A list of up to this size is not worth that wait.
+    static let shortListBytes: Int = 16 << 10
 
     /// The files have another content.
     mutating func received(_ list: TargetList) {
         content = list
         confirmed = nil
+        awaitsLeadersFiles = false
         refusal = nil
         pause = OwnList.shortestPause
     }
@@ -74,17 +81,23 @@ extension Node {
     }
 
     /// Tells the leader about this node's list, unless the cluster knows its content already.
-    mutating func tellOwnList() {
-        guard let content = ownList.content, !ownList.isBeingSent, published.caughtUp, published.status.leader != nil,
+    mutating func tellOwnList(isNeeded: Bool = false) {
+        guard let content = ownList.content, !ownList.isBeingSent, published.caughtUp, let leader = published.status.leader,
             !isOwnListKnown, published.view.membership?.member(own.id) != nil
         else { return }
         (ownList.isBeingSent, ownList.sent) = (true, content.digest)
         ownList.awaitsUpgrade = published.view.member(below: content.requiredLevel) != nil
-        begin(.changeRoster(.file(content, of: own.id, name: own.name)), for: .ownList, within: OwnList.budget)
+        // A list that awaits an upgrade is refused before it leaves this node.
+        let offers: Bool =
+            !isNeeded && !ownList.awaitsUpgrade && leader != own.id && published.view.member(leader, hasLevel: FeatureLevel.decisions)
+        let command: RosterCommand = offers ? .offer(content.digest, of: own.id) : .file(content, of: own.id, name: own.name)
+        begin(.changeRoster(command), for: .ownList, within: OwnList.budget)
     }
 
     mutating func ownListAnswered(_ outcome: OperatorOutcome) {
         ownList.isBeingSent = false
+        if outcome == .listNeeded { return ownListNeeded() }
+        ownList.awaitsLeadersFiles = false
         if case .refused(let reason) = outcome {
             if ownList.refused(reason) { emit(.tell(.error, "this node's target list does not take effect: \(reason)")) }
         } else {
@@ -94,6 +107,14 @@ extension Node {
         if outcome == .done(nil) { ownList.confirmed = ownList.sent }
         // Until this node has applied the change, it would ask again.
         timers.set(.tellOwnList, at: now + ownList.pause)
+    }
+
+    private mutating func ownListNeeded() {
+        guard let content = ownList.content, content.digest == ownList.sent else { return tellOwnList() }
+        let isShort: Bool = content.targets.reduce(0) { $0 + $1.size } <= OwnList.shortListBytes
+        guard !isShort, !ownList.awaitsLeadersFiles else { return tellOwnList(isNeeded: true) }
+        ownList.awaitsLeadersFiles = true
+        timers.set(.tellOwnList, at: now + OwnList.leadersFilesDelay)
     }
 
     /// Says so when the leader knows this node's list, and another one stays in force. That is the rule for a node's first list.

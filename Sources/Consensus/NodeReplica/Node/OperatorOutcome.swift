@@ -14,12 +14,16 @@ public enum OperatorOutcome: Equatable, Sendable {
     case unavailable(String)
     /// The change may have happened or not.
     case unknown(String)
+
+    /// The leader lacks the list of a `RosterCommand.offer`. No operator is told this.
+    static let listNeeded: OperatorOutcome = .unavailable(OperatorWords.reason(.listNeeded))
 }
 
 extension OperatorOutcome {
     /// What a leader answered that the command was forwarded to.
     init(_ reply: OperatorReply) {
         switch reply.refusal {
+        case _ where reply.needsList: self = .listNeeded
         case let reason? where reply.isUnavailable: self = .unavailable(reason)
         case let reason?: self = .refused(reason)
         case nil: self = reply.ended.map { .ended(reply.index, $0) } ?? .done(reply.index > .zero ? reply.index : nil)
@@ -28,6 +32,12 @@ extension OperatorOutcome {
 
     /// The reply to the node that forwarded a command. Nil for an unknown outcome: the sender's own timeout reports that.
     func reply(to request: OperatorRequest) -> OperatorReply? {
+        var reply: OperatorReply? = plainReply(to: request)
+        reply?.needsList = self == .listNeeded
+        return reply
+    }
+
+    private func plainReply(to request: OperatorRequest) -> OperatorReply? {
         switch self {
         case .done(let index): OperatorReply(sequence: request.sequence, refusal: nil, index: index ?? .zero)
         case .ended(let index, let summary): OperatorReply(sequence: request.sequence, refusal: nil, index: index ?? .zero, ended: summary)
@@ -56,6 +66,7 @@ public struct OperatorWords: Equatable, Sendable {
         case .transferred, .joined, .unchanged: return .done(nil)
         case .rosterRefused(.notLeader): return .unavailable(OperatorWords.noLeader)
         case .rosterRefused(.tooMany): return .unavailable(OperatorWords.tooMany)
+        case .rosterRefused(.listNeeded): return .listNeeded
         case .rosterRefused(let refusal): return .refused(OperatorWords.reason(refusal))
         case .membershipRefused(.notLeader), .transferRefused(.notLeader): return .unavailable(OperatorWords.noLeader)
         case .membershipRefused(.noSuchMember):
@@ -122,6 +133,7 @@ public struct OperatorWords: Equatable, Sendable {
         case .tooManyPlans: "\(MaintenanceSchedule.maximumPlans) maintenances are planned, the maximum. Use --label for groups of targets"
         case .planIsOver: "the maintenance would have ended already, by the leader's clock"
         case .noSuchPlan: "the planned maintenance has just begun or was cancelled: see 'quorum-exporter maintenance list'"
+        case .listNeeded: "the leader lacks the list"
         case .noPlanWaiting: "no plan from --at is waiting"
         case .notice(.memberTooOld(let name)): "the program of member \(name) is too old for notices. Install this version there first"
         case .notice(.tooMany): "\(Notices.maximumActive) notices are active, the maximum. End one first: see 'quorum-exporter notice list'"
@@ -157,7 +169,7 @@ public struct OperatorWords: Equatable, Sendable {
             .changeMembership(.relocate(let node, _, _)), .changeMembership(.maintain(let node, _)):
             name(of: node)
         case .changeRoster(.maintain(let targets, _)): targets.count == 1 ? targets[0] : "a group of \(targets.count) targets"
-        case .changeRoster(.apply), .changeRoster(.file): "the target list"
+        case .changeRoster(.apply), .changeRoster(.file), .changeRoster(.offer): "the target list"
         case .changeRoster(.poll(let report)): report.source
         case .changeRoster(.dropSource(let name)): name
         case .changeRoster(.plan), .changeRoster(.cancel), .changeRoster(.windows), .changeRoster(.end): "the planned maintenance"

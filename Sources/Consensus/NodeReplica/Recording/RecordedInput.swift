@@ -214,7 +214,7 @@ extension RosterCommand {
         switch self {
         case .file(let list, _, _), .apply(let list, _): list
         case .poll(let report): report.listed
-        case .maintain, .dropSource, .plan, .cancel, .windows, .end, .notice: nil
+        case .offer, .maintain, .dropSource, .plan, .cancel, .windows, .end, .notice: nil
         }
     }
 }

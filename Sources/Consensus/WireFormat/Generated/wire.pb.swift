@@ -1172,6 +1172,15 @@ nonisolated struct WireRosterCommand: Sendable {
     set {body = .end(newValue)}
   }
 
+  /// Needs a leader of feature level 4.
+  var offer: WireRosterChange.FileMark {
+    get {
+      if case .offer(let v)? = body {return v}
+      return WireRosterChange.FileMark()
+    }
+    set {body = .offer(newValue)}
+  }
+
   /// These need feature level 4.
   var addNotice: WireRosterCommand.AddNotice {
     get {
@@ -1213,6 +1222,8 @@ nonisolated struct WireRosterCommand: Sendable {
     case windows(WireMaintenanceSchedule)
     /// Needs a leader of feature level 4.
     case end(WireRosterCommand.End)
+    /// Needs a leader of feature level 4.
+    case offer(WireRosterChange.FileMark)
     /// These need feature level 4.
     case addNotice(WireRosterCommand.AddNotice)
     case endNotice(WireRosterCommand.EndNotice)
@@ -1922,6 +1933,9 @@ nonisolated struct WireOperatorReply: Sendable {
 
   /// The refusal says that nobody can decide just now.
   var unavailable: Bool = false
+
+  /// The leader lacks the list of an offer.
+  var listNeeded: Bool = false
 
   /// What a RosterCommand.End has done.
   var ended: WireOperatorReply.OneOf_Ended? = nil
@@ -5270,7 +5284,7 @@ nonisolated extension WireOperatorRequest: SwiftProtobuf.Message, SwiftProtobuf.
 
 nonisolated extension WireRosterCommand: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".RosterCommand"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}file\0\u{1}apply\0\u{1}maintain\0\u{1}poll\0\u{3}drop_source\0\u{1}plan\0\u{1}cancel\0\u{1}windows\0\u{1}end\0\u{3}windows_of\0\u{3}add_notice\0\u{3}end_notice\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}file\0\u{1}apply\0\u{1}maintain\0\u{1}poll\0\u{3}drop_source\0\u{1}plan\0\u{1}cancel\0\u{1}windows\0\u{1}end\0\u{3}windows_of\0\u{3}add_notice\0\u{3}end_notice\0\u{2}\u{8}offer\0")
 
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -5417,6 +5431,19 @@ nonisolated extension WireRosterCommand: SwiftProtobuf.Message, SwiftProtobuf._M
           self.body = .endNotice(v)
         }
       }()
+      case 20: try {
+        var v: WireRosterChange.FileMark?
+        var hadOneofValue = false
+        if let current = self.body {
+          hadOneofValue = true
+          if case .offer(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.body = .offer(v)
+        }
+      }()
       default: break
       }
     }
@@ -5477,6 +5504,10 @@ nonisolated extension WireRosterCommand: SwiftProtobuf.Message, SwiftProtobuf._M
     case .endNotice?: try {
       guard case .endNotice(let v)? = self.body else { preconditionFailure() }
       try visitor.visitSingularMessageField(value: v, fieldNumber: 12)
+    }()
+    case .offer?: try {
+      guard case .offer(let v)? = self.body else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 20)
     }()
     default: break
     }
@@ -6728,7 +6759,7 @@ nonisolated extension WireTransferLeadership: SwiftProtobuf.Message, SwiftProtob
 
 nonisolated extension WireOperatorReply: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".OperatorReply"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}sequence\0\u{1}refusal\0\u{3}log_index\0\u{1}unavailable\0\u{1}released\0\u{1}cancelled\0\u{3}withdrawn_start_wall_milliseconds\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}sequence\0\u{1}refusal\0\u{3}log_index\0\u{1}unavailable\0\u{1}released\0\u{1}cancelled\0\u{3}withdrawn_start_wall_milliseconds\0\u{4}\u{d}list_needed\0")
 
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -6774,6 +6805,7 @@ nonisolated extension WireOperatorReply: SwiftProtobuf.Message, SwiftProtobuf._M
           self.ended = .withdrawnStartWallMilliseconds(v)
         }
       }()
+      case 20: try { try decoder.decodeSingularBoolField(value: &self.listNeeded) }()
       default: break
       }
     }
@@ -6811,6 +6843,9 @@ nonisolated extension WireOperatorReply: SwiftProtobuf.Message, SwiftProtobuf._M
     }()
     case nil: break
     }
+    if self.listNeeded != false {
+      try visitor.visitSingularBoolField(value: self.listNeeded, fieldNumber: 20)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -6819,6 +6854,7 @@ nonisolated extension WireOperatorReply: SwiftProtobuf.Message, SwiftProtobuf._M
     if lhs.refusal != rhs.refusal {return false}
     if lhs.logIndex != rhs.logIndex {return false}
     if lhs.unavailable != rhs.unavailable {return false}
+    if lhs.listNeeded != rhs.listNeeded {return false}
     if lhs.ended != rhs.ended {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true

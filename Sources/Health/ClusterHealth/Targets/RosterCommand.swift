@@ -4,6 +4,8 @@ public import RaftCore
 public enum RosterCommand: Equatable, Sendable {
     /// A node's own file has this content. It takes effect when the node had another content before, or when no list is in force.
     case file(TargetList, of: NodeID, name: String)
+    /// The same without the content, which is refused with `listNeeded` if it matters. Needs a leader of `FeatureLevel.decisions`.
+    case offer(ListDigest, of: NodeID)
     /// An operator puts a list in force, at the node with this name.
     case apply(TargetList, at: String)
     /// An operator sets targets aside, or takes them back when there is no maintenance.
@@ -54,6 +56,8 @@ public enum RosterRefusal: Error, Equatable, Sendable {
     /// It has begun, or was cancelled already.
     case noSuchPlan
     case noPlanWaiting
+    /// The list of an offer would take effect, and the leader lacks it.
+    case listNeeded
     case notice(Notices.Refusal)
 }
 
@@ -64,13 +68,19 @@ extension Roster {
     ) throws(RosterRefusal) -> RosterChange? {
         switch command {
         case .apply(let wanted, let node):
-            guard !isActive(wanted) else { return nil }
+            guard !isActive(wanted.digest) else { return nil }
             return try change(to: wanted, source: node, isByHand: true, members, wallTime)
         case .file(let wanted, let node, let name):
             guard files[node] != wanted.digest else { return nil }
-            let takesEffect = !isActive(wanted) && (list == nil || isEdit(wanted.digest, of: node))
-            var change = takesEffect ? try change(to: wanted, source: name, isByHand: false, members, wallTime) : RosterChange()
+            let isNew: Bool = takesEffect(wanted.digest, of: node)
+            var change = isNew ? try change(to: wanted, source: name, isByHand: false, members, wallTime) : RosterChange()
             change.file = RosterChange.File(node: node, digest: wanted.digest)
+            return change
+        case .offer(let digest, let node):
+            guard files[node] != digest else { return nil }
+            guard !takesEffect(digest, of: node) else { throw .listNeeded }
+            var change: RosterChange = RosterChange()
+            change.file = RosterChange.File(node: node, digest: digest)
             return change
         case .poll(let report): return try change(for: report, members: members, at: time, wallTime: wallTime)
         case .dropSource(let name): return try change(dropping: name)
@@ -106,9 +116,13 @@ extension Roster {
         }
     }
 
-    private func isActive(_ wanted: TargetList) -> Bool {
-        guard let active = list?.digest, !active.differs(from: wanted.digest) else { return false }
-        return active.sha256 != nil || positionsByName.filter { !rows[$0].isImported }.map { targets[$0] } == wanted.targets
+    private func takesEffect(_ digest: ListDigest, of node: NodeID) -> Bool {
+        !isActive(digest) && (list == nil || isEdit(digest, of: node))
+    }
+
+    private func isActive(_ wanted: ListDigest) -> Bool {
+        guard let active = list?.digest, !active.differs(from: wanted) else { return false }
+        return active.sha256 != nil || ListDigest(of: positionsByName.filter { !rows[$0].isImported }.map { targets[$0] }) == wanted
     }
 
     /// Whether a node had another content before this one, which is not the active list.
