@@ -23,6 +23,10 @@ final class Dialer {
     private var failure: (error: SocketError, address: NetworkAddress?)?
 
     static let headStart = 250 * MonotonicClock.millisecond
+    /// The kernel repeats a lost SYN after a second, which leaves a distant target too little of the default 1.25 s. So a built-in
+    /// probe with a short timeout opens a second connection after this time, and the first that is decided counts.
+    private static let secondAttemptDelay: Int64 = 600 * MonotonicClock.millisecond
+    private static let shortTimeout: Int64 = 2_000 * MonotonicClock.millisecond
 
     init(run: ProbeRun, addresses: [NetworkAddress], port: UInt16, source: NetworkAddress?, then: @escaping (ProbeConnection) -> Void) {
         self.run = run
@@ -34,6 +38,17 @@ final class Dialer {
 
     func dialNext() {
         guard !run.isFinished, let address = waiting.popFirst() else { return }
+        if let error = dial(address) { return failed(error, at: address) }
+        if !waiting.isEmpty { run.schedule(after: Dialer.headStart, dialNext) }
+        guard run.request.isBuiltIn, run.request.connectTimeout < Dialer.shortTimeout else { return }
+        run.schedule(after: Dialer.secondAttemptDelay) { [self] in
+            // If it cannot begin, the first attempt decides.
+            if !run.hasConnected, attempts.contains(where: \.isOpen), run.worker.environment.sockets.isPlentiful { _ = dial(address) }
+        }
+    }
+
+    /// - Returns: why the attempt could not begin.
+    private func dial(_ address: NetworkAddress) -> SocketError? {
         var opened: ProbeSocket?
         do throws(SocketError) {
             let socket = try ProbeSocket(for: run, to: address, type: SOCK_STREAM)
@@ -41,10 +56,10 @@ final class Dialer {
             try socket.connect(port: port, source: source, isStream: true)
             attempts.append(socket)
             socket.onEvents = { self.decided(socket, $0) }
-            if !waiting.isEmpty { run.schedule(after: Dialer.headStart, dialNext) }
+            return nil
         } catch {
             opened?.close()
-            failed(error, at: address)
+            return error
         }
     }
 
@@ -52,7 +67,7 @@ final class Dialer {
         let code = events.isDisjoint(with: [.error, .hangUp]) ? 0 : socket.pendingError
         // A server that accepts and then hangs up was there.
         guard code == 0 || code == ECONNRESET || code == EPIPE else {
-            socket.close()
+            for attempt in attempts where attempt.address == socket.address { attempt.close() }
             return failed(SocketError(code), at: socket.address)
         }
         waiting = []

@@ -15,6 +15,9 @@ public final class SocketBudget: Sendable {
 
     init(maximum: Int) { self.maximum = maximum }
 
+    /// Whether a socket that a probe can do without leaves plenty for the others.
+    var isPlentiful: Bool { used.load(ordering: .relaxed) < maximum / 2 }
+
     func take() -> Bool {
         if used.add(1, ordering: .relaxed).newValue <= maximum { return true }
         giveBack()
