@@ -6,8 +6,23 @@ import ServiceLifecycle
 import StatusDocuments
 
 extension NodeDriver {
-    /// The members in whose place a node with another store answers.
-    func membersWithoutTheirStore() -> [NodeID] { node.membersWithoutTheirStore }
+    /// Adds to a peer what is wrong with its store or its connections.
+    func diagnose(_ peers: [PeerDocument]) -> [PeerDocument] {
+        let emptied: [String] = node.membersWithoutTheirStore.map(\.description)
+        let links: [TransportStatistics.Peer] = transport?.statisticsOnEventLoop().peers ?? []
+        return peers.map { known in
+            var peer: PeerDocument = known
+            // A member that has moved is dialled at two addresses.
+            let own: [TransportStatistics.Peer] = links.filter { $0.endpoint.id?.description == known.id }
+            if emptied.contains(peer.id) { peer.hasLostStore = true }
+            if let open = own.first(where: \.outboundOpen) {
+                peer.lacksInbound = open.inboundOpen ? nil : true
+            } else {
+                peer.dialError = own.first?.oneWayProblem
+            }
+            return peer
+        }
+    }
 
     /// The nodes that this one waits for, each with a reason; none once there is a leader.
     func waitedFor() -> [WaitingDocument] {

@@ -11,7 +11,8 @@ struct WaitingList {
 
     private static let untried = "not reached yet"
     static let founds =
-        "it bootstraps the cluster when all of its --cluster.initial-members have responded. Check that this node is among them"
+        "it bootstraps the cluster when all of its --cluster.initial-members have responded. Its status names those that it lacks. "
+        + "Check that this node is among them"
     private static let elsewhere =
         "it belongs to a cluster without this node: --cluster.initial-members is not the same everywhere, or --cluster.join is missing here"
 
@@ -22,11 +23,11 @@ struct WaitingList {
         let missing = bootstrap.missing
         let absent = others.filter { other in missing.contains { $0 == other.name } }
         guard absent.isEmpty else {
-            return absent.map { other in document(other) { _ in WaitingList.elsewhere } }
+            return absent.map { other in document(other) { $0.inboundOpen ? WaitingList.elsewhere : oneWay } }
         }
         let founder = others.min { ($0.name ?? "") < ($1.name ?? "") }
         guard let founder, let name = founder.name, name < own.name else { return [] }
-        return [document(founder) { _ in WaitingList.founds }]
+        return [document(founder) { $0.inboundOpen ? WaitingList.founds : oneWay }]
     }
 
     /// Before a cluster has taken this node in: those that it asks, or tries to reach.
@@ -35,7 +36,7 @@ struct WaitingList {
     func joining(through others: [PeerEndpoint], refusal: String?) -> [WaitingDocument] {
         let reached = others.filter { peer(at: $0.address)?.outboundOpen == true }
         return (reached.isEmpty ? others : reached).map { other in
-            document(other) { _ in refusal.map { "not added yet: \($0)" } ?? "asked to add this node" }
+            document(other) { peer in refusal.map { "not added yet: \($0)" } ?? (peer.inboundOpen ? "asked to add this node" : oneWay) }
         }
     }
 
@@ -51,21 +52,28 @@ struct WaitingList {
         guard (voters.count - absent.count) * 2 <= voters.count else { return [] }
         return absent.sorted { $0.name < $1.name }.map { voter in
             document(PeerEndpoint(id: voter.id, name: voter.name, address: voter.address)) { _ in
-                emptied.contains(voter.id)
-                    ? "its disk was emptied or replaced" : "reached, but it has not connected to this node at \(own.address)"
+                emptied.contains(voter.id) ? "its disk was emptied or replaced" : oneWay
             }
         }
     }
+
+    private var oneWay: String { "reached, but it has not connected to this node at \(own.address)" }
 
     /// - Parameter whenReached: the reason when a connection to it stands.
     private func document(_ endpoint: PeerEndpoint, whenReached: (TransportStatistics.Peer) -> String) -> WaitingDocument {
         let known = peer(at: endpoint.address)
         let name = endpoint.name ?? known?.endpoint.name ?? endpoint.address
         let reason = known.map { $0.outboundOpen ? whenReached($0) : $0.problem ?? WaitingList.untried } ?? WaitingList.untried
-        return WaitingDocument(member: name, address: endpoint.address, reason: reason)
+        let back: String = known?.oneWayProblem == nil ? "" : " at \(endpoint.address), although it has connected to this node"
+        return WaitingDocument(member: name, address: endpoint.address, reason: reason + back)
     }
 
     private func peer(at address: String) -> TransportStatistics.Peer? { peers.first { $0.endpoint.address == address } }
+}
+
+extension TransportStatistics.Peer {
+    /// Why a peer cannot be dialled that this node hears from; nil for any other.
+    var oneWayProblem: String? { isHeard && !outboundOpen ? problem : nil }
 }
 
 /// Decides when the log says that the node waits: once, and again when something has changed.

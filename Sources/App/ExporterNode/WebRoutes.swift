@@ -158,10 +158,7 @@ struct WebRoutes: Sendable {
             snapshot, versions: versions, isReady: facts.isReady(snapshot), isServing: viewFacts(outcome) != nil)
         let waitedFor = await driver.waitedFor()
         if !waitedFor.isEmpty { document.waitingFor = waitedFor }
-        let emptied = await driver.membersWithoutTheirStore().map(\.description)
-        for position in document.peers.indices where emptied.contains(document.peers[position].id) {
-            document.peers[position].hasLostStore = true
-        }
+        document.peers = await driver.diagnose(document.peers)
         document.targets?.obstacle = facts.watcher.obstacle(in: snapshot.view.roster, of: facts.member)
         let sources = await driver.sources(polled: polledSources)
         if !sources.isEmpty { document.targetSources = sources }

@@ -16,8 +16,9 @@ struct ClusterText {
     var summary: [String] {
         let head = ["MEMBER", "STATE", "ROLE", "NOTE"]
         let rows = members.map { [$0.member, lastingState(of: $0), role(of: $0), note(on: $0)] }
-        let below = rows.isEmpty && servers.isEmpty ? [] : [""]
-        return headline(withOthers: true) + table(head, rows) + servers + silences + below
+        let above: [String] = rows.isEmpty ? awaited : table(head, rows)
+        let below = above.isEmpty && servers.isEmpty ? [] : [""]
+        return headline(withOthers: true) + above + servers + silences + below
             + [origin, leader, guide, log, connections].compactMap { $0?.printable } + sources + alerting
     }
 
@@ -26,6 +27,12 @@ struct ClusterText {
         let head = ["MEMBER", "ROLE", "STATE", "ADDRESS", "WEB", "ID"]
         return headline(withOthers: false)
             + table(head, members.map { [$0.member, role(of: $0), state(of: $0), $0.address, $0.webURL, $0.id] })
+    }
+
+    /// The headline has the reasons.
+    private var awaited: [String] {
+        let rows: [[String]] = (status.waitingFor ?? []).map { [$0.member.printable, $0.address.printable] }
+        return rows.isEmpty ? [] : TextColumns.lines([["AWAITED", "ADDRESS"]] + rows)
     }
 
     private var sources: [String] { (status.targetSources ?? []).map { "Targets from \($0.line)".printable } }

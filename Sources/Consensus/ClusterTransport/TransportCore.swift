@@ -144,6 +144,10 @@ final class TransportCore {
         let heard = inbound.values.compactMap { $0.hello?.incarnation }
         var result = TransportStatistics()
         result.peers = links.map { link in link.statistics(inboundOpen: heard.contains { $0 == link.id }) }
+        let recent: NIODeadline = .now() - .seconds(1)
+        for (position, link) in links.enumerated() where link.id != nil {
+            result.peers[position].isHeard = inbound.values.contains { $0.hello?.incarnation == link.id && $0.lastReceived > recent }
+        }
         result.rejectedConnections = rejections
         result.unroutableFrames = unroutableFrames
         result.inboundConnections = inbound.count

@@ -18,6 +18,8 @@ public struct TransportStatistics: Equatable, Sendable {
         public var outboundOpen = false
         /// Whether the connection that the peer dialled is established, on which it is heard.
         public var inboundOpen = false
+        /// Whether that connection has brought something within a second. It outlasts a peer that has vanished.
+        public var isHeard: Bool = false
         /// The program's version that the peer's hello told; nil while the dialled connection is not established.
         public var programVersion: String?
         /// The path of its metrics, as it last announced it.

@@ -24,17 +24,20 @@ private struct Headline {
     private var own: String { status.node.member }
     private var isLeader: Bool { status.leader?.id == status.node.id }
 
+    private var missingConnections: MissingConnections { MissingConnections(status, view) }
+    private var connections: [FindingDocument] { [missingConnections.finding].compactMap { $0 } }
+
     /// The first situation that applies.
     var document: HeadlineDocument {
         if status.members.isEmpty { return waiting }
         if view.isStale ?? false, isStarting, status.leader == nil || isLeader { return starting }
-        if view.isStale ?? false { return status.leader == nil ? noLeader : isLeader ? leaderCutOff : behind }
+        if view.isStale ?? false { return status.leader == nil ? noLeader : (isLeader ? leaderCutOff : behind).adding(connections) }
         if status.leader == nil { return unconfirmed("The members are electing a new leader.") }
         if isLeader, !status.isServing { return unconfirmed("\(own) leads, and waits for a majority to confirm it.") }
         // Users notice a target that is down, and not a member. But a member's warning may explain those of the targets.
         let isFirst: (FindingDocument) -> Bool = { $0.level == "critical" || $0.level == "ok" }
         let (targets, members): ([FindingDocument], [FindingDocument]) = (targets, members)
-        let all: [FindingDocument] = targets.filter(isFirst) + members + targets.filter { !isFirst($0) }
+        let all: [FindingDocument] = targets.filter(isFirst) + connections + members + targets.filter { !isFirst($0) }
         return HeadlineDocument(all[0], concerns: concerns).adding(Array(all.dropFirst()))
     }
 
@@ -42,7 +45,8 @@ private struct Headline {
 
     /// The view is still recent, so its problems stay. Nothing is called well.
     private func unconfirmed(_ title: String) -> HeadlineDocument {
-        HeadlineDocument(level: "warning", title: title, concerns: concerns).adding(targets.filter { $0.level != "ok" } + memberTroubles)
+        HeadlineDocument(level: "warning", title: title, concerns: concerns)
+            .adding(targets.filter { $0.level != "ok" } + connections + memberTroubles)
     }
 
     // MARK: Without a view
@@ -76,6 +80,11 @@ private struct Headline {
                     + "and run 'quorum-exporter recover' on one that has the data.",
                 concerns: unreached, runbook: "QuorumNoLeader")
         }
+        if advice == nil, let cause = missingConnections.finding {
+            return HeadlineDocument(
+                level: "critical", title: "\(own) has no leader: \(cause.title)",
+                detail: cause.detail.map { $0 + " A member that hangs looks the same." }, concerns: unreached, runbook: "QuorumNoLeader")
+        }
         guard let advice else {
             return HeadlineDocument(
                 level: "critical", title: "There is no leader, although \(own) reaches enough members.",
@@ -84,7 +93,8 @@ private struct Headline {
         }
         return HeadlineDocument(
             level: "critical", title: "There is no leader: \(own) does not reach \(Words.list(unreached.map(\.member))).", detail: advice,
-            concerns: unreached, runbook: "QuorumNoLeader")
+            concerns: unreached, runbook: "QuorumNoLeader"
+        ).adding(connections)
     }
 
     private var leaderCutOff: HeadlineDocument {
@@ -138,6 +148,10 @@ private struct Headline {
 
     private var concerns: [ConcernDocument] {
         troubles.map { trouble, member in
+            if trouble == .down, case let others = missingConnections.unreached(from: member.member), !others.isEmpty {
+                let text: String = "It runs, but cannot reach \(Words.list(others))."
+                return ConcernDocument(member: member.member, id: member.id, level: trouble.level, text: text)
+            }
             let text =
                 trouble == .down && hasLostStore(member.id)
                 ? "It runs, but its disk was emptied or replaced. 'quorum-exporter members remove \(member.member)' lets it join again "

@@ -180,11 +180,17 @@ public struct PeerDocument: Codable, Equatable, Sendable {
     public var roundTripSeconds: Double?
     /// A node with another store answers in its place: its disk was emptied or replaced. Missing otherwise.
     public var hasLostStore: Bool?
+    /// Why this node cannot dial it, although it hears from it. Missing otherwise.
+    public var dialError: String?
+    /// This node has dialled it, and it has not dialled back. Missing otherwise.
+    public var lacksInbound: Bool?
 
     /// The keys as written.
     enum CodingKeys: String, CodingKey {
         case member, id, version
         case hasLostStore = "lost_store"
+        case dialError = "dial_error"
+        case lacksInbound = "no_inbound"
         case isLinkUp = "link_up"
         case roundTripSeconds = "rtt_seconds"
     }

@@ -38,7 +38,7 @@ import WireFormat
         let waiting = WaitingList(own: member("a", 1), peers: [peer("b", out: true), peer("c", problem: "connection refused"), peer("d")])
         #expect(lines(waiting.founding(bootstrap, others: others)) == ["c c:1 connection refused", "d d:1 not reached yet"])
         bootstrap.take(hello("c", 3, cluster: ClusterID(high: 1, low: 1)))
-        let elsewhere = WaitingList(own: member("a", 1), peers: [peer("c", out: true), peer("d", problem: "no response")])
+        let elsewhere = WaitingList(own: member("a", 1), peers: [peer("c", out: true, back: true), peer("d", problem: "no response")])
         let reasons = elsewhere.founding(bootstrap, others: others).map(\.reason)
         #expect(reasons.first?.hasPrefix("it belongs to a cluster without this node") == true && reasons.last == "no response")
     }
@@ -46,7 +46,7 @@ import WireFormat
     @Test func theOthersWaitForTheFounderAtLast() {
         var bootstrap = Bootstrap(own: member("b", 2), initialNames: ["a", "b", "c"])
         for (name, id) in [("a", UInt64(1)), ("c", 3)] { bootstrap.take(hello(name, id)) }
-        let waiting = WaitingList(own: member("b", 2), peers: [peer("a", out: true), peer("c", problem: "no response")])
+        let waiting = WaitingList(own: member("b", 2), peers: [peer("a", out: true, back: true), peer("c", problem: "no response")])
         let others = ["a", "c"].map { (name: String) in PeerEndpoint(name: name, address: "\(name):1") }
         #expect(lines(waiting.founding(bootstrap, others: others)) == ["a a:1 \(WaitingList.founds)"])
     }
@@ -73,9 +73,25 @@ import WireFormat
         let own = member("d", 9)
         let unreached = WaitingList(own: own, peers: [peer("x", problem: "name not found"), peer("y", problem: "no response")])
         #expect(lines(unreached.joining(through: others, refusal: nil)) == ["x x:1 name not found", "y y:1 no response"])
-        let asked = WaitingList(own: own, peers: [peer("x", out: true), peer("y", problem: "no response")])
+        let asked = WaitingList(own: own, peers: [peer("x", out: true, back: true), peer("y", problem: "no response")])
         #expect(lines(asked.joining(through: others, refusal: nil)) == ["x x:1 asked to add this node"])
         #expect(lines(asked.joining(through: others, refusal: "no leader")) == ["x x:1 not added yet: no leader"])
+    }
+
+    @Test func aConnectionInOneDirectionIsNamedBeforeTheClusterExists() {
+        let others: [PeerEndpoint] = [PeerEndpoint(name: "a", address: "a:1")]
+        var bootstrap: Bootstrap = Bootstrap(own: member("c", 3), initialNames: ["a", "c"])
+        let behindNAT: WaitingList = WaitingList(own: member("c", 3), peers: [peer("a", out: true)])
+        let expected: [String] = ["a a:1 reached, but it has not connected to this node at c:1"]
+        #expect(lines(behindNAT.founding(bootstrap, others: others)) == expected)
+        #expect(lines(behindNAT.joining(through: others, refusal: nil)) == expected)
+        bootstrap.take(hello("a", 1))
+        #expect(lines(behindNAT.founding(bootstrap, others: others)) == expected)
+        var caller: TransportStatistics.Peer = peer("a", back: true, problem: "no response")
+        caller.isHeard = true
+        #expect(
+            lines(WaitingList(own: member("c", 3), peers: [caller]).founding(bootstrap, others: others))
+                == ["a a:1 no response at a:1, although it has connected to this node"])
     }
 
     @Test func theLogSaysItOnceAndAgainWhenItChanges() {

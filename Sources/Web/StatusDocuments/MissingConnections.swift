@@ -1,0 +1,50 @@
+/// The connections that members which run cannot open, as behind NAT or a firewall. A member sends only on those that it has dialled.
+struct MissingConnections {
+    private let status: StatusDocument
+    /// By the names of the members.
+    private var pairs: [(from: String, to: String)] = []
+
+    /// The observers notice a death one after the other. For this long, one that still hears the member proves nothing.
+    private static let settlingMilliseconds: Int64 = 3_000
+    static let advice: String = "Each member must be able to dial each other one: check NAT, firewalls and --cluster.advertise-address."
+
+    init(_ status: StatusDocument, _ view: ViewDocument) {
+        self.status = status
+        let own: String = status.node.member
+        pairs = status.peers.filter { $0.dialError != nil }.map { (from: own, to: $0.member) }
+        guard view.isStale != true else {
+            pairs += status.peers.filter { $0.lacksInbound == true }.map { (from: $0.member, to: own) }
+            return
+        }
+        for member in view.members {
+            let links: [LinkDocument] = view.links.filter { $0.to == member.member }
+            guard links.contains(where: \.isUp), let since = member.since, let now = view.roundAt,
+                now.milliseconds - since.milliseconds >= MissingConnections.settlingMilliseconds
+            else { continue }
+            pairs += links.filter { !$0.isUp }.map { (from: member.member, to: $0.from) }
+        }
+    }
+
+    /// Nil when none is missing.
+    var finding: FindingDocument? {
+        let all: [String] = sentences
+        guard let first = all.first else { return nil }
+        return FindingDocument(
+            level: "warning", title: first, detail: (all.dropFirst() + [MissingConnections.advice]).joined(separator: " "))
+    }
+
+    /// The members that one cannot dial.
+    func unreached(from member: String) -> [String] {
+        status.members.map(\.member).filter { other in pairs.contains { $0 == (member, other) } }
+    }
+
+    /// One for each member that cannot be reached.
+    private var sentences: [String] {
+        status.members.compactMap { member in
+            let dialers: [String] = status.members.map(\.member).filter { other in pairs.contains { $0 == (other, member.member) } }
+            guard !dialers.isEmpty else { return nil }
+            let error: String = status.peers.first { $0.id == member.id }?.dialError.map { " (\($0))" } ?? ""
+            return "\(Words.list(dialers)) cannot reach \(member.member) at \(member.address)\(error)."
+        }
+    }
+}

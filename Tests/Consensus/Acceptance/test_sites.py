@@ -1,0 +1,104 @@
+"""Real nodes at sites with one-way, distant and lossy links."""
+
+import http.server
+import json
+import os
+import subprocess
+
+import pytest
+from programs import eventually, serve
+from sites import Sites
+
+pytestmark = pytest.mark.skipif(os.geteuid() != 0, reason="a network namespace needs root")
+
+
+def drop(host, condition):
+    rules = f"table ip test {{ chain input {{ type filter hook input priority 0; {condition} drop; }}; }}"
+    subprocess.run([*host.launcher, "nft", "-f", "-"], input=rules, text=True, check=True)
+
+
+def start_at(sites, start_cluster, *flags):
+    return start_cluster(*flags, names="".join(sites.hosts), launcher=lambda name: sites.hosts[name].launcher,
+                         hosts=[host.address for host in sites.hosts.values()])
+
+
+def says(cluster, name, *parts):
+    """The page shows the headline of the same document as `status`."""
+    def check():
+        text = cluster.run("status", name=name).stdout
+        assert [part for part in parts if part not in text] == [], text
+    eventually(check)
+
+
+def test_every_node_names_a_member_behind_nat(start_cluster, cleanup, tmp_path):
+    sites = Sites(cleanup, tmp_path, "abc")
+    drop(sites.hosts["c"], "tcp dport 10311")
+    cluster = start_at(sites, start_cluster)
+    address = cluster.peers["c"]
+    says(cluster, "c", f"a and b (reached, but it has not connected to this node at {address})")
+    for name in "ab":
+        says(cluster, name, f"{name} cannot reach c at {address} (no response).")
+
+    subprocess.run([*sites.hosts["c"].launcher, "nft", "flush", "ruleset"], check=True)
+    says(cluster, "c", "All 3 members are up. 1 of them may fail")
+    cluster.kill("c")
+    drop(sites.hosts["c"], "tcp dport 10311")
+    cluster.start("c")
+    says(cluster, "c", f"c has no leader: a and b cannot reach c at {address}.")
+
+
+def test_every_node_names_the_members_that_reach_only_a_hub(start_cluster, cleanup, tmp_path):
+    sites = Sites(cleanup, tmp_path, "abcde")
+    spokes = "bcde"
+    for name in spokes:
+        drop(sites.hosts[name], "ip saddr { " + ", ".join(sites.hosts[other].address for other in spokes if other != name) + " }")
+    cluster = start_at(sites, start_cluster)
+    for name in "abcde":
+        says(cluster, name, f"c, d and e cannot reach b at {cluster.peers['b']}.", f"b, c and d cannot reach e at {cluster.peers['e']}.",
+             "It runs, but cannot reach c, d and e.")
+
+
+def test_a_follower_uploads_a_list_only_when_the_leader_lacks_it(start_cluster, cleanup, tmp_path):
+    def write(name, count):
+        groups = [{"targets": [f"127.1.{at // 250}.{at % 250 + 1}:80"], "labels": {"note": f"{at:0250}"}} for at in range(count)]
+        (tmp_path / "new.json").write_text(json.dumps(groups))
+        (tmp_path / "new.json").replace(tmp_path / f"{name}.json")
+
+    def has(name, count):
+        assert len(cluster.targets(name)) == count and cluster.metrics(name)["quorum_target_list_differs"] == 0
+
+    def sent():
+        return cluster.metrics(follower)[f'quorum_transport_sent_bytes_total{{peer="{leader}"}}']
+
+    for name in "abc":
+        write(name, 1)
+    sites = Sites(cleanup, tmp_path, "abc")
+    sites.listen("abc", [80])
+    cluster = start_cluster("--raft.election-timeout=3s", "--health.down-after=7s",
+                            hosts=[host.address for host in sites.hosts.values()],
+                            launcher=lambda name: [*sites.hosts[name].launcher, f"QUORUM_WATCH_FILE={name}.json"])
+    leader = eventually(cluster.leader)
+    follower = "abc".replace(leader, "")[0]
+    eventually(lambda: has(follower, 1))
+    before = sent()
+    for name, count in [(leader, 900), (follower, 900), (follower, 901)]:
+        write(name, count)
+        eventually(lambda name=name, count=count: has(name, count))
+    assert 1 < (sent() - before) / (900 * 290) < 2
+
+
+@pytest.mark.parametrize("target", ["{}:80", "http://{}/"])
+def test_one_lost_syn_fails_no_probe_at_400_ms(binary, cleanup, tmp_path, target):
+    sites = Sites(cleanup, tmp_path, "at", round_trip=0.4)
+    server = sites.hosts["t"]
+    with server.visit():
+        serve(cleanup, http.server.ThreadingHTTPServer(("", 80), http.server.SimpleHTTPRequestHandler))
+
+    def check():
+        subprocess.run([*server.launcher, "nft", "flush", "ruleset"], check=True)
+        drop(server, "tcp flags syn numgen inc mod 1000 == 0")
+        command = [*sites.hosts["a"].launcher, binary, "probe", target.format(server.address)]
+        result = subprocess.run(command, capture_output=True, text=True)
+        assert result.returncode == 0, result.stdout + result.stderr
+    # A busy machine may delay the packets further. Without a second connection, no attempt succeeds.
+    eventually(check, seconds=20)
