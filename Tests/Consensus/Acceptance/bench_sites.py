@@ -69,7 +69,7 @@ class Etcd:
         self.urls = {name: f"http://{host.address}" for name, host in self.sites.hosts.items()}
         self.running = {name: start(
             run.stack, run.directory, name, *self.sites.hosts[name].launcher, "etcd", f"--name={name}", "--heartbeat-interval=100",
-            "--election-timeout=1000", f"--listen-client-urls={url}:2379", f"--advertise-client-urls={url}:2379",
+            "--election-timeout=1000", "--pre-vote", f"--listen-client-urls={url}:2379", f"--advertise-client-urls={url}:2379",
             f"--listen-peer-urls={url}:2380", f"--initial-advertise-peer-urls={url}:2380",
             "--initial-cluster=" + ",".join(f"{name}={url}:2380" for name, url in self.urls.items())) for name, url in self.urls.items()}
         eventually(self.leader)
@@ -284,8 +284,8 @@ def idle(run, *flags):
 
 
 def idle_slower(run):
-    """the same with `--health.interval 5s --health.down-after 15s`"""
-    return idle(run, "--health.interval=5s", "--health.down-after=15s")
+    """the same with `--health.interval 5s --health.down-after 7s`"""
+    return idle(run, "--health.interval=5s", "--health.down-after=7s")
 
 
 def idle_etcd(run):
