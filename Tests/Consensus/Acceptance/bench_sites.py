@@ -308,7 +308,7 @@ def probes(run):
     view = nodes.cluster.metrics(eventually(nodes.cluster.leader))
     outages = sum(value for series, value in view.items() if re.fullmatch(r'quorum_member_transitions_total.*"target",to="down"}', series))
     results = {series: value for series, value in view.items() if series.startswith("quorum_target_probes_total")}
-    failed = 1 - results['quorum_target_probes_total{result="answered"}'] / sum(results.values())
+    failed = 1 - results['quorum_target_probes_total{result="up"}'] / sum(results.values())
     return f"in {run.options.seconds} s: {failed:.1%} of the probes fail; {outages:.0f} outages; {len(warned)} targets were `unreliable`"
 
 
