@@ -20,7 +20,7 @@ import Testing
     @Test func aPeerIsForgottenOnceItIsNotConnected() {
         var links = LinkTable()
         let peer = NodeID(2)
-        links.measured(peer, roundTrip: .milliseconds(1), at: .start)
+        links.measured(peer, roundTrip: .milliseconds(1), at: MonotonicInstant(nanoseconds: 0))
         #expect(links.peerLinks.isEmpty, "nothing is kept of a peer that was never connected")
         _ = links.opened(peer, boot: BootID(7), direction: .inbound)
         links.forget(peer)
@@ -34,7 +34,7 @@ import Testing
         var links = LinkTable()
         for (peer, time) in [(1, 2), (2, 500)] as [(UInt64, Int)] {
             _ = links.opened(NodeID(peer), boot: BootID(peer), direction: .outbound)
-            links.measured(NodeID(peer), roundTrip: .milliseconds(time), at: .start)
+            links.measured(NodeID(peer), roundTrip: .milliseconds(time), at: MonotonicInstant(nanoseconds: 0))
         }
         #expect(links.slowestRoundTrip == .milliseconds(500))
         _ = links.closed(NodeID(2), boot: BootID(2), direction: .outbound)
