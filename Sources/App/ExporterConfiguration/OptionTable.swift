@@ -101,7 +101,8 @@ public enum OptionTable {
         "raft.heartbeat-interval", "DURATION", default: "100ms", help: "Time between two heartbeats of the leader.",
         parse: ValueParsers.duration(.milliseconds(10), .seconds(10)))
     static let raftElectionTimeout = ConfigurationOption(
-        "raft.election-timeout", "DURATION", default: "1s", help: "Time without a heartbeat after which the others elect a new leader.",
+        "raft.election-timeout", "DURATION", default: "1s",
+        help: "Time without a heartbeat after which the others elect a new leader. It grows on slow links.",
         parse: ValueParsers.duration(.milliseconds(30), .seconds(600)))
     static let raftSnapshotEntries = ConfigurationOption(
         "raft.snapshot-entries", "NUMBER", default: "10000",

@@ -81,12 +81,10 @@ struct LinkTable: Equatable, Sendable {
     /// the first round trip.
     func deliveredThrough(_ peer: NodeID) -> MonotonicInstant? { links[peer]?.deliveredThrough }
 
-    /// The `PathDelay` of the farthest among some peers. One that has answered no ping sent since an instant does not count.
-    func farthest(of peers: [NodeID], since: MonotonicInstant) -> Duration {
-        peers.reduce(Duration.zero) { longest, peer in
-            guard let link = links[peer], let delivered = link.deliveredThrough, delivered >= since else { return longest }
-            return max(longest, link.path.roundTrip ?? .zero)
-        }
+    /// A peer's `PathDelay`; nil when it has answered no ping that was sent since an instant.
+    func distance(of peer: NodeID, since: MonotonicInstant) -> Duration? {
+        guard let link = links[peer], let delivered = link.deliveredThrough, delivered >= since else { return nil }
+        return link.path.roundTrip
     }
 
     /// Forgets a peer, unless it is connected.

@@ -31,8 +31,19 @@ extension Replica {
         if isMember(peer) { lastContact[peer] = moment.wall }
         guard let roundTrip else { return }
         links.measured(peer, roundTrip: roundTrip, at: now)
+        raft.measured(roundTrip: quorumDistance)
+    }
+
+    /// The round trip within which this node reaches its leader, and a majority that can spare any one of the others.
+    private var quorumDistance: Duration {
+        let leader: NodeID? = raft.currentLeader
+        // A leader of 0.2.0 steps down after the plain timeout, so a longer wait would only delay its successor.
+        guard leader.map({ view.member($0, hasLevel: FeatureLevel.decisions) }) ?? true else { return .zero }
         let since: MonotonicInstant = now + configuration.raft.electionTimeout * -Replica.timeoutsWithoutRoundTrip
-        raft.measured(roundTrip: links.farthest(of: raft.membership?.voters ?? [], since: since))
+        let voters: [NodeID] = raft.membership?.voters ?? []
+        let nearest: [Duration] = voters.compactMap { links.distance(of: $0, since: since) }.sorted()
+        let toLeader: Duration? = leader.flatMap { links.distance(of: $0, since: since) }
+        return max(nearest.prefix(Quorum.majority(of: voters.count)).last ?? .zero, toLeader ?? .zero)
     }
 
     /// After so many election timeouts, the distance of a silent voter no longer counts.

@@ -7,7 +7,7 @@ extension RaftNode {
     /// The longest `silenceLimit`, in election timeouts.
     private static let mostTimeoutsOfSilence: Int = 3
 
-    /// Tells the core the round trip to the farthest voter, without the time that packets wait in queues.
+    /// Tells the core the round trip to the voters that it needs, without the time that packets wait in queues.
     public mutating func measured(roundTrip: Duration) {
         silenceLimit = min(max(configuration.electionTimeout, roundTrip * RaftNode.roundTripsOfSilence), longestSilenceLimit)
     }

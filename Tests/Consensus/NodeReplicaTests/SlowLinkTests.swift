@@ -11,9 +11,11 @@ import WireFormat
     private let leader: NodeID
     private var now: MonotonicInstant
 
+    init() throws { try self.init(voters: 3) }
+
     /// A follower of a settled cluster, which hears only what a test hands in.
-    init() throws {
-        var cluster = try VirtualCluster(count: 3)
+    private init(voters: UInt64) throws {
+        var cluster = try VirtualCluster(count: voters)
         _ = cluster.run(for: .seconds(4))
         let leader = try #require(cluster.leader)
         replica = try #require(cluster.nodes.first { $0.id != leader }?.value.replica)
@@ -52,6 +54,16 @@ import WireFormat
     @Test(arguments: [(10, false), (200, true)])
     mutating func onlyARoundTripThatStaysLongStretchesTheTimeout(pings: Int, isStretched: Bool) {
         for _ in 0..<pings { take(.contact(leader, roundTrip: .milliseconds(300))) }
+        _ = heartbeat()
+        take(.deadline, after: 2_000)
+        #expect((replica.raft.currentLeader == leader) == isStretched)
+    }
+
+    @Test(arguments: [(3, true), (5, false)] as [(UInt64, Bool)])
+    mutating func oneFarVoterCountsOnlyWhereAMajorityMayNeedIt(voters: UInt64, isStretched: Bool) throws {
+        self = try SlowLinkTests(voters: voters)
+        let far = try #require(replica.membership?.voters.first { $0 != leader && $0 != replica.id })
+        for _ in 0..<200 { take(.contact(far, roundTrip: .milliseconds(300))) }
         _ = heartbeat()
         take(.deadline, after: 2_000)
         #expect((replica.raft.currentLeader == leader) == isStretched)
