@@ -50,9 +50,14 @@ public struct InstalledService: Sendable {
         try InstalledService(files: .system) { WatchFiles(patterns: [$0]).paths() }
     }
 
-    /// Whether the environment has an option of `serve`.
-    public static func hasOptions(_ environment: [String: String]) -> Bool {
-        !EnvironmentSource.settings(environment, options: OptionTable.all).isEmpty
+    /// Whether this machine has one, readable or not.
+    public static var exists: Bool {
+        if case .success(nil) = Result(catching: onThisMachine) { false } else { true }
+    }
+
+    /// The variables of an environment that are options of `serve`.
+    public static func options(in environment: [String: String]) -> [String] {
+        OptionTable.all.map(\.variable).filter { environment[$0]?.isEmpty == false }
     }
 
     /// Those of `serve`. Nil when the unit starts another program, such as a script.

@@ -50,7 +50,12 @@ struct CheckConfig: ParsableCommand {
     /// - Parameter notes: gets lines that say what was checked, unless the user has chosen that.
     private func read(_ flags: [String], notes: inout [String]) throws(ConfigurationMistakes) -> NodeConfiguration {
         let environment: [String: String] = ProcessInfo.processInfo.environment
-        guard flags.isEmpty, !InstalledService.hasOptions(environment) else {
+        let variables: [String] = InstalledService.options(in: environment)
+        guard flags.isEmpty, variables.isEmpty else {
+            // A shell may have such a variable for other commands.
+            if flags.isEmpty, !variables.contains("QUORUM_CONFIG_FILE"), InstalledService.exists {
+                notes.append("warning: the installed service was not checked, because this shell sets \(variables.joined(separator: ", "))")
+            }
             return try Exporter.readToCheck(arguments: flags, environment: environment)
         }
         guard let service = try InstalledService.onThisMachine() else {

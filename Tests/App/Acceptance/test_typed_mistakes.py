@@ -45,7 +45,8 @@ def test_check_config_without_options_checks_the_installed_service(binary, tmp_p
         file.write("nonsense: 1\n")
     assert re.match(r"2 /etc/quorum-exporter/config.yml:\d+:1: nonsense", check())
     assert "nonsense" in check("--json")
-    assert check("--log.level=info").startswith("0 ok") and check(QUORUM_LOG_LEVEL="info").startswith("0 ok")
+    assert check("--log.level=info").startswith("0 ok")
+    assert re.match("0 ok.*\nwarning: the installed service was not checked.*QUORUM_LOG_LEVEL", check(QUORUM_LOG_LEVEL="info"))
 
 
 @pytest.mark.parametrize(("labels", "flags", "advice"), [
@@ -110,4 +111,4 @@ def test_the_kubernetes_recovery_deletes_volumes_only_after_the_restore(tmp_path
     kubectl = f'kubectl() {{ echo "$*"; case "$*" in *Succeeded*) return {int(not is_restored)};; esac; }}\n'
     (tmp_path / "quorum.backup").touch()
     calls = subprocess.run(["sh", "-c", kubectl + textwrap.dedent(steps)], cwd=tmp_path, capture_output=True, text=True).stdout
-    assert re.findall("attach|delete pvc|replicas 3", calls) == ["attach", *["delete pvc"] * is_restored, "replicas 3"]
+    assert re.findall("attach|delete pvc|replicas 3", calls) == ["attach", *["delete pvc", "replicas 3"] * is_restored]
