@@ -82,7 +82,7 @@ public struct WindowFile: Sendable {
         }
         let items: [OptionSection] = try section.sections("time_intervals")
         for (former, item) in zip(items, items.dropFirst()) where !former.keys.isEmpty && Set(former.keys).isDisjoint(with: item.keys) {
-            guard let key = item.keys.first else { continue }
+            guard let key = item.keys.first(where: { $0 != "location" }) ?? item.keys.first else { continue }
             item.warn(
                 key,
                 "is in an interval of its own, so it does not limit the \(Words.list(former.keys)) above, and each applies alone. "
