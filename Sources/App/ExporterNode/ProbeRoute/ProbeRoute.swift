@@ -60,7 +60,8 @@ struct ProbeRoute: Service {
             return ProbeResponse(isUp: false, isVerdict: false, result: result)
         }
         if target.builtInModule != nil, let verdict = verdict(on: target) { return verdict }
-        let (own, snapshot): (String, ReplicaSnapshot) = (documents.own.name, driver.snapshot)
+        let snapshot: ReplicaSnapshot = driver.snapshot
+        let own: String = proberName(in: snapshot)
         if stored?.excludes(own, from: target, unlessIn: snapshot) ?? index.excludes(own, from: target, in: snapshot.view.roster) {
             throw .init(status: 503, text: "This node has no verdict, and the label \(Target.probersLabel) of the target names other nodes")
         }
@@ -80,10 +81,15 @@ struct ProbeRoute: Service {
         return ProbeResponse(isUp: result.isSuccess, isVerdict: false, result: result)
     }
 
+    /// Empty for a learner, because only voters follow their name in a label.
+    private func proberName(in snapshot: ReplicaSnapshot) -> String {
+        snapshot.status.membership?.member(documents.own.id)?.role == .voter ? documents.own.name : ""
+    }
+
     private func verdict(on target: Target) -> ProbeResponse? {
         let snapshot = driver.snapshot
         guard !documents.isStale(documents.age(of: snapshot, at: SystemClock.moment()), serveLimit: snapshot.serveLimit),
-            let (id, isUp, isProbedHere) = index.verdict(on: target, in: snapshot.view.roster, at: documents.own.name)
+            let (id, isUp, isProbedHere) = index.verdict(on: target, in: snapshot.view.roster, at: proberName(in: snapshot))
         else { return nil }
         guard isProbedHere else { return ProbeResponse(isUp: isUp, isVerdict: true, result: nil) }
         let measurements: ProbeMeasurements? = watcher.measurements
