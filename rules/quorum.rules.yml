@@ -753,7 +753,7 @@ groups:
             {{ with printf "member:quorum_prober_warning:held{cluster=%q,job=%q,member=%q}" $labels.cluster $labels.job $labels.member
             | query }}{{ . | first | label "kind" | reReplaceAll "_" " " }}{{ else }}impaired{{ end }}
           description: |-
-            It reaches almost no targets, or cannot keep up with its probes.
+            It reaches almost no targets, or almost none of a private network, or cannot keep up with its probes.
             If one more prober fails, there may be no data about the targets.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumproberimpaired{{ end }}'
           page_url: >-
@@ -1132,6 +1132,16 @@ groups:
           or
           (job:quorum_servers:count and job:quorum_servers:blind)
 
+      # --- How many name their probers. Held while no node serves the view.
+      - record: job:quorum_targets_with_named_probers:held
+        expr: |
+          max by (cluster, job) (quorum_targets_with_named_probers and on (cluster, job, instance) instance:quorum_servers:view)
+          or
+          (
+            job:quorum_targets_with_named_probers:held and job:quorum_job:recent
+            unless on (cluster, job) (quorum_view_term and on (cluster, job, instance) instance:quorum_servers:view)
+          )
+
       # --- How many are up, and how many down. One that was down still counts while it has no data. Held while there are no verdicts.
       - record: state:quorum_servers:last
         expr: |
@@ -1148,11 +1158,12 @@ groups:
           (state:quorum_servers:last and on (cluster, job) job:quorum_servers:blind)
 
       # --- How many targets are down, while that is most of them: at least 55 %, and more than two. A common cause is then likely.
-      # Kubernetes draws the same line for its nodes.
+      # Kubernetes draws the same line for its nodes. With named probers, the unknown ones count too, because a whole site's may be.
       - record: job:quorum_servers:most_down
         expr: |
           sum by (cluster, job) (state:quorum_servers:last{state="down"}) > 2
-          >= 0.55 * sum by (cluster, job) (state:quorum_servers:last)
+          >= 0.55 *
+          (job:quorum_servers:count and job:quorum_targets_with_named_probers:held or sum by (cluster, job) (state:quorum_servers:last))
 
       # --- The time of the leader's last round. The times above are by the same clock, so one scrape proves how long a target is down.
       - record: job:quorum_round_timestamp_seconds:newest
@@ -1454,10 +1465,11 @@ groups:
             {{ . | first | label "url" }}/?target={{ urlquery $labels.member }}{{ end }}
 
       - alert: QuorumServersUnwatched
-        # Too few probers are ready, or most targets are unknown because their probes have no result.
+        # Too few probers are ready, or most targets are unknown because their probes have no result. Lost probers have the next alert.
         expr: |
           (
             job:quorum_servers:blind == 1
+            unless sum by (cluster, job) (probers:quorum_targets_without_probers:held) >= job:quorum_servers:count
             or
             job:quorum_servers:count > 2 * sum by (cluster, job) (state:quorum_servers:last or probers:quorum_targets_without_probers:held)
             and on (cluster, job)

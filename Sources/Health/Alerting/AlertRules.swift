@@ -98,7 +98,9 @@ public struct AlertRules: Sendable {
             }
         }
         let up: Int = overview.count(.up) + overview.count(.flapping)
-        let isMost: Bool = down > 2 && down * 100 >= (down + up) * 55
+        let all: Int = roster.rows.count - overview.count(.maintenance)
+        // A site's targets become unknown together, and that must not make the few that are down a majority.
+        let isMost: Bool = down > 2 && down * 100 >= (roster.hasNamedProbers ? all : down + up) * 55
         for position in starting {
             let (row, target): (TargetRow, Target) = (roster.rows[position], roster.targets[position])
             let incident: WallTime = row.incident ?? row.sinceWall
@@ -111,7 +113,6 @@ public struct AlertRules: Sendable {
         guard !roster.isBlind else { return kept.map(\.entry) + (held.flatMap { kept.isEmpty ? nil : [$0] } ?? []) }
         guard isMost, held != nil || !isAnyJustReleased, let incident = massIncident(overview, alerting: kept, held: held, isAnyUp: up > 0)
         else { return kept.map(\.entry) }
-        let all: Int = roster.rows.count - overview.count(.maintenance)
         return kept.map(\.entry) + [Entry(alert: sender.mostServersDown(kept.map(\.entry.alert), down: down, of: all, incident: incident))]
     }
 

@@ -54,8 +54,9 @@ extension AlertSender {
         var rules: AlertRules = AlertRules(ofOutagesAtOnce)
         if overview.count(.down) > overview.count(.up) { rules.evaluate(view, titles: view.roster.targets.map(\.name)) }
         let most: [Alert] = rules.firing.filter { $0.name == .mostServersDown }
-        let blind: [ExpectedAlert] = view.roster.isBlind ? [expected(.serversUnwatched, ["severity": "critical"])] : []
-        let losses: [ExpectedAlert] = view.proberLosses.filter { !$0.isPlanned }.map {
+        let lost: [ProberLoss] = view.proberLosses
+        let blind: [ExpectedAlert] = overview.isBlind(besides: lost) ? [expected(.serversUnwatched, ["severity": "critical"])] : []
+        let losses: [ExpectedAlert] = lost.filter { !$0.isPlanned }.map {
             expected(.probersMissing, ["probers": $0.probers, "severity": "critical"])
         }
         return members + targets + blind + losses + most.map { ExpectedAlert($0.labels) }

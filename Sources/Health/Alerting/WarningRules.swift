@@ -74,10 +74,13 @@ struct WarningRules: Sendable {
 
     private func unwatched(besides losses: [ProberLoss], at moment: Moment) -> Result? {
         let roster: Roster = moment.view.roster
-        guard !roster.rows.isEmpty, roster.isBlind || lacksMostData(besides: losses, at: moment) else { return nil }
+        guard !roster.rows.isEmpty, roster.isBlind ? moment.overview.isBlind(besides: losses) : lacksMostData(besides: losses, at: moment)
+        else { return nil }
         var finding: Finding = finding(.serversUnwatched, "", at: moment)
-        // So that leader changes do not put the page off.
-        if roster.isBlind, let event = roster.events.last(where: { $0.kind == .blind }) {
+        // So that leader changes do not put the page off. Where all targets name probers, a loss may have explained that time.
+        if roster.isBlind, roster.proberGroups.contains(where: { $0.names == nil }),
+            let event = roster.events.last(where: { $0.kind == .blind })
+        {
             finding.since = min(finding.since, event.clusterTime)
         }
         return (finding, isDue(finding, after: unwatchedWait, at: moment) ? sender.serversUnwatched(moment.view) : nil)
@@ -129,6 +132,13 @@ struct WarningRules: Sendable {
         let facts: AlertSender.WarningFacts = AlertSender.WarningFacts(
             raisedAt: WallTime(milliseconds: moment.wall.milliseconds &- age), now: moment.wall, probes: moment.probes(id, target))
         return (finding, sender.warning(name, target, title, facts, continuing: held))
+    }
+}
+
+extension RosterOverview {
+    /// Whether the cluster is blind, and lost probers do not explain that for every target.
+    func isBlind(besides losses: [ProberLoss]) -> Bool {
+        roster.isBlind && (losses.isEmpty || losses.reduce(0) { $0 + $1.positions.count } < count(.unknown))
     }
 }
 

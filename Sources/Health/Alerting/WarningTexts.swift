@@ -57,7 +57,7 @@ extension AlertSender {
             texts: [
                 "title": name, "summary": "Prober \(name) of cluster \(title) is \(trouble.words)", "page_url": url + "/",
                 "description": """
-                It reaches almost no targets, or cannot keep up with its probes.
+                It reaches almost no targets, or almost none of a private network, or cannot keep up with its probes.
                 If one more prober fails, there may be no data about the targets.
                 """,
             ])

@@ -46,6 +46,12 @@ extension Catalog {
                 }
             }),
         .gauge(
+            "quorum_targets_with_named_probers", help: "Targets with the label quorum_probers; absent while there are none",
+            .value { view -> Int? in
+                let roster: Roster = view.facts.view.roster
+                return roster.hasNamedProbers ? roster.proberGroups.reduce(0) { $0 + ($1.names == nil ? 0 : $1.positions.count) } : nil
+            }),
+        .gauge(
             "quorum_targets_without_probers",
             help: "Targets that are unknown because too few of their named probers are left; planned if maintenance explains it",
             .by("probers", "missing", "titles", "planned") { view in

@@ -156,7 +156,7 @@ private struct Headline {
                 trouble == .down && hasLostStore(member.id)
                 ? "It runs, but its disk was emptied or replaced. 'quorum-exporter members remove \(member.member)' lets it join again "
                     + "with --cluster.join."
-                : trouble.explanation(of: member, others: view.members.count - 1)
+                : trouble.explanation(of: member, others: view.members.count - 1, hasNamedProbers: status.targets?.namedProbers != nil)
             return ConcernDocument(member: member.member, id: member.id, level: trouble.level, text: text)
         }
     }

@@ -8,7 +8,7 @@ struct TargetsHeadline {
     /// One for each kind of problem, or one that all are up. None without targets.
     var findings: [FindingDocument] {
         guard counts.total > 0 else { return [] }
-        if targets.isBlind {
+        if targets.isBlind, targets.namedProbers?.unknown ?? 0 < max(1, counts.unknown) {
             let title = "Too few probers are ready, so the state of the \(Words.number(counts.total)) \(servers) is unknown."
             return [FindingDocument(level: "critical", title: title, detail: obstacle, runbook: "QuorumServersUnwatched")] + ofProbers
         }
@@ -60,7 +60,9 @@ struct TargetsHeadline {
     }
 
     /// As in the alert rules.
-    private var isMostDown: Bool { counts.down > 2 && 100 * counts.down >= 55 * (counts.up + counts.down) }
+    private var isMostDown: Bool {
+        counts.down > 2 && 100 * counts.down >= 55 * (counts.up + counts.down + (targets.namedProbers == nil ? 0 : counts.unknown))
+    }
 
     private func part(_ count: Int, _ one: String, _ many: String, _ rest: String = "") -> String {
         "\(Words.number(count)) of \(Words.number(counts.total)) \(servers) \(count == 1 ? one : many)\(rest)."

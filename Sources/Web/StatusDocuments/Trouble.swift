@@ -80,12 +80,13 @@ enum Trouble: Int, CaseIterable {
     }
 
     /// Explains one member's problem in a sentence.
-    func explanation(of member: MemberStateDocument, others: Int) -> String {
+    func explanation(of member: MemberStateDocument, others: Int, hasNamedProbers: Bool) -> String {
         switch self {
         case .down: Trouble.explanation(ofReason: member.downReason)
         case .unknown: "It has not reported yet."
         case .suspect: "Only \(member.observersReaching) of \(others) other members reach it."
         case .flapping: "It has gone up and down too often to be trusted yet."
+        case .isolated where hasNamedProbers: "Of some targets with the same probers it reaches almost none, so it has no vote on those."
         case .isolated: "It reaches almost no targets, so the others decide without it."
         case .overloaded: "It lacks the CPU or the file descriptors for its probes."
         case .notReady: "It reports no results of its probes. Its log says why."

@@ -128,7 +128,7 @@ scrape_configs:
     for job in ["node", "blackbox"]:
         sets = {target["labels"]["quorum_probers"] for target in targets.values() if target["labels"]["job"] == job}
         assert sets == {"a,b,c", "b,c,d", "c,d,e", "a,d,e", "a,b,e"}
-    assert 'names "e", which is no voter' in node.log()
+    assert r'names \"e\", which is no voter' in node.log()
 
 
 def test_check_config_warns_of_a_name_that_is_no_voter(tmp_path, binary):

@@ -18,12 +18,6 @@ public struct ProberCoverage: Equatable, Sendable {
 
     /// The probers that these targets have lost.
     public var lost: [String] { (down + absent + (isLacking ? troubled : [])).sorted() }
-
-    /// The nodes of which each one's failure would make these targets unknown.
-    public var indispensable: [String] {
-        let working: [String] = present.count == fewest ? present : present.filter { !troubled.contains($0) }
-        return working.count <= fewest && !isLacking ? working : []
-    }
 }
 
 extension ClusterHealthView {

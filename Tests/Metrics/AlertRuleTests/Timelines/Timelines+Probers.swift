@@ -1,6 +1,7 @@
 /// Trouble with modules, the resolver and load. Each cause is one alert.
 extension Timeline {
     private static let probing = World(voters: ["a", "b", "c"]).watching("r1")
+    private static let threeRacks: World = probing.watching("r2", "r3")
 
     static let ofProbers: [Timeline] = [
         Timeline("resolver-fails", "The resolver of all nodes fails, and a new target has no address.", probing) {
@@ -61,12 +62,26 @@ extension Timeline {
             for alert in node + [down, missing] { $0.fires(alert) }
             $0.moments += [(720, node + [down, missing]), (900, node)]
         },
-        Timeline("prober-in-maintenance", "The only prober of a target is off for maintenance.", probing) {
+        Timeline("site-hides-those-up", "A rack is down. The others lose their prober, which returns before their verdicts.", threeRacks) {
+            let (down, others): ([String], [String]) = (World.rack("r1"), World.rack("r2") + World.rack("r3"))
+            for name in others { $0.worlds[0].servers.labels[name] = ["quorum_probers": "c"] }
+            $0.at(20) { $0.servers.set(.down, down) }
+            $0.at(200) { world in
+                world.servers.set(.unknown, others)
+                world.servers.probers["c"] = "overloaded"
+                world.servers.losses = ["c": ("prober c is overloaded", false)]
+            }
+            $0.at(500) { ($0.servers.probers, $0.servers.losses) = ([:], [:]) }
+            $0.at(550) { $0.servers.set(.up, others) }
+            for name in down { $0.fires(Alert("QuorumServerDown", member: name)) }
+            $0.fires(Alert("QuorumProbersMissing"), Alert("QuorumProberImpaired", member: "c"))
+        },
+        Timeline("prober-in-maintenance", "The only prober of all targets is off for maintenance.", probing) {
             $0.at(60) { world in
                 world.kill("c")
                 world.set(.maintenance(up: 0), "c")
-                world.servers.labels["r1-1"] = ["quorum_probers": "c"]
-                world.servers.set(.unknown, ["r1-1"])
+                for name in World.rack("r1") { world.servers.labels[name] = ["quorum_probers": "c"] }
+                world.servers.isBlind = true
                 world.servers.losses = ["c": ("prober c is down for maintenance", true)]
             }
             $0.fires(Alert("QuorumAtRisk"))

@@ -52,6 +52,8 @@ extension World {
             guard !states.isEmpty else { return [:] }
             var series = ["quorum_targets_blind{\(target)}": isBlind ? 1 : 0]
             for (name, kind) in probers { series["quorum_prober_warning{\(target),member=\"\(name)\",kind=\"\(kind)\"}"] = 1 }
+            let named: Int = labels.values.count { $0["quorum_probers"] != nil }
+            if named > 0 { series["quorum_targets_with_named_probers{\(target)}"] = named }
             for (probers, loss) in losses {
                 let names: [String] = states.keys.filter { labels[$0]?["quorum_probers"] == probers }.sorted()
                 let texts: String = #"missing="\#(loss.missing)",titles="\#(names.joined(separator: ", "))""#
