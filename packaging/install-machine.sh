@@ -9,6 +9,7 @@ host='@HOST@'
 # Another machine of the cluster, if there is one.
 peer='@PEER@'
 
+targets=/etc/quorum-exporter/targets.yml
 store=/var/lib/quorum-exporter
 # What an earlier run has installed counts as not edited.
 record=/etc/quorum-exporter/installed.md5
@@ -53,6 +54,7 @@ check_nothing_is_lost() {
 		refuse "This machine already has a store in $store, so it belongs to a cluster." \
 			"To start again without its targets and history, stop quorum-exporter and delete that directory."
 	fi
+	if systemctl --quiet is-active quorum-exporter; then refuse "quorum-exporter is already running on this machine."; fi
 	merge="To keep that Alertmanager, run 'quorum-exporter init --alertmanager URL', which writes routes to merge."
 	while read -r file; do
 		is_replaceable "/$file" && continue
@@ -64,10 +66,11 @@ check_nothing_is_lost() {
 	for file in /etc/systemd/system/$alertmanager.service /etc/systemd/system/"$alertmanager".service.d/*.conf; do
 		if has_alertmanager && [ -e "$file" ]; then refuse "Somebody has edited Alertmanager's service: $file" "$merge"; fi
 	done
-	file=/etc/default/quorum-exporter
-	if [ -e $file ] && settings $file | grep -v QUORUM_LOG_ | grep -qE 'QUORUM_|ARGS=.*-'; then
-		refuse "$file has settings that would override the new configuration. Remove them first."
-	fi
+	for file in /etc/default/quorum-exporter /etc/systemd/system/quorum-exporter.service /etc/systemd/system/quorum-exporter.service.d/*.conf; do
+		if [ -e "$file" ] && settings "$file" | grep -v QUORUM_LOG_ | grep -qE 'QUORUM_|ARGS=.*-|ExecStart=|EnvironmentFile='; then
+			refuse "$file has settings that would override the new configuration. Remove them first."
+		fi
+	done
 }
 
 # IPv4 first.
@@ -99,8 +102,12 @@ advertise() {
 check_files() {
 	cp -R "$staged/etc/quorum-exporter" "$staged/trial"
 	sed -i "s|/etc/quorum-exporter/|$staged/trial/|" "$staged"/trial/*.yml
+	if [ -n "$kept" ]; then
+		runuser -u quorum-exporter -- test -r $targets || refuse "The user quorum-exporter cannot read $targets."
+		ln -sf $targets "$staged/trial/"
+	fi
 	said=$(quorum-exporter check-config --config.file "$staged/trial/config.yml" --storage.path "$staged/store" 2>&1) ||
-		refuse "$(echo "$said" | sed "s|$staged/trial|$directory/etc/quorum-exporter|g")"
+		refuse "$(echo "$said" | sed "${kept:+s|$staged/trial/targets.yml|$targets|g;} s|$staged/trial|$directory/etc/quorum-exporter|g")"
 	has_alertmanager || return 0
 	said=$(cd "$staged" && amtool check-config etc/prometheus/alertmanager.yml 2>&1) || refuse "$said"
 }
@@ -152,9 +159,12 @@ directory=$(dirname "$0")
 staged=$(mktemp -d)
 trap 'rm -rf "$staged"' EXIT
 cp -R "$directory/etc" "$staged/"
-# A list of targets that is there stays.
+kept=
+if [ -e $targets ] && [ -e "$staged$targets" ]; then
+	kept=yes
+	rm "$staged$targets"
+fi
 (cd "$staged" && find etc -type f | sort) >"$staged/files"
-[ ! -e /etc/quorum-exporter/targets.yml ] || sed -i '\|/targets\.yml$|d' "$staged/files"
 
 check_packages
 check_nothing_is_lost
@@ -165,6 +175,7 @@ fi
 check_files
 
 copy_files
+[ -z "$kept" ] || echo "$targets was there already, and stays as it is."
 permit_pings
 if has_alertmanager; then
 	start_alertmanager
@@ -177,5 +188,6 @@ cat <<'END'
 
 @PORTS@
 
-Add targets to /etc/quorum-exporter/targets.yml. 'quorum-exporter alerts test' sends a test page.
+@TARGETS@
+'quorum-exporter alerts test' sends a test page.
 END

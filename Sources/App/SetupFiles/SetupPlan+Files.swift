@@ -25,6 +25,6 @@ extension SetupPlan {
     private func installer(_ machine: Machine) -> SetupFile {
         let peer: String = machines.first { $0 != machine }?.host ?? ""
         let script: String = Bundled.installer.replacing("@HOST@", with: machine.host).replacing("@PEER@", with: peer)
-        return SetupFile("install", script.replacing("@PORTS@", with: ports), mode: 0o700)
+        return SetupFile("install", script.replacing("@PORTS@", with: ports).replacing("@TARGETS@", with: targetsStep), mode: 0o700)
     }
 }

@@ -5,10 +5,10 @@ extension SetupPlan {
 
     func nodeFiles(_ machine: Machine, _ authorities: Authorities) throws(CertificateError) -> [SetupFile] {
         var files: [SetupFile] = [
-            SetupFile("config.yml", nodeConfiguration(machine)), SetupFile("targets.yml", SetupPlan.targets),
-            SetupFile("authority.pem", authorities.cluster.issued.certificate),
+            SetupFile("config.yml", nodeConfiguration(machine)), SetupFile("authority.pem", authorities.cluster.issued.certificate),
         ]
         files += SetupFile.pair("member", try authorities.member(machine))
+        if hasTargets(machine) { files.append(SetupFile("targets.yml", SetupPlan.targets)) }
         if runsAlertmanager {
             files += SetupFile.pair("alertmanager-client", try authorities.client(machine.name))
             files.append(SetupFile("alertmanager-authority.pem", authorities.alertmanager.issued.certificate))
@@ -18,9 +18,16 @@ extension SetupPlan {
         return files.map { $0.moved(into: "etc/quorum-exporter") } + [SetupFile("etc/sysctl.d/60-quorum-exporter.conf", pings)]
     }
 
+    /// The cluster passes the list on. Copies on the other machines would go stale, and an edit of one would replace the whole list.
+    private func hasTargets(_ machine: Machine) -> Bool { machine == machines.first }
+
     private func nodeConfiguration(_ machine: Machine) -> String {
         let directory: String = SetupPlan.nodeDirectory
         let client: String = "alertmanager-config-file: \(directory)/alertmanager-client.yml"
+        let watch: String =
+            hasTargets(machine)
+            ? "watch:\n  file: \(directory)/targets.yml"
+            : "# The target list is on \(machines[0].host). While that is down, `quorum-exporter watch apply FILE` changes it from here."
         let join: String = """
 
               # After a new disk, the machine joins the others again.
@@ -42,8 +49,7 @@ extension SetupPlan {
               tls-key: \(directory)/member.key
               tls-authority: \(directory)/authority.pem
 
-            watch:
-              file: \(directory)/targets.yml
+            \(watch)
 
             alert:
               alertmanager: \(yamlList(alertmanagerURLs))
@@ -56,8 +62,7 @@ extension SetupPlan {
 
     /// Only comments, so that nothing is probed unasked.
     private static let targets: String = """
-        # The targets to probe, in the format of Prometheus's file_sd_configs. A change on any machine reaches the whole cluster, without
-        # a restart, and replaces the whole list. So always edit it on the same machine, or copy it to all.
+        # The targets to probe, in the format of Prometheus's file_sd_configs. A change reaches the whole cluster, without a restart.
         #
         # - targets: ["https://www.example.com/"]
         #   labels: {module: http_2xx}

@@ -16,6 +16,8 @@ extension SetupPlan {
         return [head, numbered.joined(separator: "\n"), ports, notes.joined(separator: "\n")].joined(separator: "\n\n")
     }
 
+    var targetsStep: String { "Add your targets to \(SetupPlan.nodeDirectory)/targets.yml on \(machines[0].host)." }
+
     /// Which ports are open to whom.
     var ports: String {
         var lines: [String] = [
@@ -24,10 +26,11 @@ extension SetupPlan {
             "  \(Port.cluster.rawValue)  cluster                   only members, by mutual TLS",
         ]
         if runsAlertmanager {
-            lines.append("  \(Port.alertmanager.rawValue)   Alertmanager's API        only nodes, Prometheus and amtool, by mutual TLS")
+            lines.append(
+                "  \(Port.alertmanager.rawValue)   Alertmanager's API        only certificates of Alertmanager's own CA, by mutual TLS")
         }
         guard machines.count > 1 else { return lines.joined(separator: "\n") }
-        if runsAlertmanager { lines.append("  \(Port.gossip.rawValue)   Alertmanager's gossip     only its peers, by mutual TLS") }
+        if runsAlertmanager { lines.append("  \(Port.gossip.rawValue)   Alertmanager's gossip     the same") }
         return (lines + ["The machines must reach each other on all of them."]).joined(separator: "\n")
     }
 
@@ -52,8 +55,7 @@ extension SetupPlan {
             }
             steps.append((["Copy each machine's directory to it, and install it:"] + commands).joined(separator: "\n"))
         }
-        steps.append("Add your targets to \(SetupPlan.nodeDirectory)/targets.yml" + (machines.count == 1 ? "." : " on one machine."))
-        return steps + ["Send a test page: quorum-exporter alerts test"]
+        return steps + [targetsStep, "Send a test page: quorum-exporter alerts test"]
     }
 
     private func shellWord(_ text: String) -> String {

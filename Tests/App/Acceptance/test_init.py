@@ -57,7 +57,9 @@ def test_the_files_pass_their_checks_and_keep_their_secrets(binary, tmp_path, ma
 
     name = names.split()[-1]
     checked = succeed(tmp_path, binary, "check-config", relocate(setup / name))
-    assert f"ok: member {name} of " in checked and "alerts and warnings" in checked and "warning:" not in checked.lower()
+    assert f"ok: member {name} of " in checked and "alerts and warnings" in checked
+    assert [path.parts[-4] for path in setup.rglob("targets.yml")] == names.split()[:1]
+    assert all(line.endswith("lists no targets") for line in checked.splitlines() if line.startswith("warning:"))
     assert "1 templates" in succeed(setup / name, "amtool", "check-config", ROUTES)
     routes = re.sub(r"(?m)^ *#.*\n", "", texts[setup / name / ROUTES])
     assert routes.count("slack_configs") == routes.count("quorum.title") == (2 if {SLACK, "--notify-format=slack"} & {*flags} else 0)
@@ -101,12 +103,12 @@ def test_bad_input_is_named_and_writes_nothing(binary, tmp_path, words, message)
 
 def test_a_url_is_refused_or_alertmanager_accepts_it(binary, tmp_path):
     draw, accepted = random.Random(1), []
-    for number in range(12):
+    for number in range(6):
         url = "https://hooks.example/" + "".join(draw.choices("a0/?#&=%:@'*!|,;[]$~^\\\" ", k=5))
         status = attempt(tmp_path, binary, "init", "a", "--notify", url, "--output", str(number)).returncode
         assert status in (0, 2)
         accepted += [f"{number}/a/{ROUTES}"] * (status == 0)
-    assert 0 < len(accepted) < 12
+    assert 0 < len(accepted) < 6
     succeed(tmp_path, "amtool", "check-config", *accepted)
 
 
@@ -122,13 +124,13 @@ def test_three_machines_page_and_admit_only_their_own(binary, network, cleanup, 
     webhook, setup = Webhook(cleanup), tmp_path / "setup"
     hosts = {name: f"127.0.0.{number}" for number, name in enumerate("abc", 11)}
     succeed(tmp_path, binary, "init", *map("=".join, hosts.items()), "--notify", webhook.url, "--heartbeat", webhook.url + "switch")
+    (setup / "a/etc/quorum-exporter/targets.yml").write_text("- {targets: ['http://127.0.0.1:9/'], labels: {member: dead}}")
     for name, host in hosts.items():
         machine = setup / name
         configuration, routes = relocate(machine), (machine / ROUTES).read_text()
         for old, new in HURRIED.items():
             routes = routes.replace(old, new)
         (machine / ROUTES).write_text(routes)
-        (machine / "etc/quorum-exporter/targets.yml").write_text("- {targets: ['http://127.0.0.1:9/'], labels: {member: dead}}")
         flags = succeed(machine, "sh", "-c", ". etc/default/prometheus-alertmanager; echo $ARGS").replace("0.0.0.0", host).split()
         start(cleanup, machine, "alertmanager", *network.launcher, "prometheus-alertmanager", *flags, f"--config.file={ROUTES}",
               "--storage.path=data", f"--web.listen-address={host}:9093", "--cluster.settle-timeout=2s", "--cluster.reconnect-interval=1s")

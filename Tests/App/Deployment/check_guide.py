@@ -86,6 +86,7 @@ class Site:
             machine.sh("""cd; cp /mnt/*.deb .; umask 077; mkdir -p .ssh; cat >.ssh/id_ed25519
                 ssh-keygen -y -f .ssh/id_ed25519 >.ssh/authorized_keys; echo StrictHostKeyChecking accept-new >.ssh/config
                 sysctl --write net.ipv4.ping_group_range='1 0'; rm -f /run/nologin
+                echo 'APT::Get::Assume-Yes "true";' >/etc/apt/apt.conf.d/yes
                 systemctl start ssh prometheus-alertmanager""", input=(directory / "key").read_text())
 
     def follow(self, document, heading):
@@ -149,12 +150,15 @@ def test_three_machines(start_site):
     a.sh("quorum-exporter alerts test")
     site.webhook.wait_for("firing", "QuorumTest")
 
-    # A machine with a new disk installs the same directory, whose empty list must not replace the cluster's.
+    for host in map(site.hosts.get, "abc"):
+        assert "\nquorum_target_list_differs 1" not in fetch(f"http://{host.address}:10310/metrics")
+
+    # The ping needs the installer's permission. A machine with a new disk installs the same directory.
     a.sh(f"""echo '- {{targets: [hooks.example], labels: {{module: icmp}}}}' >{TARGETS}""")
     wait_for_targets(site.hosts["a"].address, {"hooks.example": "up"})
     c.sh("systemctl stop quorum-exporter; rm -r /var/lib/quorum-exporter")
     eventually(lambda: a.sh("quorum-exporter members remove c"))
-    c.sh("~/quorum/install")
+    c.sh("~/c/install")
     a.expect("quorum-exporter members list", "(?s)(voter.*){3}")
     wait_for_targets(site.hosts["c"].address, {"hooks.example": "up"})
     assert site.webhook.statuses("QuorumServerDown").count("firing") == 1
@@ -199,12 +203,14 @@ def test_the_installer_overwrites_no_work(start_site):
         ("/etc/default/prometheus-alertmanager", "ARGS=--log.level=debug", "edited Alertmanager's configuration"),
         ("/etc/quorum-exporter/config.yml", "log.level: debug", "edited /etc/quorum-exporter/config.yml"),
         ("/etc/default/quorum-exporter", "ARGS=--cluster.name=old", "would override"),
+        ("/etc/systemd/system/quorum-exporter.service.d/ours.conf", "Environment=QUORUM_STORAGE_PATH=/data", "would override"),
+        (TARGETS, "nonsense: 1", f"(?<!/a){TARGETS}:1"),
         ("~/setup/a/etc/quorum-exporter/config.yml", "nonsense: 1", "setup/a/etc/quorum-exporter/config.yml.*nonsense"),
         ("~/setup/a/etc/prometheus/alertmanager.yml", "nonsense: 1", "nonsense"),
     ]:
-        a.sh(f"cp {file} /tmp/before; echo '{line}' >>{file}")
+        a.sh(f"mkdir -p $(dirname {file}); [ ! -e {file} ] || cp {file} /tmp/before; echo '{line}' >>{file}")
         expect_refusal(a, "setup/a/install", reason)
-        a.sh(f"cp /tmp/before {file}")
+        a.sh(f"rm {file}; [ ! -e /tmp/before ] || mv /tmp/before {file}")
 
     # Its own files are no obstacle, and an existing Alertmanager is left alone.
     a.sh("cd; setup/a/install --address 192.0.2.1; grep -e --cluster.advertise-address=192.0.2.1:9094 /etc/default/prometheus-alertmanager")
