@@ -137,7 +137,8 @@ def test_nothing_internal_appears(site):
         "title", "group", "key", "state", "degraded", "maintenance_until", "planned_maintenance", "uptime", "days", "down_seconds",
         "outages"}
     assert [list(outage) for target in targets for outage in target["outages"]] == [["down_seconds", "start"]]
-    assert "leaves out hush5: quorum_title is missing" in cluster.log("hushnode") and "is neither" in cluster.log("hushnode")
+    assert "leaves out hush5: quorum_title is missing" in cluster.log("hushnode")
+    assert "the label quorum_public is ignored" in cluster.log("hushnode")
 
 
 def test_badges(site):
