@@ -57,14 +57,16 @@ enum UptimeText {
     }
 
     private static func outages(_ found: UptimeDocument) -> [String] {
-        let rows: [[String]] = (found.longestOutages ?? []).map { row in
+        guard let longest = found.longestOutages else { return ["", "This node's version does not list the longest outages."] }
+        let rows: [[String]] = longest.map { row in
             let more: [String] = row.targets > row.titles.count ? ["\(Words.number(row.targets - row.titles.count)) more"] : []
             let length: String = span(row.outage.downSeconds) + (row.outage.end == nil ? ", ongoing" : "")
             return [row.outage.start.description, length, Words.list(row.titles + more), Words.reason(row.outage.reason)].map(\.printable)
         }
         var lines: [String] = rows.isEmpty ? [] : TextColumns.lines([["START", "LENGTH", "TARGETS", "CAUSE"]] + rows)
-        if let lost = found.outagesNotStored, lost > 0 {
-            lines.append("\(Words.number(lost)) older \(lost == 1 ? "outage is" : "outages are") no longer stored, but counted above.")
+        if let lost = found.targetsWithLostOutages, lost > 0 {
+            lines.append(
+                "Older outages of \(Words.number(lost)) \(lost == 1 ? "target" : "targets") are no longer stored, but counted above.")
         }
         return lines.isEmpty ? [] : ["", "Longest outages", ""] + lines
     }

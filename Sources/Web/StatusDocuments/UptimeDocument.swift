@@ -25,8 +25,8 @@ public struct UptimeDocument: Codable, Equatable, Sendable {
     public var nodes: [Row] = []
     /// Of the targets that match, longest first. These two are present only on request.
     public var longestOutages: [Outage]?
-    /// How many of the period's outages are no longer stored.
-    public var outagesNotStored: Int?
+    /// How many targets had outages in the period that are no longer stored.
+    public var targetsWithLostOutages: Int?
 
     /// Targets that were down together.
     public struct Outage: Codable, Equatable, Sendable {
@@ -68,7 +68,7 @@ public struct UptimeDocument: Codable, Equatable, Sendable {
     enum CodingKeys: String, CodingKey {
         case window, from, to, total, uptime, targets, group, groups, nodes
         case longestOutages = "longest_outages"
-        case outagesNotStored = "outages_not_stored"
+        case targetsWithLostOutages = "targets_with_lost_outages"
         case periodSeconds = "period_seconds"
         case coveredSeconds = "covered_seconds"
         case ageSeconds = "age_seconds"

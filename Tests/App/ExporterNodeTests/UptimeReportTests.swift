@@ -48,19 +48,21 @@ import Testing
         let found = try report(["month": "2026-11", "group": "team"])
         #expect(
             found.longestOutages?.map { "\($0.outage.start.date) \($0.outage.downSeconds)" } == ["2026-10-31 5400.0", "2026-11-30 600.0"])
-        #expect(found.outagesNotStored == 0)
+        #expect(found.targetsWithLostOutages == 0)
         #expect(try report(["month": "2026-11", "search": "new"]).longestOutages == [])
     }
 
-    @Test mutating func `targets that were down together share a row, and dropped outages are counted`() throws {
+    @Test mutating func `targets that were down together share a row, and dropped outages are mentioned`() throws {
         for minute in 10..<34 { try history.judge(1, minute % 2 == 0 ? .refused : nil, at: "12-10T12:\(minute)") }
         for target: UInt32 in [1, 2] { try history.judge(target, .refused, at: "12-10T13:00") }
         try history.apply(RosterRound(), at: "12-10T14:00")
         let found = try report(["for": "24h"])
         #expect(found.longestOutages?.map(\.targets) == [2] + Array(repeating: 1, count: 9))
         #expect(found.longestOutages?.first?.titles == ["Shop (new)", "Shop (old)"] && found.longestOutages?.first?.outage.end == nil)
-        #expect(found.outagesNotStored == 3)
-        #expect(try report(["month": "2026-11"]).outagesNotStored == 1)
+        #expect(found.targetsWithLostOutages == 1)
+        #expect(try report(["from": "2026-11-02", "to": "2026-11-29"]).targetsWithLostOutages == 0)
+        // That day's outage began in October.
+        #expect(try report(["from": "2026-11-01", "to": "2026-11-01"]).targetsWithLostOutages == 1)
     }
 
     @Test func `days and a length exclude each other`() {

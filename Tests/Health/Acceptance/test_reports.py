@@ -74,6 +74,7 @@ def test_the_page_has_the_table_by_group(cluster, stack, tmp_path):
     browser.wait(each("#report-rows td:first-child", "textContent"), ["All", "shop", *sorted(TEAMS[:-1])])
     browser.wait(f"{each('#report-rows td:nth-child(2)')}.slice(0, 2)", ["106", "16"])
     browser.wait(text("#report-note"), re.compile("The history covers only"))
+    assert browser.value(f"{each('#report-table th')}.slice(3, 5)") == ["Avg. outages", "Avg. down"]
     assert browser.value(f"{each('#report-rows td:last-child')}[0]") == "99.9 %"
     assert browser.value(f"{each('#report-rows td:nth-child(4)')}.slice(0, 3)") == ["<0.1", "0.1", "0"]
     browser.wait(text("#report-outages"), re.compile(r", ongoing\s+=cmd.*\sconnection refused$"))

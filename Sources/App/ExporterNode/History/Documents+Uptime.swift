@@ -24,7 +24,7 @@ extension Documents {
             let totals = history.targets.totals(of: UInt64(id.rawValue), ages: ages)
             all += totals
             if listsOutages, totals.down > 0 {
-                outages.add(history.targets.outages(of: UInt64(id.rawValue)), of: position, count: Int(totals.outages))
+                outages.add(history.targets.outages(of: UInt64(id.rawValue)), of: position, totals: totals)
             }
             covered = max(covered, totals.length)
             if let label = question.group {
@@ -40,7 +40,9 @@ extension Documents {
         let worst = (targets + groups.values).sorted { order.isReversed ? $1.precedes($0, by: order.key) : $0.precedes($1, by: order.key) }
             .prefix(question.limit).map { $0.row(isGroup: question.group != nil) }
         if question.group == nil { document.targets = worst } else { (document.group, document.groups) = (question.group, worst) }
-        if listsOutages { (document.longestOutages, document.outagesNotStored) = (outages.rows { titles.all[$0] }, outages.lostCount) }
+        if listsOutages {
+            (document.longestOutages, document.targetsWithLostOutages) = (outages.rows { titles.all[$0] }, outages.incompleteTargets)
+        }
         let nodes = view.rows.map { Sum(name: $1.name, totals: history.nodes.totals(of: $0.rawValue, ages: ages)) }
         period.describe(in: &document, covered: positions.isEmpty ? nodes.map(\.totals.length).max() : covered, at: wall)
         document.nodes = nodes.sorted().map { $0.row(isGroup: false) }

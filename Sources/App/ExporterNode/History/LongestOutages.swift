@@ -3,8 +3,8 @@ import StatusDocuments
 
 /// The stored outages that reach into a report's period.
 struct LongestOutages {
-    /// How many began in the period, and are no longer stored.
-    private(set) var lostCount: Int = 0
+    /// How many targets had outages in the period that are no longer stored.
+    private(set) var incompleteTargets: Int = 0
     private var found: [(outage: Outage, position: Int)] = []
     private let ages: Range<Int64>
     private let wall: WallTime
@@ -17,13 +17,18 @@ struct LongestOutages {
 
     /// - Parameters:
     ///   - stored: all outages of the target at a position.
-    ///   - count: how many it had in the period.
-    mutating func add(_ stored: [Outage], of position: Int, count: Int) {
+    ///   - totals: of the period.
+    mutating func add(_ stored: [Outage], of position: Int, totals: UptimeTotals) {
         let within: [Outage] = stored.filter {
             (ages.lowerBound == 0 || age(of: $0.start) > ages.lowerBound) && age(of: $0.end ?? wall) < ages.upperBound
         }
         found += within.map { ($0, position) }
-        if stored.count == Outage.maximumListed { lostCount += max(0, count - within.count { age(of: $0.start) <= ages.upperBound }) }
+        guard stored.count == Outage.maximumListed else { return }
+        // One that began before the period shows only in the downtime.
+        let (begun, down): (Int, Int64) = (
+            within.count { age(of: $0.start) <= ages.upperBound }, within.map(\.downMilliseconds).reduce(0, &+)
+        )
+        if totals.outages > begun || totals.down > down { incompleteTargets += 1 }
     }
 
     /// Longest first. Targets that were down together for one reason share a row.

@@ -36,8 +36,11 @@ function drawReport() {
   const first = ({ name, title }) => groups ? name || "(none)" : Object.assign(el("a", "", title ?? name), { href: targetAddress(name) });
   $("report-table").classList.toggle("old", stale);
   say($("report-head"), group || "Target");
-  patch($("report-rows"), [
-    reportRow(el("b", "", "All"), total, uptime, period), ...rows.map(row => reportRow(first(row), row.targets ?? 1, row.uptime, period))]);
+  for (const head of $("report-table").querySelectorAll("[data-word]")) {
+    say(head, groups ? `Avg. ${head.dataset.word.toLowerCase()}` : head.dataset.word);
+  }
+  patch($("report-rows"), [reportRow(el("b", "", groups ? "All" : "Average"), total, uptime, period),
+    ...rows.map(row => reportRow(first(row), row.targets ?? 1, row.uptime, period))]);
   say($("report-note"), [
     from && `From ${from} to ${to} UTC.`, covered === 0 && "The history covers none of this period.",
     covered > 0 && `The history covers only ${span(1000 * covered)} of this period.`,
@@ -46,9 +49,9 @@ function drawReport() {
   drawLongest(reportFeed.response);
 }
 
-function drawLongest({ longest_outages: rows = [], outages_not_stored: lost = 0 }) {
+function drawLongest({ longest_outages: rows = [], targets_with_lost_outages: lost = 0 }) {
   $("report-longest").hidden = rows.length + lost === 0;
-  say($("report-lost"), lost > 0 ? `${plural(lost, "older outage is", "older outages are")} no longer stored, but counted above.` : "");
+  say($("report-lost"), lost > 0 ? `Older outages of ${plural(lost, "target")} are no longer stored, but counted above.` : "");
   patch($("report-outages"), rows.map(({ outage, targets, titles }) => reportCells(
     moment(outage.start, clusterNow()), `${reportSpan(outage.down_seconds)}${outage.end ? "" : ", ongoing"}`,
     titles.join(", ") + (targets > titles.length ? ` and ${number(targets - titles.length)} more` : ""), reasonText(outage.reason))));
