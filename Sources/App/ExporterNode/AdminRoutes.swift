@@ -24,6 +24,7 @@ struct AdminRoutes: Sendable {
     var polledSources: [String] = []
     var alerts: AlertService?
     var silences: SilenceService?
+    var servesPublicPage: Bool = false
 
     /// The most a request waits, whatever its client would.
     static let maximumBudget = Duration.seconds(60)

@@ -332,7 +332,8 @@ public enum Exporter {
                 + AdminRoutes(
                     driver: driver, clusterName: configuration.cluster.name, listensForMembers: listensForMembers,
                     provesNames: configuration.cluster.tls != nil, thresholds: try ThresholdCheck(configuration.watch),
-                    modules: modules, polledSources: configuration.prometheus.servers, alerts: alerts, silences: silences
+                    modules: modules, polledSources: configuration.prometheus.servers, alerts: alerts, silences: silences,
+                    servesPublicPage: configuration.web.publicAddress != nil
                 ).routes
                 + [reload.reloader.route(isAllowed: true)], limits: AdminRoutes.limits, logger: logger,
             onListening: {

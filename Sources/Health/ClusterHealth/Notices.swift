@@ -4,7 +4,7 @@ import RaftCore
 public struct Notice: Equatable, Sendable {
     public let id: UInt32
     public let text: String
-    /// The name of the target that it is about; empty for none.
+    /// The public title that its target had, which no later edit of the list changes. Empty for none.
     public let target: String
     public let start: WallTime
     /// Nil while it lasts until an operator ends it.

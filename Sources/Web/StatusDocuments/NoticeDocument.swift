@@ -2,7 +2,7 @@
 public struct NoticeDocument: Codable, Equatable, Sendable {
     public var id: UInt32
     public var text: String
-    /// The name of the target that it is about.
+    /// The public title of the target that it is about.
     public var target: String?
     public var start: Timestamp
     /// Absent while it lasts until an operator ends it.

@@ -86,14 +86,6 @@ import Testing
         #expect(try document(showsDegraded: true).targets.map(\.isDegraded) == [false, true])
     }
 
-    @Test mutating func `a notice names its target only while that is public`() throws {
-        try history.take(.notice(.add(text: "Sorry", target: "old", seconds: nil)), at: "12-10T12:00")
-        #expect(try document().notices.map(\.title) == ["Shop"])
-        let hidden = Target(name: "old", address: "old:80", labels: [Target.Label(name: "quorum_title", value: "Shop")])
-        try history.take(.apply(TargetList([hidden]), at: "a"), at: "12-10T12:00")
-        #expect(try document().notices.map(\.title) == [nil])
-    }
-
     @Test func `texts are in dictionary order`() {
         let texts = ["", "api", "Ärzte", "Bank", "db 9", "db 010", "db 11", "Éclair", "eu", "Maße", "Mast", "Web", "web", "Zoo", "東京"]
         #expect(texts.reversed().map(DictionaryKey.init).sorted().map(\.text) == texts)

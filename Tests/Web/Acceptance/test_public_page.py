@@ -99,9 +99,10 @@ def site(stack, tmp_path_factory, binary):
     wait_for(url, {"Shop": "up", "Search": "down", "Mail": "up", MARKUP: "up", "Sign-in": "up"})
     cluster.run("maintenance", "on", "hush2", "--for", "1h", "--reason", "hushreason", name="hushnode").check_returncode()
     wait_for(url, {"Shop": "up", "Search": "down", "Mail": "maintenance", MARKUP: "up", "Sign-in": "up"})
-    cluster.succeed("notice", "add", "Orders were\ndelayed.", "--for", "1s", name="hushnode")
+    added = cluster.succeed("notice", "add", "Orders were\ndelayed: /?token=hush", "--for", "1s", name="hushnode")
+    assert "is masked" in added and "no such page" not in added
     assert "public" in cluster.succeed("notice", "add", NOTICE, "--target", "hush1", name="hushnode")
-    wait_for_notices(url, [(NOTICE, True), ("Orders were delayed.", False)])
+    wait_for_notices(url, [(NOTICE, True), ("Orders were delayed: /?token=xxxxx", False)])
 
     def is_degraded():
         assert [target["title"] for target in status(url)["targets"] if target["degraded"]] == ["Sign-in"]
@@ -193,12 +194,17 @@ def test_a_wrong_notice_is_refused(site, words, code, message):
 
 def test_maintenance_ends_with_the_plan_that_follows(site):
     cluster, url = site
-    begin = datetime.now(UTC).replace(microsecond=0)
-    cluster.succeed("maintenance", "on", "hush2", "--at", begin.isoformat(), "--for", "2h", "--reason", "hushreason", name="hushnode")
+
+    def plan():
+        begin = datetime.now(UTC).replace(microsecond=0) + timedelta(seconds=3)
+        result = cluster.run("maintenance", "on", "hush2", f"--at={begin.isoformat()}", "--for=2h", "--reason=hushreason", name="hushnode")
+        assert result.returncode == 0, result.stderr
+        return begin
+    begin = eventually(plan)
 
     def check():
         [mail] = [target for target in status(url)["targets"] if target["title"] == "Mail"]
-        assert datetime.fromisoformat(mail["maintenance_until"]) == begin + timedelta(hours=2)
+        assert datetime.fromisoformat(mail["maintenance_until"]) == begin + timedelta(hours=2) and mail["planned_maintenance"] == []
     eventually(check)
 
 
@@ -252,11 +258,11 @@ def test_any_node_serves_it_and_a_stale_copy_is_grey(cleanup, tmp_path, start_cl
     cluster.succeed("notice", "add", "second", "--for", "2h", "--target", "Store", name=follower)
     write_targets(tmp_path, [(shop, published("Shop") | {"quorum_key": "shop"})])
     for url in urls.values():
-        assert wait_for(url, {"Shop": "up"})["notices"][0]["title"] == "Shop"
+        assert wait_for(url, {"Shop": "up"})["notices"][0]["title"] == "Store"
         wait_for_notices(url, [("second", True), ("first", False)])
     assert badge(urls["a"], "state", key="shop") == ["Shop", "up"] and badge(urls["a"], "uptime", key="shop")[0] == "Shop"
     listed = cluster.succeed("notice", "list")
-    assert re.search(r"\n2 +active +\S+Z +\S+Z +hush0 +second\n1 +ended ", listed)
+    assert re.search(r"\n2 +active +\S+Z +\S+Z +Store +second\n1 +ended ", listed)
     cluster.succeed("backup", "backup")
     # This cache ignores our headers, and serves its copy for ever.
     [proxy] = free_addresses(1)

@@ -18,7 +18,7 @@ extension AdminRoutes {
         guard let wall = view.wallTime else { return try refused(notCaughtUp) }
         let notices: [NoticeDocument] = view.roster.notices.kept(at: wall).reversed().map { notice in
             NoticeDocument(
-                id: notice.id, text: notice.text, target: notice.target.isEmpty ? nil : Redaction.text(notice.target),
+                id: notice.id, text: notice.text, target: notice.target.isEmpty ? nil : notice.target,
                 start: Timestamp(milliseconds: notice.start.milliseconds), end: notice.end.map { Timestamp(milliseconds: $0.milliseconds) },
                 isActive: notice.isActive(at: wall))
         }
@@ -37,7 +37,10 @@ extension AdminRoutes {
         let outcome: OperatorOutcome = await driver.request(.changeRoster(command), within: budget(of: request))
         let length: String = seconds.map { "for \(Words.span(seconds: Double($0)))" } ?? "until 'quorum-exporter notice end'"
         let wayBack: String = roster.requiredLevel < FeatureLevel.notices ? ". The cluster can no longer go back to version 0.2.0" : ""
-        return try answer(outcome, done: "the text is public now: it is at the top of the status page \(length)\(wayBack)")
+        let asked: String = request.queryValue("text") ?? ""
+        let masked: String = Redaction.text(asked) == asked ? "" : ". Warning: what looks like a credential is masked, so it reads: \(text)"
+        let unseen: String = servesPublicPage ? "" : ". Warning: this node has no such page, without --web.public-listen-address"
+        return try answer(outcome, done: "the text is public now, at the top of the status page \(length)\(wayBack)\(unseen)\(masked)")
     }
 
     private func endNotice(_ request: WebRequest) async throws -> WebResponse {
@@ -66,20 +69,20 @@ extension AdminRoutes {
         return seconds
     }
 
-    /// The name of a public target; empty when the request has none.
+    /// The title of a public target; empty when the request has none.
     private func noticeTarget(_ request: WebRequest, in roster: Roster) throws(HTTPError) -> String {
         guard let name = request.queryValue("target") else { return "" }
         let (titles, selection): (TargetTitles, PublicSelection) = (TargetTitles(roster.targets), PublicSelection(roster.targets))
         let meant: [Int] = titles.positions(meantBy: name)
-        let shown: [Int] = meant.filter(selection.contains)
-        guard let first = shown.first else {
+        let shown: [Int] = meant.filter { selection.title(at: $0) != nil }
+        guard let title = shown.first.flatMap(selection.title) else {
             let cause: String = meant.isEmpty ? "no target is named \(name)" : "\(name) is not on the public page"
             throw refusal(409, "no_such_server", cause + "; give a public target, or none")
         }
         // Of several with one title, any will do.
-        if Set(shown.map { roster.targets[$0].chosenTitle }).count > 1, let message = titles.ambiguity(of: name, shown) {
+        if shown.contains(where: { selection.title(at: $0) != title }), let message = titles.ambiguity(of: name, shown) {
             throw refusal(409, "no_such_server", message)
         }
-        return roster.targets[first].name
+        return title
     }
 }

@@ -37,7 +37,8 @@ struct PublicSelection {
         }
     }
 
-    func contains(_ position: Int) -> Bool { listed.contains { $0.position == position } }
+    /// Nil for a target that is not on the page.
+    func title(at position: Int) -> String? { listed.first { $0.position == position }?.title.text }
 
     /// - Parameter view: the one whose targets were selected.
     func document(_ view: ClusterHealthView, isStale: Bool, staleAfter: Duration, showsDegraded: Bool = false) -> PublicDocument {
@@ -70,7 +71,7 @@ struct PublicSelection {
             updatedAt: Self.timestamp(wall), isStale: isStale, staleAfter: staleAfter, targets: targets)
         document.notices = roster.notices.kept(at: wall).reversed().map { notice in
             PublicDocument.Notice(
-                text: notice.text, title: listed.first { roster.targets[$0.position].name == notice.target }?.title.text,
+                text: notice.text, title: notice.target.isEmpty ? nil : notice.target,
                 start: Self.timestamp(notice.start), end: notice.end.map(Self.timestamp), isActive: notice.isActive(at: wall))
         }
         return document

@@ -1481,7 +1481,7 @@ nonisolated struct WireNotices: Sendable {
 
     var text: String = String()
 
-    /// A name; empty for none.
+    /// A title; empty for none.
     var target: String = String()
 
     var startWallMilliseconds: Int64 = 0
