@@ -8,7 +8,12 @@ extension NodeConfiguration {
         public let showsDegraded: Bool
 
         static func read(_ reader: inout SettingsReader, files: ConfigurationFiles) -> PublicLook {
-            PublicLook(
+            if !reader.isGiven(OptionTable.webPublicListenAddress),
+                let option = OptionTable.publicLook.first(where: { reader.texts[$0.key] != nil })
+            {
+                reader.warnings.append("\(option.flag) has no effect without --web.public-listen-address")
+            }
+            return PublicLook(
                 name: reader.value(of: OptionTable.webPublicName)?.value, link: reader.value(of: OptionTable.webPublicLink)?.value,
                 logo: Logo.read(&reader, files: files), showsDegraded: reader.value(of: OptionTable.webPublicDegraded)?.value ?? false)
         }
@@ -41,9 +46,15 @@ extension NodeConfiguration {
             if bytes.starts(with: [0xFF, 0xD8, 0xFF]) { return "jpeg" }
             if bytes.starts(with: "RIFF".utf8), bytes.dropFirst(8).starts(with: "WEBP".utf8) { return "webp" }
             // The first element, after the XML declaration, comments and the document type.
-            let tags: [ArraySlice<UInt8>] = bytes.split(separator: UInt8(ascii: "<"))
-            let root: ArraySlice<UInt8>? = tags.first { (0x61...0x7A).contains(($0.first ?? 0) | 0x20) }
-            return bytes.contains(UInt8(ascii: "<")) && root?.starts(with: "svg".utf8) == true ? "svg+xml" : nil
+            var isInComment: Bool = false
+            for tag in bytes.split(separator: UInt8(ascii: "<"), omittingEmptySubsequences: false).dropFirst() {
+                if isInComment || tag.starts(with: "!--".utf8) {
+                    isInComment = tag.firstRange(of: "-->".utf8) == nil
+                } else if !tag.starts(with: "?".utf8), !tag.starts(with: "!".utf8) {
+                    return tag.starts(with: "svg".utf8) ? "svg+xml" : nil
+                }
+            }
+            return nil
         }
     }
 }

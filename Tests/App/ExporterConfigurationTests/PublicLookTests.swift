@@ -11,7 +11,7 @@ import Testing
 
     @Test func `the content decides a logo's type, and a page is no logo`() {
         #expect([[0x89, 0x50, 0x4E, 0x47], [0xFF, 0xD8, 0xFF]].map(logoType) == ["image/png", "image/jpeg"])
-        let texts = ["RIFF1234WEBP", "\u{FEFF}<?xml version='1.0'?>\n<!-- drawn -->\n<svg/>", "<html><svg/>", "<HTML><svg/>", "svg", ""]
+        let texts = ["RIFF1234WEBP", "\u{FEFF}<?xml version='1.0'?>\n<!-- <me> -->\n<svg/>", "<html><svg/>", "<HTML><svg/>", "svg", ""]
         #expect(texts.map { logoType(Array($0.utf8)) } == ["image/webp", "image/svg+xml", nil, nil, nil, nil])
         #expect(logoType([0xFF, 0xD8] + Array(repeating: 0xFF, count: 256 << 10)) == nil)
     }
@@ -19,6 +19,11 @@ import Testing
     @Test(arguments: ["link=javascript:alert(1)", "link=example.org", "link=https://me:pw@example.org", "name= ", "name=a\nb", "logo=none"])
     func `this is refused`(flag: String) {
         #expect(mistakes(["--web.public-" + flag]).count == 1)
+    }
+
+    @Test func `a flag without the page is pointed out`() throws {
+        #expect(try load(["--web.public-name=a"]).warnings == ["--web.public-name has no effect without --web.public-listen-address"])
+        #expect(try load(["--web.public-name=a", "--web.public-listen-address=:1"]).warnings == [])
     }
 
     @Test func `a link stays as it is written`() throws {

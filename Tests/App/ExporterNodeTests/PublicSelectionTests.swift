@@ -87,7 +87,9 @@ import Testing
     }
 
     @Test func `texts are in dictionary order`() {
-        let texts = ["", "api", "Ärzte", "Bank", "db 9", "db 010", "db 11", "Éclair", "eu", "Maße", "Mast", "Web", "web", "Zoo", "東京"]
+        let texts = [
+            "", "api", "Ärzte", "Bank", "db 9", "db 010", "db 11", "Éclair", "eu", "Łódź", "Maße", "Mast", "Web", "web", "Zoo", "東京",
+        ]
         #expect(texts.reversed().map(DictionaryKey.init).sorted().map(\.text) == texts)
     }
 

@@ -5,11 +5,17 @@ struct DictionaryKey: Comparable {
     let text: String
     private var folded: [UInt32] = []
 
+    /// Letters that Unicode does not decompose.
+    private static let indivisible: [Unicode.Scalar: String] = ["Æ": "AE", "Đ": "D", "Ð": "D", "Ł": "L", "Ø": "O", "Œ": "OE"]
+
     init(_ text: String) {
         self.text = text
-        let plain: String = text.utf8.allSatisfy { $0 < 0x80 } ? text : text.decomposedStringWithCanonicalMapping
         // Upper case also turns ß into SS.
-        var rest: ArraySlice<Unicode.Scalar> = Array(plain.uppercased().unicodeScalars)[...]
+        var plain: String = text.uppercased()
+        if plain.utf8.contains(where: { $0 >= 0x80 }) {
+            plain = plain.decomposedStringWithCanonicalMapping.unicodeScalars.map { Self.indivisible[$0] ?? String($0) }.joined()
+        }
+        var rest: ArraySlice<Unicode.Scalar> = Array(plain.unicodeScalars)[...]
         rest.removeAll { !$0.isASCII && $0.properties.generalCategory == .nonspacingMark }
         while let first = rest.first {
             let digits: [UInt32] = rest.prefix { (0x30...0x39).contains($0.value) }.map(\.value)
