@@ -21,13 +21,15 @@ struct WaitingList {
     /// - Parameter others: the initial members without this node.
     func founding(_ bootstrap: Bootstrap, others: [PeerEndpoint]) -> [WaitingDocument] {
         let missing = bootstrap.missing
-        let absent = others.filter { other in missing.contains { $0 == other.name } }
+        let absent = others.filter { other in
+            missing.contains { $0 == other.name } || peer(at: other.address).map { $0.outboundOpen && !$0.inboundOpen } == true
+        }
         guard absent.isEmpty else {
             return absent.map { other in document(other) { $0.inboundOpen ? WaitingList.elsewhere : oneWay } }
         }
         let founder = others.min { ($0.name ?? "") < ($1.name ?? "") }
         guard let founder, let name = founder.name, name < own.name else { return [] }
-        return [document(founder) { $0.inboundOpen ? WaitingList.founds : oneWay }]
+        return [document(founder) { _ in WaitingList.founds }]
     }
 
     /// Before a cluster has taken this node in: those that it asks, or tries to reach.

@@ -16,12 +16,16 @@ struct MissingConnections {
             pairs += status.peers.filter { $0.lacksInbound == true }.map { (from: $0.member, to: own) }
             return
         }
-        for member in view.members {
+        let voters: [String] = view.members.filter { $0.role == "voter" }.map(\.member)
+        // Maintenance hides since when a member is up or down.
+        for member in view.members where member.state != "maintenance" && member.downReason != "stopped" {
             let links: [LinkDocument] = view.links.filter { $0.to == member.member }
             guard links.contains(where: \.isUp), let since = member.since, let now = view.roundAt,
                 now.milliseconds - since.milliseconds >= MissingConnections.settlingMilliseconds
             else { continue }
-            pairs += links.filter { !$0.isUp }.map { (from: member.member, to: $0.from) }
+            let lost: [String] = links.filter { !$0.isUp }.map(\.from)
+            let isReturning: Bool = member.state == "down" && lost.count(where: voters.contains) <= voters.count / 2
+            if !isReturning { pairs += lost.map { (from: member.member, to: $0) } }
         }
     }
 

@@ -162,17 +162,21 @@ import Testing
             "critical", "There is no leader, although a reaches enough members. Their logs say why no election succeeds.")
     }
 
-    @Test func `a member that others hear cannot dial those that have lost it, unless it is just dying`() {
-        var situation: Situation = Situation()
+    @Test func `a member that others hear cannot dial those that have lost it, unless it is dying or returning`() {
+        var situation: Situation = Situation(5)
         situation.set("b", "suspect")
         situation.view.links = [LinkDocument(from: "a", to: "b", isUp: true), LinkDocument(from: "c", to: "b", isUp: false)]
         situation.view.members[1].since = Timestamp(milliseconds: 1_000)
         situation.view.roundAt = Timestamp(milliseconds: 2_000)
-        situation.expect("warning", "1 of 3 members may be down: b. 1 more voter may fail.")
+        situation.expect("warning", "1 of 5 members may be down: b. 2 more voters may fail.")
         situation.view.roundAt = Timestamp(milliseconds: 4_000)
         #expect(HeadlineDocument(situation.status, situation.view).title == "b cannot reach c at c:1.")
-        situation.set("b", "down")
-        #expect(HeadlineDocument(situation.status, situation.view).concerns.map(\.text) == ["It runs, but cannot reach c."])
+        for state in ["maintenance", "down"] {
+            situation.set("b", state)
+            #expect(HeadlineDocument(situation.status, situation.view).others == nil, "it is restarting")
+        }
+        situation.view.links += ["d", "e"].map { LinkDocument(from: $0, to: "b", isUp: false) }
+        #expect(HeadlineDocument(situation.status, situation.view).concerns.map(\.text) == ["It runs, but cannot reach c, d and e."])
         situation.view.links[0].isUp = false
         // A frozen process keeps the connection that this node has dialled.
         situation.status.peers[0].lacksInbound = true
