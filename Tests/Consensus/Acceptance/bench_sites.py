@@ -5,6 +5,7 @@ import base64
 import json
 import random
 import re
+import subprocess
 import tempfile
 import threading
 import time
@@ -21,24 +22,31 @@ SETTLING_SECONDS = 10
 LIMIT_SECONDS = 120
 
 
+def certificates(name):
+    return [f"QUORUM_CLUSTER_TLS_{setting}" for setting in (f"CERTIFICATE={name}.pem", f"KEY={name}.key", "AUTHORITY=authority.pem")]
+
+
 class Nodes:
     """Each site has its own copy of the targets on its loopback addresses, so that no probe crosses a link."""
 
-    def __init__(self, run, count, *flags, sites, targets=None):
+    def __init__(self, run, count, *flags, sites, targets=None, tls=False):
         self.directory, self.sites = run.directory, sites
         self.targets = None if targets else self.sites.listen("abc", [9100])
         self.write(count, targets)
+        if tls:
+            for words in [["create-authority", "--cluster.name=default"], *(["issue", name] for name in "abc")]:
+                subprocess.run([run.options.program, "certificates", *words], cwd=run.directory, check=True, capture_output=True)
         self.cluster = Cluster(run.stack, run.directory, run.options.program, "--watch.file=targets.json", *flags, *run.options.flag,
-                               launcher=lambda name: self.sites.hosts[name].launcher,
+                               launcher=lambda name: self.sites.hosts[name].launcher + (certificates(name) if tls else []),
                                hosts=[self.sites.hosts[name].address for name in "abc"])
         assert self.time_until("up", count), "the cluster did not start"
 
-    def write(self, count, addresses=None):
+    def write(self, count, addresses=None, file="targets.json"):
         addresses = addresses or [f"127.1.{number // 250}.{number % 250 + 1}:9100" for number in range(count)]
         groups = [{"targets": [address], "labels": {"member": f"server-{number:05}.example.internal", "rack": f"r{number // 40}"}}
                   for number, address in enumerate(addresses)]
         (self.directory / "targets.new").write_text(json.dumps(groups))
-        (self.directory / "targets.new").replace(self.directory / "targets.json")
+        (self.directory / "targets.new").replace(self.directory / file)
 
     def scrape(self, name):
         """A node's metrics, without the series of single targets."""
@@ -163,6 +171,18 @@ def grow(run):
     return disturb(nodes, action)
 
 
+def apply(run):
+    """the same by `watch apply` at a follower"""
+    nodes = Nodes(run, 100, sites=run.sites(**NARROW))
+    nodes.write(5000, file="long.json")
+
+    def action():
+        began = time.monotonic()
+        result = nodes.cluster.run("watch", "apply", "long.json", name="abc".replace(eventually(nodes.cluster.leader), "")[0])
+        return f"exit status {result.returncode} {after(time.monotonic() - began)}"
+    return disturb(nodes, action)
+
+
 def grow_etcd(run):
     """etcd: a value of 350 kB; 2 Mbit/s, 150 ms"""
     etcd = Etcd(run, **NARROW)
@@ -278,8 +298,8 @@ def daily_cost(sites, processes, leader):
 
 
 def idle(run, *flags):
-    """idle, with 100 targets; 20 ms"""
-    nodes = Nodes(run, 100, *flags, sites=run.sites(round_trip=0.02))
+    """idle, with 100 targets and TLS; 20 ms"""
+    nodes = Nodes(run, 100, *flags, sites=run.sites(round_trip=0.02), tls=True)
     return daily_cost(nodes.sites, nodes.cluster.running, eventually(nodes.cluster.leader))
 
 
@@ -313,7 +333,7 @@ def probes(run):
 
 
 ROWS = {row.__name__.replace("_", "-"): row for row in [
-    grow, grow_etcd, add, snapshot, failure, lossy, lossy_etcd, stalls, stalls_etcd, idle, idle_slower, idle_etcd, probes]}
+    grow, apply, grow_etcd, add, snapshot, failure, lossy, lossy_etcd, stalls, stalls_etcd, idle, idle_slower, idle_etcd, probes]}
 
 
 class Run:
@@ -334,7 +354,7 @@ def measure(name, options):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("program")
+    parser.add_argument("program", type=lambda path: Path(path).resolve())
     parser.add_argument("--only", type=lambda text: text.split(","), default=list(ROWS), help=f"some of {','.join(ROWS)}")
     parser.add_argument("--jobs", type=int, default=1, help="rows that run side by side; those with 5,000 targets need a core each")
     parser.add_argument("--seconds", type=int, default=480, help="length of the rows with packet loss")
