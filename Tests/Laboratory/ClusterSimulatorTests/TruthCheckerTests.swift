@@ -54,12 +54,14 @@ import WireFormat
     }
 
     @Test func aLeaderThatIsSilentOrNotNamedIsFound() throws {
-        var checker = NamedLeader(electionTimeout: .milliseconds(100))
+        var checker = NamedLeader()
         func step(_ input: ReplicaInput, names leader: NodeID?, at now: Int64) throws -> String? {
             var standing = Machine.Standing()
             standing.term = Term(2)
             standing.leader = leader
-            return try objection { try checker.stepped(Forged.a, input, to: standing, local: instant(now)) }
+            return try objection {
+                try checker.stepped(Forged.a, input, to: standing, local: instant(now), electionTimeout: .milliseconds(100))
+            }
         }
         func heartbeat(_ term: UInt64) -> ReplicaInput {
             .received(Message(term: Term(term), body: .heartbeat(Heartbeat(commit: .zero, round: 1))), health: nil, from: Forged.b)
