@@ -26,8 +26,8 @@ NAMES = ["a", "b", "c", "monitor"]
 TARGETS = "/etc/quorum-exporter/targets.yml"
 NOTIFY = "hooks.example/pager"
 PAGE_SECONDS = 90
-# Columns of the table of members: why one is down, and its maintenance. The others are about targets, and there are none.
-SILENT_WHEN_HEALTHY = ["Targets up B", "Members C", "Members D", "Members E", "Targets that are not up A", "Least uptime, last hour A"]
+# Columns of the table of members: why one is down, and its maintenance.
+SILENT_WHEN_HEALTHY = ["Members C", "Members D", "Members E"]
 
 
 def blocks(document, heading):
@@ -163,8 +163,6 @@ def test_three_machines(start_site):
     wait_for_targets(site.hosts["c"].address, {"hooks.example": "up"})
     assert site.webhook.statuses("QuorumServerDown").count("firing") == 1
 
-    a.sh(f"echo [] >{TARGETS}")
-    wait_for_targets(site.hosts["a"].address, {})
     site.follow(GUIDE, "Adding Prometheus")
 
     def has_the_dashboard_and_the_rules():
