@@ -87,6 +87,18 @@ import Testing
         #expect(sites.states("") == [.up] && sites.everShown[.down] == nil && sites.everShown[.unknown] == ["w"])
     }
 
+    @Test func aSetTooSmallToShowALostUplinkGoesByTheTargetsOfAllVoters() {
+        var sites: Sites = Sites(voters: 5, [("p", 1, "m1,m2,m3"), ("w", 8, nil)])
+        sites.cuts = [(1, ""), (2, "")]
+        sites.run(seconds: 40)
+        sites.cuts = []
+        sites.run(seconds: 20)
+        #expect(sites.everShown[.down] == nil)
+        sites.cuts = [(1, "p"), (2, "p")]
+        sites.run(seconds: 30)
+        #expect(sites.states("p") == [.down])
+    }
+
     @Test func aDeadPrivateNetworkSilencesNoVoteOnOtherTargets() {
         var sites: Sites = Sites([("p", 30, "m1,m2"), ("q", 30, "m3"), ("w", 2, nil)])
         sites.dead = ["p"]

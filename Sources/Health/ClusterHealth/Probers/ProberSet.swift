@@ -39,7 +39,7 @@ public struct ProberSet: Equatable, Sendable {
 }
 
 extension Roster {
-    /// Each set that has targets, with their positions in ascending order.
+    /// Each set that has targets, with their positions in ascending order. That of all voters comes first.
     func proberSets(in members: Membership?) -> [(set: ProberSet, positions: [Int])] {
         var sets: [(set: ProberSet, positions: [Int])] = []
         var merged: [Bool] = []
@@ -54,6 +54,7 @@ extension Roster {
             }
         }
         for number in sets.indices where merged[number] { sets[number].positions.sort() }
+        if let all = sets.firstIndex(where: \.set.isAll) { sets.swapAt(0, all) }
         return sets
     }
 }

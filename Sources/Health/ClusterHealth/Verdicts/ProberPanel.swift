@@ -52,10 +52,12 @@ struct ProberPanel: Equatable, Sendable {
 
     /// The probers that vote now.
     ///
-    /// - Parameter positions: of the set's targets among the rows.
+    /// - Parameters:
+    ///   - positions: of the set's targets among the rows.
+    ///   - all: the panel of all voters. For a set too small to show an isolation, it says whose disputed votes must wait.
     /// - Complexity: O(targets × voters)
     mutating func voting(
-        _ fresh: [Heard], of voters: [NodeID], _ rows: [TargetRow], _ positions: [Int], at now: MonotonicInstant
+        _ fresh: [Heard], of voters: [NodeID], _ rows: [TargetRow], _ positions: [Int], beside all: ProberPanel?, at now: MonotonicInstant
     ) -> [RosterRule.Place] {
         seats.keep { node, _ in voters.contains(node) }
         var ready: [(bit: UInt8, arrival: Arrival, reach: ProberReach, classes: TimingClasses?)] = []
@@ -93,10 +95,12 @@ struct ProberPanel: Equatable, Sendable {
             let awaited = absent.filter { $0.reach.reached > reach.reached && awaits($0.voter, isolated: wasIsolated, at: now) }
             let others = ready.map(\.reach) + awaited.map(\.reach)
             if reach.isIsolated, others.contains(where: { $0.isClearlyMore(than: reach) }) { return nil }
+            let witness: Seat? = positions.count < ProberReach.fewestTargets ? all?.seats[arrival.report.observer] : nil
+            let known: [Seat] = [seats[arrival.report.observer], witness].compactMap { $0 }
             return RosterRule.Place(
                 bit: bit, report: arrival.report, ageTenths: (now - arrival.at).tenths, classes: classes,
-                witnessCycle: seats[arrival.report.observer]?.witnessCycle ?? 0,
-                sinceIsolationTenths: seats[arrival.report.observer]?.isolatedAt.map { (now - $0).tenths } ?? .max,
+                witnessCycle: known.map(\.witnessCycle).max() ?? 0,
+                sinceIsolationTenths: known.compactMap(\.isolatedAt).max().map { (now - $0).tenths } ?? .max,
                 skippingTenths: seats[arrival.report.observer]?.skippingSince.map { (now - $0).tenths } ?? 0,
                 awaitsAnother: !awaited.isEmpty)
         }

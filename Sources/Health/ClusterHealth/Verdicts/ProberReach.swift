@@ -10,7 +10,7 @@ public struct ProberReach: Equatable, Sendable {
     private(set) var skipsSome: Bool = false
 
     /// One or two targets say nothing about a prober's network.
-    private static let fewestTargets = 3
+    static let fewestTargets = 3
 
     /// - Complexity: O(targets)
     init(_ report: TargetReport, of rows: [TargetRow], at positions: [Int]) {

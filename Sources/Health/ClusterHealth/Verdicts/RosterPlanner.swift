@@ -72,7 +72,9 @@ public struct RosterPlanner: Equatable, Sendable {
         }
         var juries: [RosterRule.Jury] = []
         for (number, (set, positions)) in sets.enumerated() {
-            let places = hasMajority ? benches[number].panel.voting(heard, of: set.voters, roster.rows, positions, at: now) : []
+            let all: ProberPanel? = number > 0 && sets[0].set.isAll ? benches[0].panel : nil
+            let places =
+                hasMajority ? benches[number].panel.voting(heard, of: set.voters, roster.rows, positions, beside: all, at: now) : []
             juries.append(RosterRule.Jury(set: set, positions: positions, places: places))
         }
         var round: RosterRound = verdicts(roster, juries, heard: hasMajority ? heard.map(\.arrival.report.observer) : [], at: now)
