@@ -169,7 +169,7 @@ extension Replica {
 
 extension TargetReport {
     /// Whether it takes more than a few packets.
-    var isLarge: Bool { exceptions.count + (opinions?.runs.count ?? 0) >= 256 }
+    var isLarge: Bool { exceptions.count + (opinions?.runs.count ?? 0) + skipped.count / 8 >= 256 }
 }
 
 /// A leadership: reports go to each leader anew.
