@@ -43,10 +43,14 @@ func seconds(_ text: String) -> Int64 { (Timestamp(text + ":00Z")?.milliseconds 
     }
 
     @Test(arguments: [
-        "", "2", "24:00", "02:60", "02:00Z", "2027-07-01", "2027-02-30 02:00", "2027-07-01 02:00+2", "2027-07-01 02:00Z01:00", "2am",
+        "", "2", "24:00", "02:60", "02:00Z", "2027-02-30", "2027-02-30 02:00", "2027-07-01 02:00+2", "2027-07-01 02:00Z01:00", "2am",
         "2027-07-01 02:00 CET", "０２:００",
     ])
     func otherTextsAreRefused(text: String) { #expect(start(text).hasPrefix("is no time such as")) }
+
+    @Test func aDateAloneIsRefusedWithWhatToWrite() {
+        #expect(start("2027-07-01") == #"has no time of day; write "2027-07-01 HH:MM" with the quotes, or 2027-07-01THH:MM"#)
+    }
 
     @Test func thePastAndAnUnknownZoneAreRefused() {
         #expect(start("2027-01-10 12:59") == "is in the past")
