@@ -78,10 +78,10 @@ import WireFormat
             var state = try StoreRows.readState(db)
             state.format = 6
             try StoreRows.updateState(state, db)
-            try db.execute(sql: "PRAGMA user_version = 6")
+            try db.execute(sql: "PRAGMA user_version = 7")
         }
         let before = try files(of: path)
-        #expect(refusal(path) == .newerFormat(file: file, found: 6, supported: 5))
+        #expect(refusal(path) == .newerFormat(file: file, found: 7, supported: 6))
         #expect(try files(of: path) == before)
     }
 

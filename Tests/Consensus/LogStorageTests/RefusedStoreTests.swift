@@ -28,10 +28,10 @@ import Testing
     }
 
     @Test func aStoreOfALaterVersionIsNamedAndUnchanged() throws {
-        try change("PRAGMA user_version = 6")
-        let refusal = LogStorageError.newerFormat(file: file, found: 6, supported: 5)
+        try change("PRAGMA user_version = 7")
+        let refusal = LogStorageError.newerFormat(file: file, found: 7, supported: 6)
         try expectRefusal(refusal) { try openStore(path) }
-        #expect(refusal.description.contains("has format 6, and this version reads up to 5"))
+        #expect(refusal.description.contains("has format 7, and this version reads up to 6"))
     }
 
     @Test(arguments: [

@@ -99,8 +99,8 @@ import WireFormat
 
     @Test func aLaterFormatIsNamed() {
         var later = state
-        later.format = 6
-        #expect(throws: WireFormatError.newerFormat(found: 6, supported: 5)) { try later.check(checksum: later.checksum) }
+        later.format = 7
+        #expect(throws: WireFormatError.newerFormat(found: 7, supported: 6)) { try later.check(checksum: later.checksum) }
     }
 
     @Test func theChecksumsAreTheSameInEveryVersion() {
