@@ -41,12 +41,14 @@ import Testing
 
     @Test(arguments: poisons)
     func aSoundRunIsObjectedTo(poison: Poison) throws {
-        let found = try (UInt64(1)...8).compactMap { seed in
+        var found: String?
+        // Not every short run has a member that fails.
+        for seed in UInt64(1)...100 where found == nil {
             var simulator = try Simulator(plan: RunPlan(seed: seed, eventBudget: 3_000))
             let identities = simulator.machines.map(\.identity)
             try poison.tell(&simulator.checkers, identities)
-            return simulator.run().violation?.checker
+            found = simulator.run().violation?.checker
         }
-        #expect(Set(found) == [poison.checker])
+        #expect(found == poison.checker)
     }
 }
