@@ -31,8 +31,8 @@ import Testing
             try #require(eventually { FileManager.default.fileExists(atPath: list) })
             let text = try String(contentsOfFile: list, encoding: .utf8)
             let port = try #require(text.firstMatch(of: /127\.77\.1\.1:(\d+)"/).flatMap { UInt16($0.1) })
-            let servers = [("r1-01", "127.77.1.1"), ("r1-02", "127.77.1.2"), ("r7-20", "127.77.7.20"), ("r10-18", "127.77.10.18")]
-            for broken in [[], ["r1-01", "r10-18"], ["r1-02", "r10-18"], ["r10-18"], [], ["r7-20"], []] {
+            let servers = [("r1-01", "127.77.1.1"), ("r1-02", "127.77.1.2"), ("r7-20", "127.77.7.20"), ("r10-17", "127.77.10.17")]
+            for broken in [[], ["r1-01", "r10-17"], ["r1-02", "r10-17"], ["r10-17"], [], ["r7-20"], []] {
                 try #require(SystemCalls.write(broken.joined(separator: " ") + "\n", to: orders[1]))
                 let expected = servers.map { !broken.contains($0.0) }
                 func found() throws -> [Bool] { try servers.map { try DemoServersProcessTests.listens($0.1, port) } }

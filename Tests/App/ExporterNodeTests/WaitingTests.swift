@@ -35,7 +35,8 @@ import WireFormat
         var bootstrap = Bootstrap(own: member("a", 1), initialNames: ["a", "b", "c", "d"])
         bootstrap.take(hello("b", 2))
         let others = ["b", "c", "d"].map { (name: String) in PeerEndpoint(name: name, address: "\(name):1") }
-        let waiting = WaitingList(own: member("a", 1), peers: [peer("b", out: true), peer("c", problem: "connection refused"), peer("d")])
+        let waiting = WaitingList(
+            own: member("a", 1), peers: [peer("b", out: true, back: true), peer("c", problem: "connection refused"), peer("d")])
         #expect(lines(waiting.founding(bootstrap, others: others)) == ["c c:1 connection refused", "d d:1 not reached yet"])
         bootstrap.take(hello("c", 3, cluster: ClusterID(high: 1, low: 1)))
         let elsewhere = WaitingList(own: member("a", 1), peers: [peer("c", out: true, back: true), peer("d", problem: "no response")])

@@ -151,7 +151,7 @@ def test_credentials_are_sent_over_tls_read_again_and_never_shown(cleanup, start
 
 
 @pytest.mark.parametrize(("flag", "error"), [
-    ("--watch.prometheus=http://me:hunter@127.0.0.1:1", "is not a usable URL"),
+    ("--watch.prometheus=http://me:hunter@127.0.0.1:1", "has a user or password"),
     ("--config.check", "check-config --probe.config-file"),
     ("--web.route-prefix=/x", "--web.external-url"),
     ("--config.file=blackbox.yml", "goes to --probe.config-file"),
