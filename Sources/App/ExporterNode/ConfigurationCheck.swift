@@ -92,6 +92,8 @@ extension Exporter {
             return targets.strangeProbers(besides: members.voterNames)
         }
         let initial: [String] = cluster.initialMembers.map(\.name)
+        // Others may have joined a node that runs.
+        if case .inUse = store, initial.count == 1 { return [] }
         return initial.isEmpty ? [] : targets.strangeProbers(besides: initial, noun: "initial voter")
     }
 

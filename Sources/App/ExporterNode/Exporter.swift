@@ -178,9 +178,8 @@ public enum Exporter {
 
     static func ownMember(_ configuration: NodeConfiguration, id: NodeID) -> Membership.Member {
         let cluster = configuration.cluster
-        let listed = cluster.initialMembers.first { $0.name == cluster.member }
         return Membership.Member(
-            id: id, name: cluster.member, role: .voter, address: (listed?.address ?? cluster.advertiseAddress).description,
+            id: id, name: cluster.member, role: .voter, address: cluster.advertiseAddress.description,
             webURL: configuration.web.externalURL)
     }
 

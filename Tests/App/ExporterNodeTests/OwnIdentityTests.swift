@@ -21,6 +21,7 @@ import WireFormat
         ([], "127.0.0.1:10311", "127.0.0.1:10311"), (["--cluster.listen-address=:7"], "box:7", "0.0.0.0:7"),
         (["--cluster.listen-address=0.0.0.0:7", "--cluster.advertise-address=a.example:8"], "a.example:8", "0.0.0.0:7"),
         (["--cluster.listen-address=:5", two], "10.0.0.1:5", "0.0.0.0:5"),
+        (["--cluster.listen-address=:5", two, "--cluster.advertise-address=a.example:8"], "a.example:8", "0.0.0.0:5"),
         (["--cluster.listen-address=10.0.0.1:7", "--cluster.join=10.0.0.2:7"], "10.0.0.1:7", "10.0.0.1:7"),
     ])
     func othersAreToldWhereTheNodeCanBeReached(flags: [String], reached: String, listened: String) throws {
