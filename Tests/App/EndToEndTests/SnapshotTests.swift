@@ -15,11 +15,13 @@ extension EndToEnd {
             let victim = cluster.nodes(except: leader)[0]
             victim.kill()
             let held = try await samples(of: leader).value("quorum_raft_last_log_index") ?? 0
-            _ = try await eventually("a log that begins behind what the killed node holds", within: .seconds(40)) { () -> Bool? in
-                try await samples(of: leader).value("quorum_raft_first_log_index") ?? 0 > held + 1 ? true : nil
+            // The log is cut at once, and the snapshot counts when it is on the disk.
+            let before = try await eventually("a stored snapshot beyond what the killed node holds", within: .seconds(40)) {
+                () -> Samples? in
+                let seen = try await samples(of: leader)
+                let isCut = seen.value("quorum_raft_first_log_index") ?? 0 > held + 1
+                return isCut && seen.value("quorum_snapshots_taken_total") ?? 0 >= 1 ? seen : nil
             }
-            let before = try await samples(of: leader)
-            #expect(before.value("quorum_snapshots_taken_total") ?? 0 >= 1)
             #expect(before.value("quorum_storage_snapshot_size_bytes") ?? 0 > 0)
             #expect(before.value("quorum_storage_log_entries") ?? .infinity < 160)
 
