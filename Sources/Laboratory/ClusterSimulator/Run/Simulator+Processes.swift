@@ -268,8 +268,10 @@ extension Simulator {
             if let replica = machines[slot].node {
                 try checkers.becameLeader(id, term: term, replica, at: report.events, local: local(slot))
             }
+            try checkElectionInDrill(by: slot)
             expectHaste(slot)
         case .startedElection:
+            try checkElectionInDrill(by: slot)
             elections += 1
             try checkers.bounds.startedElection(id, at: now)
         case .steppedDown(_, .higherTerm):

@@ -6,8 +6,8 @@ struct SlowDiskDrill: Equatable {
     /// Of one write, in nanoseconds.
     let slowness: Int64
     let term: Term
-    /// Whether the leader dies, or a majority without it is better off. Otherwise it must stay.
-    let needsElection: Bool
+    /// By when the last leader is elected, if this one dies or a majority without it is better off. Nil when it must stay.
+    let electedBy: Int64?
     /// From then on, the leader knows how long its commits take.
     let measuredFrom: Int64
     var served = 0
@@ -25,11 +25,17 @@ extension Simulator {
         let election = dies || isOutrun ? plan.livenessBound + 6 * slowness : 0
         drill = .slowDisks(
             SlowDiskDrill(
-                slowness: slowness, term: machines[leading].standing.term, needsElection: dies || isOutrun,
+                slowness: slowness, term: machines[leading].standing.term, electedBy: dies || isOutrun ? now + election : nil,
                 measuredFrom: now + election + plan.timing.healthInterval + 4 * slowness))
         slowDown(slow, to: slowness, .slowDisks, for: Simulator.forGood)
         if dies { try crash(leading, .crash, for: Simulator.forGood) }
         return dies || isOutrun ? nil : machines[leading].identity.id
+    }
+
+    /// Votes may split any number of times within the liveness bound. After it, slow disks cause no election.
+    func checkElectionInDrill(by slot: Int) throws(Violation) {
+        guard case .slowDisks(let state) = drill, let deadline = state.electedBy, now > deadline else { return }
+        throw fail("\(machines[slot].name) begins or wins an election \((now - deadline) / RunPlan.millisecond) ms after the bound")
     }
 
     /// A leader has answered a scrape.
@@ -43,7 +49,7 @@ extension Simulator {
         let writes = "with writes of \(drill.slowness / RunPlan.millisecond) ms"
         guard let leading = leadingSlot else { throw fail("nobody leads, \(writes)") }
         let terms = machines[leading].standing.term.rawValue - drill.term.rawValue
-        guard drill.needsElection ? (1...3).contains(terms) : terms == 0 else { throw fail("there were \(terms) new terms, \(writes)") }
+        guard (terms > 0) == (drill.electedBy != nil) else { throw fail("there were \(terms) new terms, \(writes)") }
         // The first slow snapshot may surprise the leader once.
         guard drill.refused <= 1 + drill.served / 9 else {
             throw fail("\(drill.refused) of \(drill.served + drill.refused) scrapes had no view, \(writes)")
