@@ -103,6 +103,12 @@ extension Simulator {
         heap.push(.start(slot: slot), at: now + duration)
     }
 
+    func mayArrive(_ input: NodeInput, at slot: Int) -> Bool {
+        guard case .network(.frame(.joinRequest(let request), _)) = input else { return true }
+        // A view that was changed by hand would travel to a new node in a snapshot.
+        return !plan.isCalm && mayJoin(request.incarnation, at: slot)
+    }
+
     /// Whether a request to join may reach a node: the configuration may change now, and the cluster bears the loss of one more disk.
     func mayJoin(_ newcomer: NodeID, at slot: Int) -> Bool {
         // With faults outside a majority of the governing configuration, and in calm, that configuration stays.

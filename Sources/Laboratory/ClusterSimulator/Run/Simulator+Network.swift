@@ -361,8 +361,7 @@ extension Simulator {
     }
 
     private mutating func arrived(_ frame: Frame, on connection: ConnectionID, _ delivery: Delivery) throws(Violation) {
-        // A view that was changed by hand would travel to a new node in a snapshot.
-        if case .joinRequest(let request) = frame, plan.isCalm || !mayJoin(request.incarnation, at: delivery.to) { return }
-        try feed(.network(.frame(frame, on: connection)), to: delivery.to)
+        let input: NodeInput = .network(.frame(frame, on: connection))
+        if mayArrive(input, at: delivery.to) { try feed(input, to: delivery.to) }
     }
 }

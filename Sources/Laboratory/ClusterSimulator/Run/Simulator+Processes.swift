@@ -357,7 +357,8 @@ extension Simulator {
         tell(slot, "runs on")
         let backlog = machines[slot].backlog
         machines[slot].backlog = []
-        for input in backlog { try feed(input, to: slot) }
+        // A disk may have been lost while a request to join waited here.
+        for input in backlog where mayArrive(input, at: slot) { try feed(input, to: slot) }
         checkers.detector.faultEnded(at: slot, now)
         checkers.detector.holdUpEnded(now)
         arm(slot)
