@@ -11,7 +11,7 @@ struct ProbingCluster {
     var cutOff: Set<Int> = []
     var stopped: Set<Int> = []
     /// How a target that is alive responds to a prober, and after how many milliseconds.
-    var response: (_ target: Int, _ prober: Int) -> (TargetProblem?, after: Int64) = { _, _ in (nil, 1) }
+    var response: (_ target: Int, _ prober: Int) -> (TargetProblem?, after: Int64)
     /// How many rounds have had warnings.
     private(set) var warningRounds = 0
     /// Targets whose probes end without a result.
@@ -28,9 +28,11 @@ struct ProbingCluster {
     /// - Parameters:
     ///   - phase: seconds into the probing interval at which the test begins.
     ///   - adjust: changes the target with a number.
+    ///   - response: from the first probe on.
     init(
         voters: Int = 3, targets: Int, failure: TargetProblem = .silent, phase: Double = 0, moduleTimeout: Duration? = nil,
-        adjust: (Int, inout Target) -> Void = { _, _ in }
+        adjust: (Int, inout Target) -> Void = { _, _ in },
+        response: @escaping (_ target: Int, _ prober: Int) -> (TargetProblem?, after: Int64) = { _, _ in (nil, 1) }
     ) {
         var list = RosterFixture.list(targets).targets
         for position in list.indices { adjust(position + 1, &list[position]) }
@@ -38,7 +40,7 @@ struct ProbingCluster {
         let timings = list.map { TargetTiming(of: $0, moduleTimeout: moduleTimeout, defaults: .standard) }
         settings = ProberTiming(.standard, for: list) { _ in moduleTimeout }
         probers = (0..<voters).map { ProbedWorld(count: UInt32(targets), turn: $0, of: voters, timings: timings) }
-        self.failure = failure
+        (self.failure, self.response) = (failure, response)
         run(seconds: 10 + phase)
     }
 

@@ -100,6 +100,18 @@ import Testing
         #expect(cluster.warnings == [:])
     }
 
+    @Test func `a new target about which its two probers disagree is partial, until they agree`() {
+        var cluster = ProbingCluster(
+            voters: 2, targets: 4, response: { target, prober in target == 3 && prober == 1 ? (.silent, 1_250) : (nil, 1) })
+        cluster.run(seconds: 280)
+        #expect(cluster.warnings == [:] && cluster.targets(.unknown) == [3])
+        cluster.run(seconds: 30)
+        #expect(cluster.warnings == [3: .partial] && cluster.targets(.unknown) == [3])
+        cluster.response = { _, _ in (nil, 1) }
+        cluster.run(seconds: 75)
+        #expect(cluster.warnings == [:] && cluster.targets(.up).count == 4 && cluster.everDown.isEmpty)
+    }
+
     @Test(arguments: [3, 30]) func `an isolated prober is named within 30 s, and makes no target partial`(targets: Int) {
         var cluster = ProbingCluster(targets: targets)
         cluster.cutOff = [2]

@@ -36,21 +36,23 @@ import Testing
         #expect(try honesty("xx", WarningOpinion(raises: .partial)) == "warning-honesty")
     }
 
-    private func change(isRaised: Bool, by voters: Int, after seconds: UInt64) throws -> String? {
-        var slow = ClusterWarnings()
-        slow.targets = [ClusterWarnings.Item(target: one, kinds: .slow, raisedAt: start)]
+    private func change(_ kind: TargetWarnings = .slow, isRaised: Bool, by voters: Int, after seconds: UInt64, isUp: Bool? = true) throws
+        -> String?
+    {
+        var warned = ClusterWarnings()
+        warned.targets = [ClusterWarnings.Item(target: one, kinds: kind, raisedAt: start)]
         let row = TargetRow(
-            id: one, isUp: true, problem: nil, since: start, sinceWall: WallTime(milliseconds: 0), timesUp: 1, timesDown: 0,
+            id: one, isUp: isUp, problem: nil, since: start, sinceWall: WallTime(milliseconds: 0), timesUp: 1, timesDown: 0,
             changeWeight: 0,
             changedAt: start)
         let roster = try #require(
             Roster(
                 rows: [row], targets: [Target(name: "t", address: "t:1")], lastID: one, list: nil, files: NodeMap(), maintained: [],
-                isBlind: false, events: [], revision: 1, chain: 0, warnings: isRaised ? ClusterWarnings() : slow))
-        let reports = Array(repeating: report(isRaised ? WarningOpinion(raises: .slow) : WarningOpinion(clears: .slow)), count: voters)
+                isBlind: false, events: [], revision: 1, chain: 0, warnings: isRaised ? ClusterWarnings() : warned))
+        let reports = Array(repeating: report(isRaised ? WarningOpinion(raises: kind) : WarningOpinion(clears: kind)), count: voters)
         return try objection {
             try WarningEvidence.check(
-                isRaised ? slow : ClusterWarnings(), at: ClusterTime(milliseconds: seconds * 1_000), roster, reports, voters: 3,
+                isRaised ? warned : ClusterWarnings(), at: ClusterTime(milliseconds: seconds * 1_000), roster, reports, voters: 3,
                 minute: .seconds(60))
         }
     }
@@ -61,5 +63,10 @@ import Testing
         #expect(try change(isRaised: true, by: 1, after: 0) == "warning-evidence")
         #expect(try change(isRaised: false, by: 1, after: 60) == "warning-evidence")
         #expect(try change(isRaised: false, by: 3, after: 59) == "warning-flap")
+    }
+
+    @Test func anUnknownTargetMayBecomePartialButNotSlow() throws {
+        #expect(try change(.partial, isRaised: true, by: 1, after: 0, isUp: nil) == nil)
+        #expect(try change(.slow, isRaised: true, by: 2, after: 0, isUp: nil) == "warning-evidence")
     }
 }

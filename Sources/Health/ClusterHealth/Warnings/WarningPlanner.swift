@@ -4,7 +4,8 @@ import RaftCore
 ///
 /// - A majority of a target's `ProberSet` raises a warning, and a majority clears it. Absent ones count, so that a restart cannot turn the vote.
 /// - One prober raises `partial` while another reaches the target, and all clear it.
-/// - A warning lasts at least a minute. While its target is not up, or in maintenance, only `certificate` changes.
+/// - A warning lasts at least a minute. While its target is down or in maintenance, only `certificate` changes.
+/// - While its target is unknown, `partial` changes too: probers that disagree may be why there is no verdict.
 /// - After ten minutes down, only `certificate` stays.
 /// - A prober's trouble must last before it is committed, and so must its end.
 struct WarningPlanner: Equatable, Sendable {
@@ -97,14 +98,14 @@ struct WarningPlanner: Equatable, Sendable {
             let former: ClusterWarnings.Item? = roster.warnings.item(of: row.id)
             if former == nil, raisedByAny.isEmpty { continue }
             // A target that its source has dropped was probably switched off on purpose.
-            let isJudged: Bool =
-                row.isUp == true && !row.hasNoData && !roster.isBlind && !row.isMissing && roster.maintenance(of: row.id, at: time) == nil
+            let isJudged: Bool = row.isUp != false && !roster.isBlind && !row.isMissing && roster.maintenance(of: row.id, at: time) == nil
+            let judged: TargetWarnings = !isJudged ? .certificate : row.isUp == nil || row.hasNoData ? [.certificate, .partial] : .all
             let age: UInt64 = time.millisecondsSince(row.since)
             let mayClear: Bool = former.map { time.millisecondsSince($0.raisedAt) >= minute } ?? false
             var kinds: TargetWarnings = former?.kinds ?? []
             if row.isUp == false, age >= 10 * minute { kinds.formIntersection(.certificate) }
             var raisedAt: ClusterTime = former?.raisedAt ?? time
-            for (kind, _) in TargetWarnings.kinds where isJudged || kind == .certificate {
+            for (kind, _) in TargetWarnings.kinds where judged.contains(kind) {
                 let (raising, clearing): (Int, Int) = (
                     opinions.count { $0.raises.contains(kind) }, opinions.count { $0.clears.contains(kind) }
                 )

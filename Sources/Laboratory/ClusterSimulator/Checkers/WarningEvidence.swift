@@ -29,7 +29,8 @@ enum WarningEvidence {
                 guard isRaised && kind == .partial ? agreeing > 0 : 2 * agreeing > voters && agreeing >= set?.fewest ?? 1 else {
                     throw Violation("warning-evidence", "\(label) of \(row.id) changes by \(agreeing) of \(voters) voters")
                 }
-                guard kind == .certificate || (row.isUp == true && roster.maintenance(of: row.id, at: time) == nil) else {
+                let isJudged: Bool = row.isUp ?? (kind == .partial)
+                guard kind == .certificate || (isJudged && roster.maintenance(of: row.id, at: time) == nil) else {
                     throw Violation("warning-evidence", "\(label) of \(row.id) changes while it is not up, or in maintenance")
                 }
                 if !isRaised, let former, .milliseconds(time.millisecondsSince(former.raisedAt) + 1) < minute {
