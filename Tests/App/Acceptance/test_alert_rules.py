@@ -82,7 +82,8 @@ def test_warnings_have_figures_and_outlast_their_leader(site):
     assert site.cluster.metrics()["quorum_alert_warnings_enabled"] == 1
     site.cluster.succeed("transfer-leadership")
     later = site.alert("QuorumServerSlow", lambda alert: alert["annotations"]["page_url"] != slow["annotations"]["page_url"])
-    assert identity(later) == identity(slow)
+    # Each leader reads Alertmanager's clock for itself, and Alertmanager keeps the earlier start.
+    assert later["labels"] == slow["labels"] and later["startsAt"] <= slow["startsAt"]
 
 
 def test_one_outage_is_one_alert_through_settings_and_another_address(site):

@@ -6,6 +6,7 @@ import re
 import shutil
 import subprocess
 import textwrap
+from datetime import UTC, datetime
 
 import pytest
 from programs import ROOT, eventually, free_addresses
@@ -89,8 +90,8 @@ def test_a_running_node_names_what_has_no_effect(start_cluster, tmp_path):
     (address,) = free_addresses(1)
     labels = {"member": "db1", "team": "db", "module": "http_2xx", "quorum_slow_above": "10s", "quorum_titel": "Orders"}
     (tmp_path / "t.json").write_text(json.dumps([{"targets": [address], "labels": labels}]))
-    windows = [{"reason": team, "labels": {"team": team}, "time_intervals": [{"months": ["february"], "days_of_month": ["29"]}]}
-               for team in ["db", "bd"]]
+    in_half_a_year = [{"months": [str((datetime.now(UTC).month + 5) % 12 + 1)], "days_of_month": ["1"]}]
+    windows = [{"reason": team, "labels": {"team": team}, "time_intervals": in_half_a_year} for team in ["db", "bd"]]
     (tmp_path / "w.yml").write_text(json.dumps({"windows": windows}))
     cluster = start_cluster("--watch.file=t.json", "--maintenance.file=w.yml", names="a")
     about_list = ["did you mean quorum_title?", "a probe fails after 5s"]

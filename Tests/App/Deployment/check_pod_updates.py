@@ -36,6 +36,13 @@ class Kubelet:
                 self.plane.kubectl("patch", "pod", name, "--subresource=status", "--patch", json.dumps({"status": status}))
         return len(good)
 
+    def wait_for_pods(self):
+        def are_scheduled():
+            self.step()
+            pods = self.plane.get("pods")["items"]
+            assert [bool(pod["spec"].get("nodeName")) and "deletionTimestamp" not in pod["metadata"] for pod in pods] == [True] * 3
+        eventually(are_scheduled, pause=1)
+
     def update(self, patience=300):
         """The script's exit status, and the pods that it has stopped, each with the number of good ones beside it."""
         self.stopped = []
@@ -65,11 +72,8 @@ def kubelet(stack, network):
         volume = {"capacity": {"storage": "10Gi"}, "accessModes": ["ReadWriteOnce"], "hostPath": {"path": f"/{name}"}}
         plane.create("PersistentVolume", name, spec=volume)
     plane.kubectl("apply", "-f-", input=run("kustomize", "build", ROOT / "packaging/kubernetes").replace("- serve\n", "- --wrong\n"))
-
-    def are_scheduled():
-        assert [bool(pod["spec"].get("nodeName")) for pod in plane.get("pods")["items"]] == [True] * 3
-    eventually(are_scheduled, pause=1)
     kubelet = Kubelet(plane)
+    kubelet.wait_for_pods()
     kubelet.step()
     return kubelet
 
@@ -80,6 +84,7 @@ def test_unready_pods_are_not_called_fine(kubelet):
 
 
 def test_pods_that_are_all_unready_are_replaced_together(kubelet):
+    kubelet.wait_for_pods()
     kubelet.change("args", ["serve"])
     status, stopped = kubelet.update()
     assert status == 0 and sorted(name for name, _ in stopped) == NAMES

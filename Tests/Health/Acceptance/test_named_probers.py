@@ -61,14 +61,18 @@ def test_a_private_target_pages_once_and_a_dead_site_makes_only_its_own_unknown(
     sites = Sites(cleanup, tmp_path, binary)
     cluster, webhook, states = sites.cluster, sites.webhook, dict.fromkeys(sites.addresses, "up")
     cluster.wait_for(states | {"forgotten": "down"}, name="b")
-    assert "6 targets depend on one node: a, b or c" in sites.headline()
-    assert 'give it the label quorum_probers: "a"' in cluster.succeed("watch", "show", "forgotten", name="b")
-    assert [prober["name"] for prober in json.loads(cluster.get("/api/v1/target?name=db-a", "b"))["probers"]] == ["a"]
-    assert sites.probe("db-a", "b") == {"probe_success": 1, "quorum_probe_from_verdict": 1}
-    assert sites.probe("db-a", "a")["quorum_probe_local_success"] == 1
-    assert sites.probe("db-a", "b", module="ssh_banner") == 503
-    measured = re.findall(r'^quorum_target_latency_seconds\{member="([\w-]+)"', cluster.get("/metrics", "b"), re.MULTILINE)
-    assert sorted(measured) == ["cache-b", "db-b", "www0", "www1", "www2"]
+
+    def shows_its_probers():
+        assert "6 targets depend on one node: a, b or c" in sites.headline()
+        assert 'give it the label quorum_probers: "a"' in cluster.succeed("watch", "show", "forgotten", name="b")
+        assert [prober["name"] for prober in json.loads(cluster.get("/api/v1/target?name=db-a", "b"))["probers"]] == ["a"]
+        assert sites.probe("db-a", "b") == {"probe_success": 1, "quorum_probe_from_verdict": 1}
+        own = sites.probe("db-a", "a")
+        assert own != 503 and own.get("quorum_probe_local_success") == 1
+        assert sites.probe("db-a", "b", module="ssh_banner") == 503
+        measured = re.findall(r'^quorum_target_latency_seconds\{member="([\w-]+)"', cluster.get("/metrics", "b"), re.MULTILINE)
+        assert sorted(measured) == ["cache-b", "db-b", "www0", "www1", "www2"]
+    eventually(shows_its_probers)
 
     sites.servers["db-c"].kill()
     webhook.wait_for("firing", "QuorumServerDown", "db-c")
@@ -89,6 +93,8 @@ def test_a_private_target_pages_once_and_a_dead_site_makes_only_its_own_unknown(
     assert webhook.statuses("QuorumProbersMissing") == ["firing"]
     assert "resolved" not in webhook.statuses("QuorumServerDown", "db-c")
     [down] = sites.alertmanager.alerts("QuorumServerDown")
+    told = [alert for one in webhook.notifications for alert in one["alerts"] if alert["labels"].get("member") == "db-c"]
+    assert {alert["fingerprint"] for alert in told} == {down["fingerprint"]}
     assert (down["labels"]["member"], down["labels"]["quorum_probers"]) == ("db-c", "c")
 
     cluster.kill("a")
@@ -122,13 +128,13 @@ scrape_configs:
 
     def imported():
         assert len(targets := node.targets()) == 121
+        assert r'names \"e\", which is no voter' in node.log()
         return targets
     targets = eventually(imported, pause=0.2)
     assert targets.pop(private)["labels"]["quorum_probers"] == "a"
     for job in ["node", "blackbox"]:
         sets = {target["labels"]["quorum_probers"] for target in targets.values() if target["labels"]["job"] == job}
         assert sets == {"a,b,c", "b,c,d", "c,d,e", "a,d,e", "a,b,e"}
-    assert r'names \"e\", which is no voter' in node.log()
 
 
 def test_check_config_warns_of_a_name_that_is_no_voter(tmp_path, binary):

@@ -100,7 +100,7 @@ def site(stack, tmp_path_factory, binary):
     cluster.run("maintenance", "on", "hush2", "--for", "1h", "--reason", "hushreason", name="hushnode").check_returncode()
     wait_for(url, {"Shop": "up", "Search": "down", "Mail": "maintenance", MARKUP: "up", "Sign-in": "up"})
     added = cluster.succeed("notice", "add", "Orders were\ndelayed: /?token=hush", "--for", "1s", name="hushnode")
-    assert "is masked" in added and "no such page" not in added
+    assert "is masked" in added and "no such page" not in added and "go back to version 0.2.0" in added
     assert "public" in cluster.succeed("notice", "add", NOTICE, "--target", "hush1", name="hushnode")
     wait_for_notices(url, [(NOTICE, True), ("Orders were delayed: /?token=xxxxx", False)])
 
@@ -253,8 +253,12 @@ def test_any_node_serves_it_and_a_stale_copy_is_grey(cleanup, tmp_path, start_cl
     assert "degraded" not in wait_for(urls["a"], {"Store": "up"})["targets"][0]
     assert badge(urls["a"], "state", key="shop") == ["Store", "up"]
     follower = "b" if eventually(cluster.leader) == "a" else "a"
-    assert "go back to version 0.2.0" in cluster.succeed("notice", "add", "first", name=follower)
-    cluster.succeed("notice", "end", name=follower)
+    cluster.succeed("notice", "add", "first", name=follower)
+
+    def end():
+        cluster.run("notice", "end", name=follower)
+        assert re.search(r"\n1 +ended ", cluster.succeed("notice", "list", name=follower))
+    eventually(end)
     cluster.succeed("notice", "add", "second", "--for", "2h", "--target", "Store", name=follower)
     write_targets(tmp_path, [(shop, published("Shop") | {"quorum_key": "shop"})])
     for url in urls.values():
