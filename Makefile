@@ -276,7 +276,7 @@ soak: lab
 
 # Runs a QUICK `swift build` with these arguments. It prints warnings and errors, and on a terminal one line of progress.
 define build
-{ echo "Building. The first build takes about 14 minutes on two cores."; set -o pipefail; \
+{ echo "Building. The first build takes about 18 minutes on two cores."; set -o pipefail; \
 SWIFT_EXEC=$$($(CURDIR)/Tests/Support/optimising-toolchain .build-quick/toolchain '-O -assert-config Debug' $(HOT)) \
 swift build $(1) 2>&1 | while IFS= read -r line; do case $$line in \
 	\[[0-9]*/[0-9]*\]*) [ ! -t 1 ] || printf '%s\r' "$${line%% *}" ;; \
