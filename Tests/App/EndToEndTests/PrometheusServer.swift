@@ -15,10 +15,11 @@ final class PrometheusServer: Sendable {
         /// The bundled rules as they are. Each job scrapes all nodes at its own interval, which is its name.
         case scraping(everySeconds: [Int])
 
-        /// An alert that fires before Prometheus knows its Alertmanager is sent again after this.
+        /// An alert that fires before Prometheus knows its Alertmanager is sent again after this. It expires after four times as long,
+        /// which has to outlast the pauses of a busy machine.
         fileprivate var resendDelay: String {
             switch self {
-            case .hurried: "2s"
+            case .hurried: "10s"
             case .scraping: "1m"
             }
         }
