@@ -143,12 +143,12 @@ let otherTargets: [Target] = [
 
     // Probing
     .target(name: "CDNSMessages", path: "Sources/Probing/CDNSMessages", linkerSettings: [.linkedLibrary("resolv")]),
-    .target(name: "CEpoll", path: "Sources/Probing/CEpoll"),
+    .target(name: "CEpoll", path: "Sources/Support/CEpoll"),
     .target(name: "CProbeTLS", dependencies: [nioSSL], path: "Sources/Probing/CProbeTLS"),
     .target(name: "CResolver", path: "Sources/Probing/CResolver", linkerSettings: [.linkedLibrary("cares"), .linkedLibrary("resolv")]),
     .target(name: "DNSMessages", dependencies: ["CDNSMessages"], path: "Sources/Probing/DNSMessages"),
     .target(
-        name: "NameResolution", dependencies: ["CResolver", "DNSMessages", "DocumentFiles", "ProbeLoops"],
+        name: "NameResolution", dependencies: ["CResolver", "DNSMessages", "DocumentFiles", "EventLoops"],
         path: "Sources/Probing/NameResolution"),
     .target(
         name: "ProbeHTTP",
@@ -161,13 +161,13 @@ let otherTargets: [Target] = [
             "Addresses", "ClusterHealth", "DNSMessages", "DocumentFiles", "NameResolution", "ProbeHTTP", "ProbeOptions", "ProbeRuntime",
             "RaftCore", "RegularExpressions", "Zlib", nioCore, swiftProtobuf,
         ], path: "Sources/Probing/ProbeKinds"),
-    .target(name: "ProbeLoops", dependencies: ["CEpoll"], path: "Sources/Probing/ProbeLoops", swiftSettings: hot),
+    .target(name: "EventLoops", dependencies: ["CEpoll"], path: "Sources/Support/EventLoops", swiftSettings: hot),
     .target(
         name: "ProbeOptions", dependencies: ["DocumentFiles", "Redaction", "RegularExpressions"], path: "Sources/Probing/ProbeOptions"),
     .target(
         name: "ProbeRuntime",
         dependencies: [
-            "Addresses", "CProbeTLS", "ClusterHealth", "NameResolution", "ProbeLoops", "ProbeOptions", "RaftCore", "Redaction", nioCore,
+            "Addresses", "CProbeTLS", "ClusterHealth", "NameResolution", "EventLoops", "ProbeOptions", "RaftCore", "Redaction", nioCore,
         ], path: "Sources/Probing/ProbeRuntime", swiftSettings: hot),
     .target(
         name: "PrometheusTargets",
@@ -175,12 +175,12 @@ let otherTargets: [Target] = [
         path: "Sources/Probing/PrometheusTargets"),
     .target(
         name: "TargetProbes",
-        dependencies: ["ClusterHealth", "NameResolution", "ProbeKinds", "ProbeLoops", "ProbeRuntime", "ProbeScheduling", "RaftCore"],
+        dependencies: ["ClusterHealth", "NameResolution", "ProbeKinds", "EventLoops", "ProbeRuntime", "ProbeScheduling", "RaftCore"],
         path: "Sources/Probing/TargetProbes", swiftSettings: hot),
     .target(
         name: "WatchList", dependencies: ["Addresses", "ClusterHealth", "DocumentFiles", "Redaction"], path: "Sources/Probing/WatchList"),
     .testTarget(
-        name: "NameResolutionTests", dependencies: ["DNSMessages", "NameResolution", "ProbeLoops", "TestSupport"],
+        name: "NameResolutionTests", dependencies: ["DNSMessages", "NameResolution", "EventLoops", "TestSupport"],
         path: "Tests/Probing/NameResolutionTests"),
     .testTarget(
         name: "ProbeHTTPTests", dependencies: ["Addresses", "ClusterHealth", "ProbeHTTP", "ProbeOptions", "RaftCore", "Zlib", nioCore],
@@ -194,7 +194,7 @@ let otherTargets: [Target] = [
     .testTarget(
         name: "TargetProbesTests",
         dependencies: [
-            "Addresses", "Certificates", "ClusterHealth", "NameResolution", "ProbeKinds", "ProbeLoops", "ProbeOptions", "ProbeRuntime",
+            "Addresses", "Certificates", "ClusterHealth", "NameResolution", "ProbeKinds", "EventLoops", "ProbeOptions", "ProbeRuntime",
             "RaftCore", "TargetProbes", "TestSupport", nioCore, nioHTTP1, nioHTTP2, nioPosix,
         ], path: "Tests/Probing/TargetProbesTests"),
     .testTarget(

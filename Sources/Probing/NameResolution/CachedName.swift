@@ -1,4 +1,4 @@
-import ProbeLoops
+import EventLoops
 
 /// Decides which addresses of one name are used, and when it is looked up again. Times are nanoseconds.
 struct CachedName {

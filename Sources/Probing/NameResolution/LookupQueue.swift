@@ -1,5 +1,5 @@
 import Dispatch
-import ProbeLoops
+import EventLoops
 import Synchronization
 
 /// Starts lookups, puts their results into the cache and wakes the probes that wait. Confined to the resolver's thread.

@@ -1,4 +1,4 @@
-import ProbeLoops
+import EventLoops
 
 /// What the probe threads share with the resolver's thread. Times are nanoseconds.
 struct NameCache {

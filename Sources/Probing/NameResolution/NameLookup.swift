@@ -1,4 +1,4 @@
-import ProbeLoops
+import EventLoops
 
 /// Tries a name under each search domain until one has an address. Both families always come from the same domain.
 final class NameLookup {

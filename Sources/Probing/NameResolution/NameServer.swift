@@ -1,4 +1,4 @@
-import ProbeLoops
+import EventLoops
 
 /// Queries one name server, and waits for a slow response with every version of c-ares.
 ///

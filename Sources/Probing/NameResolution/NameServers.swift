@@ -1,4 +1,4 @@
-import ProbeLoops
+import EventLoops
 
 /// Asks the name servers in order. The next one is asked when one fails or is slow, and a late response still counts.
 struct NameServers {

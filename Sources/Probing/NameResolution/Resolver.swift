@@ -1,4 +1,4 @@
-import ProbeLoops
+import EventLoops
 import Synchronization
 
 /// Resolves and caches the names of targets for all probe threads. Lookups run on its own thread, which starts with the first one.

@@ -1,6 +1,6 @@
 import CResolver
 import DNSMessages
-import ProbeLoops
+import EventLoops
 
 /// Runs a c-ares channel to one name server on a loop. Close it before releasing it.
 @safe final class ServerChannel {

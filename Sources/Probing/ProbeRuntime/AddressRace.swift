@@ -1,6 +1,6 @@
 import ClusterHealth
+import EventLoops
 import NameResolution
-import ProbeLoops
 import Synchronization
 
 /// Makes a built-in probe succeed when any address of the name does.

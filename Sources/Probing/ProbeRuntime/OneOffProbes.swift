@@ -1,5 +1,5 @@
+import EventLoops
 import NameResolution
-import ProbeLoops
 import Synchronization
 
 /// Runs probes on demand. It shares no thread, resolver or socket budget with scheduled probes, so it cannot delay them.

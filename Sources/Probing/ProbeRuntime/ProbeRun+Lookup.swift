@@ -1,6 +1,6 @@
 import ClusterHealth
+import EventLoops
 public import NameResolution
-import ProbeLoops
 public import ProbeOptions
 
 extension AddressChoice {

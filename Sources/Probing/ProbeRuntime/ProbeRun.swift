@@ -1,6 +1,6 @@
 public import ClusterHealth
+import EventLoops
 import NameResolution
-import ProbeLoops
 import ProbeOptions
 import Synchronization
 

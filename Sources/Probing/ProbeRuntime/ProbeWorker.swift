@@ -1,4 +1,4 @@
-public import ProbeLoops
+public import EventLoops
 
 /// The probes in flight on one loop; confined to its thread.
 public final class ProbeWorker {

@@ -1,7 +1,7 @@
 public import ClusterHealth
+import EventLoops
 public import NameResolution
 public import ProbeKinds
-import ProbeLoops
 public import ProbeRuntime
 public import RaftCore
 import Synchronization

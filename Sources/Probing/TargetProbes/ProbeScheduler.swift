@@ -1,6 +1,6 @@
 import ClusterHealth
+import EventLoops
 import ProbeKinds
-import ProbeLoops
 import ProbeRuntime
 import ProbeScheduling
 import RaftCore

@@ -1,5 +1,5 @@
 import ClusterHealth
-import ProbeLoops
+import EventLoops
 import ProbeRuntime
 import RaftCore
 import Synchronization

@@ -1,6 +1,6 @@
+import EventLoops
 import Glibc
 import NameResolution
-import ProbeLoops
 import Synchronization
 import Testing
 

@@ -1,5 +1,5 @@
+import EventLoops
 import Glibc
-import ProbeLoops
 import Testing
 
 @Suite(.timeLimit(.minutes(3))) struct IOLoopTests {

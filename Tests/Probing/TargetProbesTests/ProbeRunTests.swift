@@ -1,10 +1,10 @@
 import ClusterHealth
 import Dispatch
+import EventLoops
 import Glibc
 import NIOCore
 import NameResolution
 import ProbeKinds
-import ProbeLoops
 import ProbeOptions
 import TestSupport
 import Testing

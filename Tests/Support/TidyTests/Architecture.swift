@@ -12,7 +12,7 @@ enum Architecture {
     /// A module outside the project that only these targets may see.
     static let guarded: [String: Set<String>] = [
         "CZlib": ["Zlib"], "CCrypt": ["WebSecurity"], "CCertificates": ["Certificates"],
-        "CEpoll": ["ProbeLoops"], "CProbeTLS": ["ProbeRuntime"], "CResolver": ["NameResolution"], "CDNSMessages": ["DNSMessages"],
+        "CEpoll": ["EventLoops"], "CProbeTLS": ["ProbeRuntime"], "CResolver": ["NameResolution"], "CDNSMessages": ["DNSMessages"],
         "CRE2": ["RegularExpressions"], "NIOHTTP2": ["ProbeHTTP"],
         "GRDB": ["LogStorage"], "SQLite3": [],
         "SwiftProtobuf": ["WireFormat", "ProbeKinds"], "Yams": [], "CYaml": ["DocumentFiles"],

@@ -1,6 +1,6 @@
 public import ClusterHealth
+import EventLoops
 public import NameResolution
-import ProbeLoops
 public import RaftCore
 import Redaction
 

@@ -1,6 +1,6 @@
+import EventLoops
 import Glibc
 public import NameResolution
-import ProbeLoops
 
 extension ProbeRun {
     /// Opens a TCP connection to the first of the addresses that accepts.

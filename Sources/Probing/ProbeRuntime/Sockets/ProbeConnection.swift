@@ -1,7 +1,7 @@
 import ClusterHealth
+import EventLoops
 import Glibc
 public import NIOCore
-import ProbeLoops
 public import ProbeOptions
 
 /// A byte stream to a target, with any layers of TLS; confined to the thread of its run.

@@ -1,6 +1,6 @@
+import EventLoops
 import Glibc
 public import NameResolution
-import ProbeLoops
 
 /// How an ICMP echo request is sent.
 public struct EchoOptions: Sendable {

@@ -1,7 +1,7 @@
 import ClusterHealth
+import EventLoops
 import Glibc
 import NameResolution
-import ProbeLoops
 
 /// A non-blocking socket to one address, which closes when its run finishes.
 final class ProbeSocket {

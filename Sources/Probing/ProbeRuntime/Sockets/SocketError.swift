@@ -1,7 +1,7 @@
 import ClusterHealth
+import EventLoops
 import Glibc
 import NameResolution
-import ProbeLoops
 
 /// Why a socket cannot be used, and whose fault that is.
 enum SocketError: Error, Equatable {

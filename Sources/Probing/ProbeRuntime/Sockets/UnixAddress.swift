@@ -1,6 +1,6 @@
 import ClusterHealth
+import EventLoops
 public import Glibc
-import ProbeLoops
 
 /// A socket in the file system. No target or redirect can name one.
 public struct UnixAddress: Sendable {

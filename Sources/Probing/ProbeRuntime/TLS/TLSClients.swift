@@ -1,5 +1,5 @@
 import CProbeTLS
-import ProbeLoops
+import EventLoops
 import ProbeOptions
 import Synchronization
 

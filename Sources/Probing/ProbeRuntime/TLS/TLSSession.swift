@@ -1,9 +1,9 @@
 import CProbeTLS
 import ClusterHealth
+import EventLoops
 import Glibc
 import NIOCore
 import NameResolution
-import ProbeLoops
 
 /// The client's side of one TLS connection: bytes in, bytes out.
 @safe final class TLSSession {
