@@ -10,6 +10,9 @@ import Glibc
 /// Times are nanoseconds of `MonotonicClock`. A timer fires only after the loop has handled what was ready at its deadline, so a process
 /// that stood still sees the responses before the timeouts.
 public final class IOLoop {
+    /// Room for one read, which all sockets of the loop share, so that an idle one holds none. Its user sizes it.
+    public var readBuffer: [UInt8] = []
+
     private let poll: Int32
     /// By descriptor.
     private var watches: [Watch] = []
@@ -116,6 +119,10 @@ public final class IOLoop {
         let timer = Timer(deadline: max(deadline, wokeAt + 1), body: body)
         timers.add(timer)
         return timer
+    }
+
+    @discardableResult public func schedule(after delay: Duration, _ body: @escaping () -> Void) -> Timer {
+        schedule(at: now + MonotonicClock.nanoseconds(delay), body)
     }
 
     /// Does nothing for a timer that has fired.

@@ -1,6 +1,6 @@
 import Glibc
 
-/// The clocks of the probe threads.
+/// The clocks of the event loops.
 public enum MonotonicClock {
     /// In nanoseconds.
     public static var now: Int64 { read(CLOCK_MONOTONIC) }
@@ -9,6 +9,13 @@ public enum MonotonicClock {
 
     public static var millisecond: Int64 { 1_000_000 }
     public static var second: Int64 { 1_000_000_000 }
+
+    /// Clamped to about 146 years either way, so that adding it to `now` cannot overflow.
+    public static func nanoseconds(_ duration: Duration) -> Int64 {
+        let longest: Duration = .nanoseconds(Int64.max / 2)
+        let (seconds, attoseconds) = max(.zero - longest, min(duration, longest)).components
+        return seconds * second + attoseconds / 1_000_000_000
+    }
 
     private static func read(_ clock: clockid_t) -> Int64 {
         var time = timespec()

@@ -1,0 +1,311 @@
+public import EventLoops
+import Glibc
+public import TLS
+
+/// A connected socket with optional TLS; confined to its loop, which keeps it until it is closed.
+///
+///     let stream = ByteStream(socket, on: loop, security: .plaintext, readBytes: 8_192)
+///     stream.onEvent = { event in … }
+///     stream.send(bytes)
+///     stream.close()
+///
+/// No event comes from inside a call to it. In each turn of the loop it does a bounded amount of work, so no peer can starve another.
+/// It has no deadline and no limit on what is sent: both are its owner's.
+public final class ByteStream {
+    public let socket: Socket
+    /// Dropped when the stream closes, so it may hold the stream's owner.
+    public var onEvent: ((Event) -> Void)?
+    /// While it is set, input waits in the kernel.
+    public var isPaused: Bool = false { didSet { scheduleWork() } }
+
+    private let loop: IOLoop
+    private let readBytes: Int
+    private var layer: Layer = .plaintext
+    private var queue: SendQueue = SendQueue()
+    /// What the kernel gets next; encrypted already.
+    private var outgoing: ArraySlice<UInt8> = []
+    private var output: Output = .open
+    /// The watch is edge-triggered, so this remembers what it has reported.
+    private var ready: IOLoop.Events = .write
+    /// Reported at the end of this turn's work.
+    private var failure: Failure?
+    private var hasInputEnded: Bool = false
+    private var hasSent: Bool = false
+    private var isWorking: Bool = false
+    private var isScheduled: Bool = false
+
+    public enum Security {
+        case plaintext
+        /// A TLS server. A client whose first byte begins no handshake gets `plaintextReply`.
+        case accepting(TLSContext, plaintextReply: [UInt8])
+        case dialling(TLSContext)
+    }
+
+    public enum Event {
+        /// The handshake has ended. It comes before any data, and before anything that was sent leaves.
+        case secured
+        /// One read of `wireBytes` from the socket. The data is empty when they complete no TLS record.
+        case received([UInt8], wireBytes: Int)
+        /// The kernel has taken more of what was sent; see `unsentBytes`.
+        case sent
+        /// The client of a TLS server speaks plaintext. It gets the reply and nothing else, and its input is discarded.
+        case plaintextRefused
+        /// The peer sends no more. It comes even while the stream is paused, and so before data that is still unread.
+        case hungUp
+        /// All input has been delivered. The stream can still send, and must still be closed.
+        case inputEnded
+        /// The stream is closed.
+        case failed(Failure)
+    }
+
+    public enum Failure: Error, Equatable, Sendable {
+        case system(SystemError)
+        case tls(TLSError)
+    }
+
+    private enum Layer {
+        case plaintext
+        /// A silent client costs no session.
+        case awaitingFirstByte(TLSContext, plaintextReply: [UInt8])
+        case tls(TLSSession)
+        case discarding
+    }
+
+    private enum Output: Equatable {
+        case open
+        /// The queue is sent first.
+        case ending
+        /// Only `outgoing` is left.
+        case announced
+        case ended
+        /// What the peer has sent is still read, because it may say why it left.
+        case broken(SystemError)
+    }
+
+    private static let piecesPerTurn: Int = 4
+    /// The first byte of every TLS handshake.
+    private static let handshakeRecord: UInt8 = 0x16
+
+    /// - Parameter readBytes: the size of one read. Only one read is sure to come before a timer that has expired meanwhile.
+    public init(_ socket: Socket, on loop: IOLoop, security: Security, readBytes: Int) {
+        (self.socket, self.loop, self.readBytes) = (socket, loop, readBytes)
+        switch security {
+        case .plaintext: break
+        case .accepting(let context, let reply): layer = .awaitingFirstByte(context, plaintextReply: reply)
+        case .dialling(let context): _ = startTLS(context, input: [])
+        }
+        do { try loop.watch(socket.descriptor, for: [.read, .write, .hangUp], edgeTriggered: true, work) } catch {
+            failure = .system(error)
+        }
+        scheduleWork()
+    }
+
+    public var isOpen: Bool { socket.descriptor >= 0 }
+
+    /// What the kernel has not taken yet.
+    public var unsentBytes: Int { queue.count + outgoing.count }
+
+    /// In DER; nil without TLS, or when the peer has shown none. Valid from `secured` until the stream closes.
+    public var peerCertificate: [UInt8]? { session?.peerCertificate }
+
+    /// Whether TLS has begun and not been established.
+    public var isHandshaking: Bool {
+        switch layer {
+        case .plaintext, .discarding: false
+        case .awaitingFirstByte: true
+        case .tls(let session): !session.isEstablished
+        }
+    }
+
+    /// Whether the peer has ended TLS with `close_notify`.
+    public var hasTLSEnded: Bool { session?.hasEnded ?? false }
+
+    /// Queues bytes. All that is sent within one turn leaves together, and under TLS only after the handshake.
+    public func send(_ bytes: [UInt8]) {
+        guard isOpen, output == .open else { return }
+        queue.append(bytes)
+        scheduleWork()
+    }
+
+    /// Writes now what would leave in the next turn.
+    public func flush() {
+        write()
+        scheduleWork()
+    }
+
+    /// Closes this direction after all that was sent.
+    public func endOutput() {
+        if output == .open { output = .ending }
+        scheduleWork()
+    }
+
+    /// Writes what the kernel takes at once, such as a rejection and `close_notify`, and drops the rest. No event follows.
+    public func close() {
+        guard isOpen else { return }
+        if output == .open { output = .ending }
+        write()
+        socket.close(on: loop)
+        (layer, queue, outgoing) = (.discarding, SendQueue(), [])
+        // What the handler holds may call the stream when it is freed.
+        withExtendedLifetime(onEvent) { onEvent = nil }
+    }
+
+    // MARK: One turn
+
+    private var session: TLSSession? { if case .tls(let session) = layer { session } else { nil } }
+
+    /// Reading can make TLS write, so it waits while the peer leaves too much of that unread.
+    private var canRead: Bool {
+        isOpen && failure == nil && !isPaused && !hasInputEnded && ready.contains(.read) && outgoing.count < 2 * SendQueue.pieceBytes
+    }
+
+    private var canWrite: Bool {
+        guard isOpen, ready.contains(.write) else { return false }
+        switch output {
+        case .open: return !outgoing.isEmpty || (queue.count > 0 && !isHandshaking)
+        case .ending: return !outgoing.isEmpty || queue.count == 0 || !isHandshaking
+        case .announced: return true
+        case .ended, .broken: return false
+        }
+    }
+
+    private var dueFailure: Failure? {
+        if case .broken(let error) = output, failure == nil, !canRead { .system(error) } else { failure }
+    }
+
+    private func scheduleWork() {
+        guard isOpen, !isWorking, !isScheduled, canRead || canWrite || hasSent || dueFailure != nil else { return }
+        isScheduled = true
+        loop.later { [self] in
+            isScheduled = false
+            work([])
+        }
+    }
+
+    private func work(_ events: IOLoop.Events) {
+        isWorking = true
+        ready.formUnion(events.intersection([.read, .write]))
+        if !events.isDisjoint(with: [.error, .hangUp]) { noteHangUp() }
+        if canRead { read() }
+        write()
+        if let failure = dueFailure {
+            let onEvent = onEvent
+            close()
+            onEvent?(.failed(failure))
+        } else if hasSent {
+            hasSent = false
+            onEvent?(.sent)
+        }
+        isWorking = false
+        scheduleWork()
+    }
+
+    private func noteHangUp() {
+        let isNew = !ready.contains(.hangUp)
+        ready.formUnion([.read, .hangUp])
+        if isNew { onEvent?(.hungUp) }
+    }
+
+    // MARK: Input
+
+    private func read() {
+        if loop.readBuffer.count < readBytes { loop.readBuffer = Array(repeating: 0, count: readBytes) }
+        let (count, code) = hasTLSEnded ? (0, 0) : (unsafe recv(socket.descriptor, &loop.readBuffer, readBytes, 0), errno)
+        if count > 0 {
+            // A short read has emptied the socket. The end of input needs one more, because its edge may be past.
+            if count < readBytes, !ready.contains(.hangUp) { ready.remove(.read) }
+            deliver(loop.readBuffer[..<count])
+        } else if count == 0 {
+            hasInputEnded = true
+            noteHangUp()
+            if dueFailure == nil { onEvent?(.inputEnded) }
+        } else if code == EAGAIN {
+            ready.remove(.read)
+        } else if code != EINTR {
+            failure = .system(SystemError(code))
+        }
+    }
+
+    private func deliver(_ input: ArraySlice<UInt8>) {
+        let wasHandshaking = isHandshaking
+        let data: [UInt8]
+        switch layer {
+        case .plaintext: data = Array(input)
+        case .tls(let session): data = decrypt(input, with: session)
+        case .awaitingFirstByte(let context, _) where input.first == ByteStream.handshakeRecord: data = startTLS(context, input: input)
+        case .awaitingFirstByte(_, let reply):
+            (layer, queue, outgoing, output) = (.discarding, SendQueue(), reply[...], .announced)
+            onEvent?(.plaintextRefused)
+            return
+        case .discarding: return
+        }
+        if failure != nil, data.isEmpty { return }
+        // Data proves a finished handshake, even if a bad record has followed it.
+        if wasHandshaking, !isHandshaking || !data.isEmpty { onEvent?(.secured) }
+        onEvent?(.received(data, wireBytes: input.count))
+        if hasTLSEnded { noteHangUp() }
+    }
+
+    private func startTLS(_ context: TLSContext, input: ArraySlice<UInt8>) -> [UInt8] {
+        do {
+            let session = try TLSSession(context)
+            layer = .tls(session)
+            return decrypt(input, with: session)
+        } catch {
+            fail(error)
+            return []
+        }
+    }
+
+    private func decrypt(_ input: ArraySlice<UInt8>, with session: TLSSession) -> [UInt8] {
+        var data: [UInt8] = []
+        do { try session.decrypt(input, into: &data) } catch { fail(error) }
+        let reply = session.takeOutput()
+        switch output {
+        case .open, .ending, .announced: if !reply.isEmpty { outgoing += reply }
+        case .ended, .broken: break
+        }
+        return data
+    }
+
+    /// Only the alert is still sent.
+    private func fail(_ error: TLSError) {
+        (failure, queue) = (.tls(error), SendQueue())
+        if output == .open || output == .ending { output = .announced }
+    }
+
+    // MARK: Output
+
+    private func write() {
+        for _ in 0..<ByteStream.piecesPerTurn {
+            guard canWrite else { return }
+            if outgoing.isEmpty { refill() }
+            guard !outgoing.isEmpty else { continue }
+            let (count, code) = unsafe outgoing.withUnsafeBytes {
+                (unsafe Glibc.send(socket.descriptor, $0.baseAddress, $0.count, Int32(MSG_NOSIGNAL)), errno)
+            }
+            if count >= 0 {
+                // An empty slice would keep a whole response alive.
+                (outgoing, hasSent) = (count == outgoing.count ? [] : outgoing.dropFirst(count), true)
+            } else if code == EAGAIN {
+                ready.remove(.write)
+            } else if code != EINTR {
+                (queue, outgoing, output, hasSent) = (SendQueue(), [], .broken(SystemError(code)), false)
+                ready.insert(.read)
+            }
+        }
+    }
+
+    private func refill() {
+        if let piece = queue.popPiece() {
+            do { try session?.encrypt(piece) } catch { fail(error) }
+            outgoing = session?.takeOutput()[...] ?? piece
+        } else if output == .ending, let session, session.isEstablished {
+            session.shutDown()
+            (outgoing, output) = (session.takeOutput()[...], .announced)
+        } else {
+            shutdown(socket.descriptor, Int32(SHUT_WR))
+            output = .ended
+        }
+    }
+}

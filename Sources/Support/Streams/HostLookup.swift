@@ -1,0 +1,72 @@
+import Dispatch
+import Glibc
+
+/// Finds the addresses of a host by its name; their ports mean nothing.
+///
+/// May block its thread for as long as the name servers let it wait: half a minute is usual when they are silent.
+public typealias HostLookup = @Sendable (_ host: String) throws(HostLookupFailure) -> [SocketAddress]
+
+/// Why a name has no address, in plain words.
+public enum HostLookupFailure: Error, Equatable, Sendable, CustomStringConvertible {
+    /// Neither the hosts file nor the name servers know an address for it.
+    case notFound
+    /// The name servers are silent, or cannot be reached.
+    case noAnswer
+    case failed(String)
+
+    public var description: String {
+        switch self {
+        case .notFound: "name not found"
+        case .noAnswer: "no response from the name server"
+        case .failed(let reason): "name lookup failed: \(reason)"
+        }
+    }
+}
+
+/// The system's own lookup: the hosts file and the name servers, as `/etc/nsswitch.conf` orders them.
+public enum SystemNames {
+    /// The most addresses that are kept of one name.
+    static let maximumAddresses = 16
+
+    /// - Throws: `HostLookupFailure`; never returns an empty list.
+    public static func addresses(of host: String) throws(HostLookupFailure) -> [SocketAddress] {
+        var hints = unsafe addrinfo()
+        unsafe hints.ai_socktype = Int32(SOCK_STREAM.rawValue)
+        var first: UnsafeMutablePointer<addrinfo>?
+        let status = unsafe getaddrinfo(host, nil, &hints, &first)
+        guard status == 0 else { throw failure(status) }
+        defer { unsafe freeaddrinfo(first) }
+        var found: [SocketAddress] = []
+        var next = unsafe first
+        while let entry = unsafe next, found.count < maximumAddresses {
+            if let raw = unsafe entry.pointee.ai_addr, let address = unsafe SocketAddress(raw: raw) { found.append(address) }
+            unsafe next = entry.pointee.ai_next
+        }
+        guard !found.isEmpty else { throw .notFound }
+        return found
+    }
+
+    /// Where to listen: the host itself if it is numeric, or else the first address of its name. It blocks no thread of the caller.
+    public static func listenAddress(host: String, port: Int) async throws(HostLookupFailure) -> SocketAddress {
+        if let address = SocketAddress(ip: host, port: port) { return address }
+        let found: Result<[SocketAddress], HostLookupFailure> = await withCheckedContinuation { continuation in
+            DispatchQueue(label: "lookup").async {
+                continuation.resume(returning: Result { () throws(HostLookupFailure) in try addresses(of: host) })
+            }
+        }
+        guard var address = try found.get().first else { throw .notFound }
+        address.port = port
+        return address
+    }
+
+    static func failure(_ status: CInt) -> HostLookupFailure {
+        switch status {
+        case EAI_NONAME, noAddressOfTheName: .notFound
+        case EAI_AGAIN: .noAnswer
+        default: .failed(unsafe String(cString: gai_strerror(status)))
+        }
+    }
+
+    /// EAI_NODATA, which glibc returns and shows only to GNU programs.
+    private static let noAddressOfTheName: CInt = -5
+}

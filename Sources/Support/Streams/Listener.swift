@@ -1,0 +1,81 @@
+import CSockets
+public import EventLoops
+import Glibc
+
+/// A listening socket; confined to its loop, which keeps it until `close`.
+///
+///     let listener = try Listener(at: address, backlog: 128, on: loop) { socket in … }
+///
+/// It accepts only a few connections in each turn, so that a crowd cannot evict a client before its first bytes were read.
+public final class Listener {
+    /// With the port that the system chose, if 0 was asked for.
+    public let address: SocketAddress
+
+    private let loop: IOLoop
+    private let socket: Socket
+    private let onShortage: () -> Void
+    private let onAccept: (Socket) -> Void
+    private var pause: IOLoop.Timer?
+
+    private static let acceptsPerTurn: Int = 4
+    private static let pauseLength: Duration = .milliseconds(10)
+    /// Other errors of `accept` concern one client, which has gone.
+    private static let shortages: [Int32] = [EMFILE, ENFILE, ENOBUFS, ENOMEM]
+
+    /// - Parameters:
+    ///   - address: `::` takes IPv4 too.
+    ///   - onShortage: called when a client waits and there is no descriptor for it. The listener tries again after a pause.
+    public init(
+        at address: SocketAddress, backlog: Int, on loop: IOLoop, onShortage: @escaping () -> Void = {},
+        onAccept: @escaping (Socket) -> Void
+    ) throws(SystemError) {
+        socket = try Listener.listeningSocket(at: address, backlog: backlog)
+        self.address = socket.localAddress ?? address
+        (self.loop, self.onShortage, self.onAccept) = (loop, onShortage, onAccept)
+        try watch()
+    }
+
+    /// Listens for a moment, to find out whether a listener could.
+    public static func check(_ address: SocketAddress) throws(SystemError) { _ = try listeningSocket(at: address, backlog: 1) }
+
+    public func close() {
+        loop.cancel(pause)
+        // A child process that is just starting shares the socket, and would keep the port open.
+        shutdown(socket.descriptor, Int32(SHUT_RDWR))
+        socket.close(on: loop)
+    }
+
+    private static func listeningSocket(at address: SocketAddress, backlog: Int) throws(SystemError) -> Socket {
+        let socket = try Socket(family: address.family)
+        socket.set(SO_REUSEADDR, of: SOL_SOCKET, to: 1)
+        let code = unsafe address.withRaw {
+            unsafe bind(socket.descriptor, $0, $1) == 0 && listen(socket.descriptor, Int32(clamping: backlog)) == 0 ? 0 : errno
+        }
+        guard code == 0 else { throw SystemError(code) }
+        return socket
+    }
+
+    private func watch() throws(SystemError) { try loop.watch(socket.descriptor, for: .read) { _ in self.accept() } }
+
+    private func accept() {
+        for attempt in 0..<Listener.acceptsPerTurn {
+            var (accepted, code): (Int32, Int32) = (-1, 0)
+            let remote = unsafe SocketAddress.written { (accepted, code) = (unsafe quorum_accept(socket.descriptor, $0), errno) }
+            guard accepted >= 0 else {
+                // EMFILE also comes when nobody waits, and only the first attempt knows that somebody does.
+                if attempt == 0, Listener.shortages.contains(code) { rest() }
+                return
+            }
+            onAccept(Socket(owning: accepted, remoteAddress: remote))
+        }
+    }
+
+    /// The waiting client keeps the socket readable, so the loop would spin without a pause.
+    private func rest() {
+        loop.unwatch(socket.descriptor)
+        pause = loop.schedule(after: Listener.pauseLength) { [self] in
+            do { try watch() } catch { rest() }
+        }
+        onShortage()
+    }
+}

@@ -1,0 +1,59 @@
+import EventLoops
+import Glibc
+
+/// A non-blocking stream socket from a `Listener` or a `Dialler`. Give it to a `ByteStream`; dropping it closes it.
+public final class Socket {
+    /// Nil for the client of a Unix socket.
+    public let remoteAddress: SocketAddress?
+    /// -1 once it is closed, so that a late call cannot reach a successor with the same number.
+    private(set) var descriptor: Int32
+
+    init(owning descriptor: Int32, remoteAddress: SocketAddress?) {
+        self.descriptor = descriptor
+        self.remoteAddress = remoteAddress
+    }
+
+    convenience init(family: Int32, remoteAddress: SocketAddress? = nil) throws(SystemError) {
+        let descriptor = socket(family, Int32(SOCK_STREAM.rawValue | SOCK_NONBLOCK.rawValue | SOCK_CLOEXEC.rawValue), 0)
+        guard descriptor >= 0 else { throw SystemError(errno) }
+        self.init(owning: descriptor, remoteAddress: remoteAddress)
+        // Accepted sockets inherit both from their listener.
+        if family != AF_UNIX { set(TCP_NODELAY, of: Int32(IPPROTO_TCP), to: 1) }
+        if family == AF_INET6 { set(IPV6_V6ONLY, of: Int32(IPPROTO_IPV6), to: 0) }
+    }
+
+    deinit { if descriptor >= 0 { Glibc.close(descriptor) } }
+
+    /// Nil for a Unix socket, and once it is closed.
+    public var localAddress: SocketAddress? {
+        var length = socklen_t(MemoryLayout<sockaddr_storage>.size)
+        return unsafe SocketAddress.written { unsafe getsockname(descriptor, $0, &length) }
+    }
+
+    /// `TCP_USER_TIMEOUT`: the connection fails when sent bytes stay unacknowledged for this long.
+    public func setUnacknowledgedLimit(_ limit: Duration) {
+        set(TCP_USER_TIMEOUT, of: Int32(IPPROTO_TCP), to: Int32(clamping: MonotonicClock.nanoseconds(limit) / MonotonicClock.millisecond))
+    }
+
+    /// `SO_SNDBUF`. Without it, the kernel's buffer grows to megabytes.
+    public func setSendBuffer(bytes: Int) { set(SO_SNDBUF, of: SOL_SOCKET, to: Int32(clamping: bytes)) }
+
+    /// Our options fail only on a connection that has ended, which its stream reports.
+    func set(_ option: Int32, of level: Int32, to value: Int32) {
+        var value = value
+        unsafe setsockopt(descriptor, level, option, &value, socklen_t(MemoryLayout<Int32>.size))
+    }
+
+    func value(of option: Int32, of level: Int32) throws(SystemError) -> Int32 {
+        var (value, length): (Int32, socklen_t) = (0, socklen_t(MemoryLayout<Int32>.size))
+        guard unsafe getsockopt(descriptor, level, option, &value, &length) == 0 else { throw SystemError(errno) }
+        return value
+    }
+
+    /// Also ends its watch.
+    func close(on loop: IOLoop) {
+        let former = descriptor
+        descriptor = -1
+        if former >= 0 { loop.close(former) }
+    }
+}
