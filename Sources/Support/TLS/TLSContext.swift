@@ -1,0 +1,68 @@
+import CTLS
+
+/// Settings that are ready for handshakes. Sessions keep their context alive, so a reload only replaces this object.
+///
+/// It is `Sendable` because OpenSSL lets threads share a context that is no longer configured, and the ticket key has a lock.
+@safe public final class TLSContext: @unchecked Sendable {
+    let handle: OpaquePointer
+    let applicationProtocols: [String]
+
+    public init(_ settings: TLSSettings) throws(TLSSettingsError) {
+        let role: Int =
+            switch settings.role {
+            case .server: QUORUM_ROLE_SERVER
+            case .client: QUORUM_ROLE_CLIENT
+            case .prober: QUORUM_ROLE_PROBER
+            }
+        let made: OpaquePointer? = unsafe quorum_context_new(
+            Int32(role), settings.minimumVersion.rawValue, settings.maximumVersion.rawValue, settings.ticketKeySeconds)
+        guard let made = unsafe made else { throw .refused("OpenSSL cannot be set up") }
+        unsafe handle = made
+        applicationProtocols = settings.applicationProtocols
+        try loadCertificates(settings)
+        try narrowAlgorithms(settings)
+        switch settings.peerCertificates {
+        case .none where settings.role == .server: break
+        case .none, .requested: askForCertificate(isRequired: false, isVerified: false)
+        case .required: askForCertificate(isRequired: true, isVerified: false)
+        case .verifiedIfGiven: askForCertificate(isRequired: false, isVerified: true)
+        case .verified: askForCertificate(isRequired: true, isVerified: true)
+        }
+    }
+
+    deinit { unsafe quorum_context_free(handle) }
+
+    private func loadCertificates(_ settings: TLSSettings) throws(TLSSettingsError) {
+        let key: [UInt8] = settings.key
+        let identity: Int? = settings.chain.map { unsafe Int(quorum_context_set_identity(handle, $0, $0.count, key, key.count)) }
+        if identity == QUORUM_IDENTITY_NO_CERTIFICATE { throw .noCertificate }
+        if let pem = settings.authorities, unsafe !quorum_context_trust(handle, pem, pem.count) { throw .noAuthority }
+        switch identity {
+        case nil, QUORUM_IDENTITY_SET: return
+        case QUORUM_IDENTITY_NO_KEY: throw .unusableKey
+        case QUORUM_IDENTITY_FOREIGN_KEY: throw .foreignKey
+        default: throw .refused("TLS does not support this type of key")
+        }
+    }
+
+    private func narrowAlgorithms(_ settings: TLSSettings) throws(TLSSettingsError) {
+        var ciphers: [String] = []
+        for suite in settings.cipherSuites {
+            guard let name = unsafe quorum_context_find_cipher(handle, suite) else { throw .refused("\(suite) is not supported") }
+            ciphers.append(unsafe String(cString: name))
+        }
+        if !ciphers.isEmpty, unsafe !quorum_context_set_ciphers(handle, ciphers.joined(separator: ":")) {
+            throw .refused("none of the cipher suites is for TLS 1.2 or older")
+        }
+        // OpenSSL 3.0 refuses a list that repeats a curve.
+        var curves: [String] = []
+        for curve in settings.curves where !curves.contains(curve.rawValue) { curves.append(curve.rawValue) }
+        if !curves.isEmpty, unsafe !quorum_context_set_curves(handle, curves.joined(separator: ":")) {
+            throw .refused("the curves are not supported")
+        }
+    }
+
+    private func askForCertificate(isRequired: Bool, isVerified: Bool) {
+        unsafe quorum_context_ask_for_certificate(handle, isRequired, isVerified)
+    }
+}
