@@ -1,15 +1,14 @@
 #include "certificates.h"
+#include "quorum_openssl.h"
 
 #include <arpa/inet.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-// The TLS library that the program contains already. All functions called here exist in OpenSSL as well, under the same names: with
-// <openssl/x509v3.h>, <openssl/pem.h> and <openssl/err.h> instead, this file works with the system's library.
-#include <CNIOBoringSSL_err.h>
-#include <CNIOBoringSSL_pem.h>
-#include <CNIOBoringSSL_x509.h>
+#include <openssl/err.h>
+#include <openssl/pem.h>
+#include <openssl/x509v3.h>
 
 /// Writes the reason of a failure, with the library's own words behind it.
 static void explain(char *error, const char *what) {
@@ -20,32 +19,10 @@ static void explain(char *error, const char *what) {
 }
 
 static X509 *certificate_from_pem(const char *pem) {
-    BIO *input = BIO_new_mem_buf(pem, (int)strlen(pem));
-    X509 *certificate = input == NULL ? NULL : PEM_read_bio_X509(input, NULL, NULL, NULL);
+    BIO *input = quorum_openssl_source(pem, strlen(pem));
+    X509 *certificate = input == NULL ? NULL : PEM_read_bio_X509(input, NULL, quorum_openssl_no_password, NULL);
     BIO_free(input);
     return certificate;
-}
-
-/// An encrypted key is refused: there is no place to ask for its password.
-static int no_password(char *buffer, int size, int writing, void *context) {
-    (void)buffer, (void)size, (void)writing, (void)context;
-    return -1;
-}
-
-static EVP_PKEY *key_from_pem(const char *pem) {
-    BIO *input = BIO_new_mem_buf(pem, (int)strlen(pem));
-    EVP_PKEY *key = input == NULL ? NULL : PEM_read_bio_PrivateKey(input, NULL, no_password, NULL);
-    BIO_free(input);
-    return key;
-}
-
-static EVP_PKEY *new_key(void) {
-    EVP_PKEY *key = NULL;
-    EVP_PKEY_CTX *context = EVP_PKEY_CTX_new_id(EVP_PKEY_EC, NULL);
-    int made = context != NULL && EVP_PKEY_keygen_init(context) == 1 &&
-               EVP_PKEY_CTX_set_ec_paramgen_curve_nid(context, NID_X9_62_prime256v1) == 1 && EVP_PKEY_keygen(context, &key) == 1;
-    EVP_PKEY_CTX_free(context);
-    return made ? key : NULL;
 }
 
 static int set_serial_number(X509 *certificate) {
@@ -123,14 +100,14 @@ int quorum_certificate_make(const char *common_name, const char *alternative_nam
     EVP_PKEY *own_key = NULL, *authority_key = NULL;
     *certificate = NULL;
     *key = NULL;
-    ERR_clear_error();
+    quorum_openssl_begin();
 
     if (authority_certificate[0] != 0) {
         if ((authority = certificate_from_pem(authority_certificate)) == NULL) {
             explain(error, "the CA's certificate cannot be read");
             goto end;
         }
-        if ((authority_key = key_from_pem(authority_private_key)) == NULL) {
+        if ((authority_key = quorum_openssl_read_key(authority_private_key, strlen(authority_private_key))) == NULL) {
             explain(error, "the CA's key cannot be read");
             goto end;
         }
@@ -145,7 +122,7 @@ int quorum_certificate_make(const char *common_name, const char *alternative_nam
         }
     }
 
-    own_key = new_key();
+    own_key = EVP_EC_gen("P-256");
     made = X509_new();
     X509 *issuer = authority == NULL ? made : authority;
     EVP_PKEY *signer = authority == NULL ? own_key : authority_key;
@@ -174,87 +151,68 @@ end:
     return result;
 }
 
-/// Seconds since 1970.
-static int seconds_of(const ASN1_TIME *time, int64_t *seconds) {
-    ASN1_TIME *epoch = ASN1_TIME_set(NULL, 0);
-    int days = 0, rest = 0;
-    int known = epoch != NULL && ASN1_TIME_diff(&days, &rest, epoch, time) == 1;
-    ASN1_TIME_free(epoch);
-    *seconds = (int64_t)days * 86400 + rest;
-    return known;
-}
-
-/// Writes one line. A control character in it becomes a question mark, so that the line stays one.
-static void put_line(BIO *output, const unsigned char *text, int count) {
-    for (int at = 0; at < count; at++) BIO_write(output, text[at] < 0x20 || text[at] == 0x7F ? "?" : (const char *)text + at, 1);
-    BIO_write(output, "\n", 1);
-}
-
-static void put_common_name(BIO *output, X509_NAME *name) {
+static void visit_common_name(const X509_NAME *name, int part, quorum_part_visitor visit, void *context) {
     unsigned char *text = NULL;
     int position = X509_NAME_get_index_by_NID(name, NID_commonName, -1);
     int count = position < 0 ? 0 : ASN1_STRING_to_UTF8(&text, X509_NAME_ENTRY_get_data(X509_NAME_get_entry(name, position)));
-    put_line(output, text, count);
+    if (count > 0) visit(context, part, 0, text, (size_t)count);
     OPENSSL_free(text);
 }
 
-static void put_alternative_names(BIO *output, X509 *certificate) {
+static void visit_alternative_names(const X509 *certificate, quorum_part_visitor visit, void *context) {
     GENERAL_NAMES *names = X509_get_ext_d2i(certificate, NID_subject_alt_name, NULL, NULL);
-    for (size_t at = 0; names != NULL && at < (size_t)sk_GENERAL_NAME_num(names); at++) {
+    for (int at = 0; at < sk_GENERAL_NAME_num(names); at++) {
         const GENERAL_NAME *name = sk_GENERAL_NAME_value(names, at);
-        if (name->type == GEN_URI || name->type == GEN_DNS) {
-            put_line(output, ASN1_STRING_get0_data(name->d.ia5), ASN1_STRING_length(name->d.ia5));
+        if (name->type == GEN_URI || name->type == GEN_DNS || name->type == GEN_EMAIL) {
+            int part = name->type == GEN_URI ? QUORUM_PART_URI : name->type == GEN_DNS ? QUORUM_PART_HOST : QUORUM_PART_EMAIL;
+            visit(context, part, 0, ASN1_STRING_get0_data(name->d.ia5), (size_t)ASN1_STRING_length(name->d.ia5));
         } else if (name->type == GEN_IPADD) {
             char text[INET6_ADDRSTRLEN] = "";
             int length = ASN1_STRING_length(name->d.ip);
             int family = length == 4 ? AF_INET : AF_INET6;
             if ((length == 4 || length == 16) && inet_ntop(family, ASN1_STRING_get0_data(name->d.ip), text, sizeof text) != NULL)
-                put_line(output, (const unsigned char *)text, (int)strlen(text));
+                visit(context, QUORUM_PART_ADDRESS, 0, (const uint8_t *)text, strlen(text));
         }
     }
     GENERAL_NAMES_free(names);
 }
 
-/// The certificate at an index, or null: `is_end` tells whether the text merely has no more.
-static X509 *certificate_at(const char *pem, size_t index, int *is_end) {
-    BIO *input = BIO_new_mem_buf(pem, (int)strlen(pem));
-    X509 *certificate = NULL;
-    for (size_t at = 0; input != NULL && at <= index; at++) {
-        X509_free(certificate);
-        certificate = PEM_read_bio_X509(input, NULL, no_password, NULL);
-        if (certificate == NULL) break;
-    }
-    BIO_free(input);
-    unsigned long code = ERR_peek_last_error();
-    *is_end = certificate == NULL && ERR_GET_LIB(code) == ERR_LIB_PEM && ERR_GET_REASON(code) == PEM_R_NO_START_LINE;
-    return certificate;
+/// Returns 0 when it is damaged.
+static int visit_certificate(X509 *certificate, quorum_part_visitor visit, void *context) {
+    int64_t not_before = 0, not_after = 0;
+    if (!quorum_openssl_seconds(X509_get0_notBefore(certificate), &not_before)) return 0;
+    if (!quorum_openssl_seconds(X509_get0_notAfter(certificate), &not_after)) return 0;
+    uint8_t *der = NULL;
+    int count = i2d_X509(certificate, &der);
+    if (count <= 0) return 0;
+    visit(context, QUORUM_PART_DER, 0, der, (size_t)count);
+    OPENSSL_free(der);
+    visit(context, QUORUM_PART_NOT_BEFORE, not_before, NULL, 0);
+    visit(context, QUORUM_PART_NOT_AFTER, not_after, NULL, 0);
+    visit(context, QUORUM_PART_IS_AUTHORITY, (X509_get_extension_flags(certificate) & EXFLAG_CA) != 0, NULL, 0);
+    visit_common_name(X509_get_subject_name(certificate), QUORUM_PART_NAME, visit, context);
+    visit_common_name(X509_get_issuer_name(certificate), QUORUM_PART_ISSUER, visit, context);
+    visit_alternative_names(certificate, visit, context);
+    visit(context, QUORUM_PART_END, 0, NULL, 0);
+    return 1;
 }
 
-int quorum_certificate_read(const char *pem, size_t index, char **description, char *error) {
-    *description = NULL;
-    ERR_clear_error();
-    int is_end = 0;
-    X509 *certificate = certificate_at(pem, index, &is_end);
-    if (is_end) {
-        ERR_clear_error();
-        return 0;
-    }
-    int64_t not_before = 0, not_after = 0;
-    BIO *output = BIO_new(BIO_s_mem());
-    if (certificate != NULL && output != NULL && seconds_of(X509_get0_notBefore(certificate), &not_before) &&
-        seconds_of(X509_get0_notAfter(certificate), &not_after)) {
-        int is_authority = (X509_get_extension_flags(certificate) & EXFLAG_CA) != 0;
-        BIO_printf(output, "%lld\n%lld\n%d\n", (long long)not_before, (long long)not_after, is_authority);
-        put_common_name(output, X509_get_subject_name(certificate));
-        put_common_name(output, X509_get_issuer_name(certificate));
-        put_alternative_names(output, certificate);
-        *description = text_of(output);
-    }
-    BIO_free(output);
-    X509_free(certificate);
-    if (*description != NULL) return 1;
+int quorum_certificate_read(const char *pem, size_t count, quorum_part_visitor visit, void *context, char *error) {
+    quorum_openssl_begin();
+    STACK_OF(X509) *all = quorum_openssl_read_certificates(pem, count);
+    int is_sound = all != NULL;
+    for (int at = 0; is_sound && at < sk_X509_num(all); at++) is_sound = visit_certificate(sk_X509_value(all, at), visit, context);
+    sk_X509_pop_free(all, X509_free);
+    if (is_sound) return 0;
     explain(error, "the certificate is damaged");
     return -1;
+}
+
+void quorum_certificate_names(const uint8_t *der, size_t count, quorum_part_visitor visit, void *context) {
+    quorum_openssl_begin();
+    X509 *certificate = count == 0 ? NULL : d2i_X509(NULL, &der, (long)count);
+    if (certificate != NULL) visit_alternative_names(certificate, visit, context);
+    X509_free(certificate);
 }
 
 /// The result of one check: `X509_V_OK`, or why the certificate is refused.
@@ -264,31 +222,27 @@ static int verify(X509_STORE *authorities, X509 *certificate, STACK_OF(X509) *in
     if (context != NULL && X509_STORE_CTX_init(context, authorities, certificate, intermediates) == 1 &&
         X509_STORE_CTX_set_purpose(context, purpose) == 1) {
         X509_STORE_CTX_set_flags(context, X509_V_FLAG_NO_CHECK_TIME | X509_V_FLAG_TRUSTED_FIRST);
-        result = X509_verify_cert(context) == 1 ? X509_V_OK : X509_STORE_CTX_get_error(context);
+        result = quorum_openssl_verify(context);
     }
     X509_STORE_CTX_free(context);
     return result;
 }
 
 int quorum_certificate_accepted(const char *chain, const char *authorities, char *error) {
-    int is_end = 0, result = X509_V_ERR_UNSPECIFIED;
-    X509 *next = NULL;
+    quorum_openssl_begin();
+    int result = X509_V_ERR_UNSPECIFIED;
     X509_STORE *store = X509_STORE_new();
-    STACK_OF(X509) *intermediates = sk_X509_new_null();
-    X509 *certificate = certificate_at(chain, 0, &is_end);
-    if (store != NULL && intermediates != NULL && certificate != NULL) {
-        for (size_t at = 0; (next = certificate_at(authorities, at, &is_end)) != NULL; at++) {
-            X509_STORE_add_cert(store, next);
-            X509_free(next);
-        }
-        for (size_t at = 1; (next = certificate_at(chain, at, &is_end)) != NULL; at++) {
-            if (sk_X509_push(intermediates, next) == 0) X509_free(next);
-        }
+    STACK_OF(X509) *trusted = quorum_openssl_read_certificates(authorities, strlen(authorities));
+    STACK_OF(X509) *intermediates = quorum_openssl_read_certificates(chain, strlen(chain));
+    X509 *certificate = sk_X509_shift(intermediates);
+    if (store != NULL && certificate != NULL) {
+        for (int at = 0; at < sk_X509_num(trusted); at++) X509_STORE_add_cert(store, sk_X509_value(trusted, at));
         result = verify(store, certificate, intermediates, X509_PURPOSE_SSL_CLIENT);
         if (result == X509_V_OK) result = verify(store, certificate, intermediates, X509_PURPOSE_SSL_SERVER);
     }
     X509_free(certificate);
     sk_X509_pop_free(intermediates, X509_free);
+    sk_X509_pop_free(trusted, X509_free);
     X509_STORE_free(store);
     ERR_clear_error();
 

@@ -1,5 +1,4 @@
 import CCertificates
-import Glibc
 
 /// A certificate as people read it.
 public struct CertificateDescription: Equatable, Sendable {
@@ -13,33 +12,34 @@ public struct CertificateDescription: Equatable, Sendable {
     public var notAfterSeconds: Int64 = 0
     /// Whether it may sign others.
     public var isAuthority = false
+    /// The whole certificate.
+    public var der: [UInt8] = []
 
     /// The certificates of a PEM text, in their order; none when the text holds something else.
     ///
     /// - Throws: `CertificateError` for a damaged one.
     public static func all(in pem: String) throws(CertificateError) -> [CertificateDescription] {
-        var found: [CertificateDescription] = []
-        while let next = try certificate(found.count, of: pem) { found.append(next) }
-        return found
+        var reason: [CChar] = CertificateError.buffer
+        var status: Int32 = 0
+        let parts: [CertificatePart] = unsafe CertificatePart.collect {
+            status = unsafe quorum_certificate_read(pem, pem.utf8.count, $0, $1, &reason)
+        }
+        guard status == 0 else { throw CertificateError(reason) }
+        return parts.split { $0.kind == QUORUM_PART_END }.map(CertificateDescription.init)
     }
 
-    private static func certificate(_ index: Int, of pem: String) throws(CertificateError) -> CertificateDescription? {
-        var text: UnsafeMutablePointer<CChar>?
-        var reason = CertificateError.buffer
-        let status = unsafe quorum_certificate_read(pem, index, &text, &reason)
-        defer { unsafe free(text) }
-        guard status >= 0 else { throw CertificateError(reason) }
-        guard let text = unsafe text else { return nil }
-        return CertificateDescription(lines: unsafe String(cString: text).split(separator: "\n", omittingEmptySubsequences: false))
-    }
-
-    private init(lines: [Substring]) {
-        guard lines.count >= 5 else { return }
-        notBeforeSeconds = Int64(lines[0]) ?? 0
-        notAfterSeconds = Int64(lines[1]) ?? 0
-        isAuthority = lines[2] == "1"
-        name = String(lines[3])
-        issuer = String(lines[4])
-        names = lines.dropFirst(5).filter { !$0.isEmpty }.map { String($0) }
+    private init(_ parts: ArraySlice<CertificatePart>) {
+        for part in parts {
+            switch part.kind {
+            case QUORUM_PART_DER: der = part.bytes
+            case QUORUM_PART_NOT_BEFORE: notBeforeSeconds = part.number
+            case QUORUM_PART_NOT_AFTER: notAfterSeconds = part.number
+            case QUORUM_PART_IS_AUTHORITY: isAuthority = part.number != 0
+            case QUORUM_PART_NAME: name = part.printable
+            case QUORUM_PART_ISSUER: issuer = part.printable
+            case QUORUM_PART_URI, QUORUM_PART_HOST, QUORUM_PART_ADDRESS: if !part.bytes.isEmpty { names.append(part.printable) }
+            default: break
+            }
+        }
     }
 }

@@ -1,4 +1,4 @@
-// Makes and reads X.509 certificates. All texts end with a zero byte, and no function keeps any of its arguments.
+// Makes and reads X.509 certificates. Texts without a count end with a zero byte, and no function keeps any of its arguments.
 
 #ifndef QUORUM_CERTIFICATES_H
 #define QUORUM_CERTIFICATES_H
@@ -23,13 +23,31 @@ int quorum_certificate_make(const char *common_name, const char *alternative_nam
                             int64_t not_after, const char *authority_certificate, const char *authority_private_key, char **certificate,
                             char **key, char *error);
 
-/// Describes one certificate of a PEM text.
-///
-/// `index` counts from 0. `description` receives lines, to be freed with `free`: the first and the last second of its validity, 1 for an
-/// authority and 0 otherwise, the name, the issuer's name, and then each alternative name: URIs, host names and IP addresses.
-///
-/// Returns 1, 0 when the text has no more certificates, or -1 with the reason in `error`.
-int quorum_certificate_read(const char *pem, size_t index, char **description, char *error);
+enum {
+    QUORUM_PART_DER,
+    /// These three are numbers. Times are seconds since 1970.
+    QUORUM_PART_NOT_BEFORE,
+    QUORUM_PART_NOT_AFTER,
+    QUORUM_PART_IS_AUTHORITY,
+    /// Two common names, in UTF-8.
+    QUORUM_PART_NAME,
+    QUORUM_PART_ISSUER,
+    /// Four kinds of alternative name, as text.
+    QUORUM_PART_HOST,
+    QUORUM_PART_EMAIL,
+    QUORUM_PART_URI,
+    QUORUM_PART_ADDRESS,
+    /// Follows the parts of each certificate.
+    QUORUM_PART_END,
+};
+
+typedef void (*quorum_part_visitor)(void *context, int part, int64_t number, const uint8_t *bytes, size_t count);
+
+/// Visits the parts of all certificates in a PEM text. Returns 0, or -1 with the reason in `error`.
+int quorum_certificate_read(const char *pem, size_t count, quorum_part_visitor visit, void *context, char *error);
+
+/// Visits the alternative names of one certificate. A malformed one has none.
+void quorum_certificate_names(const uint8_t *der, size_t count, quorum_part_visitor visit, void *context);
 
 /// Checks a member's certificate as the other members do, both when it dials and when it is dialled. The times are left out.
 ///
