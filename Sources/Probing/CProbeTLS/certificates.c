@@ -1,12 +1,10 @@
-#include "session.h"
+#include "trust.h"
 
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
-#include <CNIOBoringSSL_sha.h>
-
-/// Where the distributions keep their CA bundle.
+/// Where the distributions keep their CA bundle. OpenSSL knows only the path of the one that built it.
 static const char *const usual_files[] = {
     "/etc/ssl/certs/ca-certificates.crt",
     "/etc/pki/tls/certs/ca-bundle.crt",
@@ -21,9 +19,8 @@ static quorum_trust *read_trust(BIO *text) {
     quorum_trust *trust = text == NULL ? NULL : malloc(sizeof *trust);
     if (trust != NULL) *trust = (quorum_trust){X509_STORE_new(), sk_X509_new_null()};
     for (int block = 0; trust != NULL && trust->store != NULL && trust->certificates != NULL && block < MAXIMUM_BUNDLE; block++) {
-        X509 *certificate = PEM_read_bio_X509_AUX(text, NULL, NULL, NULL);
-        uint32_t error = ERR_peek_last_error();
-        if (certificate == NULL && ERR_GET_LIB(error) == ERR_LIB_PEM && ERR_GET_REASON(error) == PEM_R_NO_START_LINE) break;
+        X509 *certificate = PEM_read_bio_X509_AUX(text, NULL, quorum_openssl_no_password, NULL);
+        if (certificate == NULL && quorum_openssl_is_at_end()) break;
         if (certificate != NULL && X509_STORE_add_cert(trust->store, certificate) && sk_X509_push(trust->certificates, certificate)) continue;
         X509_free(certificate);
     }
@@ -34,9 +31,13 @@ static quorum_trust *read_trust(BIO *text) {
     return NULL;
 }
 
-quorum_trust *quorum_trust_parse(const uint8_t *pem, size_t count) { return read_trust(BIO_new_mem_buf(pem, (ossl_ssize_t)count)); }
+quorum_trust *quorum_trust_parse(const uint8_t *pem, size_t count) {
+    quorum_openssl_begin();
+    return read_trust(quorum_openssl_source(pem, count));
+}
 
 quorum_trust *quorum_trust_read(const char *file) {
+    quorum_openssl_begin();
     if (file == NULL) file = getenv("SSL_CERT_FILE");
     if (file != NULL && file[0] == 0) file = NULL;
     for (size_t index = 0; file == NULL && index < sizeof usual_files / sizeof *usual_files; index++) {
@@ -51,24 +52,16 @@ void quorum_trust_free(quorum_trust *trust) {
     free(trust);
 }
 
-void quorum_chain_digest(const quorum_session *session, uint8_t *digest) {
-    const STACK_OF(CRYPTO_BUFFER) *shown = SSL_get0_peer_certificates(session->ssl);
-    SHA256_CTX hash;
-    SHA256_Init(&hash);
-    for (size_t index = 0; index < sk_CRYPTO_BUFFER_num(shown); index++) {
-        const CRYPTO_BUFFER *der = sk_CRYPTO_BUFFER_value(shown, index);
-        size_t length = CRYPTO_BUFFER_len(der);
-        SHA256_Update(&hash, &length, sizeof length);
-        SHA256_Update(&hash, CRYPTO_BUFFER_data(der), length);
-    }
-    SHA256_Final(digest, &hash);
+int quorum_chain_digest(const uint8_t *der, size_t count, uint8_t *digest) {
+    quorum_openssl_begin();
+    return EVP_Digest(der, count, digest, NULL, EVP_sha256(), NULL);
 }
 
-quorum_chain *quorum_chain_parse(const quorum_session *session) {
-    const STACK_OF(CRYPTO_BUFFER) *shown = SSL_get0_peer_certificates(session->ssl);
-    STACK_OF(X509) *chain = sk_CRYPTO_BUFFER_num(shown) == 0 ? NULL : sk_X509_new_null();
-    for (size_t index = 0; chain != NULL && index < sk_CRYPTO_BUFFER_num(shown); index++) {
-        X509 *certificate = X509_parse_from_buffer(sk_CRYPTO_BUFFER_value(shown, index));
+quorum_chain *quorum_chain_parse(const uint8_t *der, size_t count) {
+    quorum_openssl_begin();
+    STACK_OF(X509) *chain = count == 0 ? NULL : sk_X509_new_null();
+    for (const uint8_t *next = der; chain != NULL && next < der + count;) {
+        X509 *certificate = d2i_X509(NULL, &next, der + count - next);
         if (certificate != NULL && sk_X509_push(chain, certificate)) continue;
         X509_free(certificate);
         sk_X509_pop_free(chain, X509_free);
@@ -83,9 +76,9 @@ void quorum_chain_free(quorum_chain *chain) { sk_X509_pop_free((STACK_OF(X509) *
 int64_t quorum_chain_expiry(const quorum_chain *chain) {
     const STACK_OF(X509) *certificates = (const STACK_OF(X509) *)chain;
     int64_t earliest = 0;
-    for (size_t index = 0; index < sk_X509_num(certificates); index++) {
+    for (int index = 0; index < sk_X509_num(certificates); index++) {
         int64_t expiry = 0;
-        ASN1_TIME_to_posix(X509_get0_notAfter(sk_X509_value(certificates, index)), &expiry);
+        quorum_openssl_seconds(X509_get0_notAfter(sk_X509_value(certificates, index)), &expiry);
         if (index == 0 || expiry < earliest) earliest = expiry;
     }
     return earliest;
@@ -93,14 +86,17 @@ int64_t quorum_chain_expiry(const quorum_chain *chain) {
 
 int64_t quorum_chain_leaf_expiry(const quorum_chain *chain) {
     int64_t expiry = 0;
-    ASN1_TIME_to_posix(X509_get0_notAfter(sk_X509_value((const STACK_OF(X509) *)chain, 0)), &expiry);
+    quorum_openssl_seconds(X509_get0_notAfter(sk_X509_value((const STACK_OF(X509) *)chain, 0)), &expiry);
     return expiry;
 }
 
 int quorum_chain_names(const quorum_chain *chain, const char *host, int is_address, int accepts_common_name) {
-    const X509 *leaf = sk_X509_value((const STACK_OF(X509) *)chain, 0);
-    unsigned flags = accepts_common_name ? 0 : X509_CHECK_FLAG_NEVER_CHECK_SUBJECT;
-    int result = host[0] == 0 ? 0 : is_address ? X509_check_ip_asc(leaf, host, 0) : X509_check_host(leaf, host, strlen(host), flags, NULL);
+    // To OpenSSL, a host with a leading dot stands for all its subdomains.
+    if (host[0] == 0 || host[0] == '.') return 0;
+    X509 *leaf = sk_X509_value((const STACK_OF(X509) *)chain, 0);
+    unsigned flags = X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS;
+    if (!accepts_common_name || X509_get_ext_by_NID(leaf, NID_subject_alt_name, -1) >= 0) flags |= X509_CHECK_FLAG_NEVER_CHECK_SUBJECT;
+    int result = is_address ? X509_check_ip_asc(leaf, host, 0) : X509_check_host(leaf, host, strlen(host), flags, NULL);
     ERR_clear_error();
     return result == 1;
 }
@@ -128,7 +124,7 @@ void quorum_chain_visit_leaf(const quorum_chain *chain, quorum_field_visitor vis
     visit_name(X509_get_issuer_name(leaf), QUORUM_FIELD_ISSUER, visit, context);
     visit_string(X509_get0_serialNumber(leaf), QUORUM_FIELD_SERIAL, visit, context);
     GENERAL_NAMES *names = X509_get_ext_d2i(leaf, NID_subject_alt_name, NULL, NULL);
-    for (size_t index = 0; index < sk_GENERAL_NAME_num(names); index++) {
+    for (int index = 0; index < sk_GENERAL_NAME_num(names); index++) {
         const GENERAL_NAME *name = sk_GENERAL_NAME_value(names, index);
         if (name->type == GEN_DNS) visit_string(name->d.dNSName, QUORUM_FIELD_DNS_NAME, visit, context);
     }

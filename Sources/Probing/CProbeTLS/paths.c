@@ -1,5 +1,8 @@
 // Which paths lead from a server's certificate to a trusted CA. The reference is Go's crypto/x509.
-#include "session.h"
+#include "trust.h"
+
+#include <string.h>
+#include <strings.h>
 
 /// These bound the signatures that a server can have us check.
 enum { MAXIMUM_DEPTH = 16, MAXIMUM_CANDIDATES = 100 };
@@ -13,47 +16,44 @@ static int is_well_formed(const ASN1_STRING *name) {
     return 1;
 }
 
-/// Whether one of the subtrees has the address; `otherwise` when none is about addresses. A subtree is a network followed by its mask.
-static int has_address(const STACK_OF(GENERAL_SUBTREE) *subtrees, const ASN1_STRING *address, int otherwise) {
-    int count = ASN1_STRING_length(address);
-    for (size_t index = 0; index < sk_GENERAL_SUBTREE_num(subtrees); index++) {
-        const GENERAL_NAME *base = sk_GENERAL_SUBTREE_value(subtrees, index)->base;
-        if (base->type != GEN_IPADD) continue;
-        const uint8_t *network = ASN1_STRING_get0_data(base->d.iPAddress), *bytes = ASN1_STRING_get0_data(address);
-        int differs = ASN1_STRING_length(base->d.iPAddress) != 2 * count;
-        for (int at = 0; !differs && at < count; at++) differs = (bytes[at] ^ network[at]) & network[count + at];
-        if (!differs) return 1;
-        otherwise = 0;
-    }
-    return otherwise;
-}
-
-/// Leaves the subtrees that BoringSSL can check. Returns 0 when a name or a network is malformed.
-static int drop_addresses(STACK_OF(GENERAL_SUBTREE) *subtrees) {
-    for (size_t index = sk_GENERAL_SUBTREE_num(subtrees); index-- > 0;) {
+/// A subtree of addresses is a network followed by its mask.
+static int are_well_formed(const STACK_OF(GENERAL_SUBTREE) *subtrees) {
+    for (int index = 0; index < sk_GENERAL_SUBTREE_num(subtrees); index++) {
         const GENERAL_NAME *base = sk_GENERAL_SUBTREE_value(subtrees, index)->base;
         if (base->type == GEN_DNS && !is_well_formed(base->d.dNSName)) return 0;
-        if (base->type != GEN_IPADD) continue;
-        if (ASN1_STRING_length(base->d.iPAddress) != 8 && ASN1_STRING_length(base->d.iPAddress) != 32) return 0;
-        GENERAL_SUBTREE_free(sk_GENERAL_SUBTREE_delete(subtrees, index));
+        if (base->type == GEN_IPADD && ASN1_STRING_length(base->d.iPAddress) != 8 && ASN1_STRING_length(base->d.iPAddress) != 32) return 0;
     }
     return 1;
 }
 
-/// BoringSSL gives up at the first constraint on addresses, so these are checked here, and it is asked again without them.
-static int check_constraints(X509 *certificate, X509 *ca) {
+/// Whether the name is a wildcard that stands for one of the subtrees, as *.lab.test does for db.lab.test. OpenSSL takes the star literally.
+static int covers_subtree(const ASN1_STRING *name, const STACK_OF(GENERAL_SUBTREE) *subtrees) {
+    const char *pattern = (const char *)ASN1_STRING_get0_data(name);
+    int count = ASN1_STRING_length(name) - 1;
+    if (count < 1 || pattern[0] != '*' || pattern[1] != '.') return 0;
+    for (int index = 0; index < sk_GENERAL_SUBTREE_num(subtrees); index++) {
+        const GENERAL_NAME *base = sk_GENERAL_SUBTREE_value(subtrees, index)->base;
+        int label = base->type == GEN_DNS ? ASN1_STRING_length(base->d.dNSName) - count : 0;
+        if (label <= 0) continue;
+        const char *host = (const char *)ASN1_STRING_get0_data(base->d.dNSName);
+        if (memchr(host, '.', (size_t)label) == NULL && strncasecmp(host + label, pattern + 1, (size_t)count) == 0) return 1;
+    }
+    return 0;
+}
+
+static int check_constraints(X509 *certificate, X509 *ca, int is_leaf) {
     NAME_CONSTRAINTS *constraints = X509_get_ext_d2i(ca, NID_name_constraints, NULL, NULL);
     if (constraints == NULL) return X509_V_OK;
     GENERAL_NAMES *names = X509_get_ext_d2i(certificate, NID_subject_alt_name, NULL, NULL);
-    int error = X509_V_OK;
-    for (size_t index = 0; index < sk_GENERAL_NAME_num(names); index++) {
+    // Such a leaf has only its common name, which escapes OpenSSL's check when it is a wildcard or a single label.
+    int error = is_leaf && names == NULL ? X509_V_ERR_UNSUPPORTED_NAME_SYNTAX : X509_V_OK;
+    for (int index = 0; index < sk_GENERAL_NAME_num(names); index++) {
         const GENERAL_NAME *name = sk_GENERAL_NAME_value(names, index);
-        if (name->type == GEN_DNS && !is_well_formed(name->d.dNSName)) error = X509_V_ERR_UNSUPPORTED_NAME_SYNTAX;
-        if (name->type != GEN_IPADD) continue;
-        if (!has_address(constraints->permittedSubtrees, name->d.iPAddress, 1)) error = X509_V_ERR_PERMITTED_VIOLATION;
-        if (has_address(constraints->excludedSubtrees, name->d.iPAddress, 0)) error = X509_V_ERR_EXCLUDED_VIOLATION;
+        if (name->type != GEN_DNS) continue;
+        if (!is_well_formed(name->d.dNSName)) error = X509_V_ERR_UNSUPPORTED_NAME_SYNTAX;
+        if (covers_subtree(name->d.dNSName, constraints->excludedSubtrees)) error = X509_V_ERR_EXCLUDED_VIOLATION;
     }
-    if (!drop_addresses(constraints->permittedSubtrees) || !drop_addresses(constraints->excludedSubtrees)) {
+    if (!are_well_formed(constraints->permittedSubtrees) || !are_well_formed(constraints->excludedSubtrees)) {
         error = X509_V_ERR_UNSUPPORTED_CONSTRAINT_SYNTAX;
     }
     if (error == X509_V_OK) error = NAME_CONSTRAINTS_check(certificate, constraints);
@@ -62,9 +62,9 @@ static int check_constraints(X509 *certificate, X509 *ca) {
     return error;
 }
 
-/// Holds each certificate to its extensions. BoringSSL takes a trusted one as it is.
+/// Holds each certificate to its extensions. OpenSSL makes exceptions, such as for a trusted one.
 static int check_extensions(const STACK_OF(X509) *path) {
-    for (size_t index = 0; index < sk_X509_num(path); index++) {
+    for (int index = 0; index < sk_X509_num(path); index++) {
         X509 *one = sk_X509_value(path, index);
         uint32_t flags = X509_get_extension_flags(one);
         if (flags & EXFLAG_CRITICAL) return X509_V_ERR_UNHANDLED_CRITICAL_EXTENSION;
@@ -73,9 +73,9 @@ static int check_extensions(const STACK_OF(X509) *path) {
         int is_ca = (flags & EXFLAG_CA) || ((flags & EXFLAG_V1) && index + 1 == sk_X509_num(path));
         if (!is_ca || !(X509_get_key_usage(one) & X509v3_KU_KEY_CERT_SIGN)) return X509_V_ERR_INVALID_CA;
         // Unlike RFC 5280, Go exempts no self-issued CA from these two.
-        if (X509_get_pathlen(one) >= 0 && (size_t)X509_get_pathlen(one) < index - 1) return X509_V_ERR_PATH_LENGTH_EXCEEDED;
-        for (size_t below = 0; below < index; below++) {
-            int error = check_constraints(sk_X509_value(path, below), one);
+        if (X509_get_pathlen(one) >= 0 && X509_get_pathlen(one) < index - 1) return X509_V_ERR_PATH_LENGTH_EXCEEDED;
+        for (int below = 0; below < index; below++) {
+            int error = check_constraints(sk_X509_value(path, below), one, below == 0);
             if (error != X509_V_OK) return error;
         }
     }
@@ -86,18 +86,16 @@ static int is_missing_issuer(int error) {
     return error == X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY || error == X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT;
 }
 
-/// Lets BoringSSL go on where it lacks a feature.
+/// Lets OpenSSL go on where it lacks a feature.
 static int overrule(int is_fine, X509_STORE_CTX *check) {
     int error = X509_STORE_CTX_get_error(check);
     const STACK_OF(X509) *given = X509_STORE_CTX_get_app_data(check);
     if (is_fine) return 1;
     if (error == X509_V_ERR_INVALID_PURPOSE) return (X509_get_extended_key_usage(X509_STORE_CTX_get_current_cert(check)) & XKU_ANYEKU) != 0;
-    // check_constraints repeats that check.
-    if (error == X509_V_ERR_UNSUPPORTED_CONSTRAINT_TYPE) return 1;
     STACK_OF(X509) *path = X509_STORE_CTX_get0_chain(check);
     if (given == NULL || !is_missing_issuer(error) || sk_X509_num(path) != 1) return 0;
     // There is no other way to hand it a path. It then checks the signatures, times and names of all of it.
-    for (size_t index = 1; index < sk_X509_num(given); index++) {
+    for (int index = 1; index < sk_X509_num(given); index++) {
         if (!sk_X509_push(path, sk_X509_value(given, index))) return 0;
         X509_up_ref(sk_X509_value(given, index));
     }
@@ -106,7 +104,7 @@ static int overrule(int is_fine, X509_STORE_CTX *check) {
 
 /// Returns an error, or X509_V_OK and raises `expiry` to that of the path.
 ///
-/// BoringSSL builds one path from `others` to `roots`, or to the store when they are NULL. When it finds no issuer, it takes `given`.
+/// OpenSSL builds one path from `others` to `roots`, or to the store when they are NULL. When it finds no issuer, it takes `given`.
 static int verify(X509 *leaf, STACK_OF(X509) *others, X509_STORE *store, STACK_OF(X509) *roots, STACK_OF(X509) *given, int64_t *expiry) {
     X509_STORE_CTX *check = X509_STORE_CTX_new();
     int error = X509_V_ERR_OUT_OF_MEM;
@@ -117,7 +115,8 @@ static int verify(X509 *leaf, STACK_OF(X509) *others, X509_STORE *store, STACK_O
         // An installed certificate is trusted also when it is not at the end of its chain, as in curl and Go.
         X509_STORE_CTX_set_flags(check, X509_V_FLAG_PARTIAL_CHAIN);
         X509_STORE_CTX_set_depth(check, MAXIMUM_DEPTH);
-        error = X509_verify_cert(check) == 1 ? check_extensions(X509_STORE_CTX_get0_chain(check)) : X509_STORE_CTX_get_error(check);
+        error = quorum_openssl_verify(check);
+        if (error == X509_V_OK) error = check_extensions(X509_STORE_CTX_get0_chain(check));
     }
     int64_t end = error == X509_V_OK ? quorum_chain_expiry((const quorum_chain *)X509_STORE_CTX_get0_chain(check)) : 0;
     if (end > *expiry) *expiry = end;
@@ -148,7 +147,7 @@ static void try_path(path_search *search, X509 *root) {
     if (X509_check_trust(root, X509_TRUST_SSL_SERVER, 0) == X509_TRUST_REJECTED || !sk_X509_push(search->roots, root)) return;
     int error = verify(leaf, search->path, search->trust->store, search->roots, NULL, &search->expiry);
     sk_X509_zero(search->roots);
-    // BoringSSL goes by names and key identifiers, so it loses the path where a certificate has the name of its issuer.
+    // OpenSSL goes by names and key identifiers, so it loses the path where a certificate has the name of its issuer.
     if (is_missing_issuer(error) || error == X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN || error == X509_V_ERR_CERT_SIGNATURE_FAILURE) {
         verify(leaf, NULL, search->trust->store, search->roots, search->path, &search->expiry);
     }
@@ -165,7 +164,7 @@ static int has_same_names(const X509 *one, const X509 *other) {
 static int continues_path(path_search *search, X509 *ca) {
     X509 *last = sk_X509_value(search->path, sk_X509_num(search->path) - 1);
     if (X509_NAME_cmp(X509_get_subject_name(ca), X509_get_issuer_name(last)) != 0) return 0;
-    for (size_t index = 0; index < sk_X509_num(search->path); index++) {
+    for (int index = 0; index < sk_X509_num(search->path); index++) {
         const X509 *one = sk_X509_value(search->path, index);
         if (has_same_names(one, ca) && ASN1_STRING_cmp(X509_get0_pubkey_bitstr(one), X509_get0_pubkey_bitstr(ca)) == 0) return 0;
     }
@@ -173,8 +172,8 @@ static int continues_path(path_search *search, X509 *ca) {
 }
 
 static void extend_path(path_search *search) {
-    size_t roots = sk_X509_num(search->trust->certificates);
-    for (size_t index = 0; index < roots + sk_X509_num(search->sent) && search->candidates < MAXIMUM_CANDIDATES; index++) {
+    int roots = sk_X509_num(search->trust->certificates);
+    for (int index = 0; index < roots + sk_X509_num(search->sent) && search->candidates < MAXIMUM_CANDIDATES; index++) {
         X509 *ca = index < roots ? sk_X509_value(search->trust->certificates, index) : sk_X509_value(search->sent, index - roots);
         if (!continues_path(search, ca) || !sk_X509_push(search->path, ca)) continue;
         if (index < roots) {
@@ -190,7 +189,7 @@ int64_t quorum_chain_search(quorum_chain *chain, quorum_trust *trust) {
     path_search search = {(const STACK_OF(X509) *)chain, trust, sk_X509_new_null(), sk_X509_new_null(), 0, 0};
     X509 *leaf = sk_X509_value(search.sent, 0);
     if (search.path != NULL && search.roots != NULL && sk_X509_push(search.path, leaf)) {
-        for (size_t index = 0; index < sk_X509_num(trust->certificates); index++) {
+        for (int index = 0; index < sk_X509_num(trust->certificates); index++) {
             X509 *root = sk_X509_value(trust->certificates, index);
             if (X509_cmp(leaf, root) == 0) try_path(&search, root);
         }

@@ -1,7 +1,6 @@
 import ClusterHealth
 import EventLoops
 import Glibc
-public import NIOCore
 public import ProbeOptions
 
 /// A byte stream to a target, with any layers of TLS; confined to the thread of its run.
@@ -13,14 +12,14 @@ public final class ProbeConnection {
 
     private let socket: ProbeSocket
     /// The first is next to the socket. There are two behind an HTTPS proxy.
-    private var layers: [TLSSession] = []
-    private var onData: ((ByteBuffer) -> Void)?
+    private var layers: [TLSLayer] = []
+    private var onData: (([UInt8]) -> Void)?
     private var onEnd: (() -> Void)?
     private var onHandshake: ((TLSFacts) -> Void)?
     /// Decrypted, and not delivered yet.
-    private var incoming = ByteBuffer()
+    private var incoming: [UInt8] = []
     /// Encrypted, and not taken by the kernel yet.
-    private var outgoing = ByteBuffer()
+    private var outgoing: ArraySlice<UInt8> = []
     /// What follows `incoming`; nil while more may come.
     private var ending: Ending?
     /// An error that is reported once all that came before it was read.
@@ -55,11 +54,9 @@ public final class ProbeConnection {
         socket.beforeClose = shutDown
     }
 
-    public func send(_ bytes: [UInt8]) { send(ByteBuffer(bytes: bytes)) }
-
-    public func send(_ bytes: ByteBuffer) {
+    public func send(_ bytes: [UInt8]) {
         guard socket.isOpen else { return }
-        backlog = ready.contains(.write) ? 0 : backlog + bytes.readableBytes
+        backlog = ready.contains(.write) ? 0 : backlog + bytes.count
         guard backlog <= ProbeConnection.maximumBacklog else {
             return run.fail(TargetProblem(.closed), "the server does not read what it is sent")
         }
@@ -68,7 +65,7 @@ public final class ProbeConnection {
     }
 
     /// Sets the receivers until they are replaced. A reset or a TLS error fails the run instead of calling `end`.
-    public func receive(_ data: @escaping (ByteBuffer) -> Void, end: @escaping () -> Void) {
+    public func receive(_ data: @escaping ([UInt8]) -> Void, end: @escaping () -> Void) {
         (onData, onEnd) = socket.isOpen ? (data, end) : (nil, nil)
         scheduleIfNeeded()
     }
@@ -101,15 +98,15 @@ public final class ProbeConnection {
         with client: Result<TLSClient, ProbeObstacle>, serverName: String, alpn: [String], then: @escaping (TLSFacts) -> Void
     ) {
         do throws(ProbeObstacle) {
-            guard let session = TLSSession(try client.get(), serverName: serverName, alpn: alpn, acceptsCommonName: run.request.isBuiltIn)
+            guard let session = TLSLayer(try client.get(), serverName: serverName, alpn: alpn, acceptsCommonName: run.request.isBuiltIn)
             else { return run.fail(TargetProblem(.certificate), "the server name is not valid for TLS") }
             layers.append(session)
         } catch {
             return run.giveUp(error)
         }
         // What came before the handshake must not pass for protected.
-        (onData, onEnd, onHandshake, incoming, isPaused) = (nil, nil, then, ByteBuffer(), false)
-        decrypt(ByteBuffer())
+        (onData, onEnd, onHandshake, incoming, isPaused) = (nil, nil, then, [], false)
+        decrypt([])
         flush()
         scheduleIfNeeded()
     }
@@ -125,7 +122,7 @@ public final class ProbeConnection {
         isHandling = true
         first()
         if wantsInput, !isScheduled {
-            if ready.contains(.read), ending == nil, incoming.readableBytes == 0, onHandshake == nil || layers.last?.facts == nil { read() }
+            if ready.contains(.read), ending == nil, incoming.isEmpty, onHandshake == nil || layers.last?.facts == nil { read() }
             deliver()
         }
         isHandling = false
@@ -134,7 +131,7 @@ public final class ProbeConnection {
     }
 
     private func scheduleIfNeeded() {
-        guard wantsInput, !isHandling, !isScheduled, ready.contains(.read) || incoming.readableBytes > 0 || ending != nil else { return }
+        guard wantsInput, !isHandling, !isScheduled, ready.contains(.read) || !incoming.isEmpty || ending != nil else { return }
         isScheduled = true
         run.later { [self] in
             isScheduled = false
@@ -149,7 +146,7 @@ public final class ProbeConnection {
         if count > 0 {
             // After a short read, more data gives another event. An end that was reported already does not.
             if count < ProbeWorker.bytesPerTurn, !ready.contains(.hangUp) { ready.remove(.read) }
-            decrypt(unsafe worker.scratch.withUnsafeBytes { unsafe ByteBuffer(bytes: UnsafeRawBufferPointer(rebasing: $0[..<count])) })
+            decrypt(worker.scratch[..<count])
         } else if code == EAGAIN {
             ready.remove(.read)
         } else if code != EINTR {
@@ -157,10 +154,10 @@ public final class ProbeConnection {
         }
     }
 
-    private func decrypt(_ bytes: ByteBuffer) {
-        incoming = bytes
+    private func decrypt(_ bytes: ArraySlice<UInt8>) {
+        if layers.isEmpty { incoming = Array(bytes) }
         for layer in layers {
-            incoming = layer.decrypt(incoming, scratch: &run.worker.scratch)
+            incoming = layer.decrypt(layer === layers.first ? bytes : incoming[...])
             if let expiry = layer.certificateExpiry { run.certificateExpiry = min(expiry, run.certificateExpiry ?? .max) }
             if let failure = layer.failure { ending = .failed(failure.problem, failure.detail) }
             if layer.isClosed { ending = ending ?? .closed }
@@ -169,7 +166,7 @@ public final class ProbeConnection {
         run.offload(cost: ProbeConnection.searchCost, check.searched) { [self] searched in
             guard socket.isOpen else { return }
             layer.judge(searched)
-            handle([]) { decrypt(ByteBuffer()) }
+            handle([]) { decrypt([]) }
         }
     }
 
@@ -178,9 +175,9 @@ public final class ProbeConnection {
             (onHandshake, run.tls) = (nil, facts)
             then(facts)
         }
-        if wantsInput, incoming.readableBytes > 0, let onData {
+        if wantsInput, !incoming.isEmpty, let onData {
             let bytes = incoming
-            incoming = ByteBuffer()
+            incoming = []
             onData(bytes)
         }
         guard wantsInput, let ending else { return }
@@ -198,11 +195,10 @@ public final class ProbeConnection {
         end?()
     }
 
-    private func enqueue(_ bytes: ByteBuffer) {
-        guard bytes.readableBytes > 0 else { return }
-        guard outgoing.readableBytes > 0 else { return outgoing = bytes }
-        if outgoing.readerIndex > outgoing.readableBytes { outgoing.discardReadBytes() }
-        outgoing.writeImmutableBuffer(bytes)
+    private func enqueue(_ bytes: [UInt8]) {
+        guard !bytes.isEmpty else { return }
+        // A slice that outgrows its storage leaves the sent bytes behind.
+        if outgoing.isEmpty { outgoing = bytes[...] } else { outgoing += bytes }
     }
 
     private func flush() {
@@ -211,21 +207,21 @@ public final class ProbeConnection {
             let output = layers[index].takeOutput()
             if index > 0 { layers[index - 1].encrypt(output) } else { enqueue(output) }
         }
-        guard outgoing.readableBytes > 0, ready.contains(.write) else { return }
+        guard !outgoing.isEmpty, ready.contains(.write) else { return }
         writes += 1
         // Nagle's algorithm never delays a first write, and most probes have no second.
         if writes == 2 { socket.setOption(IPPROTO_TCP, TCP_NODELAY, to: 1) }
-        let (count, code) = unsafe outgoing.withUnsafeReadableBytes {
+        let (count, code) = unsafe outgoing.withUnsafeBytes {
             (unsafe Glibc.send(socket.descriptor, $0.baseAddress, $0.count, Int32(MSG_NOSIGNAL)), errno)
         }
-        if count == outgoing.readableBytes {
-            outgoing = ByteBuffer()
+        if count == outgoing.count {
+            outgoing = []
         } else if count >= 0 || code == EAGAIN {
-            outgoing.moveReaderIndex(forwardBy: max(0, count))
+            outgoing = outgoing.dropFirst(max(0, count))
             ready.remove(.write)
         } else {
             // The server may have said why before it hung up, so reading goes on.
-            outgoing = ByteBuffer()
+            outgoing = []
             if deferredError == 0 { deferredError = code }
         }
     }

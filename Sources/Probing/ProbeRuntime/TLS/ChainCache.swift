@@ -1,6 +1,6 @@
 import Synchronization
 
-/// The chains that one set of CAs has accepted, so that a target's unchanged certificates are not parsed and verified on each probe.
+/// The chains that one set of CAs has accepted, so that a target's unchanged certificates are not verified on each probe.
 ///
 /// Each handshake still proves that the server has the key. Times are seconds since 1970.
 final class ChainCache: Sendable {

@@ -3,12 +3,12 @@ import CProbeTLS
 
 /// The certificates that a server has sent, parsed.
 ///
-/// It is `Sendable` because nothing changes them, and BoringSSL locks what it caches in them.
+/// It is `Sendable` because nothing changes them, and OpenSSL locks what it caches in them.
 @safe final class SentChain: @unchecked Sendable {
     let parsed: OpaquePointer
 
-    init?(_ parsed: OpaquePointer?) {
-        guard let parsed = unsafe parsed else { return nil }
+    init?(der: [UInt8]) {
+        guard let parsed = unsafe quorum_chain_parse(der, der.count) else { return nil }
         unsafe self.parsed = parsed
     }
 

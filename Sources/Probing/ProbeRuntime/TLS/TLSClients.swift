@@ -2,10 +2,11 @@ import CProbeTLS
 import EventLoops
 import ProbeOptions
 import Synchronization
+import TLS
 
 /// Parsed CA certificates.
 ///
-/// It is `Sendable` because BoringSSL locks a store for lookups, and nothing is added after `init`.
+/// It is `Sendable` because OpenSSL locks a store for lookups, and nothing is added after `init`.
 @safe final class TrustStore: @unchecked Sendable {
     let store: OpaquePointer
     let readAt = MonotonicClock.now
@@ -20,10 +21,8 @@ import Synchronization
 }
 
 /// One `tls_config`, ready for handshakes.
-///
-/// It is `Sendable` because BoringSSL lets threads share a context that is no longer configured.
-@safe final class TLSClient: @unchecked Sendable {
-    let context: OpaquePointer
+final class TLSClient: Sendable {
+    let context: TLSContext
     /// Nil when certificates are not verified.
     let trust: TrustStore?
     let chains: ChainCache
@@ -33,15 +32,21 @@ import Synchronization
         let (certificate, key) = (options.certificate ?? "", options.key?.revealed ?? "")
         let (minimum, maximum) = (options.minimumVersion ?? .tls12, options.maximumVersion ?? .tls13)
         guard minimum.rawValue <= maximum.rawValue else { throw .other("tls_config: max_version is below min_version, TLS12 by default") }
-        let made = unsafe quorum_client_new(minimum.rawValue, maximum.rawValue, certificate, certificate.utf8.count, key, key.utf8.count)
-        guard let made = unsafe made else { throw .other("tls_config: the client certificate and key are not PEM, or do not match") }
-        unsafe context = made
+        var settings: TLSSettings = TLSSettings(role: .prober)
+        settings.minimumVersion = TLSVersion(rawValue: minimum.rawValue) ?? .tls12
+        settings.maximumVersion = TLSVersion(rawValue: maximum.rawValue) ?? .tls13
+        if !certificate.isEmpty || !key.isEmpty { (settings.chain, settings.key) = (Array(certificate.utf8), Array(key.utf8)) }
+        do {
+            context = try TLSContext(settings)
+        } catch .refused(let reason) {
+            throw .other("tls_config: \(reason)")
+        } catch {
+            throw .other("tls_config: the client certificate and key are not PEM, or do not match")
+        }
         self.trust = trust
         self.chains = chains
         hasCertificate = !certificate.isEmpty
     }
-
-    deinit { unsafe quorum_client_free(context) }
 }
 
 /// The clients of all modules, shared between threads, because parsing a CA bundle costs as much as dozens of handshakes.

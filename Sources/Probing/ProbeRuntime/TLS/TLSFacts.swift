@@ -1,4 +1,3 @@
-import CProbeTLS
 import ClusterHealth
 
 /// What a completed handshake has shown.
@@ -7,15 +6,14 @@ public struct TLSFacts: Sendable {
     public let alpn: String?
     let chain: CertificateChain
     let versionNumber: UInt16
-    let cipherNumber: UInt16
+    /// IANA's name.
+    public let cipher: String
 
     /// Go's zero time, which blackbox_exporter gives for a chain that was not verified.
     private static let unverified: Int64 = -62_135_596_800
 
     /// Such as `TLS 1.3`.
     public var version: String { "TLS 1.\(Int(versionNumber) - 0x301)" }
-    /// IANA's name.
-    public var cipher: String { unsafe String(cString: quorum_cipher_name(cipherNumber)) }
     /// Among the certificates that the server sent, in seconds since 1970.
     public var earliestExpiry: Int64 { chain.earliestExpiry }
 
