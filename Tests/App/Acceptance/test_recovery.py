@@ -242,7 +242,7 @@ def test_a_kill_at_any_change_of_a_file_leaves_the_old_store_or_the_new_one(save
     assert outcomes == {True, False}
 
 
-@pytest.mark.parametrize("fixture", [f"store-{name}.gz.txt" for name in ["format-2", "format-3", "ace37b2", "69e8d82"]])
+@pytest.mark.parametrize("fixture", [f"store-{name}.gz.txt" for name in ["format-2", "format-3", "ace37b2", "69e8d82", "f565eb9"]])
 def test_a_released_store_recovers(fixture, binary, tmp_path):
     content = base64.b64decode((ROOT / "Tests/Consensus/LogStorageTests/Fixtures" / fixture).read_text())
     (tmp_path / "old").mkdir()

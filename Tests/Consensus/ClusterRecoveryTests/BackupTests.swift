@@ -51,6 +51,18 @@ import WireFormat
         #expect(try BackupFile.decode(BackupFile.encode(state)) == state)
     }
 
+    /// Release 0.3.0 made it.
+    @Test func aReleasedBackupOpensWithItsNoticeAndNamedProbersAndEncodesAsItWas() throws {
+        let released = try Self.fixture("backup-f565eb9.txt")
+        let state = try BackupFile.decode(released)
+        let roster = state.view.roster
+        #expect(state.clusterName == "bars" && state.memberName == "n0" && state.position.index == LogIndex(282))
+        #expect(roster.targets.count == 5 && roster.proberGroups.compactMap(\.names) == [["n0", "n1"]])
+        #expect(roster.schedule.plans.map(\.reason) == ["frozen plan"])
+        #expect(roster.notices.kept(at: try #require(state.view.wallTime)).map(\.text) == ["frozen notice"])
+        #expect(BackupFile.encode(state) == released)
+    }
+
     @Test func aRecoveredClusterHasOneVoterANewIdentityAndAllData() throws {
         let state = try BackupFile.decode(bytes)
         let former = try #require(state.view.membership)

@@ -107,12 +107,12 @@ import Zlib
         try store.close()
     }
 
-    /// The view at the end of the log of the member a.
-    private func lastView(in fixture: String) throws -> ClusterHealthView {
+    /// The view at the end of the log of a member.
+    private func lastView(in fixture: String, cluster: String = "default", member: String = "a") throws -> ClusterHealthView {
         let path = temporary.folder("a")
         let packed = try FormerFormatTests.fixture(fixture)
         try write([storeName: Data(try gunzip([UInt8](packed), maximumCount: 1 << 20))], to: path)
-        let (store, recovered) = try openStore(path, cluster: "default", member: "a")
+        let (store, recovered) = try openStore(path, cluster: cluster, member: member)
         let snapshot = try #require(recovered.state.snapshot)
         var view = try SnapshotCoding.decode(snapshot.bytes)
         for entry in recovered.entries where entry.index > snapshot.position.index {
@@ -147,6 +147,23 @@ import Zlib
             ])
         #expect(roster.schedule.plans.last?.subject == view.rows.first { $0.value.name == "b" }.map { .member($0.id) })
         #expect(roster.rows.map { roster.maintenance(of: $0.id, at: now)?.reason } == [nil, "move", "patching"])
+    }
+
+    /// Of format 6, with a backup likewise. Release 0.3.0 was killed while it ran.
+    @Test func aStoreWithNamedProbersOpensWithThemAndItsNotice() throws {
+        let view = try lastView(in: "store-f565eb9.gz.txt", cluster: "bars", member: "n0")
+        let roster = view.roster
+        let targets = zip(roster.targets, roster.rows).map { target, row in
+            "\(target.name) \(row.isUp == true ? "up" : row.problem?.label ?? "unknown")"
+        }
+        #expect(
+            targets.sorted() == [
+                "127.0.0.1:8001 up", "127.0.0.1:8002 refused", "127.0.0.1:8004 refused", "127.0.0.1:8005 refused",
+                "http://127.0.0.1:8003/ refused",
+            ])
+        #expect(roster.proberGroups.compactMap(\.names) == [["n0", "n1"]])
+        #expect(roster.schedule.plans.map(\.reason) == ["frozen plan"])
+        #expect(roster.notices.kept(at: try #require(view.wallTime)).map(\.text) == ["frozen notice"])
     }
 
     @Test(.enabled(if: ProcessInfo.processInfo.environment["QUORUM_WRITE_FIXTURES"] != nil, "only with QUORUM_WRITE_FIXTURES=version"))
