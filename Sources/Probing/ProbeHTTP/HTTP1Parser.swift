@@ -1,10 +1,9 @@
 import Addresses
-import NIOCore
 
 /// Reads one HTTP/1 response. Source: RFC 9112.
 ///
-/// It accepts what browsers and Go accept and NIOHTTP1 does not: bare line feeds, extra spaces, unknown versions, folded headers, odd bytes
-/// in headers, and a length that is empty, repeated or contradicted by chunking.
+/// It accepts what browsers and Go accept and strict parsers do not: bare line feeds, extra spaces, unknown versions, folded headers, odd
+/// bytes in headers, and a length that is empty, repeated or contradicted by chunking.
 struct HTTP1Parser {
     private let isHeadRequest: Bool
     private var state: State = .statusLine
@@ -46,11 +45,11 @@ struct HTTP1Parser {
     private mutating func take(_ bytes: ArraySlice<UInt8>, into parts: inout [ResponsePart]) throws(HTTPFailure) -> Int {
         switch state {
         case .untilClose:
-            parts.append(.body(ByteBuffer(bytes: bytes)))
+            parts.append(.body(bytes))
             return bytes.count
         case .data(let remaining, let isChunk):
             let count: Int = min(remaining, bytes.count)
-            parts.append(.body(ByteBuffer(bytes: bytes.prefix(count))))
+            parts.append(.body(bytes.prefix(count)))
             state = count < remaining ? .data(remaining: remaining - count, isChunk: isChunk) : isChunk ? .chunkEnd : .done
             if state == .done { parts.append(.end(trailers: HeaderFields())) }
             return count

@@ -1,15 +1,4 @@
-import NIOCore
 public import ProbeRuntime
-
-/// One version of HTTP, as bytes in and out.
-protocol HTTPCodec: AnyObject {
-    /// What the response has sent besides its body.
-    var headerBytes: Int { get }
-
-    func takeOutput() throws -> [UInt8]
-    func receive(_ bytes: ArraySlice<UInt8>) -> [ResponsePart]
-    func receiveEnd() -> [ResponsePart]
-}
 
 /// Moves one request and its response between a codec and a connection, which keeps the exchange alive.
 final class HTTPExchange {
@@ -33,9 +22,9 @@ final class HTTPExchange {
         self.connection = connection
     }
 
-    private func receive(_ bytes: ByteBuffer) {
+    private func receive(_ bytes: [UInt8]) {
         guard let codec = active?.codec else { return }
-        let parts = codec.receive(Array(buffer: bytes)[...])
+        let parts = codec.receive(bytes[...])
         guard codec.headerBytes <= ResponseHead.maximumBytes else { return deliver([.failure(.headersTooLarge)]) }
         guard reservation.grow(to: codec.headerBytes) else { return run.giveUp("other responses leave no memory for such large headers") }
         deliver(parts)

@@ -20,4 +20,5 @@ public struct HTTPFailure: Error, Equatable, Sendable {
     public static func bodyTooLarge(limit: Int) -> Self { Self(reason: "body too large", "the body has more than \(limit) bytes") }
     static func closed(_ detail: String) -> Self { Self(TargetProblem(.closed), detail) }
     static func malformed(_ detail: String) -> Self { Self(TargetProblem(.malformed), detail) }
+    static func invalidHTTP2(_ cause: String) -> Self { malformed("the response is not valid HTTP/2: \(cause)") }
 }

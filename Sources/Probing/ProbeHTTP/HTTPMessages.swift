@@ -1,5 +1,4 @@
 import Addresses
-import NIOCore
 
 /// Header fields in their order. Names are compared without regard to case.
 public struct HeaderFields: Sendable {
@@ -82,7 +81,7 @@ public struct ResponseHead: Sendable {
 /// What the bytes of a response turn into. Nothing follows `end` or `failure`.
 enum ResponsePart {
     case head(ResponseHead)
-    case body(ByteBuffer)
+    case body(ArraySlice<UInt8>)
     case end(trailers: HeaderFields)
     case failure(HTTPFailure)
 }

@@ -1,4 +1,3 @@
-import NIOCore
 import ProbeOptions
 import ProbeRuntime
 
@@ -35,7 +34,7 @@ struct ProxyTunnel {
     private func openSOCKS(on connection: ProbeConnection, fail: @escaping (String) -> Void, then opened: @escaping () -> Void) {
         var handshake = SOCKSHandshake(host: host, port: port, credentials: proxy.url.credentials)
         connection.receive { bytes in
-            switch handshake.receive(Array(buffer: bytes)) {
+            switch handshake.receive(bytes) {
             case .wait: break
             case .send(let bytes): connection.send(bytes)
             case .connected: opened()

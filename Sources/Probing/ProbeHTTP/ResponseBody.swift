@@ -1,4 +1,3 @@
-import NIOCore
 public import Zlib
 
 /// Decompresses and counts a body, and keeps it if somebody wants to look at it.
@@ -34,9 +33,9 @@ public struct ResponseBody {
     /// Whether the body may end here.
     var isComplete: Bool { compression == nil || inflater?.isComplete == true }
 
-    mutating func append(_ bytes: ByteBuffer) {
-        guard compression != nil else { return accept(bytes.readableBytesView) }
-        compressed += bytes.readableBytesView
+    mutating func append(_ bytes: ArraySlice<UInt8>) {
+        guard compression != nil else { return accept(bytes) }
+        compressed += bytes
         hasBacklog = true
     }
 

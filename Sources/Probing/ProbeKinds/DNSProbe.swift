@@ -1,7 +1,6 @@
 public import Addresses
 import ClusterHealth
 import DNSMessages
-import NIOCore
 import NameResolution
 public import ProbeOptions
 public import ProbeRuntime
@@ -72,10 +71,11 @@ public final class DNSProbe: ProbeKind {
     /// Each message follows its 16-bit length, which also bounds the buffer. Source: RFC 1035, §4.2.2.
     private func exchange(_ message: [UInt8], over connection: ProbeConnection, _ run: ProbeRun) {
         run.begin("request")
-        var received = ByteBuffer()
+        var received: [UInt8] = []
         connection.receive { [self] data in
-            received.writeImmutableBuffer(data)
-            guard let response = received.readLengthPrefixedSlice(as: UInt16.self)?.readableBytesView else { return }
+            received += data
+            guard received.count >= 2, case let end = 2 + Int(received[0]) * 256 + Int(received[1]), received.count >= end else { return }
+            let response: ArraySlice<UInt8> = received[2..<end]
             connection.close()
             guard response.starts(with: message.prefix(2)) else {
                 return run.fail(DNSValidator.malformed, "the response does not have the ID of the query")

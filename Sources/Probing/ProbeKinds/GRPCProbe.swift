@@ -22,12 +22,7 @@ public struct GRPCProbe: ProbeKind {
         self.client = client
         preference = try IPPreference(options)
         usesTLS = try options.bool("tls") ?? false
-        let service = try options.string("service") ?? ""
-        do {
-            message = try HealthCheck.request(service: service)
-        } catch {
-            throw options.error("service", "cannot be encoded")
-        }
+        message = HealthCheck.request(service: try options.string("service") ?? "")
         for header in try options.headerLists("metadata") {
             let (name, value) = (header.name.lowercased(), header.value.revealed)
             metadata.fields.append((name, name.hasSuffix("-bin") ? Data(value.utf8).base64EncodedString().filter { $0 != "=" } : value))

@@ -1,4 +1,3 @@
-import NIOCore
 import Testing
 import Zlib
 
@@ -9,7 +8,7 @@ struct BodyTests {
         let budget = MemoryBudget(bytes: 4 << 20)
         func body(_ count: Int) -> ResponseBody {
             var body = ResponseBody(limit: .max, keptIn: budget)
-            body.append(ByteBuffer(repeating: 0, count: count))
+            body.append(ArraySlice(repeating: 0, count: count))
             return body
         }
         for _ in 0..<2 {
@@ -20,7 +19,7 @@ struct BodyTests {
 
     @Test func aBombIsInflatedInStepsAndOnlyUpToTheLimit() throws {
         var body = ResponseBody(limit: 150_000, compression: .gzip)
-        body.append(ByteBuffer(bytes: try gzip(Array(repeating: 0, count: 1 << 20))))
+        body.append(ArraySlice(try gzip(Array(repeating: 0, count: 1 << 20))))
         var lengths: [Int] = []
         while body.hasBacklog, !body.exceedsLimit {
             try body.step()

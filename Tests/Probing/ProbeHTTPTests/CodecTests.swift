@@ -1,6 +1,5 @@
 import Addresses
 import ClusterHealth
-import NIOCore
 import RaftCore
 import Testing
 
@@ -52,7 +51,7 @@ struct CodecTests {
             for part in start < bytes.count ? codec.receive(bytes[start...].prefix(piece)) : codec.receiveEnd() {
                 switch part {
                 case .head(let head): text = "\(head.status) " + (head.headers["x"].map { "X=\($0) " } ?? "")
-                case .body(let bytes): text += String(decoding: bytes.readableBytesView.map { $0 & 127 }, as: UTF8.self)
+                case .body(let bytes): text += String(decoding: bytes.map { $0 & 127 }, as: UTF8.self)
                 case .end: return text
                 case .failure(let failure): return failure.problem.label
                 }
@@ -89,7 +88,7 @@ struct CodecTests {
         var length = 0
         for bytes in [Self.settings + Self.frame(1, 4, [0x88])] + Array(repeating: data, count: 600) {
             _ = try codec.takeOutput()
-            for case .body(let body) in codec.receive(bytes[...]) { length += body.readableBytes }
+            for case .body(let body) in codec.receive(bytes[...]) { length += body.count }
         }
         #expect(length == 9_600_000)
     }

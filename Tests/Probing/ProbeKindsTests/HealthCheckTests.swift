@@ -15,6 +15,12 @@ struct HealthCheckTests {
         }
     }
 
+    @Test func aRequestNamesTheServiceUnlessItIsEmpty() {
+        #expect(HealthCheck.request(service: "") == [0, 0, 0, 0, 0])
+        #expect(HealthCheck.request(service: "db") == [0, 0, 0, 0, 4, 10, 2, 100, 98])
+        #expect(HealthCheck.request(service: String(repeating: "a", count: 300)).prefix(9) == [0, 0, 0, 1, 47, 10, 172, 2, 97])
+    }
+
     @Test func onlyOneWholeMessageWithStatusZeroCounts() {
         let serving: [UInt8] = [0, 0, 0, 0, 2, 8, 1]
         let cases: [(String, String)] = [

@@ -1,5 +1,4 @@
 import ClusterHealth
-import NIOCore
 import ProbeKinds
 import ProbeOptions
 import ProbeRuntime
@@ -42,8 +41,8 @@ import Testing
 
     @Test(arguments: [(1, "up"), (2, "not serving"), (nil, "gRPC status 12")] as [(UInt8?, String)])
     func grpc(status: UInt8?, expected: String) async throws {
-        let server = try await HealthServer.start(status: status)
-        defer { server.close(promise: nil) }
-        #expect(try await outcome(GRPCProbe(OptionSection.parse("{}")), "127.0.0.1:\(server.localAddress?.port ?? 0)") == expected)
+        let server = try HealthServer.start(status: status)
+        defer { withExtendedLifetime(server) {} }
+        #expect(try await outcome(GRPCProbe(OptionSection.parse("{}")), "127.0.0.1:\(server.port)") == expected)
     }
 }

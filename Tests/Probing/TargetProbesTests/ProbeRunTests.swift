@@ -2,7 +2,6 @@ import ClusterHealth
 import Dispatch
 import EventLoops
 import Glibc
-import NIOCore
 import NameResolution
 import ProbeKinds
 import ProbeOptions
@@ -90,7 +89,7 @@ import Testing
         var (outcomes, turns) = ([ProbeResult.Outcome](), [0])
         weak let run = worker.makeRun(request) { outcomes.append($0.outcome) }
         run?.connect(to: addresses, port: server.port) { [run] in
-            $0.receive({ turns[turns.count - 1] += $0.readableBytes }, end: { run?.giveUp("ended") })
+            $0.receive({ turns[turns.count - 1] += $0.count }, end: { run?.giveUp("ended") })
         }
         worker.start(request) { outcomes.append($0.outcome) }
         while turns.reduce(0, +) < 4 << 20 {

@@ -30,6 +30,8 @@ final class TestServer: Sendable {
         case drips(String)
         /// Begins with a text and does not end.
         case floods(String)
+        /// Hands the blocking socket to a function, and closes it afterwards.
+        case talks(@Sendable (Int32) -> Void)
     }
 
     init(_ behaviour: Behaviour, address: String = "127.0.0.1", port wanted: UInt16 = 0) throws {
@@ -117,6 +119,7 @@ final class TestServer: Sendable {
             guard say(connection, start) else { return }
             let much = String(repeating: "a", count: 65_536)
             while say(connection, much) {}
+        case .talks(let talk): talk(connection)
         }
     }
 

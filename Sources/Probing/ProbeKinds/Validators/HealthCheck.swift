@@ -1,9 +1,7 @@
 import ProbeHTTP
-import SwiftProtobuf
+import Protobuf
 
 /// The messages of `grpc.health.v1.Health/Check`.
-///
-/// Each has one field, number 1: a string in the request and an enum in the response. So protobuf's wrapper types encode them.
 enum HealthCheck {
     /// A response has 7 bytes.
     static let maximumBytes = 16 << 10
@@ -35,8 +33,46 @@ enum HealthCheck {
         let detail: String
     }
 
-    static func request(service: String) throws -> [UInt8] {
-        let message: [UInt8] = try Google_Protobuf_StringValue(service).serializedBytes()
+    private struct Request: ProtobufMessage {
+        /// Field 1, with a length.
+        static let serviceTag: UInt32 = 10
+
+        var service: String = ""
+        var unknownFields: [UInt8] = []
+
+        mutating func read(tag: UInt32, from reader: inout ProtobufReader) throws(MalformedProtobuf) -> Bool {
+            if tag == Self.serviceTag { service = try reader.string() }
+            return tag == Self.serviceTag
+        }
+
+        func write(to writer: inout ProtobufWriter) {
+            guard !service.isEmpty else { return }
+            writer.tag(Self.serviceTag)
+            writer.string(service)
+        }
+    }
+
+    private struct Response: ProtobufMessage {
+        /// Field 1, a varint.
+        static let statusTag: UInt32 = 8
+
+        var status: UInt64 = 0
+        var unknownFields: [UInt8] = []
+
+        mutating func read(tag: UInt32, from reader: inout ProtobufReader) throws(MalformedProtobuf) -> Bool {
+            if tag == Self.statusTag { status = try reader.uint64() }
+            return tag == Self.statusTag
+        }
+
+        func write(to writer: inout ProtobufWriter) {
+            guard status != 0 else { return }
+            writer.tag(Self.statusTag)
+            writer.uint64(status)
+        }
+    }
+
+    static func request(service: String) -> [UInt8] {
+        let message: [UInt8] = Request(service: service).serializedBytes()
         return prefix(count: message.count) + message
     }
 
@@ -58,7 +94,7 @@ enum HealthCheck {
         let invalid = CallError(code: .internal, detail: "the response is not one health check message")
         guard body.starts(with: prefix(count: body.count - 5)) else { throw invalid }
         do {
-            let number = Int(try Google_Protobuf_Int32Value(serializedBytes: Array(body.dropFirst(5))).value)
+            let number = Int(Int32(truncatingIfNeeded: try Response(serializedBytes: Array(body.dropFirst(5))).status))
             return statuses.indices.contains(number) ? statuses[number] : String(number)
         } catch {
             throw invalid

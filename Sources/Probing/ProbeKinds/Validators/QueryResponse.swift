@@ -1,5 +1,4 @@
 import ClusterHealth
-import NIOCore
 import ProbeOptions
 import ProbeRuntime
 import RegularExpressions
@@ -12,7 +11,8 @@ final class QueryResponse {
     private let tls: TLSOptions
     private let serverName: String
     private var metrics = TCPMetrics()
-    private var buffer = ByteBuffer()
+    /// Received, and not used yet.
+    private var buffer: ArraySlice<UInt8> = []
     /// So many bytes of the buffer have no line end.
     private var searched = 0
     private var hasEnded = false
@@ -51,15 +51,16 @@ final class QueryResponse {
 
     /// Also goes on after STARTTLS, without what came before it.
     func start() {
-        (buffer, searched) = (ByteBuffer(), 0)
+        (buffer, searched) = ([], 0)
         run.begin("query_response")
         run.onFinish = { self.run.metrics = self.metrics }
         run.onTimeout = { [self] in
             if unmatchedLine != nil { fail("timed out in the query_response phase, and no line matched expect", got: unmatchedLine) }
         }
         connection.receive { [self] bytes in
-            buffer.discardReadBytes()
-            buffer.writeImmutableBuffer(bytes)
+            // A slice keeps the bytes before its start alive.
+            if buffer.startIndex > 0 { buffer = Array(buffer)[...] }
+            buffer += bytes
             advance()
         } end: { [self] in
             hasEnded = true
@@ -99,7 +100,7 @@ final class QueryResponse {
         var spent = 0
         for _ in 0..<QueryResponse.linesPerTurn where spent < QueryResponse.costPerTurn {
             guard let line = takeLine() else {
-                if buffer.readableBytes >= QueryResponse.maximumLine {
+                if buffer.count >= QueryResponse.maximumLine {
                     fail("a line is longer than 64 KiB", got: nil)
                 } else if hasEnded {
                     metrics.failedDueToRegex = true
@@ -139,14 +140,14 @@ final class QueryResponse {
 
     /// Without its LF or CRLF. The last line needs neither.
     private func takeLine() -> [UInt8]? {
-        let view = buffer.readableBytesView.prefix(QueryResponse.maximumLine)
+        let view = buffer.prefix(QueryResponse.maximumLine)
         let end = view.dropFirst(searched).firstIndex(of: QueryResponse.newline)
         guard end != nil || (hasEnded && (1..<QueryResponse.maximumLine).contains(view.count)) else {
             searched = view.count
             return nil
         }
         var line = Array(view[..<(end ?? view.endIndex)])
-        buffer.moveReaderIndex(forwardBy: line.count + (end == nil ? 0 : 1))
+        buffer = buffer.dropFirst(line.count + (end == nil ? 0 : 1))
         searched = 0
         if line.last == UInt8(ascii: "\r") { line.removeLast() }
         return line
@@ -154,9 +155,9 @@ final class QueryResponse {
 
     /// The bytes may come in several packets.
     private func matchBytes(_ expected: [UInt8]) -> Bool {
-        let received = Array(buffer.readableBytesView.prefix(expected.count))
+        let received = Array(buffer.prefix(expected.count))
         if received == expected {
-            buffer.moveReaderIndex(forwardBy: expected.count)
+            buffer = buffer.dropFirst(expected.count)
             return true
         }
         if !expected.starts(with: received) {
