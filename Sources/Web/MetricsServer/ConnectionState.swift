@@ -79,7 +79,7 @@ struct ConnectionState {
     }
 
     /// Whether something has lasted too long.
-    /// - Parameter nowUnsent: bytes handed to the channel that the system has not taken.
+    /// - Parameter nowUnsent: bytes handed to the stream that the system has not taken.
     mutating func check(unsent nowUnsent: Int, now: Instant) -> Verdict? {
         switch phase {
         case .idle: return now - lastUse >= limits.idle ? .idle : nil

@@ -1,84 +1,97 @@
+import EventLoops
 import Logging
-import NIOCore
-import NIOHTTP1
+import Streams
 import WebSecurity
 
 /// The open connections of one server, all on one event loop. Decides which of them gives way when there are too many.
 ///
 /// A server that turned away new connections could be closed to everybody by a few hundred clients that stay silent. So a new
 /// connection always gets in, and the longest idle one of the host that has most connections ends for it.
-final class ConnectionTable {
-    private let eventLoop: any EventLoop
+actor ConnectionTable {
+    private let executor: LoopExecutor
     private let responder: WebResponder
     private let limits: WebLimits
     private let security: WebSecurity?
     private let logger: Logger
     private let exchanges: AsyncStream<Exchange>.Continuation
-    private var connections: [ObjectIdentifier: WebConnection] = [:]
-    private var listeners: [(name: String, channel: any Channel)] = []
-    private var isChecking = false
+    private var connections: [WebConnection.Number: WebConnection] = [:]
+    private var lastNumber: WebConnection.Number = 0
+    private var listeners: [Listener] = []
+    private var nextCheck: IOLoop.Timer?
     private var isStopping = false
     private var crowdNamedAt: ConnectionState.Instant?
-    /// The listener that ended by itself.
-    private(set) var endedListener: String?
 
     /// How often the log names a crowd of connections, in nanoseconds.
     private static let crowdPeriod: ConnectionState.Instant = 60_000_000_000
 
     /// - Parameter exchanges: takes the requests, at most one of each connection; finished once the server has stopped.
     init(
-        eventLoop: any EventLoop, responder: WebResponder, limits: WebLimits, security: WebSecurity?, logger: Logger,
+        executor: LoopExecutor, responder: WebResponder, limits: WebLimits, security: WebSecurity?, logger: Logger,
         exchanges: AsyncStream<Exchange>.Continuation
     ) {
         self.security = security
-        self.eventLoop = eventLoop
+        self.executor = executor
         self.responder = responder
         self.limits = limits
         self.logger = logger
         self.exchanges = exchanges
     }
 
-    static var now: ConnectionState.Instant { Int64(clamping: NIODeadline.now().uptimeNanoseconds) }
+    nonisolated var unownedExecutor: UnownedSerialExecutor { unsafe executor.asUnownedSerialExecutor() }
 
-    /// Builds the pipeline of an accepted connection.
-    func prepare(_ channel: any Channel) throws {
-        var decoder = NIOHTTPDecoderLimitConfiguration()
-        decoder.maxHeaderFieldSize = limits.requestHeaderBytes
-        decoder.maxHeaderListSize = limits.requestHeaderBytes
-        decoder.maxHeaderFieldCount = 100
-        let pipeline = channel.pipeline.syncOperations
-        try pipeline.addHandler(FrontDoor(expectsTLS: security?.usesTLS ?? false))
-        try security?.addHandlers(to: pipeline)
-        try pipeline.addHandler(HTTPResponseEncoder())
-        // The size of what was read and not decoded bounds the request's line, which the decoder does not.
-        try pipeline.addHandler(
-            ByteToMessageHandler(HTTPRequestDecoder(limitConfiguration: decoder), maximumBufferSize: 2 * limits.requestHeaderBytes))
-        try pipeline.addHandler(HTTPServerPipelineHandler())
-        try pipeline.addHandler(WebConnection(channel: channel, table: self, limits: limits))
+    /// Accepts connections until `stop`.
+    /// - Returns: the address with the port that it has got.
+    func listen(at address: SocketAddress) throws(SystemError) -> SocketAddress {
+        let listener = try Listener(
+            at: address, backlog: 256 + limits.slowRequests, on: executor.loop, onShortage: { self.makeRoom() }, onAccept: { self.add($0) })
+        listeners.append(listener)
+        return listener.address
     }
 
-    // MARK: Connections
+    /// Nothing happens when the client has gone.
+    func send(_ response: OutgoingResponse, on number: WebConnection.Number) {
+        guard let connection = connections[number] else { return }
+        connection.send(response)
+        makeRoom(forAnswerOf: connection)
+    }
 
-    func add(_ connection: WebConnection) {
-        connections[ObjectIdentifier(connection)] = connection
-        guard !isStopping else { return connection.stop() }
+    /// Closes the listeners and what is idle. Connections with a request end with its answer.
+    func stop() {
+        isStopping = true
+        for listener in listeners { listener.close() }
+        listeners = []
+        for connection in Array(connections.values) { connection.stop() }
+        finishIfStopped()
+    }
+
+    /// Ends all connections, whatever is on its way.
+    func closeAll() {
+        for connection in Array(connections.values) { cutOff(connection, "the server stops") }
+    }
+
+    private func add(_ socket: Socket) {
+        lastNumber += 1
+        let number = lastNumber
+        let connection = WebConnection(socket, number: number, on: executor.loop, tls: security?.tls, limits: limits) {
+            self.handle($0, of: number)
+        }
+        connections[number] = connection
         if connections.count > maximumConnections {
             nameCrowd()
             if !makeRoom(besides: connection) { cutOff(connection, "too many connections") }
         }
-        if !isChecking { scheduleCheck() }
+        if nextCheck == nil { scheduleCheck() }
     }
 
-    func remove(_ connection: WebConnection) {
-        connections[ObjectIdentifier(connection)] = nil
-        finishIfStopped()
+    private func handle(_ event: WebConnection.Event, of number: WebConnection.Number) {
+        switch event {
+        case .request(let exchange): exchanges.yield(exchange)
+        case .refused(let status): send(responder.refusal(status: status), on: number)
+        case .closed:
+            connections[number] = nil
+            finishIfStopped()
+        }
     }
-
-    /// A request is complete: it goes to a task of its own.
-    func handOver(_ exchange: Exchange) { exchanges.yield(exchange) }
-
-    /// The answer to what is no request.
-    func refusal(_ status: Int) -> OutgoingResponse { responder.refusal(status: status) }
 
     /// Requests that are being answered never give way, so there must be more places than those.
     private var maximumConnections: Int {
@@ -88,7 +101,7 @@ final class ConnectionTable {
     /// Ends the longest idle connection of the host that has most of them.
     /// - Returns: `false` when every other connection waits for its answer.
     @discardableResult
-    func makeRoom(besides newcomer: WebConnection? = nil) -> Bool {
+    private func makeRoom(besides newcomer: WebConnection? = nil) -> Bool {
         let perHost = connections.values.reduce(into: [:]) { counts, connection in counts[connection.host, default: 0] += 1 }
         var chosen: (connection: WebConnection, crowd: Int, idleSince: ConnectionState.Instant)?
         for connection in connections.values where connection !== newcomer {
@@ -103,7 +116,7 @@ final class ConnectionTable {
     }
 
     /// Answers that are not read take memory. Beyond the limit, those that have not moved for longest end.
-    func makeRoom(forAnswerOf newest: WebConnection) {
+    private func makeRoom(forAnswerOf newest: WebConnection) {
         var held = connections.values.reduce(0) { $0 + $1.unsentBytes }
         while held > limits.unreadBytes {
             let others = connections.values.filter { $0 !== newest && $0.unsentBytes > 0 }
@@ -114,14 +127,13 @@ final class ConnectionTable {
     }
 
     private func cutOff(_ connection: WebConnection, _ reason: String) {
-        // At once, because closing may take a moment and the place is free from now on.
-        connections[ObjectIdentifier(connection)] = nil
-        connection.cutOff(reason, logger)
+        logger.debug("web connection cut off", metadata: ["reason": "\(reason)", "remote": "\(connection.remote)"])
+        connection.close()
     }
 
     private func nameCrowd() {
-        guard crowdNamedAt.map({ ConnectionTable.now - $0 >= ConnectionTable.crowdPeriod }) ?? true else { return }
-        crowdNamedAt = ConnectionTable.now
+        guard crowdNamedAt.map({ MonotonicClock.now - $0 >= ConnectionTable.crowdPeriod }) ?? true else { return }
+        crowdNamedAt = MonotonicClock.now
         let perHost = connections.values.reduce(into: [:]) { counts, connection in counts[connection.host, default: 0] += 1 }
         guard let most = perHost.max(by: { $0.value < $1.value }) else { return }
         let host = most.key.isEmpty ? "this machine" : most.key
@@ -130,46 +142,16 @@ final class ConnectionTable {
     }
 
     private func scheduleCheck() {
-        isChecking = true
-        let period = TimeAmount.nanoseconds(ConnectionState.Limits(limits).checkPeriod)
-        eventLoop.assumeIsolated().scheduleTask(in: period) { self.check() }
+        nextCheck = executor.loop.schedule(after: .nanoseconds(ConnectionState.Limits(limits).checkPeriod)) { self.check() }
     }
 
     private func check() {
-        isChecking = false
-        let now = ConnectionTable.now
+        nextCheck = nil
+        let now = MonotonicClock.now
         for connection in Array(connections.values) {
             if let verdict = connection.overdue(now: now) { cutOff(connection, verdict.rawValue) }
         }
-        finishIfStopped()
         if !connections.isEmpty { scheduleCheck() }
-    }
-
-    // MARK: Listeners
-
-    /// Watches over a listener until `stop`.
-    func add(listener: any Channel, named name: String) {
-        listeners.append((name, listener))
-        listener.closeFuture.assumeIsolated().whenComplete { _ in
-            guard !self.isStopping else { return }
-            self.endedListener = name
-            self.exchanges.finish()
-        }
-    }
-
-    /// Closes the listeners and what is idle. Connections with a request end with its answer.
-    func stop() {
-        guard !isStopping else { return }
-        isStopping = true
-        for listener in listeners { listener.channel.close(promise: nil) }
-        for connection in Array(connections.values) { connection.stop() }
-        finishIfStopped()
-    }
-
-    /// Ends all connections, whatever is on its way.
-    func closeAll() {
-        for connection in Array(connections.values) { cutOff(connection, "the server stops") }
-        finishIfStopped()
     }
 
     private func finishIfStopped() { if isStopping, connections.isEmpty { exchanges.finish() } }

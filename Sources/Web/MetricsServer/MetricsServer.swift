@@ -1,8 +1,7 @@
-import Glibc
+import EventLoops
+public import Lifecycle
 public import Logging
-import NIOCore
-import NIOPosix
-public import ServiceLifecycle
+import Streams
 public import WebSecurity
 
 /// Serves routes over HTTP/1.1 on one or more addresses, or on a socket in the file system. Knows neither Raft nor health: it is given
@@ -29,12 +28,15 @@ public struct MetricsServer: Service {
         case socket(SocketFile)
     }
 
+    /// For all servers without a thread of their own.
+    private static let sharedExecutor: Result<LoopExecutor, any Error> = Result { try LoopExecutor(name: "web") }
+
     /// Creates a server that does not listen yet.
     /// - Parameters:
     ///   - listenAddresses: at least one of `:10310`, `127.0.0.1:0`, `[::1]:9100`; without a host, all IPv6 and IPv4 addresses.
     ///   - routes: the paths with the functions that answer there.
     ///   - limits: maxima and deadlines.
-    ///   - hasOwnThread: its connections then delay those of no other server.
+    ///   - hasOwnThread: its connections then delay those of no other server. The thread lives as long as the process.
     ///   - security: TLS and passwords; nil for neither. Its owner may reload it while the server runs.
     ///   - logger: for failures of handlers and, at debug level, connections cut off.
     ///   - onListening: called once, when all addresses listen, with what they are bound to, in the given order.
@@ -81,114 +83,73 @@ public struct MetricsServer: Service {
     }
 
     /// Listens and serves until graceful shutdown or cancellation.
-    /// - Throws: `MetricsServerError.cannotListen` naming the address; `.listenerEnded`.
+    /// - Throws: `MetricsServerError.cannotListen` naming the address; `SystemError` when there is no descriptor for the event loop.
     public func run() async throws {
-        guard hasOwnThread else { return try await run(on: MultiThreadedEventLoopGroup.singleton.next()) }
-        try await MultiThreadedEventLoopGroup.withEventLoopGroup(numberOfThreads: 1) { try await run(on: $0.next()) }
-    }
-
-    /// One event loop for all: who gives way to whom is decided in one place, and needs no locks.
-    private func run(on eventLoop: any EventLoop) async throws {
+        let executor = try hasOwnThread ? LoopExecutor(name: "web-own") : Self.sharedExecutor.get()
         let (exchanges, arriving) = AsyncStream.makeStream(of: Exchange.self)
-        let table = try await eventLoop.submit {
-            let table = ConnectionTable(
-                eventLoop: eventLoop, responder: responder, limits: limits, security: security, logger: logger, exchanges: arriving)
-            return NIOLoopBound(table, eventLoop: eventLoop)
-        }.get()
+        let table = ConnectionTable(
+            executor: executor, responder: responder, limits: limits, security: security, logger: logger, exchanges: arriving)
         defer { for place in places { if case .socket(let file) = place { file.remove() } } }
-        let listeners = try await listen(table)
+        try await listen(table)
         await withDiscardingTaskGroup { group in
             group.addTask { await stopWhenTold(table) }
+            // Each request gets a task away from the loop, which rendering would block.
             for await exchange in exchanges {
-                group.addTask { exchange.answer(await responder.answer(exchange)) }
+                group.addTask { await table.send(responder.answer(exchange), on: exchange.connection) }
             }
             group.cancelAll()
         }
-        // The group's first task has closed everything by now, unless a listener ended by itself.
-        for listener in listeners { try await listener.closeFuture.get() }
-        if let name = try await eventLoop.submit({ table.value.endedListener }).get() { throw MetricsServerError.listenerEnded(name) }
     }
 
     /// Closes the listeners on graceful shutdown or cancellation, and after the grace whatever is left.
-    private func stopWhenTold(_ table: NIOLoopBound<ConnectionTable>) async {
+    private func stopWhenTold(_ table: ConnectionTable) async {
         do { try await gracefulShutdown() } catch {
             // Cancelled: there is no grace either.
         }
-        table.eventLoop.execute { table.value.stop() }
+        await table.stop()
         do { try await Task.sleep(for: limits.shutdownGrace) } catch {
             // Cancelled, or nothing is left to wait for.
         }
-        table.eventLoop.execute { table.value.closeAll() }
+        await table.closeAll()
     }
 
     // MARK: Listening
 
     /// Listens on all addresses, or on none.
-    private func listen(_ table: NIOLoopBound<ConnectionTable>) async throws -> [any Channel] {
-        var listeners: [any Channel] = []
+    private func listen(_ table: ConnectionTable) async throws(MetricsServerError) {
         do {
             var bound: [ListenAddress] = []
-            for place in places {
-                let (listener, address) = try await listen(at: place, table)
-                listeners.append(listener)
-                bound.append(address)
-            }
+            for place in places { bound.append(try await listen(at: place, table)) }
             onListening(bound)
-            return listeners
         } catch {
-            table.eventLoop.execute { table.value.stop() }
-            for listener in listeners { try await listener.closeFuture.get() }
+            await table.stop()
+            await table.closeAll()
             throw error
         }
     }
 
-    private func listen(at place: Place, _ table: NIOLoopBound<ConnectionTable>) async throws -> (any Channel, ListenAddress) {
+    private func listen(at place: Place, _ table: ConnectionTable) async throws(MetricsServerError) -> ListenAddress {
         switch place {
         case .address(let address):
-            let host = await Self.bindHost(address)
-            let listener = try await bind(named: address.description, table) { try await $0.bind(host: host, port: address.port).get() }
-            let actual = listener.localAddress
-            return (listener, ListenAddress(host: actual?.ipAddress ?? address.host, port: actual?.port ?? address.port))
+            do {
+                let host = address.host.isEmpty ? Self.wildcardHost : address.host
+                let actual = try await table.listen(at: SystemNames.listenAddress(host: host, port: address.port))
+                return ListenAddress(host: actual.ip ?? host, port: actual.port)
+            } catch {
+                throw MetricsServerError(listeningOn: address.description, failed: error)
+            }
         case .socket(let file):
             try file.prepare()
-            let listener = try await bind(named: file.path, table) { try await $0.bind(unixDomainSocketPath: file.path).get() }
+            do { _ = try await table.listen(at: file.address) } catch { throw MetricsServerError(listeningOn: file.path, failed: error) }
             try file.restrict()
-            return (listener, ListenAddress(host: file.path, port: 0))
-        }
-    }
-
-    private func bind(
-        named name: String, _ table: NIOLoopBound<ConnectionTable>, _ body: (ServerBootstrap) async throws -> any Channel
-    ) async throws -> any Channel {
-        let bootstrap = ServerBootstrap(group: table.eventLoop)
-            .serverChannelOption(.backlog, value: Int32(clamping: 256 + limits.slowRequests))
-            .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
-            .serverChannelInitializer { channel in
-                channel.eventLoop.makeCompletedFuture {
-                    try channel.pipeline.syncOperations.addHandler(AcceptPause(table: table.value))
-                    table.value.add(listener: channel, named: name)
-                }
-            }
-            .childChannelInitializer { channel in channel.eventLoop.makeCompletedFuture { try table.value.prepare(channel) } }
-            .childChannelOption(.allowRemoteHalfClosure, value: true)
-            // Without a size of its own the system's buffer grows to megabytes, and hides for long that a client does not read.
-            .childChannelOption(.socketOption(.so_sndbuf), value: 262_144)
-            // A request has some hundred bytes. Thousands of them in one read would be taken apart at once, and then wait in memory.
-            .childChannelOption(.recvAllocator, value: FixedSizeRecvByteBufferAllocator(capacity: 8192))
-            .childChannelOption(.maxMessagesPerRead, value: 1)
-        do {
-            return try await body(bootstrap)
-        } catch {
-            throw MetricsServerError(listeningOn: name, failed: error)
+            return ListenAddress(host: file.path, port: 0)
         }
     }
 
     /// All addresses means IPv6's, which takes IPv4 too, unless this machine has no IPv6.
-    private static func bindHost(_ address: ListenAddress) async -> String {
-        guard address.host.isEmpty else { return address.host }
+    private static var wildcardHost: String {
         do {
-            let probe = try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton).bind(host: "::", port: 0).get()
-            try await probe.close()
+            if let all = SocketAddress(ip: "::", port: 0) { try Listener.check(all) }
             return "::"
         } catch {
             return "0.0.0.0"

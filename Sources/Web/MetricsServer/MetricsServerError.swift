@@ -1,5 +1,6 @@
+import EventLoops
 import Glibc
-import NIOCore
+import Streams
 
 /// Why a server cannot be made or cannot start. Each case says what was found; `description` is fit for one line of a start's mistakes.
 public enum MetricsServerError: Error, Equatable, Sendable, CustomStringConvertible {
@@ -15,8 +16,6 @@ public enum MetricsServerError: Error, Equatable, Sendable, CustomStringConverti
     case repeatedRoute(String)
     /// A path that does not start with a slash, or has a query, a fragment or a space in it.
     case invalidPath(String)
-    /// A listener ended by itself, without a shutdown.
-    case listenerEnded(String)
 
     public var description: String {
         switch self {
@@ -26,7 +25,6 @@ public enum MetricsServerError: Error, Equatable, Sendable, CustomStringConverti
         case .cannotListen(let address, let reason): "cannot listen on \(address): \(reason)"
         case .repeatedRoute(let route): "two handlers for \(route)"
         case .invalidPath(let path): "path \"\(path)\": must start with / and hold no query, fragment or space"
-        case .listenerEnded(let address): "the listener on \(address) closed unexpectedly"
         }
     }
 
@@ -35,12 +33,12 @@ public enum MetricsServerError: Error, Equatable, Sendable, CustomStringConverti
     ///   - error: the error of the system or of a name server.
     public init(listeningOn address: String, failed error: any Error) {
         let reason =
-            switch (error as? IOError)?.errnoCode {
+            switch (error as? SystemError)?.code {
             case EADDRINUSE: "the address is in use"
             case EACCES: "permission denied"
             case EADDRNOTAVAIL: "the address is not this machine's"
-            case nil where error is SocketAddressError.UnknownHost: "the host name is unknown"
-            default: (error as? IOError)?.description ?? "\(error)"
+            case nil where error is HostLookupFailure: "the host name is unknown"
+            default: "\(error)"
             }
         self = .cannotListen(address, reason: reason)
     }

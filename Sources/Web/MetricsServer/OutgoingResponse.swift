@@ -1,27 +1,38 @@
-import NIOHTTP1
-
 /// An answer as it goes out: with all its headers.
 struct OutgoingResponse: Sendable {
-    let status: HTTPResponseStatus
-    let headers: HTTPHeaders
+    private let status: Int
+    /// Each ends with CRLF. `Connection` is not among them.
+    private let headerLines: String
     /// Empty for `HEAD`, though `Content-Length` speaks of the body that `GET` would get.
     let body: [UInt8]
 
+    /// Only the server says where a response ends.
+    private static let framingHeaders: [String] = ["connection", "content-length", "transfer-encoding"]
+
     /// - Parameter extra: further headers, which an answer's own win over.
     init(_ response: WebResponse, withoutBody: Bool = false, extra: [(name: String, value: String)] = []) {
-        status = HTTPResponseStatus(statusCode: response.status)
-        body = withoutBody ? [] : response.body
-        var headers = HTTPHeaders()
-        for (name, value) in response.headers where Self.isName(name) && Self.isValue(value) {
-            headers.add(name: name, value: value)
+        status = response.status
+        // Source: RFC 9112, §6.3.
+        let hasContent = status != 204 && status != 304
+        body = withoutBody || !hasContent ? [] : response.body
+        var headers = response.headers.filter { name, value in
+            Self.isName(name) && Self.isValue(value) && !Self.framingHeaders.contains(name.lowercased())
         }
+        let given = headers.map { $0.name.lowercased() }
         let own = [
             (name: "Date", value: HTTPDate.now()), (name: "Vary", value: "Accept, Accept-Encoding"),
             (name: "Cache-Control", value: "no-store"),
         ]
-        for (name, value) in own + extra where !headers.contains(name: name) { headers.add(name: name, value: value) }
-        headers.replaceOrAdd(name: "Content-Length", value: String(response.body.count))
-        self.headers = headers
+        headers += (own + extra).filter { !given.contains($0.name.lowercased()) }
+        if hasContent { headers.append(("Content-Length", String(response.body.count))) }
+        headerLines = headers.reduce(into: "") { lines, header in lines += "\(header.name): \(header.value)\r\n" }
+    }
+
+    /// All that goes before the body.
+    /// - Parameter closes: whether the connection ends with this response.
+    func head(isHTTP10: Bool, closes: Bool) -> [UInt8] {
+        let connection = closes ? "Connection: close\r\n" : isHTTP10 ? "Connection: keep-alive\r\n" : ""
+        return Array("HTTP/1.\(isHTTP10 ? 0 : 1) \(status) \(ReasonPhrase.of(status))\r\n\(headerLines)\(connection)\r\n".utf8)
     }
 
     /// Whether a text can be a header's name: RFC 9110, §5.6.2.

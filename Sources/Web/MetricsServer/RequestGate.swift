@@ -1,15 +1,15 @@
-import NIOConcurrencyHelpers
+import Synchronization
 
 /// Counts the requests that are being answered, up to a maximum.
 final class RequestGate: Sendable {
     private let maximum: Int
-    private let inside = NIOLockedValueBox(0)
+    private let inside = Mutex(0)
 
     init(maximum: Int) { self.maximum = maximum }
 
     /// Takes a place; `false` when all are taken.
     func enter() -> Bool {
-        inside.withLockedValue { count in
+        inside.withLock { count in
             guard count < maximum else { return false }
             count += 1
             return true
@@ -17,5 +17,5 @@ final class RequestGate: Sendable {
     }
 
     /// Gives back a place that was taken.
-    func leave() { inside.withLockedValue { $0 -= 1 } }
+    func leave() { inside.withLock { $0 -= 1 } }
 }

@@ -1,24 +1,27 @@
-import CoreFoundation
+import EventLoops
 import Glibc
-import NIOConcurrencyHelpers
+import Streams
+import Synchronization
 
 /// A socket in the file system: who is in its place, whom it lets in, and its end.
-struct SocketFile: Sendable {
+final class SocketFile: Sendable {
     let path: String
+    let address: SocketAddress
     /// The bound file's device and number, so that only this one is ever removed.
-    private let bound = NIOLockedValueBox<(device: dev_t, number: ino_t)?>(nil)
+    private let bound = Mutex<(device: dev_t, number: ino_t)?>(nil)
     /// The process's mask while the file is being made.
-    private let mask = NIOLockedValueBox<mode_t?>(nil)
+    private let mask = Mutex<mode_t?>(nil)
 
     /// The longest path the system takes, in bytes.
     static let maximumPathBytes = 107
 
     /// - Throws: `MetricsServerError.invalidSocketPath`.
     init(_ path: String) throws(MetricsServerError) {
-        guard (1...SocketFile.maximumPathBytes).contains(path.utf8.count), !path.utf8.contains(0) else {
+        guard !path.isEmpty, !path.utf8.contains(0), let address = SocketAddress(socketPath: path) else {
             throw .invalidSocketPath(path, reason: "has \(path.utf8.count) bytes, the system takes 1 to \(SocketFile.maximumPathBytes)")
         }
         self.path = path
+        self.address = address
     }
 
     /// Makes room, and sees to it that the file is its owner's alone from its first moment on. A socket that a dead process left is
@@ -30,10 +33,10 @@ struct SocketFile: Sendable {
             guard kind == S_IFSOCK else { throw .cannotListen(path, reason: "there is a file that is no socket") }
             guard !isAnswered else { throw .cannotListen(path, reason: "another process listens there") }
             guard unsafe unlink(path) == 0 || errno == ENOENT else {
-                throw .cannotListen(path, reason: "the socket of a dead process cannot be removed: \(systemWords())")
+                throw .cannotListen(path, reason: "the socket of a dead process cannot be removed: \(systemReason(errno))")
             }
         }
-        mask.withLockedValue { if $0 == nil { $0 = umask(0o077) } }
+        mask.withLock { if $0 == nil { $0 = umask(0o077) } }
     }
 
     /// The file is there: lets the process make other files as before, and only the owner read and write this one.
@@ -41,22 +44,22 @@ struct SocketFile: Sendable {
         restoreMask()
         var status = stat()
         guard unsafe chmod(path, 0o600) == 0, unsafe lstat(path, &status) == 0 else {
-            throw .cannotListen(path, reason: systemWords())
+            throw .cannotListen(path, reason: systemReason(errno))
         }
-        bound.withLockedValue { $0 = (status.st_dev, status.st_ino) }
+        bound.withLock { $0 = (status.st_dev, status.st_ino) }
     }
 
     /// Removes the file, unless somebody has put another one there.
     func remove() {
         restoreMask()
-        guard let own = bound.withLockedValue(\.self) else { return }
+        guard let own = bound.withLock({ $0 }) else { return }
         var status = stat()
         guard unsafe lstat(path, &status) == 0, status.st_dev == own.device, status.st_ino == own.number else { return }
         _ = unsafe unlink(path)
     }
 
     private func restoreMask() {
-        mask.withLockedValue { previous in
+        mask.withLock { previous in
             if let mode = previous { umask(mode) }
             previous = nil
         }
@@ -65,7 +68,7 @@ struct SocketFile: Sendable {
     private func kindOfFile() throws(MetricsServerError) -> mode_t? {
         var status = stat()
         if unsafe lstat(path, &status) == 0 { return status.st_mode & S_IFMT }
-        guard errno == ENOENT else { throw .cannotListen(path, reason: systemWords()) }
+        guard errno == ENOENT else { throw .cannotListen(path, reason: systemReason(errno)) }
         return nil
     }
 
@@ -74,19 +77,6 @@ struct SocketFile: Sendable {
         let descriptor = socket(AF_UNIX, Int32(SOCK_STREAM.rawValue) | Int32(SOCK_NONBLOCK.rawValue) | Int32(SOCK_CLOEXEC.rawValue), 0)
         guard descriptor >= 0 else { return true }
         defer { close(descriptor) }
-        var address = sockaddr_un()
-        address.sun_family = sa_family_t(AF_UNIX)
-        unsafe withUnsafeMutableBytes(of: &address.sun_path) { unsafe $0.copyBytes(from: path.utf8) }
-        let result = unsafe withUnsafePointer(to: address) { pointer in
-            unsafe pointer.withMemoryRebound(to: sockaddr.self, capacity: 1) {
-                unsafe connect(descriptor, $0, socklen_t(MemoryLayout<sockaddr_un>.size))
-            }
-        }
-        return result == 0 || errno != ECONNREFUSED
-    }
-
-    private func systemWords() -> String {
-        guard let words = unsafe strerror(errno) else { return "error \(errno)" }
-        return unsafe String(cString: words)
+        return unsafe address.withRaw { unsafe connect(descriptor, $0, $1) == 0 || errno != ECONNREFUSED }
     }
 }

@@ -1,208 +1,147 @@
-import Logging
-import NIOCore
-import NIOHTTP1
+import EventLoops
+import Streams
+import WebSecurity
 
-/// One connection: takes one request at a time, hands it over to be answered, and sends the answer.
-///
-/// Stands behind NIO's HTTP handlers, of which `HTTPServerPipelineHandler` holds back the next request until the answer has ended.
-final class WebConnection: ChannelInboundHandler {
-    typealias InboundIn = HTTPServerRequestPart
-    typealias OutboundOut = HTTPServerResponsePart
-
+/// One connection, confined to its loop. It takes one request at a time, and reads nothing until the kernel has taken the response.
+final class WebConnection {
+    let number: Number
     /// The client's host, to find out who has most connections; empty on a socket in the file system.
     let host: String
+    /// The client's address, for logs.
+    let remote: String
     private(set) var state: ConnectionState
-    private let table: ConnectionTable
-    private let limits: WebLimits
-    private var context: ChannelHandlerContext?
-    private var request: (head: HTTPRequestHead, body: [UInt8])?
-    private var unsent = ByteBuffer()
-    private var version = HTTPVersion.http1_1
-    /// Whether the connection ends with the present answer.
-    private var closes = false
-    private var inputEnded = false
-    private var partSinceRead = false
+    private let stream: ByteStream
+    private let reader: RequestReader
+    /// The settings that it began with, whatever a reload has changed since.
+    private let tls: ServerTLS?
+    private let onEvent: (Event) -> Void
     private var presence: AsyncStream<Never>.Continuation?
+    /// Whether the connection ends with the present response.
+    private var closes: Bool = false
+    private var hasHungUp: Bool = false
+    private var hasInputEnded: Bool = false
 
-    /// How much of an answer is handed over at once, so that the system's buffer and this are all that a slow reader takes beside it.
-    private static let pieceBytes = 262_144
+    /// Never used twice by one server, so a late response cannot reach another client.
+    typealias Number = UInt64
 
-    init(channel: any Channel, table: ConnectionTable, limits: WebLimits) {
-        host = channel.remoteAddress?.ipAddress ?? ""
-        state = ConnectionState(limits: ConnectionState.Limits(limits), now: ConnectionTable.now)
-        self.table = table
-        self.limits = limits
+    enum Event {
+        /// The owner responds with `send`.
+        case request(Exchange)
+        /// The bytes are no request, or too large a one. The owner responds with `send`, and the connection ends with that.
+        case refused(status: Int)
+        case closed
     }
 
-    /// Bytes of the answer that wait in this process.
-    var unsentBytes: Int { unsent.readableBytes }
+    /// A request has some hundred bytes. A larger read would only let thousands of pipelined ones wait in memory.
+    private static let readBytes: Int = 8_192
+    /// A larger buffer would hide for long that a client does not read.
+    private static let sendBufferBytes: Int = 262_144
+    /// In the words of Go's servers, which people search for.
+    private static let plaintextReply: [UInt8] = Array(
+        "HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n".utf8)
 
-    // MARK: Life
-
-    func channelActive(context: ChannelHandlerContext) {
-        self.context = context
-        table.add(self)
-        context.fireChannelActive()
+    init(_ socket: Socket, number: Number, on loop: IOLoop, tls: ServerTLS?, limits: WebLimits, onEvent: @escaping (Event) -> Void) {
+        let host = socket.remoteAddress?.ip ?? ""
+        (self.number, self.host, self.tls, self.onEvent) = (number, host, tls, onEvent)
+        remote = socket.remoteAddress.map { "\(host):\($0.port)" } ?? "unix"
+        state = ConnectionState(limits: ConnectionState.Limits(limits), now: MonotonicClock.now)
+        reader = RequestReader(limits: limits)
+        socket.setSendBuffer(bytes: Self.sendBufferBytes)
+        let security: ByteStream.Security = tls.map { .accepting($0.context, plaintextReply: Self.plaintextReply) } ?? .plaintext
+        stream = ByteStream(socket, on: loop, security: security, readBytes: Self.readBytes)
+        stream.onEvent = handle
     }
 
-    func channelInactive(context: ChannelHandlerContext) {
-        self.context = nil
-        presence?.finish()
-        unsent = ByteBuffer()
-        table.remove(self)
-        context.fireChannelInactive()
-    }
+    /// Bytes of the response that wait in this process.
+    var unsentBytes: Int { stream.unsentBytes }
 
-    /// Ends the connection at once, whatever is on its way.
-    func cutOff(_ reason: String, _ logger: Logger) {
-        guard let context else { return }
-        logger.debug("web connection cut off", metadata: ["reason": "\(reason)", "remote": "\(context.channel.remoteName)"])
-        context.triggerUserOutboundEvent(FrontDoor.CutOff(), promise: nil)
+    /// Sends the response to the request in flight.
+    func send(_ response: OutgoingResponse) {
+        state.answerBegan(now: MonotonicClock.now)
+        stream.send(response.head(isHTTP10: reader.isHTTP10, closes: closes))
+        stream.send(response.body)
     }
 
     /// Why the connection is to be cut off by now.
-    func overdue(now: ConnectionState.Instant) -> ConnectionState.Verdict? {
-        state.check(unsent: unsentBytes + bytesInChannel, now: now)
-    }
+    func overdue(now: ConnectionState.Instant) -> ConnectionState.Verdict? { state.check(unsent: unsentBytes, now: now) }
 
-    /// The server stops: a connection without a request ends now, another one with its answer.
+    /// The server stops: a connection without a request ends now, another one with its response.
     func stop() {
         switch state.phase {
-        case .idle, .receiving: context?.close(promise: nil)
+        case .idle, .receiving: close()
         case .answering, .sending: closes = true
         case .closing: break
         }
     }
 
-    private var bytesInChannel: Int {
-        do {
-            return try context?.channel.syncOptions?.getOption(.bufferedWritableBytes) ?? 0
-        } catch {
-            return 0  // The channel is closed, so it holds nothing.
-        }
+    /// Ends the connection at once, whatever is in flight.
+    func close() {
+        presence?.finish()
+        stream.close()
+        onEvent(.closed)
     }
 
-    // MARK: The request
-
-    func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-        partSinceRead = true
-        state.bytesArrived(now: ConnectionTable.now)
-        // After a refusal the rest of the request may still arrive.
-        guard case .receiving = state.phase else { return }
-        switch unwrapInboundIn(data) {
-        case .head(let head):
-            version = head.version
-            // NIO reads no request behind one that asks for another protocol.
-            closes = !head.isKeepAlive || head.headers.contains(name: "upgrade") || head.method == .CONNECT
-            request = (head, [])
-            if let announced = head.headers.first(name: "content-length").flatMap(Int.init), announced > limits.requestBodyBytes {
-                refuse(status: 413)
-            }
-        case .body(let buffer):
-            guard let received = request?.body.count, received + buffer.readableBytes <= limits.requestBodyBytes else {
-                return refuse(status: 413)
-            }
-            request?.body.append(contentsOf: buffer.readableBytesView)
-        case .end:
-            guard let request else { return refuse(status: 400) }
-            self.request = nil
-            state.requestEnded()
-            table.handOver(
-                Exchange(
-                    head: request.head, body: request.body, remote: context.channel.remoteName, connection: self,
-                    eventLoop: context.eventLoop))
-        }
-    }
-
-    /// For the request under way.
-    func watchPresence() -> AsyncStream<Never> { AsyncStream { presence = $0 } }
-
-    /// Comes after each read of the socket. Without a part since the last one, the bytes are the beginning of a request.
-    func channelReadComplete(context: ChannelHandlerContext) {
-        if !partSinceRead { state.bytesArrived(now: ConnectionTable.now) }
-        partSinceRead = false
-        context.fireChannelReadComplete()
-    }
-
-    func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
-        if let event = event as? ChannelEvent, event == .inputClosed {
-            inputEnded = true
+    private func handle(_ event: ByteStream.Event) {
+        switch event {
+        // Every handshake ends here before any data, a resumed one too.
+        case .secured: if tls?.admits(clientCertificate: stream.peerCertificate) != true { close() }
+        case .received(let bytes, _): receive(bytes)
+        case .sent: noteProgress()
+        // It ends when the client has read the reply and closes, or with the request's deadline.
+        case .plaintextRefused: break
+        case .hungUp:
+            hasHungUp = true
             presence?.finish()
-            switch state.phase {
-            case .idle, .receiving, .closing: context.close(promise: nil)
-            case .answering, .sending: closes = true  // A client that has closed its side still gets its answer.
-            }
-        }
-        context.fireUserInboundEventTriggered(event)
-    }
-
-    func errorCaught(context: ChannelHandlerContext, error: any Error) {
-        switch state.phase {
-        case .idle, .receiving:
-            let isNoRequest = error is HTTPParserError || error is ByteToMessageDecoderError.PayloadTooLargeError
-            if isNoRequest { refuse(status: 400) } else { context.close(promise: nil) }
-        case .closing where !(error is IOError): break  // After a refusal anything may follow.
-        case .answering, .sending, .closing: context.close(promise: nil)
+        // A paused stream holds this back, so all whole requests before it have had their responses.
+        case .inputEnded:
+            hasInputEnded = true
+            if case .receiving = state.phase, reader.hasBegun { refuse(status: 400) } else { close() }
+        case .failed: close()
         }
     }
 
-    /// Answers what could not be read as a request, or is too large to be read. The connection ends with it.
+    private func receive(_ bytes: [UInt8]) {
+        if case .closing = state.phase { return }
+        state.bytesArrived(now: MonotonicClock.now)
+        reader.add(bytes)
+        readRequest()
+    }
+
+    private func readRequest() {
+        switch reader.next() {
+        case .incomplete:
+            if reader.hasBegun { state.bytesArrived(now: MonotonicClock.now) }
+            stream.isPaused = false
+        case .refused(let status): refuse(status: status)
+        case .request(let request):
+            awaitResponse(closes: !request.keepsAlive)
+            let watch = AsyncStream<Never> { presence = $0 }
+            if hasHungUp { presence?.finish() }
+            onEvent(.request(Exchange(request: request, connection: number, remote: remote, host: host, presence: watch)))
+        }
+    }
+
     private func refuse(status: Int) {
-        request = nil
+        awaitResponse(closes: true)
+        onEvent(.refused(status: status))
+    }
+
+    private func awaitResponse(closes: Bool) {
+        self.closes = closes
         state.requestEnded()
-        closes = true
-        send(table.refusal(status))
+        stream.isPaused = true
     }
 
-    // MARK: The answer
-
-    /// Sends the answer of the request under way. Nothing happens when the client has gone.
-    func send(_ response: OutgoingResponse) {
-        guard let context, state.phase == .answering else { return }
-        state.answerBegan(now: ConnectionTable.now)
-        var head = HTTPResponseHead(version: version, status: response.status, headers: response.headers)
-        if closes {
-            head.headers.replaceOrAdd(name: "Connection", value: "close")
-        } else if version == .http1_0 {
-            head.headers.replaceOrAdd(name: "Connection", value: "keep-alive")
-        }
-        unsent = ByteBuffer(bytes: response.body)
-        table.makeRoom(forAnswerOf: self)
-        context.write(wrapOutboundOut(.head(head)), promise: nil)
-        sendPiece(context)
-    }
-
-    private func sendPiece(_ context: ChannelHandlerContext) {
-        let piece = unsent.readSlice(length: min(Self.pieceBytes, unsent.readableBytes)) ?? ByteBuffer()
-        let taken = context.eventLoop.makePromise(of: Void.self)
-        taken.futureResult.assumeIsolated().whenComplete { result in self.pieceTaken(result, context) }
-        context.writeAndFlush(wrapOutboundOut(.body(.byteBuffer(piece))), promise: taken)
-    }
-
-    private func pieceTaken(_ result: Result<Void, any Error>, _ context: ChannelHandlerContext) {
-        guard case .success = result, self.context != nil else { return context.close(promise: nil) }
-        state.answerMoved(now: ConnectionTable.now)
-        guard unsent.readableBytes == 0 else { return sendPiece(context) }
-        unsent = ByteBuffer()
-        state.answerEnded(closes: closes, now: ConnectionTable.now)
-        if !closes {
-            // Lets the next request in, so nothing may follow here.
-            context.writeAndFlush(wrapOutboundOut(.end(nil)), promise: nil)
-        } else if inputEnded {
-            context.close(promise: nil)
-        } else {
-            // Closing only this side lets the client read its last answer: the system throws that away when a connection is closed
-            // while input is unread.
-            context.close(mode: .output, promise: nil)
-        }
-    }
-}
-
-extension Channel {
-    /// The client's address, for logs.
-    var remoteName: String {
-        guard let remoteAddress else { return "unknown" }
-        guard let host = remoteAddress.ipAddress, let port = remoteAddress.port else { return "unix" }
-        return "\(host):\(port)"
+    private func noteProgress() {
+        // A handshake sends bytes too.
+        guard case .sending = state.phase else { return }
+        guard unsentBytes == 0 else { return state.answerMoved(now: MonotonicClock.now) }
+        state.answerEnded(closes: closes, now: MonotonicClock.now)
+        guard closes else { return readRequest() }
+        guard !hasInputEnded else { return close() }
+        // Closing only this side lets the client read its last response: the system throws that away when a connection is closed while
+        // input is unread.
+        stream.endOutput()
+        stream.isPaused = false
     }
 }

@@ -1,5 +1,4 @@
 public import Exposition
-import NIOHTTP1
 
 /// The method of a route. `HEAD` is no method of its own: it is answered as `GET`, without the body.
 public enum WebMethod: String, Sendable, CaseIterable, Comparable {
@@ -23,11 +22,11 @@ public struct WebRequest: Sendable {
     public let body: [UInt8]
     /// The client's address, for logs.
     public let remote: String
-    private let fields: HTTPHeaders
+    private let fields: HeaderFields
     private let presence: AsyncStream<Never>
 
     init(
-        method: WebMethod, target: RequestTarget, fields: HTTPHeaders, body: [UInt8], remote: String,
+        method: WebMethod, target: RequestTarget, fields: HeaderFields, body: [UInt8], remote: String,
         presence: AsyncStream<Never> = AsyncStream { _ in }
     ) {
         self.method = method

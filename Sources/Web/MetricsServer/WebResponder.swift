@@ -1,5 +1,4 @@
 import Logging
-import NIOHTTP1
 import WebSecurity
 
 /// From a request to an answer: routes, limits, the headers that every answer has. Knows no sockets.
@@ -24,15 +23,15 @@ struct WebResponder: Sendable {
     /// Answers a request, and reports it once its place is free again.
     func answer(_ exchange: Exchange) async -> OutgoingResponse {
         let began = ContinuousClock.now
-        let head = exchange.head
-        let target = RequestTarget(head.uri)
+        let incoming = exchange.request
+        let target = RequestTarget(incoming.target)
         var label = "unknown"
         var answer: WebResponse
         if let refusal = await refusal(of: exchange) {
             report("unauthorized", refusal, since: began)
-            return outgoing(refusal, to: head)
+            return outgoing(refusal, to: incoming)
         }
-        switch routes.match(method: head.method.rawValue, path: target.path) {
+        switch routes.match(method: incoming.method, path: target.path) {
         case .unknownPath:
             answer = .text("not found", status: 404)
         case .otherMethods(let allow):
@@ -41,18 +40,18 @@ struct WebResponder: Sendable {
         case .found(let route):
             label = route.label
             let request = WebRequest(
-                method: route.method, target: target, fields: head.headers, body: exchange.body, remote: exchange.remote,
+                method: route.method, target: target, fields: incoming.fields, body: incoming.body, remote: exchange.remote,
                 presence: exchange.presence)
             answer = await admit(request, to: route)
         }
         report(label, answer, since: began)
-        return outgoing(answer, to: head)
+        return outgoing(answer, to: incoming)
     }
 
     /// The answer to a request without the right name and password; nil when it has them, or needs none.
     private func refusal(of exchange: Exchange) async -> WebResponse? {
         guard let security else { return nil }
-        switch await security.admission(authorization: exchange.head.headers.first(name: "Authorization"), host: exchange.host) {
+        switch await security.admission(authorization: exchange.request.fields["Authorization"].first, host: exchange.host) {
         case .granted: return nil
         case .denied:
             var denied = WebResponse.text("a name and a password are needed", status: 401)
@@ -62,8 +61,8 @@ struct WebResponder: Sendable {
         }
     }
 
-    private func outgoing(_ answer: WebResponse, to head: HTTPRequestHead) -> OutgoingResponse {
-        OutgoingResponse(answer, withoutBody: head.method == .HEAD, extra: security?.headers ?? [])
+    private func outgoing(_ answer: WebResponse, to request: IncomingRequest) -> OutgoingResponse {
+        OutgoingResponse(answer, withoutBody: request.method == "HEAD", extra: security?.headers ?? [])
     }
 
     private static func busy(_ reason: String) -> WebResponse {

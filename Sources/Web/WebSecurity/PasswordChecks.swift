@@ -1,5 +1,5 @@
-import NIOConcurrencyHelpers
-import NIOPosix
+import Dispatch
+import Synchronization
 
 /// Checks passwords one at a time, away from the event loops, and remembers those that were right.
 ///
@@ -7,8 +7,10 @@ import NIOPosix
 final class PasswordChecks: Sendable {
     let turns = Turns()
     /// For each right password that was given: the user, the bcrypt hash, and a quick, salted hash of the password.
-    private let known = NIOLockedValueBox<Set<String>>([])
+    private let known = Mutex<Set<String>>([])
     private let quickSetting: String
+    /// bcrypt would hold one of the few threads that run tasks.
+    private let hashing: DispatchQueue = DispatchQueue(label: "passwords")
 
     /// More than there are users can only come from passwords that were changed.
     private static let maximumKnown = 1_000
@@ -37,21 +39,20 @@ final class PasswordChecks: Sendable {
         guard let isRight = await isRight(credentials.password, hash) else { return .denied }
         hasFailed = !isRight || !isUser
         guard isRight, isUser else { return .denied }
-        known.withLockedValue { known in
+        known.withLock { known in
             if known.count >= Self.maximumKnown { known.removeAll() }
             known.insert(mark)
         }
         return .granted
     }
 
-    private func isKnown(_ mark: String) -> Bool { known.withLockedValue { $0.contains(mark) } }
+    private func isKnown(_ mark: String) -> Bool { known.withLock { $0.contains(mark) } }
 
-    /// Nil when it was not found out.
+    /// Nil when the server stops.
     private func isRight(_ password: [UInt8], _ hash: String) async -> Bool? {
-        do {
-            return try await NIOThreadPool.singleton.runIfActive { PasswordHashing.hash(password, setting: hash) == hash }
-        } catch {
-            return nil  // The client has gone, or the process ends.
+        guard !Task.isCancelled else { return nil }
+        return await withCheckedContinuation { continuation in
+            hashing.async { continuation.resume(returning: PasswordHashing.hash(password, setting: hash) == hash) }
         }
     }
 

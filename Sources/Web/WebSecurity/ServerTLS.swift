@@ -1,104 +1,90 @@
+import Certificates
 import ExporterConfiguration
-import NIOCore
-import NIOSSL
+public import TLS
 
 /// The certificates of a web file, ready for connections.
-struct ServerTLS: Sendable {
-    private let context: NIOSSLContext
+public struct ServerTLS: Sendable {
+    public let context: TLSContext
     /// When the first certificate of the chain ends, in seconds since 1970.
     let certificateExpirySeconds: Int64
-    private let trustsAnyCertificate: Bool
     private let allowedClientNames: [String]
 
     /// - Throws: which certificate or key cannot be used, with the line that names it.
     init(_ tls: WebFile.TLS) throws(ConfigurationMistakes) {
-        let chain = try Self.certificates(tls.certificate)
-        let authorities = if let authority = tls.clientAuthority { try Self.certificates(authority) } else { [NIOSSLCertificate]() }
-        let key = try Self.load(tls.key, "contains no private key that can be used; one with a passphrase cannot") {
-            // Without this the library would ask for a passphrase at the terminal, and wait.
-            try NIOSSLPrivateKey(
-                bytes: tls.key.bytes, format: .pem, passphraseCallback: { (provide: NIOSSLPassphraseSetter<[UInt8]>) in provide([]) })
+        do { context = try TLSContext(Self.settings(tls)) } catch { throw Self.mistake(error, in: tls) }
+        do {
+            let chain = try CertificateDescription.all(in: String(decoding: tls.certificate.bytes, as: UTF8.self))
+            certificateExpirySeconds = chain.map(\.notAfterSeconds).min() ?? 0
+        } catch {
+            throw Self.mistake(.noCertificate, in: tls)
         }
-        var settings = TLSConfiguration.makeServerConfiguration(
-            certificateChain: chain.map { .certificate($0) }, privateKey: .privateKey(key))
-        // The suites of TLS 1.3 cannot be chosen. Whoever lists only those wants no older version.
-        let suites = tls.cipherSuites.filter { $0.contains("_WITH_") }
-        if !suites.isEmpty { settings.cipherSuites = suites.joined(separator: ":") }
-        settings.minimumTLSVersion = suites.isEmpty && !tls.cipherSuites.isEmpty ? .tlsv13 : Self.version(tls.minimumVersion)
-        settings.maximumTLSVersion = Self.version(tls.maximumVersion)
-        if !tls.curves.isEmpty { settings.curves = tls.curves.map(Self.curve) }
-        settings.trustRoots = .certificates(authorities)
-        settings.certificateVerification = Self.verification(tls.clientCertificates)
-        settings.applicationProtocols = ["http/1.1"]
-        settings.shutdownTimeout = .seconds(1)
-        let complete = settings
-        context = try Self.context(complete, tls)
-        certificateExpirySeconds = chain.map { Int64($0.notValidAfter) }.min() ?? 0
-        trustsAnyCertificate = [.requested, .required].contains(tls.clientCertificates)
         allowedClientNames = tls.allowedClientNames
     }
 
-    func addHandlers(to pipeline: ChannelPipeline.SynchronousOperations) throws {
-        if trustsAnyCertificate {
-            try pipeline.addHandler(
-                NIOSSLServerHandler(context: context, customVerificationCallback: { _, verdict in verdict.succeed(.certificateVerified) }))
-        } else {
-            try pipeline.addHandler(NIOSSLServerHandler(context: context))
-        }
-        if !allowedClientNames.isEmpty { try pipeline.addHandler(ClientNameCheck(allowed: allowedClientNames)) }
-    }
-
-    private static func certificates(_ pem: WebFile.PEM) throws(ConfigurationMistakes) -> [NIOSSLCertificate] {
-        let all = try load(pem, "contains no certificate") { try NIOSSLCertificate.fromPEMBytes(pem.bytes) }
-        guard !all.isEmpty else { throw mistake(pem, "contains no certificate") }
-        return all
-    }
-
-    /// Certificate and key are each readable by now, and a key that is not the certificate's is refused.
-    private static func context(_ settings: TLSConfiguration, _ tls: WebFile.TLS) throws(ConfigurationMistakes) -> NIOSSLContext {
-        do {
-            return try NIOSSLContext(configuration: settings)
-        } catch NIOSSLError.failedToLoadPrivateKey {
-            let certificate = tls.certificate.file.map { " in \($0)" } ?? ""
-            throw mistake(tls.key, "does not belong to the certificate" + certificate)
-        } catch {
-            throw mistake(tls.certificate, "cannot be used: \(error)")
+    /// Whether a client has a name of `client_allowed_sans`, or needs none. Ask after each handshake, before any request counts.
+    /// - Parameter clientCertificate: in DER; nil when the client has shown none.
+    public func admits(clientCertificate: @autoclosure () -> [UInt8]?) -> Bool {
+        guard !allowedClientNames.isEmpty else { return true }
+        guard let certificate = clientCertificate() else { return false }
+        // By bytes, because Swift's strings are equal in all their Unicode spellings.
+        return AlternativeName.all(inDER: certificate).contains { name in
+            allowedClientNames.contains { $0.utf8.elementsEqual(name.text.utf8) }
         }
     }
 
-    private static func load<Value>(
-        _ pem: WebFile.PEM, _ problem: String, _ body: () throws -> Value
-    ) throws(ConfigurationMistakes) -> Value {
-        do { return try body() } catch { throw mistake(pem, problem) }
+    private static func settings(_ tls: WebFile.TLS) -> TLSSettings {
+        var settings = TLSSettings(role: .server)
+        settings.chain = tls.certificate.bytes
+        settings.key = tls.key.bytes
+        settings.authorities = tls.clientAuthority?.bytes
+        settings.peerCertificates = peerCertificates(tls.clientCertificates)
+        // The suites of TLS 1.3 cannot be chosen. Whoever lists only those wants no older version.
+        settings.cipherSuites = tls.cipherSuites.filter { $0.contains("_WITH_") }
+        settings.minimumVersion = settings.cipherSuites.isEmpty && !tls.cipherSuites.isEmpty ? .tls13 : version(tls.minimumVersion)
+        settings.maximumVersion = version(tls.maximumVersion)
+        if !tls.curves.isEmpty { settings.curves = tls.curves.map(curve) }
+        settings.applicationProtocols = ["http/1.1"]
+        return settings
+    }
+
+    private static func mistake(_ error: TLSSettingsError, in tls: WebFile.TLS) -> ConfigurationMistakes {
+        switch error {
+        case .noCertificate: mistake(tls.certificate, "contains no certificate")
+        case .noAuthority: mistake(tls.clientAuthority ?? tls.certificate, "contains no certificate")
+        case .unusableKey: mistake(tls.key, "contains no private key that can be used; one with a passphrase cannot")
+        case .foreignKey: mistake(tls.key, "does not belong to the certificate" + (tls.certificate.file.map { " in \($0)" } ?? ""))
+        case .refused(let reason): mistake(tls.certificate, "cannot be used: \(reason)")
+        }
     }
 
     private static func mistake(_ pem: WebFile.PEM, _ problem: String) -> ConfigurationMistakes {
         ConfigurationMistakes(lines: ["\(pem.place): \(pem.file ?? "this text") \(problem)"])
     }
 
-    private static func verification(_ clients: WebFile.ClientCertificates) -> CertificateVerification {
+    private static func peerCertificates(_ clients: WebFile.ClientCertificates) -> TLSSettings.PeerCertificates {
         switch clients {
         case .none: .none
-        case .requested, .verifiedIfGiven: .optionalVerification
-        // A client has no host name to verify.
-        case .required, .verified: .noHostnameVerification
+        case .requested: .requested
+        case .required: .required
+        case .verifiedIfGiven: .verifiedIfGiven
+        case .verified: .verified
         }
     }
 
     private static func version(_ version: WebFile.Version) -> TLSVersion {
         switch version {
-        case .tls10: .tlsv1
-        case .tls11: .tlsv11
-        case .tls12: .tlsv12
-        case .tls13: .tlsv13
+        case .tls10: .tls10
+        case .tls11: .tls11
+        case .tls12: .tls12
+        case .tls13: .tls13
         }
     }
 
-    private static func curve(_ curve: WebFile.Curve) -> NIOTLSCurve {
+    private static func curve(_ curve: WebFile.Curve) -> TLSCurve {
         switch curve {
-        case .p256: .secp256r1
-        case .p384: .secp384r1
-        case .p521: .secp521r1
+        case .p256: .p256
+        case .p384: .p384
+        case .p521: .p521
         case .x25519: .x25519
         }
     }

@@ -1,5 +1,5 @@
 import Glibc
-import NIOConcurrencyHelpers
+import Synchronization
 
 /// Lets one in at a time, in an order in which nobody can keep others out.
 ///
@@ -37,7 +37,7 @@ final class Turns: Sendable {
         }
     }
 
-    private let state = NIOLockedValueBox(State())
+    private let state = Mutex(State())
 
     /// The most that wait, of all hosts and of one.
     static let maximum = 64
@@ -49,7 +49,7 @@ final class Turns: Sendable {
     func enter(_ address: String) async -> Bool {
         let host = Turns.host(address)
         return await withCheckedContinuation { continuation in
-            let refused: CheckedContinuation<Bool, Never>? = state.withLockedValue { state in
+            let refused: CheckedContinuation<Bool, Never>? = state.withLock { state in
                 guard state.isTaken else {
                     state.isTaken = true
                     continuation.resume(returning: true)
@@ -74,7 +74,7 @@ final class Turns: Sendable {
     ///
     /// - Parameter hasFailed: whether the answer was wrong; nil when nothing was found out.
     func leave(_ address: String, hasFailed: Bool?) {
-        let next: Visitor? = state.withLockedValue { state in
+        let next: Visitor? = state.withLock { state in
             if let hasFailed { state.note(Turns.host(address), hasFailed: hasFailed) }
             return state.next()
         }
@@ -82,7 +82,7 @@ final class Turns: Sendable {
     }
 
     /// How many wait.
-    var waitingCount: Int { state.withLockedValue(\.waiting.count) }
+    var waitingCount: Int { state.withLock { $0.waiting.count } }
 
     /// The part of an address that its owner cannot choose: whoever has an IPv6 address has the 2^64 beside it, too.
     static func host(_ address: String) -> String {

@@ -1,12 +1,11 @@
 public import ExporterConfiguration
-import NIOConcurrencyHelpers
-public import NIOCore
+import Synchronization
 
 /// TLS, passwords and headers of a web port, as the file of `--web.config.file` says.
 ///
 /// ```swift
 /// let security = try WebSecurity(try WebFile.load("web.yml"))
-/// try security.addHandlers(to: channel.pipeline.syncOperations)
+/// let context = security.tls?.context
 /// let admission = await security.admission(authorization: "Basic …", host: "10.0.0.7")
 /// ```
 public final class WebSecurity: Sendable {
@@ -20,27 +19,27 @@ public final class WebSecurity: Sendable {
         }
     }
 
-    private let settings: NIOLockedValueBox<Settings>
+    private let settings: Mutex<Settings>
     private let passwords = PasswordChecks()
 
     /// The most requests that wait for the check of their password.
     public static let maximumWaiting = Turns.maximum
 
     /// - Throws: what is wrong with the certificates, with the line that names them.
-    public init(_ file: WebFile) throws(ConfigurationMistakes) { settings = NIOLockedValueBox(try Settings(file)) }
+    public init(_ file: WebFile) throws(ConfigurationMistakes) { settings = Mutex(try Settings(file)) }
 
     /// The file, for messages.
-    public var path: String { settings.withLockedValue(\.file.path) }
+    public var path: String { settings.withLock { $0.file.path } }
 
-    /// Whether connections speak TLS.
-    public var usesTLS: Bool { settings.withLockedValue { $0.tls != nil } }
+    /// For the next connection; nil without TLS.
+    public var tls: ServerTLS? { settings.withLock { $0.tls } }
 
     /// When clients stop accepting the port's certificate, in seconds since 1970; nil without TLS.
-    public var certificateExpirySeconds: Int64? { settings.withLockedValue { $0.tls?.certificateExpirySeconds } }
+    public var certificateExpirySeconds: Int64? { settings.withLock { $0.tls?.certificateExpirySeconds } }
 
     /// Further headers of every answer.
     public var headers: [(name: String, value: String)] {
-        settings.withLockedValue(\.file.headers).map { (name: $0.name, value: $0.value) }
+        settings.withLock { $0.file.headers }.map { (name: $0.name, value: $0.value) }
     }
 
     /// Reads the file and its certificates again. Connections that are open keep the former ones.
@@ -48,7 +47,7 @@ public final class WebSecurity: Sendable {
     /// - Throws: all mistakes; then the former settings stay in force.
     @discardableResult
     public func reload() throws(ConfigurationMistakes) -> Bool {
-        let former = settings.withLockedValue(\.file)
+        let former = settings.withLock { $0.file }
         let file = try WebFile.load(former.path)
         guard file != former else { return false }
         guard (file.tls == nil) == (former.tls == nil) else {
@@ -65,13 +64,8 @@ public final class WebSecurity: Sendable {
             throw ConfigurationMistakes(lines: ["\(warning); if you mean that, remove the key"])
         }
         let next = try Settings(file)
-        settings.withLockedValue { $0 = next }
+        settings.withLock { $0 = next }
         return true
-    }
-
-    /// Puts TLS into a connection, if the file asks for it.
-    public func addHandlers(to pipeline: ChannelPipeline.SynchronousOperations) throws {
-        try settings.withLockedValue(\.tls)?.addHandlers(to: pipeline)
     }
 
     /// Whether a request may be answered.
@@ -88,7 +82,7 @@ public final class WebSecurity: Sendable {
     ///   - authorization: the header of that name.
     ///   - host: the client's, since hosts take turns.
     public func admission(authorization: String?, host: String) async -> Admission {
-        let users = settings.withLockedValue(\.file.users)
+        let users = settings.withLock { $0.file.users }
         guard !users.isEmpty else { return .granted }
         guard let credentials = authorization.flatMap(Credentials.init) else { return .denied }
         return await passwords.check(credentials, users: users, host: host)

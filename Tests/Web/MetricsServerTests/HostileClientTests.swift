@@ -61,9 +61,9 @@ import Testing
             var client = try await server.connect()
             let line = client.line
             let drip = Task {
-                try await line.send(Array(start.utf8))
+                try line.send(Array(start.utf8))
                 while !start.isEmpty {
-                    try await line.send([0x61])
+                    try line.send([0x61])
                     try await Task.sleep(for: .milliseconds(20))
                 }
             }
@@ -159,10 +159,9 @@ import Testing
             var client = try await server.connect(readsItself: false)
             try await client.send("GET /large HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n")
             // 64 KiB a read at most, so that there are some hundred of them.
-            let stopReading = client.line.readSteadily(everyMilliseconds: 25)
+            client.line.readSteadily(everyMilliseconds: 25)
             let began = ContinuousClock.now
             let response = try await client.response()
-            stopReading()
             #expect(response.body.count == Self.large.count)
             #expect(began.duration(to: .now) > .seconds(8), "slower than one stall")
         }
@@ -199,12 +198,12 @@ import Testing
                         while !Task.isCancelled {
                             do {
                                 let line = try await server.connect().line
-                                try await line.send(Array("GET /metrics HTTP/1.1\r\nX: ".utf8))
+                                try line.send(Array("GET /metrics HTTP/1.1\r\nX: ".utf8))
                                 while line.isOpen, !Task.isCancelled {
-                                    try await line.send([0x61])
+                                    try line.send([0x61])
                                     try await Task.sleep(for: .milliseconds(200))
                                 }
-                                try await line.close()
+                                line.close()
                             } catch {
                                 // Cut off, or the test is over.
                             }

@@ -1,7 +1,7 @@
-import NIOCore
-import NIOPosix
+import Streams
+import Testing
 
-/// A client that sends exactly the given bytes. It closes by itself after two minutes, so that nothing waits for ever.
+/// A client that sends exactly the given bytes. It closes by itself after two minutes of silence, so that nothing waits for ever.
 struct RawClient {
     let line: RawLine
     private var chunks: AsyncStream<[UInt8]>.Iterator
@@ -10,54 +10,34 @@ struct RawClient {
     /// - Parameters:
     ///   - host: the client's own address, one of loopback's.
     ///   - readsItself: whether it reads without being asked; else only by `readOnce`.
-    init(port: Int, from host: String = "127.0.0.1", readsItself: Bool = true) async throws {
-        let own = try SocketAddress(ipAddress: host, port: 0)
-        try await self.init(readsItself: readsItself) { try await $0.bind(to: own).connect(host: "127.0.0.1", port: port).get() }
+    init(port: Int, from host: String = "127.0.0.1", to server: String = "127.0.0.1", readsItself: Bool = true) async throws {
+        try self.init(#require(SocketAddress(ip: server, port: port)), from: SocketAddress(ip: host, port: 0), readsItself: readsItself)
     }
 
     /// A client of a socket in the file system.
     init(socketPath: String) async throws {
-        try await self.init(readsItself: true) { try await $0.connect(unixDomainSocketPath: socketPath).get() }
+        try self.init(#require(SocketAddress(socketPath: socketPath)), from: nil, readsItself: true)
     }
 
-    private init(readsItself: Bool, connect: (ClientBootstrap) async throws -> any Channel) async throws {
+    private init(_ server: SocketAddress, from own: SocketAddress?, readsItself: Bool) throws {
         let (stream, continuation) = AsyncStream.makeStream(of: [UInt8].self)
-        let bootstrap = ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton)
-            .channelOption(.autoRead, value: readsItself)
-            .channelOption(.allowRemoteHalfClosure, value: false)
-            .channelOption(.socketOption(.so_rcvbuf), value: 65_536)
-            .channelInitializer { channel in
-                channel.eventLoop.makeCompletedFuture {
-                    try channel.pipeline.syncOperations.addHandler(ChunkHandler(continuation))
-                }
-            }
-        let channel = try await connect(bootstrap)
         chunks = stream.makeAsyncIterator()
-        line = RawLine(channel: channel)
-        channel.eventLoop.scheduleTask(in: .seconds(120)) { channel.close(promise: nil) }
+        line = try RawLine(to: server, from: own, chunks: continuation)
+        if readsItself { line.readSteadily() }
     }
 
-    func send(_ text: String) async throws { try await line.send(Array(text.utf8)) }
+    func send(_ text: String) async throws { try line.send(Array(text.utf8)) }
 
-    func send(_ bytes: [UInt8]) async throws { try await line.send(bytes) }
+    func send(_ bytes: [UInt8]) async throws { try line.send(bytes) }
 
     /// Closes the connection, if the server has not.
-    func close() async throws {
-        do {
-            try await line.channel.close()
-        } catch ChannelError.alreadyClosed {
-            // The server was first.
-        }
-    }
+    func close() async throws { line.close() }
 
     /// Closes only the sending side.
-    func finishSending() async throws { try await line.channel.close(mode: .output) }
+    func finishSending() async throws { line.finishSending() }
 
     /// From now on, reads without being asked.
-    func readAll() async throws {
-        try await line.channel.setOption(.autoRead, value: true).get()
-        line.readOnce()
-    }
+    func readAll() async throws { line.readSteadily() }
 
     /// The next bytes; `nil` when the connection has ended.
     mutating func nextChunk() async -> [UInt8]? {
@@ -106,29 +86,6 @@ struct RawClient {
     }
 }
 
-/// The sending half of a client, for another task.
-struct RawLine: Sendable {
-    let channel: any Channel
-
-    func send(_ bytes: [UInt8]) async throws { try await channel.writeAndFlush(ByteBuffer(bytes: bytes)) }
-
-    func close() async throws { try await channel.close() }
-
-    /// Asks for what is there, for clients that do not read by themselves.
-    func readOnce() { channel.read() }
-
-    /// Reads again and again, on the thread of the connection: other tests may keep all threads of tasks busy for seconds.
-    ///
-    /// - Returns: ends it.
-    func readSteadily(everyMilliseconds wait: Int64) -> () -> Void {
-        let reading = channel.eventLoop.scheduleRepeatedTask(initialDelay: .zero, delay: .milliseconds(wait)) { _ in channel.read() }
-        return { reading.cancel() }
-    }
-
-    /// Whether the connection has not ended.
-    var isOpen: Bool { channel.isActive }
-}
-
 struct RawResponse: Sendable {
     var head: String
     var body: [UInt8] = []
@@ -145,20 +102,4 @@ struct RawResponse: Sendable {
         }
         return nil
     }
-}
-
-private final class ChunkHandler: ChannelInboundHandler {
-    typealias InboundIn = ByteBuffer
-
-    private let continuation: AsyncStream<[UInt8]>.Continuation
-
-    init(_ continuation: AsyncStream<[UInt8]>.Continuation) { self.continuation = continuation }
-
-    func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-        continuation.yield(Array(unwrapInboundIn(data).readableBytesView))
-    }
-
-    func channelInactive(context: ChannelHandlerContext) { continuation.finish() }
-
-    func errorCaught(context: ChannelHandlerContext, error: any Error) { context.close(promise: nil) }
 }

@@ -1,6 +1,6 @@
+import Lifecycle
 import Logging
 import MetricsServer
-import ServiceLifecycle
 import Testing
 
 /// A server on a port of the system's choice, for as long as a test's body runs.
@@ -13,7 +13,7 @@ struct RunningServer: Sendable {
 
     var port: Int { addresses.first?.port ?? 0 }
 
-    func shutDown() async { await group.triggerGracefulShutdown() }
+    func shutDown() async { group.beginShutdown() }
 
     func connect(from host: String = "127.0.0.1", readsItself: Bool = true) async throws -> RawClient {
         try await RawClient(port: port, from: host, readsItself: readsItself)
@@ -45,11 +45,11 @@ func withServer(
     let reports = Collected<WebRequestReport>()
     let log = Collected<String>()
     let (bound, binding) = AsyncStream.makeStream(of: [ListenAddress].self)
-    let logger = Logger(label: "test") { _ in CollectingLogHandler(lines: log) }
+    let logger = Logger(threshold: .debug) { log.add("\($0.level) \($0.message) \($0.metadata["reason"] ?? "")") }
     let server = try MetricsServer(
         listenAddresses: listening, routes: routes, limits: limits, logger: logger,
         onListening: { binding.yield($0) }, onRequest: { reports.add($0) })
-    let group = ServiceGroup(configuration: .init(services: [server], logger: logger))
+    let group = ServiceGroup(services: [server])
     try await withThrowingTaskGroup(of: Void.self) { tasks in
         tasks.addTask {
             defer { binding.finish() }
@@ -63,10 +63,10 @@ func withServer(
         do {
             if !addresses.isEmpty { try await body(RunningServer(addresses: addresses, reports: reports, log: log, group: group)) }
         } catch {
-            await group.triggerGracefulShutdown()
+            group.beginShutdown()
             throw error
         }
-        await group.triggerGracefulShutdown()
+        group.beginShutdown()
         try await tasks.waitForAll()
     }
 }
@@ -74,10 +74,8 @@ func withServer(
 /// Runs a server on a socket in the file system, then the body, then a graceful shutdown; throws what the server does.
 func withSocketServer(_ path: String, _ routes: [Route], body: @escaping @Sendable () async throws -> Void) async throws {
     let (bound, binding) = AsyncStream.makeStream(of: Void.self)
-    var logger = Logger(label: "test")
-    logger.logLevel = .critical
-    let server = try MetricsServer(socketPath: path, routes: routes, logger: logger, onListening: { binding.yield() })
-    let group = ServiceGroup(configuration: .init(services: [server], logger: logger))
+    let server = try MetricsServer(socketPath: path, routes: routes, logger: .silent, onListening: { binding.yield() })
+    let group = ServiceGroup(services: [server])
     try await withThrowingTaskGroup(of: Void.self) { tasks in
         tasks.addTask {
             defer { binding.finish() }
@@ -85,30 +83,16 @@ func withSocketServer(_ path: String, _ routes: [Route], body: @escaping @Sendab
         }
         for await _ in bound {
             do { try await body() } catch {
-                await group.triggerGracefulShutdown()
+                group.beginShutdown()
                 throw error
             }
             break
         }
-        await group.triggerGracefulShutdown()
+        group.beginShutdown()
         try await tasks.waitForAll()
     }
 }
 
 func textRoute(_ path: String, _ text: String = "ok", admission: Route.Admission = .counted) -> Route {
     Route(.get, path, admission: admission) { _ in .text(text) }
-}
-
-/// Keeps the lines of a log, from debug level on.
-private struct CollectingLogHandler: LogHandler {
-    let lines: Collected<String>
-    var metadata: Logger.Metadata = [:]
-    var logLevel = Logger.Level.debug
-
-    subscript(metadataKey key: String) -> Logger.Metadata.Value? {
-        get { metadata[key] }
-        set { metadata[key] = newValue }
-    }
-
-    func log(event: LogEvent) { lines.add("\(event.level) \(event.message) \(event.metadata?["reason"] ?? "")") }
 }

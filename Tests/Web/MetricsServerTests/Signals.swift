@@ -1,4 +1,4 @@
-import NIOConcurrencyHelpers
+import Synchronization
 
 /// Something that happens a number of times and can be awaited.
 final class Signal: Sendable {
@@ -7,14 +7,14 @@ final class Signal: Sendable {
         var waiting: [(count: Int, continuation: CheckedContinuation<Void, Never>)] = []
     }
 
-    private let state = NIOLockedValueBox(State())
+    private let state = Mutex(State())
 
     /// How often it has happened.
-    var count: Int { state.withLockedValue(\.count) }
+    var count: Int { state.withLock { $0.count } }
 
     /// It happens once more.
     func fire() {
-        let ready = state.withLockedValue { state in
+        let ready = state.withLock { state in
             state.count += 1
             let ready = state.waiting.filter { $0.count <= state.count }
             state.waiting.removeAll { $0.count <= state.count }
@@ -26,7 +26,7 @@ final class Signal: Sendable {
     /// Returns when it has happened `count` times. Tests that could wait for ever have a time limit.
     func wait(for count: Int = 1) async {
         await withCheckedContinuation { continuation in
-            let already = state.withLockedValue { state in
+            let already = state.withLock { state in
                 if state.count >= count { return true }
                 state.waiting.append((count, continuation))
                 return false
@@ -38,13 +38,13 @@ final class Signal: Sendable {
 
 /// A list that any thread may add to.
 final class Collected<Element: Sendable>: Sendable {
-    private let elements = NIOLockedValueBox<[Element]>([])
+    private let elements = Mutex<[Element]>([])
     let added = Signal()
 
-    var all: [Element] { elements.withLockedValue(\.self) }
+    var all: [Element] { elements.withLock { $0 } }
 
     func add(_ element: Element) {
-        elements.withLockedValue { $0.append(element) }
+        elements.withLock { $0.append(element) }
         added.fire()
     }
 

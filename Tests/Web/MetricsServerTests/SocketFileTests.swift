@@ -78,7 +78,7 @@ import Testing
 
     @Test(arguments: ["", String(repeating: "x", count: 108)]) func `a path without room is refused`(path: String) {
         #expect(throws: MetricsServerError.invalidSocketPath(path, reason: "has \(path.utf8.count) bytes, the system takes 1 to 107")) {
-            try MetricsServer(socketPath: path, routes: [], logger: Logger(label: "test"))
+            try MetricsServer(socketPath: path, routes: [], logger: .silent)
         }
     }
 

@@ -1,0 +1,112 @@
+import CRequestParser
+
+/// Turns a connection's bytes into requests. Boost.Beast parses; this adds the limits and the rules that it lacks.
+///
+///     reader.add(bytes)
+///     while case .request(let request) = reader.next() { respond(to: request) }
+///
+/// How the bytes are split changes no accepted request.
+@safe package final class RequestReader {
+    /// The version of the latest head, which a refusal needs too.
+    private(set) var isHTTP10: Bool = false
+    private let parser: OpaquePointer
+    private let limits: WebLimits
+    private var unparsed: ArraySlice<UInt8> = []
+    private var request: IncomingRequest = IncomingRequest()
+    private var fieldName: String = ""
+    private var headBytes: Int = 0
+    private var hasHead: Bool = false
+    private var refusal: Int?
+
+    package enum Outcome: Equatable {
+        case incomplete
+        case request(IncomingRequest)
+        /// 400 or 413. It is final, because nobody knows where the next request would begin.
+        case refused(status: Int)
+    }
+
+    private static let maximumFields: Int = 100
+
+    package init(limits: WebLimits) {
+        self.limits = limits
+        unsafe parser = quorum_request_new { context, part, bytes, count in
+            guard let context = unsafe context else { return }
+            let reader = unsafe Unmanaged<RequestReader>.fromOpaque(context).takeUnretainedValue()
+            unsafe reader.take(Int(part), UnsafeBufferPointer(start: bytes, count: count))
+        }
+    }
+
+    deinit { unsafe quorum_request_free(parser) }
+
+    /// Whether a part of the next request has arrived.
+    var hasBegun: Bool { headBytes > 0 || !unparsed.isEmpty }
+
+    /// To bound memory, add more only after `next` has returned `incomplete`.
+    package func add(_ bytes: [UInt8]) {
+        if unparsed.isEmpty { unparsed = bytes[...] } else { unparsed += bytes }
+    }
+
+    package func next() -> Outcome {
+        if let refusal { return .refused(status: refusal) }
+        // Source: RFC 9112, §2.2.
+        if headBytes == 0 { unparsed = unparsed.drop { $0 == 0x0D || $0 == 0x0A } }
+        // Each pass uses bytes or returns.
+        while true {
+            // Beast bounds neither a chunk's line nor the trailers, so it is shown no more than they may have.
+            let room = limits.requestHeaderBytes - (hasHead ? 0 : headBytes)
+            let step = feed(atMost: room)
+            guard request.fields.count <= Self.maximumFields else { return refuse(400) }
+            guard request.body.count <= limits.requestBodyBytes else { return refuse(413) }
+            switch Int(step.status) {
+            case QUORUM_REQUEST_MORE:
+                if step.used == 0 { return unparsed.count < room ? .incomplete : refuse(400) }
+            case QUORUM_REQUEST_HEAD:
+                (hasHead, isHTTP10) = (true, step.is_http_1_0)
+                // What follows a request for another protocol may be in that protocol.
+                request.keepsAlive = step.keeps_alive && request.fields["upgrade"].isEmpty && request.method != "CONNECT"
+                if let status = framingRefusal(isChunked: step.is_chunked) { return refuse(status) }
+            case QUORUM_REQUEST_END:
+                defer { (request, headBytes, hasHead) = (IncomingRequest(), 0, false) }
+                return .request(request)
+            default: return refuse(400)
+            }
+        }
+    }
+
+    private func feed(atMost count: Int) -> quorum_request_step {
+        let step = unsafe unparsed.prefix(count).withUnsafeBufferPointer {
+            unsafe quorum_request_feed(parser, Unmanaged.passUnretained(self).toOpaque(), $0.baseAddress, $0.count)
+        }
+        // An empty slice would keep its storage alive.
+        unparsed = step.used == unparsed.count ? [] : unparsed.dropFirst(step.used)
+        if !hasHead { headBytes += step.used }
+        return step
+    }
+
+    private func take(_ part: Int, _ bytes: UnsafeBufferPointer<UInt8>) {
+        guard part != QUORUM_PART_BODY else { return unsafe request.body.append(contentsOf: bytes) }
+        guard request.fields.count <= Self.maximumFields else { return }
+        let text = unsafe String(decoding: bytes, as: UTF8.self)
+        switch part {
+        case QUORUM_PART_METHOD: request.method = text
+        case QUORUM_PART_TARGET: request.target = text
+        case QUORUM_PART_NAME: fieldName = text
+        default: request.fields.add(name: fieldName, value: text)
+        }
+    }
+
+    /// Beast takes an unknown coding for "no body", and would read the body as the next request. Source: RFC 9112, §6.1 and §6.3.
+    private func framingRefusal(isChunked: Bool) -> Int? {
+        let (codings, lengths) = (request.fields["transfer-encoding"], request.fields["content-length"])
+        guard codings.count + lengths.count <= 1 else { return 400 }
+        // Beast must agree, because `lowercased` also turns the Kelvin sign into a k.
+        if let coding = codings.first { return isChunked && coding.lowercased() == "chunked" && !isHTTP10 ? nil : 400 }
+        guard let length = UInt64(lengths.first ?? "0") else { return 400 }
+        return length <= limits.requestBodyBytes ? nil : 413
+    }
+
+    private func refuse(_ status: Int) -> Outcome {
+        (refusal, request, unparsed) = (status, IncomingRequest(), [])
+        return .refused(status: status)
+    }
+}
