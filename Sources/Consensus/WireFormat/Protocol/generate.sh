@@ -1,10 +1,8 @@
 #!/bin/sh
-# Turns wire.proto into Generated/wire.pb.swift. Needs protoc and, on the PATH or in PROTOC_GEN_SWIFT, the plugin that
-# `swift build --product protoc-gen-swift` makes in a checkout of swift-protobuf of the version in Package.swift.
+# usage: generate.sh GENERATOR [OUTPUT]
+# Turns wire.proto into Generated/wire.pb.swift, with protoc and the program protobuf-generator. `make protobuf` calls it.
 set -eu
-cd "$(dirname "$0")"
-plugin=${PROTOC_GEN_SWIFT:-$(command -v protoc-gen-swift)}
-protoc --plugin=protoc-gen-swift="$plugin" --swift_opt=Visibility=Internal --swift_opt=UseAccessLevelOnImports=true \
-    --swift_out=../Generated wire.proto
-# The generator does not yet mark the use of its own nonisolated(unsafe) constant, which strict memory safety demands.
-sed -i 's/ = _StorageClass.defaultInstance$/ = unsafe _StorageClass.defaultInstance/' ../Generated/wire.pb.swift
+here=$(dirname "$0")
+# protoc before 3.15 needs the flag for `optional`. The generator fails if protoc gives it nothing.
+swift=$(protoc --experimental_allow_proto3_optional --proto_path="$here" --descriptor_set_out=/dev/stdout wire.proto | "$1")
+printf '%s\n' "$swift" >"${2:-$here/../Generated/wire.pb.swift}"
