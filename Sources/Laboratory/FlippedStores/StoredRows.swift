@@ -1,5 +1,4 @@
-import Foundation
-import GRDB
+import SQLite
 
 /// What a store that nobody has open holds, as SQLite reads it, whatever the program makes of it.
 ///
@@ -8,26 +7,24 @@ struct StoredRows: Sendable {
     /// By index, ascending.
     let log: [LogRow]
     /// The parts of the snapshot, in their order; empty without one.
-    let snapshot: [Data]
+    let snapshot: [[SQLiteValue]]
 
     /// A row of the log; no two rows of different contents are equal.
     struct LogRow: Equatable, Sendable {
         let index: Int64
-        let term: Int64
-        let kind: Int64
-        let content: Data
-        let chain: Int64
+        let columns: [SQLiteValue]
     }
 
     /// - Throws: SQLite's error.
     init(of folder: String) throws {
-        let queue = try DatabaseQueue(path: folder + "/quorum.sqlite")
-        (log, snapshot) = try queue.read { db in
-            let rows = try Row.fetchAll(db, sql: "SELECT log_index, term, kind, content, chain FROM log ORDER BY log_index")
-            let parts = try Row.fetchAll(db, sql: "SELECT content FROM snapshot ORDER BY part")
-            return (rows.map { LogRow(index: $0[0], term: $0[1], kind: $0[2], content: $0[3], chain: $0[4]) }, parts.map { $0[0] })
+        let db = try SQLiteConnection(path: folder + "/quorum.sqlite")
+        (log, snapshot) = try db.transaction(.read) {
+            let rows = try db.rows("SELECT log_index, term, kind, content, chain FROM log ORDER BY log_index")
+            let parts = try db.rows("SELECT content FROM snapshot ORDER BY part")
+            // The index is the row ID, so it is always an integer.
+            return (rows.map { LogRow(index: $0[0].integer ?? 0, columns: $0) }, parts)
         }
-        try queue.close()
+        try db.close()
     }
 
     /// The highest index; 0 of an empty log.

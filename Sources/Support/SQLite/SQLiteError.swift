@@ -1,0 +1,38 @@
+import CSQLite
+
+/// A call that SQLite refused or could not finish.
+public struct SQLiteError: Error, CustomStringConvertible {
+    public let cause: Cause
+    /// SQLite's own words. They may have several lines, and may quote a damaged file.
+    public let description: String
+
+    public enum Cause: Sendable {
+        /// Another connection holds a lock.
+        case locked
+        /// The connection was used after `close`.
+        case closed
+        case diskFull
+        /// An I/O error, a missing file or permission, or no memory. The file's content may be intact.
+        case system
+        /// The file is damaged, or the statement does not fit it.
+        case content
+    }
+
+    init(code: Int32, description: String) {
+        self.description = description
+        // The higher bits of an extended code only add detail.
+        switch code & 0xff {
+        case SQLITE_BUSY, SQLITE_LOCKED: cause = .locked
+        case SQLITE_MISUSE: cause = .closed
+        case SQLITE_FULL: cause = .diskFull
+        case SQLITE_IOERR, SQLITE_READONLY, SQLITE_PERM, SQLITE_CANTOPEN, SQLITE_NOMEM, SQLITE_AUTH: cause = .system
+        default: cause = .content
+        }
+    }
+
+    /// Call it at once, because the connection's next call replaces the message.
+    static func check(_ code: Int32, of connection: OpaquePointer?) throws(SQLiteError) {
+        guard code != SQLITE_OK else { return }
+        throw SQLiteError(code: code, description: unsafe String(cString: sqlite3_errmsg(connection)))
+    }
+}

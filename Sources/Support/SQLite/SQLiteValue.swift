@@ -1,0 +1,13 @@
+/// A value with the type that SQLite stored. Nothing converts it, because another type may be a sign of damage.
+public enum SQLiteValue: Equatable, Sendable {
+    case null
+    case integer(Int64)
+    case real(Double)
+    case text(String)
+    case blob([UInt8])
+
+    /// Nil for any other type.
+    public var integer: Int64? { if case .integer(let number) = self { number } else { nil } }
+    /// Nil for any other type.
+    public var text: String? { if case .text(let text) = self { text } else { nil } }
+}
