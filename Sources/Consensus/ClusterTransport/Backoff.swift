@@ -1,32 +1,29 @@
-import NIOCore
-
 /// The waits between the dials of one peer: none, then 10 ms doubling up to a maximum.
 ///
 /// The first dial after a connection broke comes at once, because its outcome tells a crash from a lost connection. A peer that accepts
 /// and breaks again and again gets that at most once a second.
 struct Backoff {
-    private let maximum: TimeAmount
+    private let maximum: Duration
     private var step = 0
-    private var lastReset: NIODeadline?
+    private var lastReset: SuspendingClock.Instant?
 
-    static let base: TimeAmount = .milliseconds(10)
-    static let resetInterval: TimeAmount = .seconds(1)
+    static let base: Duration = .milliseconds(10)
+    static let resetInterval: Duration = .seconds(1)
 
-    init(maximum: TimeAmount) { self.maximum = maximum }
+    init(maximum: Duration) { self.maximum = maximum }
 
     /// The wait before the next dial.
     ///
     /// - Parameter jitter: from 0 to 1; the wait is shortened by up to half of it, so that peers do not dial in step.
-    mutating func next(jitter: Double) -> TimeAmount {
+    mutating func next(jitter: Double) -> Duration {
         defer { step = min(step + 1, 32) }
         guard step > 0 else { return .zero }
-        let doubled = Backoff.base.nanoseconds << Int64(min(step - 1, 24))
-        let full = min(doubled, maximum.nanoseconds)
-        return .nanoseconds(full - Int64(Double(full) / 2 * min(max(jitter, 0), 1)))
+        let full = min(Backoff.base * (1 << min(step - 1, 24)), maximum)
+        return full - full / 2 * min(max(jitter, 0), 1)
     }
 
     /// An established connection broke.
-    mutating func connectionBroke(at now: NIODeadline) {
+    mutating func connectionBroke(at now: SuspendingClock.Instant) {
         if let lastReset, now - lastReset < Backoff.resetInterval { return }
         lastReset = now
         step = 0

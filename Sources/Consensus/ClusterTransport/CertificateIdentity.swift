@@ -1,18 +1,16 @@
 import Certificates
-import NIOSSL
-import X509
 
-/// The member that a certificate belongs to, as its subject alternative URIs tell.
+/// The member that a certificate in DER belongs to, as its subject alternative URIs tell.
 enum CertificateIdentity {
     /// The subject alternative URIs, in the certificate's order.
-    static func uris(of certificate: NIOSSLCertificate) -> [String] {
-        AlternativeNames.of(der: (try? certificate.toDERBytes()) ?? []).compactMap { name in
-            if case .uniformResourceIdentifier(let uri) = name { uri } else { nil }
+    static func uris(of certificate: [UInt8]) -> [String] {
+        AlternativeName.all(inDER: certificate).compactMap { name in
+            if case .uri(let uri) = name { uri } else { nil }
         }
     }
 
     /// The reason why a certificate does not speak for a node; nil when it does.
-    static func problem(of certificate: NIOSSLCertificate?, cluster: String, name: String) -> String? {
+    static func problem(of certificate: [UInt8]?, cluster: String, name: String) -> String? {
         guard let certificate else { return "no certificate was shown" }
         let expected = CertificateNames.node(name, cluster: cluster)
         let found = uris(of: certificate)

@@ -1,15 +1,15 @@
+public import EventLoops
 import Glibc
 public import Logging
-import NIOConcurrencyHelpers
-public import NIOCore
-import NIOPosix
 public import NodeReplica
 public import RaftCore
+public import Streams
+import Synchronization
 public import WireFormat
 
 /// The connections between this node and its peers: sockets, TLS, frames and queues. It decides nothing about the other nodes.
 ///
-///     let transport = try ClusterTransport(configuration: configuration, hello: hello, eventLoop: loop, logger: logger) { event in
+///     let transport = try ClusterTransport(configuration: configuration, hello: hello, executor: executor, logger: logger) { event in
 ///         if case .greeted(let connection, _) = event { transport.accept(connection, isTrusted: true) }
 ///     }
 ///
@@ -23,24 +23,38 @@ public import WireFormat
 /// Events are delivered on it, in order, one after the other and never within a call; the receiver may call back into the transport.
 public final class ClusterTransport: Sendable {
     private let configuration: TransportConfiguration
-    let eventLoop: any EventLoop
-    let core: NIOLoopBoundBox<TransportCore>
+    private let executor: LoopExecutor
+    private let confined: Confined
     /// The hello that the certificates were checked for. Its names stay.
     private let hello: Hello
-    private let tls: NIOLockedValueBox<TLSContexts?>
+    private let tls: Mutex<TLSContexts?>
+
+    /// Keeps the core on the event loop. It is made there too, because only code on the loop can reach the `IOLoop`.
+    private actor Confined {
+        private let executor: LoopExecutor
+        private let makeCore: @Sendable () -> TransportCore
+        lazy var core: TransportCore = makeCore()
+
+        init(to executor: LoopExecutor, makeCore: @escaping @Sendable () -> TransportCore) {
+            self.executor = executor
+            self.makeCore = makeCore
+        }
+
+        nonisolated var unownedExecutor: UnownedSerialExecutor { unsafe executor.asUnownedSerialExecutor() }
+    }
 
     /// When other members stop accepting this one because a certificate has ended, in seconds since 1970; nil without TLS.
-    public var certificateExpirySeconds: Int64? { tls.withLockedValue { $0?.certificateExpirySeconds } }
+    public var certificateExpirySeconds: Int64? { tls.withLock { $0?.certificateExpirySeconds } }
 
     /// Loads the certificates; opens nothing.
     ///
     /// - Parameters:
     ///   - hello: what this node says of itself. An empty `listenAddress` is filled in with the advertised address or the bound one.
-    ///   - eventLoop: runs everything here; may be the owner's executor.
+    ///   - executor: the event loop that runs everything here; may be the owner's.
     ///   - onEvent: called on the event loop.
     /// - Throws: `TransportConfigurationError`, naming the file that cannot be used.
     public init(
-        configuration: TransportConfiguration, hello: Hello, eventLoop: any EventLoop, logger: Logger,
+        configuration: TransportConfiguration, hello: Hello, executor: LoopExecutor, logger: Logger,
         onEvent: @escaping @Sendable (NetworkEvent) -> Void
     ) throws(TransportConfigurationError) {
         let tls: TLSContexts?
@@ -49,43 +63,30 @@ public final class ClusterTransport: Sendable {
         case .mutualTLS(let files): tls = try TLSContexts(files: files, hello: hello)
         }
         self.configuration = configuration
-        self.eventLoop = eventLoop
+        self.executor = executor
         self.hello = hello
-        self.tls = NIOLockedValueBox(tls)
-        let core = TransportCore(
-            configuration: configuration, hello: hello, tls: tls, eventLoop: eventLoop, logger: logger, onEvent: onEvent)
-        self.core = NIOLoopBoundBox.makeBoxSendingValue(core, eventLoop: eventLoop)
+        self.tls = Mutex(tls)
+        confined = Confined(to: executor) {
+            TransportCore(configuration: configuration, hello: hello, tls: tls, executor: executor, logger: logger, onEvent: onEvent)
+        }
     }
 
     /// Listens, then dials the peers.
     ///
     /// - Returns: the bound address, with the port the system chose if 0 was asked for.
     /// - Throws: `TransportConfigurationError.cannotListen`, naming the address.
-    public func start() async throws -> SocketAddress {
-        let core = core
-        let bootstrap = ServerBootstrap(group: eventLoop)
-            .serverChannelOption(.backlog, value: 128)
-            .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
-            .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
-            .childChannelInitializer { channel in
-                channel.eventLoop.makeCompletedFuture { try core.value.accept(channel) }
-            }
+    public func start() async throws(TransportConfigurationError) -> SocketAddress {
+        let address: SocketAddress
         do {
-            let listen = configuration.listen
-            let listener =
-                if let address = listen.socketAddress {
-                    try await bootstrap.bind(to: address).get()
-                } else {
-                    try await bootstrap.bind(host: listen.host, port: listen.port).get()
-                }
-            guard let address = listener.localAddress else { throw ChannelError.unknownLocalAddress }
-            let host = configuration.listen.host
-            try await eventLoop.submit {
-                core.value.started(listener: listener, address: HostPort(host: host, port: address.port ?? 0))
-            }.get()
-            return address
+            address = try await SystemNames.listenAddress(host: configuration.listen.host, port: configuration.listen.port)
         } catch {
-            throw TransportConfigurationError.cannotListen(address: configuration.listenAddress, problem: listenProblem(error))
+            throw .cannotListen(address: configuration.listenAddress, problem: error.description)
+        }
+        let bound = await withCore { core in Result { () throws(SystemError) in try core.start(at: address) } }
+        do {
+            return try bound.get()
+        } catch {
+            throw .cannotListen(address: configuration.listenAddress, problem: listenProblem(error))
         }
     }
 
@@ -118,13 +119,13 @@ public final class ClusterTransport: Sendable {
     public func reloadCertificates() throws(TransportConfigurationError) -> Bool {
         guard case .mutualTLS(let files) = configuration.security else { return false }
         let contents = try TLSContents(files)
-        guard contents != tls.withLockedValue({ $0?.contents }) else { return false }
+        guard contents != tls.withLock({ $0?.contents }) else { return false }
         let renewed = try TLSContexts(contents, of: files, hello: hello)
         try contents.checkAcceptance(of: files)
         guard renewed.certificateExpirySeconds > Int64(time(nil)) else {
             throw .unusableFile(path: files.certificate, problem: "has expired, or its CA has")
         }
-        tls.withLockedValue { $0 = renewed }
+        tls.withLock { $0 = renewed }
         onLoop { $0.tls = renewed }
         return true
     }
@@ -142,29 +143,24 @@ public final class ClusterTransport: Sendable {
     public func probe(_ id: NodeID) { onLoop { $0.probe(id) } }
 
     /// What was counted since the start.
-    public func statistics() async throws -> TransportStatistics {
-        let core = core
-        return try await eventLoop.submit { core.value.statistics() }.get()
-    }
+    public func statistics() async -> TransportStatistics { await withCore { $0.statistics() } }
 
     /// What was counted since the start; only on the event loop.
-    public func statisticsOnEventLoop() -> TransportStatistics { core.value.statistics() }
+    public func statisticsOnEventLoop() -> TransportStatistics { call { $0.statistics() } }
 
     /// Closes all sockets. No event comes once this has begun; the transport cannot be started again.
-    public func shutdown() async {
-        let core = core
-        let closed = eventLoop.flatSubmit { core.value.stop() }
-        do {
-            try await closed.get()
-        } catch {
-            // Closing what is closed already; the sockets are gone either way.
-            return
-        }
+    public func shutdown() async { await withCore { $0.stop() } }
+
+    /// Runs `body` on the event loop, after all earlier calls.
+    func withCore<Value: Sendable>(_ body: @escaping @Sendable (TransportCore) -> Value) async -> Value {
+        await executor.run { self.call(body) }
     }
 
     private func onLoop(_ body: @escaping @Sendable (TransportCore) -> Void) {
-        if eventLoop.inEventLoop { return core.value.call(body) }
-        let core = core
-        eventLoop.execute { core.value.call(body) }
+        if executor.isCurrent { call(body) } else { executor.execute { self.call(body) } }
+    }
+
+    private func call<Value: Sendable>(_ body: @Sendable (TransportCore) -> Value) -> Value {
+        confined.assumeIsolated { $0.core.call(body) }
     }
 }

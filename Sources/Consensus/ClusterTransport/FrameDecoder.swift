@@ -1,20 +1,17 @@
-import NIOCore
-
 /// Cuts a connection's bytes into frames: four bytes of length, big-endian, then that many bytes.
 ///
-/// A length above the limit is refused when its four bytes are there, before anything is held for the frame.
+///     decoder.add(bytes)
+///     while let frame = try decoder.next() { … }
 ///
-/// - Note: `LengthFieldBasedFrameDecoder` of NIOExtras has no limit below 2 GiB, and a limit on the accumulated bytes would act only after
-///   they have arrived.
-final class FrameDecoder: NIOSingleStepByteToMessageDecoder {
-    typealias InboundOut = ByteBuffer
+/// A length above the limit is refused when its four bytes are there. So it holds at most one frame and one `add`.
+package struct FrameDecoder {
+    /// Bytes of a frame; raised once the other side has said who it is. A change applies from the next frame on.
+    package var limit: Int
+    private var pending: ArraySlice<UInt8> = []
 
-    /// Bytes of a frame; raised once the other side has said who it is.
-    var limit: Int
+    package static let prefixBytes: Int = 4
 
-    static let prefixBytes = 4
-
-    enum Failure: Error, Equatable {
+    package enum Failure: Error, Equatable {
         case oversized(length: Int, limit: Int)
         /// TLS where plaintext is spoken: its first bytes read as an absurd length.
         case tlsRecord
@@ -22,32 +19,38 @@ final class FrameDecoder: NIOSingleStepByteToMessageDecoder {
         case truncated(bytes: Int)
     }
 
-    init(limit: Int) { self.limit = limit }
-
-    func decode(buffer: inout ByteBuffer) throws -> ByteBuffer? {
-        guard let prefix: UInt32 = buffer.getInteger(at: buffer.readerIndex) else { return nil }
-        let length = Int(prefix)
-        guard length <= limit else { throw prefix >> 16 == 0x1603 ? Failure.tlsRecord : .oversized(length: length, limit: limit) }
-        guard buffer.readableBytes >= FrameDecoder.prefixBytes + length else { return nil }
-        buffer.moveReaderIndex(forwardBy: FrameDecoder.prefixBytes)
-        return buffer.readSlice(length: length)
-    }
-
-    func decodeLast(buffer: inout ByteBuffer, seenEOF: Bool) throws -> ByteBuffer? {
-        if let frame = try decode(buffer: &buffer) { return frame }
-        guard buffer.readableBytes == 0 else {
-            let rest = buffer.readableBytes
-            buffer.clear()
-            throw Failure.truncated(bytes: rest)
-        }
-        return nil
-    }
+    package init(limit: Int) { self.limit = limit }
 
     /// A frame with its prefix, ready to be written.
-    static func framed(_ bytes: [UInt8], allocator: ByteBufferAllocator) -> ByteBuffer {
-        var buffer = allocator.buffer(capacity: prefixBytes + bytes.count)
-        buffer.writeInteger(UInt32(clamping: bytes.count))
-        buffer.writeBytes(bytes)
-        return buffer
+    package static func framed(_ bytes: [UInt8]) -> [UInt8] {
+        [24, 16, 8, 0].map { UInt8(truncatingIfNeeded: bytes.count >> $0) } + bytes
+    }
+
+    package mutating func add(_ bytes: [UInt8]) {
+        if pending.isEmpty { pending = bytes[...] } else { pending += bytes }
+    }
+
+    /// - Returns: the next frame without its prefix; nil until it is whole.
+    package mutating func next() throws(Failure) -> [UInt8]? {
+        guard let length = try nextLength(), pending.count >= FrameDecoder.prefixBytes + length else {
+            // The slice would keep the frames before it alive, which may have megabytes.
+            if pending.startIndex > 0 { pending = Array(pending)[...] }
+            return nil
+        }
+        let body = pending.dropFirst(FrameDecoder.prefixBytes)
+        pending = body.dropFirst(length)
+        return Array(body.prefix(length))
+    }
+
+    /// Checks that the input has ended between two frames. Call it after `next` has returned nil.
+    package func checkEnd() throws(Failure) {
+        guard pending.isEmpty else { throw .truncated(bytes: pending.count) }
+    }
+
+    private func nextLength() throws(Failure) -> Int? {
+        guard pending.count >= FrameDecoder.prefixBytes else { return nil }
+        let length = pending.prefix(FrameDecoder.prefixBytes).reduce(0) { $0 << 8 | Int($1) }
+        guard length <= limit else { throw length >> 16 == 0x1603 ? .tlsRecord : .oversized(length: length, limit: limit) }
+        return length
     }
 }

@@ -1,4 +1,4 @@
-import NIOCore
+import Streams
 
 /// A `host:port` as configuration, memberships and hellos carry it; an IPv6 host stands in brackets.
 struct HostPort: Equatable, Sendable, CustomStringConvertible {
@@ -31,13 +31,7 @@ struct HostPort: Equatable, Sendable, CustomStringConvertible {
     var isLoopback: Bool { host == "localhost" || host == "::1" || host.hasPrefix("127.") && socketAddress != nil }
 
     /// The socket address, when the host is numeric: no look-up is needed then.
-    var socketAddress: SocketAddress? {
-        do {
-            return try SocketAddress(ipAddress: host, port: port)
-        } catch {
-            return nil
-        }
-    }
+    var socketAddress: SocketAddress? { SocketAddress(ip: host, port: port) }
 
     var description: String { host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)" }
 }

@@ -1,7 +1,6 @@
 import Dispatch
-import NIOConcurrencyHelpers
-import NIOCore
-import NIOPosix
+import EventLoops
+import Streams
 
 /// Where the peers' names lead; confined to the event loop.
 ///
@@ -9,20 +8,20 @@ import NIOPosix
 /// 1. Each lookup has a thread of its own. The event loop waits for none, and none waits for another.
 /// 2. A name has at most one lookup under way. Later dials wait for its answer as well.
 /// 3. A dial waits for a short time only. Then it uses the addresses that the name had last.
-final class NameBook {
-    private let eventLoop: any EventLoop
+///
+/// It is `Sendable` only so that a lookup's thread can carry the reference back to the loop. That thread touches nothing but constants.
+final class NameBook: @unchecked Sendable {
+    private let executor: LoopExecutor
     private let lookUp: HostLookup
     private var names: [String: Name] = [:]
     private var lastNumber: UInt64 = 0
-    /// Whether the event loop still takes answers. Lookups may end after it did.
-    private let isOpen = NIOLockedValueBox(true)
 
     /// Lookups under way at once, each on its thread.
     static let maximumLookups = 64
     /// Names that are remembered.
     static let maximumNames = 1_024
     /// How long a dial waits for the answer about a name whose last addresses are known.
-    static let patienceWithKnownNames: TimeAmount = .milliseconds(50)
+    static let patienceWithKnownNames: Duration = .milliseconds(50)
 
     /// The addresses of a name.
     struct Answer: Equatable {
@@ -34,18 +33,18 @@ final class NameBook {
     private struct Name {
         var known: [SocketAddress] = []
         /// Set while a lookup is under way.
-        var lookupBegan: NIODeadline?
+        var lookupBegan: SuspendingClock.Instant?
         var dials: [WaitingDial] = []
     }
 
     private struct WaitingDial {
         let number: UInt64
-        let expiry: Scheduled<Void>
+        let expiry: IOLoop.Timer
         let answer: (Answer) -> Void
     }
 
-    init(eventLoop: any EventLoop, lookUp: @escaping HostLookup) {
-        self.eventLoop = eventLoop
+    init(executor: LoopExecutor, lookUp: @escaping HostLookup) {
+        self.executor = executor
         self.lookUp = lookUp
     }
 
@@ -54,17 +53,17 @@ final class NameBook {
     /// - Parameters:
     ///   - patience: the longest wait for a name without a known address.
     ///   - answer: called once, perhaps before this call returns.
-    func find(_ host: String, within patience: TimeAmount, answer: @escaping (Answer) -> Void) {
+    func find(_ host: String, within patience: Duration, answer: @escaping (Answer) -> Void) {
         let known = names[host]?.known ?? []
         guard let began = names[host]?.lookupBegan ?? beginLookup(of: host) else {
             return answer(Answer(addresses: known, failure: .failed("\(NameBook.maximumLookups) others are in flight")))
         }
-        let now = NIODeadline.now()
+        let now = SuspendingClock.now
         let deadline = known.isEmpty ? now + patience : began + NameBook.patienceWithKnownNames
         guard deadline > now else { return answer(Answer(addresses: known, failure: .noAnswer)) }
         lastNumber += 1
         let number = lastNumber
-        let expiry = eventLoop.assumeIsolated().scheduleTask(deadline: deadline) { [self] in giveUp(number, host) }
+        let expiry = executor.loop.schedule(after: deadline - now) { [self] in giveUp(number, host) }
         names[host, default: Name()].dials.append(WaitingDial(number: number, expiry: expiry, answer: answer))
     }
 
@@ -75,25 +74,20 @@ final class NameBook {
 
     /// No dial is answered any more; lookups that are under way end by themselves.
     func close() {
-        isOpen.withLockedValue { $0 = false }
-        for dial in names.values.flatMap(\.dials) { dial.expiry.cancel() }
+        for dial in names.values.flatMap(\.dials) { executor.loop.cancel(dial.expiry) }
         names = [:]
     }
 
     /// - Returns: when it began; nil when too many are under way.
-    private func beginLookup(of host: String) -> NIODeadline? {
+    private func beginLookup(of host: String) -> SuspendingClock.Instant? {
         forgetSome()
         guard names.values.count(where: { $0.lookupBegan != nil }) < NameBook.maximumLookups else { return nil }
-        let now = NIODeadline.now()
+        let now = SuspendingClock.now
         names[host, default: Name()].lookupBegan = now
-        let book = NIOLoopBound(self, eventLoop: eventLoop)
-        let (lookUp, isOpen, eventLoop) = (lookUp, isOpen, eventLoop)
         // A serial queue of its own gives it a thread of its own.
-        DispatchQueue(label: "name lookup").async {
+        DispatchQueue(label: "name lookup").async { [self] in
             let result = Result { () throws(HostLookupFailure) in try lookUp(host) }
-            isOpen.withLockedValue { isOpen in
-                if isOpen { eventLoop.execute { book.value.ended(host, result) } }
-            }
+            executor.execute { self.ended(host, result) }
         }
         return now
     }
@@ -112,7 +106,7 @@ final class NameBook {
         }
         names[host] = name
         for dial in dials {
-            dial.expiry.cancel()
+            executor.loop.cancel(dial.expiry)
             dial.answer(answer)
         }
     }
@@ -126,21 +120,5 @@ final class NameBook {
     /// Strangers may name many hosts. Names are forgotten when there are too many, except for those that are looked up right now.
     private func forgetSome() {
         if names.count >= NameBook.maximumNames { names = names.filter { $0.value.lookupBegan != nil } }
-    }
-}
-
-/// Addresses that are known already, for a dial that tries several of them.
-struct KnownAddresses: Resolver, Sendable {
-    let addresses: [SocketAddress]
-    let eventLoop: any EventLoop
-
-    func initiateAQuery(host: String, port: Int) -> EventLoopFuture<[SocketAddress]> { answer(.inet) }
-
-    func initiateAAAAQuery(host: String, port: Int) -> EventLoopFuture<[SocketAddress]> { answer(.inet6) }
-
-    func cancelQueries() {}
-
-    private func answer(_ family: NIOBSDSocket.ProtocolFamily) -> EventLoopFuture<[SocketAddress]> {
-        eventLoop.makeSucceededFuture(addresses.filter { $0.protocol == family })
     }
 }

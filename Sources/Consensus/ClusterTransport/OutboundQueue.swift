@@ -1,18 +1,16 @@
-import NIOCore
-
 /// The frames that wait for one peer, bounded in number and bytes.
 ///
 /// When it is full the oldest frame that the next of its kind makes useless goes first (a ping, a heartbeat), then the oldest of all:
 /// consensus repeats what is lost, and newer frames tell more.
 struct OutboundQueue {
-    private var items: CircularBuffer<Item> = []
+    private var items: [Item] = []
     private var expendables = 0
     private(set) var bytes = 0
     private let maximumFrames: Int
     private let maximumBytes: Int
 
     struct Item {
-        var buffer: ByteBuffer
+        var buffer: [UInt8]
         var expendable: Bool
     }
 
@@ -27,21 +25,22 @@ struct OutboundQueue {
     ///
     /// - Returns: how many frames were dropped to make room; the new one itself counts when it alone is too large.
     mutating func append(_ item: Item) -> Int {
-        guard item.buffer.readableBytes <= maximumBytes else { return 1 }
+        guard item.buffer.count <= maximumBytes else { return 1 }
         var dropped = 0
-        while items.count >= maximumFrames || bytes + item.buffer.readableBytes > maximumBytes {
+        while items.count >= maximumFrames || bytes + item.buffer.count > maximumBytes {
             dropOldest()
             dropped += 1
         }
         items.append(item)
-        bytes += item.buffer.readableBytes
+        bytes += item.buffer.count
         if item.expendable { expendables += 1 }
         return dropped
     }
 
     /// Takes the frame at the front.
-    mutating func popFirst() -> ByteBuffer? {
-        guard let item = items.popFirst() else { return nil }
+    mutating func popFirst() -> [UInt8]? {
+        guard !items.isEmpty else { return nil }
+        let item = items.removeFirst()
         forget(item)
         return item.buffer
     }
@@ -60,13 +59,13 @@ struct OutboundQueue {
     private mutating func dropOldest() {
         if expendables > 0, let position = items.firstIndex(where: \.expendable) {
             forget(items.remove(at: position))
-        } else if let item = items.popFirst() {
-            forget(item)
+        } else if !items.isEmpty {
+            forget(items.removeFirst())
         }
     }
 
     private mutating func forget(_ item: Item) {
-        bytes -= item.buffer.readableBytes
+        bytes -= item.buffer.count
         if item.expendable { expendables -= 1 }
     }
 }

@@ -1,8 +1,8 @@
+import EventLoops
 import Logging
-import NIOCore
-import NIOPosix
 import NodeReplica
 import RaftCore
+import Streams
 import WireFormat
 
 /// From the wait for the next dial to the hello on its connection.
@@ -10,7 +10,7 @@ extension PeerLink {
     func dial() {
         guard !core.isStopped else { return }
         attempt += 1
-        state = .dialling
+        state = .dialling(nil)
         guard let place = HostPort(endpoint.address) else {
             return brokeOff("\(TransportConfigurationError.malformedAddress(endpoint.address))")
         }
@@ -38,61 +38,29 @@ extension PeerLink {
             target.port = place.port
             return target
         }
-        let attempt = attempt
-        dial(targets, of: place).assumeIsolated().whenComplete { [self] result in
-            guard attempt == self.attempt, case .dialling = state else {
-                if case .success(let channel) = result { channel.close(promise: nil) }
-                return
-            }
+        let dialler = Dialler(to: targets, timeout: core.configuration.timing.connect, on: core.loop) { [self] socket in
+            socket.setUnacknowledgedLimit(core.configuration.timing.unacknowledged)
+        } completion: { [self] result in
             switch result {
-            case .success(let channel): greet(on: channel)
-            case .failure(let error): isGuess ? brokeOff(dialProblem(error)) : dialFailed(error)
+            case .success(let socket): greet(on: socket)
+            case .failure(let failure):
+                let problem = connectionProblem(failure.cause)
+                wait(problem: problem, event: .dialFailed(knownEndpoint, problem: problem, isRefused: failure.isRefused && !isGuess))
             }
         }
+        state = .dialling(dialler)
     }
 
-    private func dial(_ targets: [SocketAddress], of place: HostPort) -> EventLoopFuture<any Channel> {
-        let timing = core.configuration.timing
-        let bootstrap = ClientBootstrap(group: core.eventLoop)
-            .connectTimeout(timing.connect)
-            .channelOption(.tcpOption(.tcp_nodelay), value: 1)
-            .channelOption(.tcpOption(unacknowledgedTimeout), value: .init(timing.unacknowledged.nanoseconds / 1_000_000))
-            .channelOption(.writeBufferWaterMark, value: .init(low: 64 << 10, high: 256 << 10))
-        if targets.count == 1, let target = targets.first { return bootstrap.connect(to: target) }
-        return bootstrap.resolver(KnownAddresses(addresses: targets, eventLoop: core.eventLoop)).connect(host: place.host, port: place.port)
-    }
-
-    private func greet(on channel: any Channel) {
-        // A dial to an unused port of the ephemeral range of this very machine may be answered by itself, and would hold the port.
-        guard channel.localAddress != channel.remoteAddress else {
-            channel.close(promise: nil)
-            return dialFailed(IOError(errnoCode: connectionRefusedErrno, reason: "connected to its own socket"))
-        }
-        let connection = Connection(
-            id: core.nextConnection(), channel: channel, direction: .outbound, address: endpoint.address,
-            helloLimit: core.configuration.limits.helloBytes)
-        do {
-            try connection.install(tls: core.tls) { [self] in happened($0, on: connection) }
-        } catch {
-            channel.close(promise: nil)
-            return dialFailed(error)
-        }
+    private func greet(on socket: Socket) {
+        let connection = core.makeConnection(socket, direction: .outbound, address: endpoint.address)
+        connection.onEvent = { [self] in happened($0, on: connection) }
         state = .greeting(connection)
         connection.expectHello(within: core.configuration.timing.hello) { [self] in
-            guard !connection.isFinished else { return }
             connection.finish()
-            let limit = core.configuration.timing.hello.nanoseconds / 1_000_000
+            let limit = core.configuration.timing.hello.wholeMilliseconds
             brokeOff("something listens there and says no hello within \(limit) ms")
         }
         connection.writeNow(.hello(core.hello))
-    }
-
-    private func dialFailed(_ error: any Error) {
-        if isConnectionRefused(error) {
-            wait(problem: "connection refused", event: .dialFailed(knownEndpoint, problem: "connection refused", isRefused: true))
-        } else {
-            brokeOff(dialProblem(error))
-        }
     }
 
     /// A dial ended before the hellos were exchanged, and not by a refusal.
@@ -110,7 +78,7 @@ extension PeerLink {
             core.logPeer(.info, "no connection to a peer", metadata(["problem": "\(problem)"]))
         }
         state = .waiting(
-            core.eventLoop.assumeIsolated().scheduleTask(in: delay) { [self] in
+            core.loop.schedule(after: delay) { [self] in
                 if case .waiting = state { dial() }
             })
         if let event { core.emit(event) }
@@ -121,7 +89,7 @@ extension PeerLink {
         switch state {
         case .idle: dial()
         case .waiting(let timer):
-            timer.cancel()
+            core.loop.cancel(timer)
             dial()
         case .dialling, .greeting: return
         case .open: ping()

@@ -1,22 +1,21 @@
+import EventLoops
 import Logging
-import NIOCore
 import NodeReplica
 import RaftCore
+import Streams
 import WireFormat
 
 /// What happens on the dialled connection, and its end from either side.
 extension PeerLink {
     func happened(_ event: ConnectionEvent, on connection: Connection) {
-        guard !connection.isFinished else { return }
         switch event {
         case .frame(let frame, _): received(frame, on: connection)
         case .unknownFrame:
             if connection.hello == nil { cutOff(connection, .noHello) }
-        case .malformed(let refusal): cutOff(connection, refusal)
-        case .failed(let error): failed(error, on: connection)
+        case .violation(let refusal): cutOff(connection, refusal)
         case .progress: return
-        case .writabilityChanged: drain()
-        case .ended: ended(connection, problem: "closed by the peer")
+        case .writable: drain()
+        case .ended(let problem): end(connection, problem: problem)
         }
     }
 
@@ -30,8 +29,7 @@ extension PeerLink {
                 "refused by a peer", metadata(["reason": "\(rejection.reason)", "text": "\(rejection.text)"]))
             core.emit(.refusedByPeer(knownEndpoint, rejection))
             guard !connection.isFinished else { return }
-            connection.finish()
-            ended(connection, problem: rejection.words)
+            end(connection, problem: rejection.words)
         case (.greeting, _):
             cutOff(connection, .noHello)
         case (.open, _):
@@ -59,7 +57,7 @@ extension PeerLink {
         core.logPeer(.info, "connected to a peer", metadata(["boot": "\(hello.boot)", "version": "\(hello.programVersion)"]))
         ping()
         drain()
-        if let place = HostPort(endpoint.address), place.socketAddress == nil, let address = connection.channel.remoteAddress {
+        if let place = HostPort(endpoint.address), place.socketAddress == nil, let address = connection.socket.remoteAddress {
             core.names.reached(place.host, at: address)
         }
     }
@@ -71,25 +69,18 @@ extension PeerLink {
         cutOff(connection, refusal)
     }
 
-    private func failed(_ error: any Error, on connection: Connection) {
-        if case .greeting = state, let refusal = tlsRefusal(error) { return cutOff(connection, refusal) }
-        connection.finish()
-        ended(connection, problem: dialProblem(error))
-    }
-
     private func cutOff(_ connection: Connection, _ refusal: Refusal) {
-        connection.finish()
         core.rejected(connection, refusal)
-        ended(connection, problem: refusal.words)
+        end(connection, problem: refusal.words)
     }
 
-    func ended(_ connection: Connection, problem: String) {
-        connection.ended()
+    func end(_ connection: Connection, problem: String) {
+        connection.finish()
         switch state {
         case .greeting(let current) where current === connection:
             brokeOff(problem)
         case .open(let current, _) where current === connection:
-            backoff.connectionBroke(at: .now())
+            backoff.connectionBroke(at: .now)
             roundTrip = nil
             core.logPeer(.warning, "connection to a peer lost", metadata(["problem": "\(problem)"]))
             failureLogged = true
@@ -108,8 +99,9 @@ extension PeerLink {
         state = .idle
         counters.droppedFrames += UInt64(queue.removeAll())
         switch last {
-        case .idle, .dialling: return
-        case .waiting(let timer): timer.cancel()
+        case .idle: return
+        case .dialling(let dialler): dialler?.cancel()
+        case .waiting(let timer): core.loop.cancel(timer)
         case .greeting(let connection), .open(let connection, _):
             connection.finish()
             if announcing, connection.isAnnounced { core.emit(.closed(connection.id)) }

@@ -1,7 +1,8 @@
+import EventLoops
 import Logging
-import NIOCore
 import NodeReplica
 import RaftCore
+import Streams
 import WireFormat
 
 /// Frames out: queued, then handed to the socket as fast as it takes them.
@@ -20,14 +21,14 @@ extension PeerLink {
             core.logger.error("a frame above the limit is dropped", metadata: metadata(["bytes": "\(bytes.count)"]))
             return
         }
-        let buffer = FrameDecoder.framed(bytes, allocator: core.allocator)
+        let buffer = FrameDecoder.framed(bytes)
         counters.droppedFrames += UInt64(queue.append(OutboundQueue.Item(buffer: buffer, expendable: frame.isExpendable)))
-        scheduleDrain()
+        drain()
     }
 
     func ping() {
         guard case .open = state else { return }
-        let sent = monotonicNanoseconds()
+        let sent = core.loop.now
         send(.ping(Ping(sequence: pings.begin(at: sent), sentNanoseconds: sent)))
     }
 
@@ -35,7 +36,7 @@ extension PeerLink {
     ///
     /// - Returns: the time since it was sent; nil when it answers none of the last that were sent on this link.
     func answered(_ pong: Pong) -> Duration? {
-        guard let elapsed = pings.end(pong.sequence, at: monotonicNanoseconds()) else { return nil }
+        guard let elapsed = pings.end(pong.sequence, at: core.loop.now) else { return nil }
         guard case .open(let connection, _) = state else { return elapsed }
         roundTrip = elapsed
         path.measured(elapsed)
@@ -45,38 +46,18 @@ extension PeerLink {
 
     private func limitUnacknowledged(on connection: Connection) {
         let timing: TransportConfiguration.Timing = core.configuration.timing
-        let limit: TimeAmount = timing.unacknowledged(roundTrip: path.roundTrip ?? .zero)
+        let limit: Duration = timing.unacknowledged(roundTrip: path.roundTrip ?? .zero)
         guard limit != connection.unacknowledgedLimit ?? timing.unacknowledged else { return }
         connection.unacknowledgedLimit = limit
-        // It fails only on a connection that has ended, which is told anyway.
-        connection.channel.setOption(.tcpOption(unacknowledgedTimeout), value: .init(limit.nanoseconds / 1_000_000)).whenFailure { _ in }
-    }
-
-    /// What is sent within one turn of the event loop leaves in one system call.
-    func scheduleDrain() {
-        guard !drainScheduled, case .open = state else { return }
-        drainScheduled = true
-        core.eventLoop.assumeIsolated().execute { [self] in
-            drainScheduled = false
-            drain()
-        }
+        connection.socket.setUnacknowledgedLimit(limit)
     }
 
     func drain() {
         guard case .open(let connection, _) = state else { return }
-        let channel = connection.channel
-        var unflushed = 0
-        while channel.isWritable, let buffer = queue.popFirst() {
+        while connection.isWritable, let buffer = queue.popFirst() {
             counters.sentFrames += 1
-            counters.sentBytes += UInt64(buffer.readableBytes)
-            unflushed += buffer.readableBytes
-            channel.write(buffer, promise: nil)
-            // TLS takes everything until the flush: only then does the channel know whether it is full.
-            if unflushed >= 64 << 10 {
-                channel.flush()
-                unflushed = 0
-            }
+            counters.sentBytes += UInt64(buffer.count)
+            connection.write(buffer)
         }
-        if unflushed > 0 { channel.flush() }
     }
 }

@@ -1,6 +1,7 @@
-import NIOCore
+import EventLoops
 import NodeReplica
 import RaftCore
+import Streams
 import WireFormat
 
 /// The connection this node dials to one peer, on which it sends everything for that peer; confined to the event loop.
@@ -8,7 +9,7 @@ import WireFormat
 /// The queue exists while a dial or a connection does. While the link waits for its next dial, frames are dropped: what consensus has to
 /// say after the wait is not what it had to say before.
 final class PeerLink {
-    /// Keeps its links as well, until it stops them: a link whose channel lives never loses its core.
+    /// Keeps its links as well, until it stops them: a link whose connection lives never loses its core.
     let core: TransportCore
     var endpoint: PeerEndpoint
     /// The identity that the last accepted hello showed.
@@ -19,10 +20,9 @@ final class PeerLink {
     var counters = Counters()
     var queue: OutboundQueue
     var backoff: Backoff
-    /// Tells the outcome of the present dial from those that were given up.
+    /// Tells the present dial's name lookup from those that were given up.
     var attempt: UInt64 = 0
     var pings = PingTable()
-    var drainScheduled = false
     var failureLogged = false
     /// Why the last dial failed or the last connection ended; nil while one is open.
     var problem: String?
@@ -32,11 +32,12 @@ final class PeerLink {
     enum State {
         /// Before the first dial, and once stopped.
         case idle
-        case dialling
+        /// Without a dialler while the peer's name is looked up.
+        case dialling(Dialler?)
         /// Connected; the hellos are under way.
         case greeting(Connection)
         case open(Connection, Hello)
-        case waiting(Scheduled<Void>)
+        case waiting(IOLoop.Timer)
     }
 
     struct Counters {

@@ -1,5 +1,3 @@
-import NIOCore
-
 /// Decides which rejected connections are worth a line in the log.
 ///
 /// A peer that tries again every second must not fill the disk, and neither must a stranger that gives another name each time. So each kind
@@ -23,7 +21,7 @@ struct RejectionLog {
 
     /// Whether to log this one: the first of its kind among the last `maximum` kinds. One that the budget holds back may be logged when it
     /// happens again.
-    mutating func isNew(_ key: Key, at now: NIODeadline) -> Bool {
+    mutating func isNew(_ key: Key, at now: SuspendingClock.Instant) -> Bool {
         guard !known.contains(key), budget.allows(at: now) else { return false }
         known.insert(key)
         order.append(key)
@@ -34,13 +32,13 @@ struct RejectionLog {
 
 /// A number of lines for each minute. Others decide how often the events behind them happen.
 struct LineBudget {
-    private var minuteBegan: NIODeadline?
+    private var minuteBegan: SuspendingClock.Instant?
     private var used = 0
 
     static let linesPerMinute = 30
 
-    mutating func allows(at now: NIODeadline) -> Bool {
-        if minuteBegan.map({ now - $0 >= .minutes(1) }) ?? true {
+    mutating func allows(at now: SuspendingClock.Instant) -> Bool {
+        if minuteBegan.map({ now - $0 >= .seconds(60) }) ?? true {
             minuteBegan = now
             used = 0
         }

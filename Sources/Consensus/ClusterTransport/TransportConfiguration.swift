@@ -1,4 +1,5 @@
-public import NIOCore
+import EventLoops
+public import Streams
 import WireFormat
 
 /// How a transport listens, dials and limits what it holds; valid once made.
@@ -38,25 +39,25 @@ public struct TransportConfiguration: Sendable {
     /// The waits of a transport.
     public struct Timing: Equatable, Sendable {
         /// From the start of a dial to its connection; and before it, for the answer about a name without a known address.
-        public var connect: TimeAmount = .seconds(1)
+        public var connect: Duration = .seconds(1)
         /// From a connection to the other side's valid hello, a TLS handshake included.
-        public var hello: TimeAmount = .seconds(2)
+        public var hello: Duration = .seconds(2)
         /// Between two pings on one connection.
-        public var ping: TimeAmount = .milliseconds(200)
+        public var ping: Duration = .milliseconds(200)
         /// The longest wait between two dials of a peer: with the dial that a cut path swallowed, a path that carries again is found within
         /// two seconds.
-        public var maximumBackoff: TimeAmount = .milliseconds(800)
+        public var maximumBackoff: Duration = .milliseconds(800)
         /// How long sent bytes may stay unacknowledged before the connection is given up and dialled anew. TCP's own retransmissions
         /// double their wait, so that a connection that outlived a partition would resume too late.
-        public var unacknowledged: TimeAmount = .milliseconds(1_500)
+        public var unacknowledged: Duration = .milliseconds(1_500)
         /// How long an inbound connection may bring nothing; pings arrive several times a second from a living peer.
-        public var inboundSilence: TimeAmount = .seconds(30)
+        public var inboundSilence: Duration = .seconds(30)
 
         public init() {}
 
         /// `unacknowledged` on a long path: time for TCP to repeat a packet three times, up to four times the usual wait. A new connection
         /// would take longer there, and would begin a large frame again.
-        func unacknowledged(roundTrip: Duration) -> TimeAmount { min(max(unacknowledged, TimeAmount(roundTrip * 24)), unacknowledged * 4) }
+        func unacknowledged(roundTrip: Duration) -> Duration { min(max(unacknowledged, roundTrip * 24), unacknowledged * 4) }
     }
 
     /// - Throws: `TransportConfigurationError`, when an address is malformed, a limit or a time is not positive or does not fit another,
@@ -102,8 +103,8 @@ public struct TransportConfiguration: Sendable {
             ("connect", timing.connect), ("hello", timing.hello), ("ping", timing.ping), ("maximumBackoff", timing.maximumBackoff),
             ("unacknowledged", timing.unacknowledged), ("inboundSilence", timing.inboundSilence),
         ]
-        for (name, value) in values where !(1...hour).contains(Int(value.nanoseconds / 1_000_000)) {
-            throw .outOfRange(name: name + " (milliseconds)", value: Int(value.nanoseconds / 1_000_000), range: 1...hour)
+        for (name, value) in values where !(1...hour).contains(value.wholeMilliseconds) {
+            throw .outOfRange(name: name + " (milliseconds)", value: value.wholeMilliseconds, range: 1...hour)
         }
     }
 }
@@ -159,4 +160,8 @@ public enum TransportConfigurationError: Error, Equatable, Sendable, CustomStrin
         case .cannotListen(let address, let problem): return "cannot listen on \(address): \(problem)"
         }
     }
+}
+
+extension Duration {
+    var wholeMilliseconds: Int { Int(MonotonicClock.nanoseconds(self) / MonotonicClock.millisecond) }
 }

@@ -1,22 +1,18 @@
-import NIOCore
 import NodeReplica
 import RaftCore
+import Streams
 import WireFormat
 
 /// The connections that others dialled: hellos are exchanged on them, then this node only reads.
 extension TransportCore {
-    /// A new connection; called by its initializer, before any of its bytes are read.
-    func accept(_ channel: any Channel) throws {
-        let address = channel.remoteAddress.map(numericAddress) ?? "unknown"
-        guard !isStopped else { throw ChannelError.ioOnClosedChannel }
+    /// A new connection, before any of its bytes are read.
+    func admit(_ socket: Socket) {
         makeRoomForStranger()
-        let connection = Connection(
-            id: nextConnection(), channel: channel, direction: .inbound, address: address, helloLimit: configuration.limits.helloBytes)
-        try connection.install(tls: tls) { [self] in happened($0, on: connection) }
+        let connection = makeConnection(socket, direction: .inbound, address: socket.remoteAddress?.description ?? "unknown")
+        connection.onEvent = { [self] in happened($0, on: connection) }
         inbound[connection.id] = connection
         connection.expectHello(within: configuration.timing.hello) { [self] in
-            guard !connection.isFinished else { return }
-            let milliseconds = configuration.timing.hello.nanoseconds / 1_000_000
+            let milliseconds = configuration.timing.hello.wholeMilliseconds
             cutOff(connection, Refusal(cause: .helloTimeout, text: "no hello within \(milliseconds) ms"))
         }
     }
@@ -28,7 +24,7 @@ extension TransportCore {
         guard strangers.count >= configuration.limits.strangerConnections else { return }
         let crowds = Dictionary(grouping: strangers, by: \.remoteHost).mapValues(\.count)
         let last = strangers.max { one, other in
-            (crowds[one.remoteHost, default: 0], other.acceptedAt) < (crowds[other.remoteHost, default: 0], one.acceptedAt)
+            (crowds[one.remoteHost, default: 0], other.id) < (crowds[other.remoteHost, default: 0], one.id)
         }
         guard let last else { return }
         let text = "\(strangers.count) connections without a hello are the most this node takes"
@@ -36,10 +32,9 @@ extension TransportCore {
     }
 
     private func happened(_ event: ConnectionEvent, on connection: Connection) {
-        guard !connection.isFinished else { return }
         switch event {
         case .frame(let frame, let byteCount):
-            connection.lastReceived = .now()
+            connection.lastReceived = .now
             if let hello = connection.hello {
                 received(frame, byteCount: byteCount, from: hello, on: connection)
             } else if case .hello(let hello) = frame {
@@ -48,22 +43,15 @@ extension TransportCore {
                 cutOff(connection, .noHello)
             }
         case .unknownFrame:
-            connection.lastReceived = .now()
+            connection.lastReceived = .now
             if connection.hello == nil { cutOff(connection, .noHello) }
         case .progress:
-            guard connection.hello != nil, .now() - connection.lastReceived >= .nanoseconds(configuration.timing.ping.nanoseconds / 2)
-            else {
-                return
-            }
-            connection.lastReceived = .now()
+            guard connection.hello != nil, .now - connection.lastReceived >= configuration.timing.ping / 2 else { return }
+            connection.lastReceived = .now
             emit(.progress(connection.id))
-        case .malformed(let refusal): cutOff(connection, refusal)
-        case .failed(let error):
-            if connection.hello == nil, let refusal = tlsRefusal(error) { return cutOff(connection, refusal) }
-            connection.finish()
-            ended(connection)
-        case .writabilityChanged: return
-        case .ended: ended(connection)
+        case .violation(let refusal): cutOff(connection, refusal)
+        case .writable: return
+        case .ended: end(connection)
         }
     }
 
@@ -94,37 +82,27 @@ extension TransportCore {
         case .pong(let pong): emit(.contact(connection.id, roundTrip: link?.answered(pong)))
         case .raft, .joinRequest, .joinReply, .operatorRequest, .operatorReply, .measurementRequest, .measurementReply:
             emit(.frame(frame, on: connection.id))
-        case .rejection:
-            connection.finish()
-            ended(connection)
+        case .rejection: end(connection)
         case .hello: cutOff(connection, Refusal(cause: .garbage, text: "a second hello"))
         }
     }
 
     func cutOff(_ connection: Connection, _ refusal: Refusal) {
-        connection.finish()
         rejected(connection, refusal)
-        ended(connection)
+        end(connection)
     }
 
-    func ended(_ connection: Connection) {
-        connection.ended()
+    func end(_ connection: Connection) {
+        connection.finish()
         guard inbound.removeValue(forKey: connection.id) != nil, connection.isAnnounced else { return }
         emit(.closed(connection.id))
     }
 
     /// Ends the connections of peers that vanished without a word: nothing is sent on them, so TCP would never notice.
-    func endSilentInbound(at now: NIODeadline = .now()) {
+    func endSilentInbound(at now: SuspendingClock.Instant = .now) {
         for connection in Array(inbound.values) where connection.hello != nil {
             guard now - connection.lastReceived > configuration.timing.inboundSilence else { continue }
-            connection.finish()
-            ended(connection)
+            end(connection)
         }
     }
-}
-
-/// `address:port` of a remote socket, in digits.
-func numericAddress(_ address: SocketAddress) -> String {
-    guard let ip = address.ipAddress, let port = address.port else { return "\(address)" }
-    return HostPort(host: ip, port: port).description
 }

@@ -1,21 +1,22 @@
+import EventLoops
+import Glibc
 import Logging
-import NIOCore
 import NodeReplica
 import RaftCore
+import Streams
 import WireFormat
 
 /// All state of a transport; confined to its event loop.
 final class TransportCore {
-    let eventLoop: any EventLoop
+    let loop: IOLoop
     let configuration: TransportConfiguration
     /// For the connections to come; nil without TLS.
     var tls: TLSContexts?
     let logger: Logger
-    let allocator = ByteBufferAllocator()
     let names: NameBook
     /// What this node says of itself on the next connections.
     var hello: Hello
-    var listener: (any Channel)?
+    private var listener: Listener?
     private(set) var links: [PeerLink] = []
     var inbound: [ConnectionID: Connection] = [:]
     private var lastConnection: UInt64 = 0
@@ -25,46 +26,48 @@ final class TransportCore {
     private var rejectionLog = RejectionLog(maximum: 256)
     private var peerLines = LineBudget()
     private var unroutableFrames: UInt64 = 0
-    private var pingTimer: Scheduled<Void>?
+    private var pingTimer: IOLoop.Timer?
     /// At most a few for each link and connection: they are delivered before the event loop turns to the next socket.
-    private var undelivered: CircularBuffer<NetworkEvent> = []
+    private var undelivered: [NetworkEvent] = []
     private var isDelivering = false
     private var callDepth = 0
 
+    private static let backlog: Int = 128
+
     init(
-        configuration: TransportConfiguration, hello: Hello, tls: TLSContexts?, eventLoop: any EventLoop, logger: Logger,
+        configuration: TransportConfiguration, hello: Hello, tls: TLSContexts?, executor: LoopExecutor, logger: Logger,
         onEvent: @escaping @Sendable (NetworkEvent) -> Void
     ) {
         self.configuration = configuration
         self.hello = hello
         self.tls = tls
-        self.eventLoop = eventLoop
+        loop = executor.loop
         self.logger = logger
         self.onEvent = onEvent
-        names = NameBook(eventLoop: eventLoop, lookUp: configuration.lookUp)
+        names = NameBook(executor: executor, lookUp: configuration.lookUp)
         for cause in RejectionCause.allCases { rejections[cause] = 0 }
     }
 
     // MARK: What the owner asks for
 
-    /// The listening socket is bound: dial the peers and ping them.
-    func started(listener: any Channel, address: HostPort) {
+    /// Listens, then dials the peers and pings them.
+    ///
+    /// - Returns: the bound address.
+    func start(at address: SocketAddress) throws(SystemError) -> SocketAddress {
+        guard !isStopped else { throw SystemError(ECANCELED) }
+        let listener = try Listener(at: address, backlog: TransportCore.backlog, on: loop, onAccept: admit)
         self.listener = listener
-        if hello.listenAddress.isEmpty { hello.listenAddress = configuration.advertiseAddress ?? address.description }
+        let bound = HostPort(host: configuration.listen.host, port: listener.address.port)
+        if hello.listenAddress.isEmpty { hello.listenAddress = configuration.advertiseAddress ?? bound.description }
         for link in links { link.probe() }
         schedulePings()
+        return listener.address
     }
 
     func greet(with new: Hello) {
         let address = hello.listenAddress
         hello = new
         if hello.listenAddress.isEmpty { hello.listenAddress = address }
-    }
-
-    /// A number for a new connection.
-    func nextConnection() -> ConnectionID {
-        lastConnection += 1
-        return ConnectionID(lastConnection)
     }
 
     func accept(_ id: ConnectionID, isTrusted: Bool) {
@@ -89,8 +92,7 @@ final class TransportCore {
         guard let connection = connection(id), !connection.isFinished else { return }
         connection.isForgotten = true
         if let rejection { connection.writeNow(.rejection(rejection)) }
-        connection.finish()
-        if let link = link(with: id) { link.ended(connection, problem: "replaced by a newer connection") } else { ended(connection) }
+        if let link = link(with: id) { link.end(connection, problem: "replaced by a newer connection") } else { end(connection) }
     }
 
     private func connection(_ id: ConnectionID) -> Connection? { inbound[id] ?? link(with: id)?.connection }
@@ -137,14 +139,14 @@ final class TransportCore {
 
     /// Where a node's connection to this one comes from; nil while it has none.
     func sourceAddress(of id: NodeID?) -> SocketAddress? {
-        inbound.values.first { $0.hello != nil && $0.hello?.incarnation == id }?.channel.remoteAddress
+        inbound.values.first { $0.hello != nil && $0.hello?.incarnation == id }?.socket.remoteAddress
     }
 
     func statistics() -> TransportStatistics {
         let heard = inbound.values.compactMap { $0.hello?.incarnation }
         var result = TransportStatistics()
         result.peers = links.map { link in link.statistics(inboundOpen: heard.contains { $0 == link.id }) }
-        let recent: NIODeadline = .now() - .seconds(1)
+        let recent: SuspendingClock.Instant = .now - .seconds(1)
         for (position, link) in links.enumerated() where link.id != nil {
             result.peers[position].isHeard = inbound.values.contains { $0.hello?.incarnation == link.id && $0.lastReceived > recent }
         }
@@ -155,30 +157,28 @@ final class TransportCore {
     }
 
     /// Ends everything; no event comes from here on.
-    ///
-    /// - Returns: when the sockets are closed.
-    func stop() -> EventLoopFuture<Void> {
+    func stop() {
         isStopped = true
-        pingTimer?.cancel()
+        loop.cancel(pingTimer)
         names.close()
-        var channels = inbound.values.map(\.channel)
-        if let listener { channels.append(listener) }
-        for link in links {
-            switch link.state {
-            case .greeting(let connection), .open(let connection, _): channels.append(connection.channel)
-            case .idle, .dialling, .waiting: break
-            }
-            link.stop(announcing: false)
-        }
+        // First, so that a peer which sees its connections close is refused when it dials again.
+        listener?.close()
+        listener = nil
+        for link in links { link.stop(announcing: false) }
         links = []
         for connection in inbound.values { connection.finish() }
         inbound = [:]
-        listener?.close(promise: nil)
-        listener = nil
-        return EventLoopFuture.andAllComplete(channels.map(\.closeFuture), on: eventLoop)
     }
 
     // MARK: Shared by both directions
+
+    /// Later connections have higher IDs.
+    func makeConnection(_ socket: Socket, direction: LinkDirection, address: String) -> Connection {
+        lastConnection += 1
+        return Connection(
+            id: ConnectionID(lastConnection), socket: socket, direction: direction, address: address,
+            helloLimit: configuration.limits.helloBytes, tls: tls, loop: loop)
+    }
 
     /// Tells the owner, after the event before it and never within a call of the owner's: an owner that is not re-entrant stays whole.
     func emit(_ event: NetworkEvent) {
@@ -187,14 +187,14 @@ final class TransportCore {
         if callDepth == 0 {
             deliver()
         } else if !isDelivering {
-            eventLoop.assumeIsolated().execute { [self] in deliver() }
+            loop.later(deliver)
         }
     }
 
     private func deliver() {
         guard !isDelivering else { return }
         isDelivering = true
-        while !isStopped, let event = undelivered.popFirst() { onEvent(event) }
+        while !isStopped, !undelivered.isEmpty { onEvent(undelivered.removeFirst()) }
         isDelivering = false
     }
 
@@ -227,17 +227,17 @@ final class TransportCore {
             ])
     }
 
-    func logOnce(_ key: RejectionLog.Key, _ message: Logger.Message, _ metadata: Logger.Metadata) {
-        logger.log(level: rejectionLog.isNew(key, at: .now()) ? .warning : .debug, message, metadata: metadata)
+    func logOnce(_ key: RejectionLog.Key, _ message: String, _ metadata: Logger.Metadata) {
+        logger.log(level: rejectionLog.isNew(key, at: .now) ? .warning : .debug, message, metadata: metadata)
     }
 
     /// Logs the state of a connection to a peer. Guests are peers too, and may come and go as often as they like.
-    func logPeer(_ level: Logger.Level, _ message: Logger.Message, _ metadata: Logger.Metadata) {
-        logger.log(level: peerLines.allows(at: .now()) ? level : .debug, message, metadata: metadata)
+    func logPeer(_ level: Logger.Level, _ message: String, _ metadata: Logger.Metadata) {
+        logger.log(level: peerLines.allows(at: .now) ? level : .debug, message, metadata: metadata)
     }
 
     private func schedulePings() {
-        pingTimer = eventLoop.assumeIsolated().scheduleTask(in: configuration.timing.ping) { [self] in
+        pingTimer = loop.schedule(after: configuration.timing.ping) { [self] in
             for link in links { link.ping() }
             endSilentInbound()
             if !isStopped { schedulePings() }

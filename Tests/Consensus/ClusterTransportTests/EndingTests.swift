@@ -1,8 +1,7 @@
 import ClusterHarness
-import NIOConcurrencyHelpers
-import NIOCore
 import NodeReplica
 import RaftCore
+import Synchronization
 import TestSupport
 import TestTraits
 import Testing
@@ -17,19 +16,19 @@ import WireFormat
     /// A node whose connections are used by nobody else than a test.
     private func quietNode() throws -> TestNode {
         var timing = TestNode.fastTiming
-        timing.ping = .minutes(10)
-        timing.inboundSilence = .hours(1)
+        timing.ping = .seconds(600)
+        timing.inboundSilence = .seconds(3_600)
         return try TestNode(hello: TestNode.hello("a", incarnation: 1), timing: timing)
     }
 
     @Test("The end of a connection from another node is told at once, however it comes", arguments: [false, true])
     func inbound(isReset: Bool) async throws {
         let a = try quietNode()
-        let peer = try await RawPeer.dial(try await a.start().address, saying: PeerServer.greeting())
+        let peer = try RawPeer.dial(try await a.start().address, saying: PeerServer.greeting())
         try await a.events.await("open") { if case .linkOpened(NodeID(2), _, .inbound) = $0 { true } else { false } }
-        if isReset { peer.channel.reset() } else { peer.channel.close(promise: nil) }
+        if isReset { peer.reset() } else { peer.close() }
         try await a.events.await("closed", where: EndingTests.isClosed)
-        let statistics = try await a.transport.statistics()
+        let statistics = await a.transport.statistics()
         #expect(statistics.inboundConnections == 0 && statistics.rejectedConnections.values.allSatisfy { $0 == 0 })
         #expect(a.owner.connections.isEmpty)
         await TestNode.shutdown([a])
@@ -40,16 +39,16 @@ import WireFormat
         let fixture = try CertificateFolder()
         try fixture.makeAuthority("authority")
         var timing = TestNode.fastTiming
-        timing.inboundSilence = .hours(1)
+        timing.inboundSilence = .seconds(3_600)
         let a = try TestNode(
             hello: TestNode.hello("a", incarnation: 1), security: .mutualTLS(try fixture.member("a")), timing: timing)
         let address = try await a.start().address
-        let peer = try await RawPeer.dial(
+        let peer = try RawPeer.dial(
             address, saying: PeerServer.greeting(), tls: try TLSPeer.context(try fixture.member("b")))
         try await a.events.await("open") { if case .linkOpened(NodeID(2), _, .inbound) = $0 { true } else { false } }
-        try await peer.endBelowTLS()
+        peer.endBelowTLS()
         try await a.events.await("closed", where: EndingTests.isClosed)
-        #expect(try await a.transport.statistics().inboundConnections == 0)
+        #expect(await a.transport.statistics().inboundConnections == 0)
         await TestNode.shutdown([a])
     }
 
@@ -58,9 +57,9 @@ import WireFormat
         arguments: [(false, "closed by the peer"), (true, "connection lost")])
     func outbound(isReset: Bool, words: String) async throws {
         // The first bytes are the hello, and the next ones the ping on the accepted connection.
-        let server = try await PeerServer { channel, count in
-            if count == 1 { return channel.say(PeerServer.greeting()) }
-            if isReset { channel.reset() } else { channel.close(promise: nil) }
+        let server = try PeerServer { connection, count in
+            if count == 1 { return connection.say(PeerServer.greeting()) }
+            if isReset { connection.reset() } else { connection.close() }
         }
         let a = try quietNode()
         _ = try await a.start()
@@ -68,13 +67,13 @@ import WireFormat
         try await a.events.await("closed", where: EndingTests.isClosed)
         #expect(a.log.warnings(containing: "connection to a peer lost") > 0 && a.log.warnings(containing: words) > 0)
         await TestNode.shutdown([a])
-        try await server.close()
+        server.close()
     }
 
     @Test("A peer that ends each connection at once is not dialled in a tight loop", arguments: [false, true])
     func flapping(saysHello: Bool) async throws {
-        let server = try await PeerServer { channel, count in
-            if saysHello, count == 1 { channel.say(PeerServer.greeting()) } else { channel.close(promise: nil) }
+        let server = try PeerServer { connection, count in
+            if saysHello, count == 1 { connection.say(PeerServer.greeting()) } else { connection.close() }
         }
         let a = try quietNode()
         _ = try await a.start()
@@ -96,12 +95,12 @@ import WireFormat
         #expect(a.events.all[refusals[1]..<refusals[10]].count(where: isEnd) < 40)
         try await a.events.await("another end", from: refusals[10], where: isEnd)
         await TestNode.shutdown([a])
-        try await server.close()
+        server.close()
     }
 
     @Test func `a peer that says more than its hello on the connection to it is cut off`() async throws {
-        let server = try await PeerServer { channel, count in
-            if count == 1 { channel.say(PeerServer.greeting() + RawPeer.framed(numbered(1))) }
+        let server = try PeerServer { connection, count in
+            if count == 1 { connection.say(PeerServer.greeting() + RawPeer.framed(numbered(1))) }
         }
         let a = try quietNode()
         _ = try await a.start()
@@ -111,30 +110,30 @@ import WireFormat
         #expect(a.log.warnings(containing: "an unexpected frame") > 0)
         #expect(!a.events.all.contains { if case .frame = $0 { true } else { false } })
         await TestNode.shutdown([a])
-        try await server.close()
+        server.close()
     }
 
     /// The answers come on the peer's own connection, which may last longer.
     @Test func `a late answer gives a peer that is lost no round trip`() async throws {
-        let connections = NIOLockedValueBox(0)
-        let server = try await PeerServer { channel, count in
-            if count == 2 { return channel.close(promise: nil) }
-            let number = connections.withLockedValue { total in
+        let connections = Mutex(0)
+        let server = try PeerServer { connection, count in
+            if count == 2 { return connection.close() }
+            let number = connections.withLock { total in
                 total += 1
                 return total
             }
-            if number == 1 { channel.say(PeerServer.greeting()) }
+            if number == 1 { connection.say(PeerServer.greeting()) }
         }
         let a = try quietNode()
         let address = try await a.start().address
         a.transport.setPeers([server.endpoint])
         try await a.events.await("closed", where: EndingTests.isClosed)
         let pong = RawPeer.framed(.pong(Pong(sequence: 1, echoedNanoseconds: 0)))
-        _ = try await RawPeer.dial(address, saying: PeerServer.greeting() + pong)
+        _ = try RawPeer.dial(address, saying: PeerServer.greeting() + pong)
         try await a.events.await("the answer") { if case .contact(NodeID(2), .some) = $0 { true } else { false } }
-        #expect(try await a.transport.statistics().peers.first?.roundTrip == nil)
+        #expect(await a.transport.statistics().peers.first?.roundTrip == nil)
         await TestNode.shutdown([a])
-        try await server.close()
+        server.close()
     }
 
     @Test func `a dialled connection that its owner closes is dialled again, and no event tells of its end`() async throws {
@@ -174,14 +173,14 @@ import WireFormat
     @Test("A peer that refuses this node is quoted, and left alone for long", arguments: [false, true])
     func refusal(comesLater: Bool) async throws {
         let rejection = Rejection(reason: .unknownMember, text: "no member of that name")
-        let connections = NIOLockedValueBox(0)
-        let server = try await PeerServer { channel, count in
-            if count == 1 { connections.withLockedValue { $0 += 1 } }
-            channel.say(comesLater && count == 1 ? PeerServer.greeting() : RawPeer.framed(.rejection(rejection)))
+        let connections = Mutex(0)
+        let server = try PeerServer { connection, count in
+            if count == 1 { connections.withLock { $0 += 1 } }
+            connection.say(comesLater && count == 1 ? PeerServer.greeting() : RawPeer.framed(.rejection(rejection)))
         }
         var timing = TestNode.fastTiming
-        timing.ping = .minutes(10)
-        timing.maximumBackoff = .minutes(30)
+        timing.ping = .seconds(600)
+        timing.maximumBackoff = .seconds(1_800)
         let a = try TestNode(hello: TestNode.hello("a", incarnation: 1), timing: timing)
         _ = try await a.start()
         a.transport.setPeers([server.endpoint])
@@ -192,11 +191,11 @@ import WireFormat
             for _ in 0..<6 {
                 position = try await a.events.await("c refused", from: position) { if case .dialRefused = $0 { true } else { false } }
             }
-            #expect(connections.withLockedValue { $0 } == 1)
-            #expect(try await a.transport.statistics().peers.first?.problem == "it refuses this node: no member of that name")
+            #expect(connections.withLock { $0 } == 1)
+            #expect(await a.transport.statistics().peers.first?.problem == "it refuses this node: no member of that name")
         }
         #expect(a.log.warnings(containing: "refused by a peer") == 1 && a.log.warnings(containing: rejection.text) > 0)
         await TestNode.shutdown([a])
-        try await server.close()
+        server.close()
     }
 }

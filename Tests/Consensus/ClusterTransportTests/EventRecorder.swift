@@ -1,11 +1,11 @@
 import ClusterTransport
-import NIOConcurrencyHelpers
-import NIOCore
-import NIOPosix
+import Dispatch
+import Synchronization
+import WireFormat
 
 /// Keeps a transport's events and lets a test await the next one of a kind, within a bound.
 final class EventRecorder: Sendable {
-    private let state = NIOLockedValueBox(State())
+    private let state = Mutex(State())
 
     private struct State {
         var events: [TestEvent] = []
@@ -32,12 +32,14 @@ final class EventRecorder: Sendable {
         }
     }
 
-    var count: Int { state.withLockedValue { $0.events.count } }
+    var count: Int { state.withLock { $0.events.count } }
 
-    var all: [TestEvent] { state.withLockedValue { $0.events } }
+    var all: [TestEvent] { state.withLock { $0.events } }
+
+    var frames: [Frame] { all.compactMap { if case .frame(_, let frame) = $0 { frame } else { nil } } }
 
     func record(_ event: TestEvent) {
-        let ready = state.withLockedValue { state -> [(Waiter, Int)] in
+        let ready = state.withLock { state -> [(Waiter, Int)] in
             state.events.append(event)
             let position = state.events.count - 1
             let ready = state.waiters.filter { position >= $0.from && $0.matches(event) }
@@ -56,23 +58,22 @@ final class EventRecorder: Sendable {
     /// - Throws: `NotSeen`.
     @discardableResult
     func await(
-        _ what: String, from: Int = 0, within: TimeAmount = .seconds(120), where matches: @escaping @Sendable (TestEvent) -> Bool
+        _ what: String, from: Int = 0, within: Duration = .seconds(120), where matches: @escaping @Sendable (TestEvent) -> Bool
     ) async throws -> Int {
-        let loop = MultiThreadedEventLoopGroup.singleton.next()
-        return try await withCheckedThrowingContinuation { continuation in
-            let (found, waiter) = state.withLockedValue { state -> (Int?, Int) in
+        try await withCheckedThrowingContinuation { continuation in
+            let (found, waiter) = state.withLock { state -> (Int?, Int) in
                 if let position = state.events.indices.first(where: { $0 >= from && matches(state.events[$0]) }) { return (position, 0) }
                 state.nextWaiter += 1
                 state.waiters.append(Waiter(id: state.nextWaiter, from: from, matches: matches, continuation: continuation))
                 return (nil, state.nextWaiter)
             }
             if let found { return continuation.resume(returning: found + 1) }
-            loop.scheduleTask(in: within) { self.expire(waiter, what) }
+            DispatchQueue.global().asyncAfter(deadline: .now() + within / .seconds(1)) { self.expire(waiter, what) }
         }
     }
 
     private func expire(_ id: Int, _ what: String) {
-        let (waiter, seen) = state.withLockedValue { state -> (Waiter?, [TestEvent]) in
+        let (waiter, seen) = state.withLock { state -> (Waiter?, [TestEvent]) in
             guard let position = state.waiters.firstIndex(where: { $0.id == id }) else { return (nil, []) }
             return (state.waiters.remove(at: position), state.events)
         }

@@ -1,6 +1,7 @@
-import NIOCore
+import EventLoops
 import NodeReplica
 import RaftCore
+import Streams
 import TestTraits
 import Testing
 import WireFormat
@@ -22,7 +23,7 @@ import WireFormat
                 return false
             }
         }
-        let peer = try #require(try await nodes[0].transport.statistics().peers.first)
+        let peer = try #require(await nodes[0].transport.statistics().peers.first)
         #expect(peer.outboundOpen && peer.inboundOpen && peer.roundTrip != nil)
         #expect(peer.programVersion == "0", "what its hello told")
         #expect(peer.endpoint.id == NodeID(2) && peer.sentFrames > 0 && peer.receivedBytes > 0)
@@ -68,13 +69,13 @@ import WireFormat
             if number % 300 == 0, number < count { expected.append(bulky(3 << 20)) }
         }
         #expect(frames.prefix(expected.count).elementsEqual(expected))
-        #expect(try await nodes[0].transport.statistics().peers.first?.droppedFrames == 0)
+        #expect(await nodes[0].transport.statistics().peers.first?.droppedFrames == 0)
         await TestNode.shutdown(nodes)
     }
 
     @Test func `a backlog leaves as fast as the peer takes it, without another frame to push it`() async throws {
         var timing = TestNode.fastTiming
-        timing.ping = .minutes(10)
+        timing.ping = .seconds(600)
         let nodes = try [1, 2].map { try TestNode(hello: TestNode.hello("n\($0)", incarnation: $0), timing: timing) }
         _ = try await nodes[0].start()
         nodes[0].transport.setPeers([try await nodes[1].start()])
@@ -82,7 +83,7 @@ import WireFormat
         for _ in 0..<5 { nodes[0].transport.send(bulky(3 << 20), to: NodeID(2)) }
         nodes[0].transport.send(numbered(1), to: NodeID(2))
         try await nodes[1].events.await("the last frame") { $0 == .frame(from: NodeID(1), numbered(1)) }
-        let peer = try #require(try await nodes[0].transport.statistics().peers.first)
+        let peer = try #require(await nodes[0].transport.statistics().peers.first)
         #expect(peer.queuedFrames == 0 && peer.queuedBytes == 0 && peer.droppedFrames == 0)
         await TestNode.shutdown(nodes)
     }
@@ -118,7 +119,7 @@ import WireFormat
             return seen.direction == .inbound && seen.hello.memberName == "a" && seen.hello.clusterID == nil
         }
         let known = PeerEndpoint(id: NodeID(2), name: "b", address: address)
-        #expect(try await a.transport.statistics().peers.map(\.endpoint) == [known], "as its hello told")
+        #expect(await a.transport.statistics().peers.map(\.endpoint) == [known], "as its hello told")
         a.transport.send(numbered(5), to: NodeID(2))
         try await b.events.await("frame routed by the learned identity") { $0 == .frame(from: NodeID(1), numbered(5)) }
         await TestNode.shutdown([a, b])
@@ -127,7 +128,7 @@ import WireFormat
     @Test func `a frame for a stranger is counted and dropped`() async throws {
         let nodes = try await TestNode.cluster(of: 2)
         nodes[0].transport.send(numbered(1), to: NodeID(99))
-        #expect(try await nodes[0].transport.statistics().unroutableFrames == 1)
+        #expect(await nodes[0].transport.statistics().unroutableFrames == 1)
         await TestNode.shutdown(nodes)
     }
 
@@ -138,7 +139,7 @@ import WireFormat
         for id in [NodeID(2), NodeID(3)] {
             let endpoint = PeerEndpoint(id: id, name: "renamed", address: nodes[1].address)
             nodes[0].transport.setPeers([endpoint])
-            #expect(try await nodes[0].transport.statistics().peers.map(\.endpoint) == [endpoint])
+            #expect(await nodes[0].transport.statistics().peers.map(\.endpoint) == [endpoint])
             nodes[0].transport.send(numbered(id.rawValue), to: id)
             try await nodes[1].events.await("a frame for \(id)") { $0 == .frame(from: NodeID(1), numbered(id.rawValue)) }
         }
@@ -146,14 +147,16 @@ import WireFormat
         await TestNode.shutdown(nodes)
     }
 
-    @Test func `the last frame for a peer leaves although the peer is removed at once`() async throws {
+    @Test(arguments: [false, true])
+    func `the last frame for a peer leaves although the peer is removed at once`(followsLargeFrame: Bool) async throws {
         let nodes = try await TestNode.cluster(of: 2)
         let transport = nodes[0].transport
         _ = try await nodes[0].awaitOpen(.outbound, to: nodes[1])
-        try await transport.eventLoop.submit {
+        await nodes[0].executor.run {
+            if followsLargeFrame { transport.send(bulky(600 << 10), to: NodeID(2)) }
             transport.send(numbered(7), to: NodeID(2))
             transport.setPeers([])
-        }.get()
+        }
         try await nodes[1].events.await("the last frame") { $0 == .frame(from: NodeID(1), numbered(7)) }
         await TestNode.shutdown(nodes)
     }
@@ -168,11 +171,11 @@ import WireFormat
         await TestNode.shutdown(nodes)
     }
 
-    private static let hasIPv6 = (try? System.enumerateDevices().contains { $0.address?.ipAddress == "::1" }) == true
+    private static let hasIPv6 = (try? SocketAddress(ip: "::1", port: 0).map(Listener.check)) != nil
 
     @Test(.enabled(if: hasIPv6, "needs IPv6")) func `an IPv6 address is told in brackets, and its host without them`() async throws {
         let nodes = try [1, 2].map { try TestNode(hello: TestNode.hello("n\($0)", incarnation: $0), listen: "[::1]:0") }
-        let address = "[::1]:\(try await nodes[0].transport.start().port ?? 0)"
+        let address = "[::1]:\(try await nodes[0].transport.start().port)"
         _ = try await nodes[1].transport.start()
         nodes[1].transport.setPeers([PeerEndpoint(name: "n1", address: address)])
         try await nodes[1].events.await("the hello of the dialled node") {
@@ -191,7 +194,7 @@ import WireFormat
         let a = try TestNode(hello: TestNode.hello("a", incarnation: 1), lookUp: names.addresses)
         let b = try TestNode(hello: TestNode.hello("b", incarnation: 2), listen: "[::1]:0")
         _ = try await a.start()
-        let port = try #require(try await b.transport.start().port)
+        let port = try await b.transport.start().port
         names.set("b.test", [TestNode.freshHost(), "::1"])
         a.transport.setPeers([PeerEndpoint(name: "b", address: "b.test:\(port)")])
         _ = try await a.awaitOpen(.outbound, to: b)
@@ -202,7 +205,7 @@ import WireFormat
         let nodes = try await TestNode.cluster(of: 3)
         _ = try await nodes[0].awaitOpen(.outbound, to: nodes[1])
         _ = try await nodes[0].awaitOpen(.outbound, to: nodes[2])
-        let before = try await nodes[0].transport.statistics().peers
+        let before = await nodes[0].transport.statistics().peers
         let position = nodes[0].events.count
         nodes[0].transport.setPeers(before.map(\.endpoint).filter { $0.name != "b" })
         try await nodes[0].events.await("b let go", from: position) {

@@ -1,5 +1,4 @@
 import ClusterTransport
-import NIOCore
 import NodeReplica
 import RaftCore
 import TestTraits
@@ -24,7 +23,7 @@ import WireFormat
         ])
     func words(bytes: [UInt8], cause: RejectionCause, words: String) async throws {
         let a = try node(timing: cause == .helloTimeout ? TestNode.impatientTiming : TestNode.fastTiming)
-        let stranger = try await RawPeer.dial(try await a.start().address, saying: bytes)
+        let stranger = try RawPeer.dial(try await a.start().address, saying: bytes)
         let address = stranger.localAddress
         try await a.awaitRejection(cause)
         for part in ["connection cut off", address, "inbound", cause.rawValue, words] {
@@ -52,7 +51,7 @@ import WireFormat
             }
         }
         #expect(texts.count == 4 && texts.allSatisfy { a.log.warnings(containing: $0) == 1 }, "\(texts)")
-        #expect(try await a.transport.statistics().rejectedConnections.values.reduce(0, +) == 8)
+        #expect(await a.transport.statistics().rejectedConnections.values.reduce(0, +) == 8)
         await TestNode.shutdown([a])
     }
 
@@ -61,7 +60,7 @@ import WireFormat
         _ = try await a.start()
         var b = try TestNode(hello: TestNode.hello("b", incarnation: 2))
         let endpoint = try await b.start()
-        try await b.vanish()
+        await b.transport.shutdown()
         a.transport.setPeers([endpoint])
         var position = 0
         func awaitRefusals() async throws {
@@ -81,7 +80,7 @@ import WireFormat
         for round in 1...2 {
             b = try await TestNode.restarted(TestNode.hello("b", incarnation: 2), at: endpoint.address)
             position = try await a.awaitOpen(.outbound, to: b, from: position)
-            try await b.vanish()
+            await b.transport.shutdown()
             try await awaitRefusals()
             #expect(counts() == [1, round, round])
         }

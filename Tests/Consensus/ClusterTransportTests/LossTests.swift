@@ -1,4 +1,4 @@
-import NIOCore
+import Dispatch
 import NodeReplica
 import RaftCore
 import TestTraits
@@ -25,7 +25,7 @@ import WireFormat
         }
         let first = try await nodes[0].events.await("refused", from: closed, where: refused)
         try await nodes[0].events.await("each refusal is told", from: first, where: refused)
-        let peer = try #require(try await nodes[0].transport.statistics().peers.first)
+        let peer = try #require(await nodes[0].transport.statistics().peers.first)
         #expect(!peer.outboundOpen && !peer.inboundOpen && peer.programVersion == nil)
         #expect(peer.problem == "connection refused" && peer.roundTrip == nil)
         nodes[0].transport.send(numbered(1), to: NodeID(2))
@@ -48,7 +48,7 @@ import WireFormat
         _ = try await again.awaitOpen(.inbound, to: a)
         a.transport.send(numbered(8), to: NodeID(2))
         try await again.events.await("frame") { $0 == .frame(from: NodeID(1), numbered(8)) }
-        #expect(try await a.transport.statistics().peers.first { $0.endpoint.name == "b" }?.problem == nil)
+        #expect(await a.transport.statistics().peers.first { $0.endpoint.name == "b" }?.problem == nil)
         _ = open
         await TestNode.shutdown([a, again])
     }
@@ -56,7 +56,7 @@ import WireFormat
     @Test func `a probe dials at once where the next dial is far away`() async throws {
         let (a, _, position) = try await nodeWithADistantDial()
         a.transport.send(numbered(1), to: NodeID(2))
-        let peer = try #require(try await a.transport.statistics().peers.first)
+        let peer = try #require(await a.transport.statistics().peers.first)
         #expect(peer.droppedFrames == 1 && peer.queuedFrames == 0, "it would be old news after the wait")
         a.transport.probe(NodeID(2))
         try await a.events.await("refused on demand", from: position) { if case .dialRefused = $0 { true } else { false } }
@@ -66,11 +66,11 @@ import WireFormat
     /// A node that has dialled a dead peer so often that its next dial is at least fifteen minutes away.
     private func nodeWithADistantDial() async throws -> (node: TestNode, peer: PeerEndpoint, position: Int) {
         var timing = TestNode.fastTiming
-        timing.maximumBackoff = .minutes(30)
+        timing.maximumBackoff = .seconds(1_800)
         let a = try TestNode(hello: TestNode.hello("a", incarnation: 1), timing: timing)
         let gone = try TestNode(hello: TestNode.hello("b", incarnation: 2))
         let endpoint = try await gone.start()
-        try await gone.vanish()
+        await gone.transport.shutdown()
         _ = try await a.start()
         a.transport.setPeers([endpoint])
         var position = 0
@@ -85,7 +85,7 @@ import WireFormat
 
     @Test func `a probe of a connected peer brings a contact`() async throws {
         var timing = TestNode.fastTiming
-        timing.ping = .minutes(10)
+        timing.ping = .seconds(600)
         let a = try TestNode(hello: TestNode.hello("a", incarnation: 1), timing: timing)
         let b = try TestNode(hello: TestNode.hello("b", incarnation: 2), timing: timing)
         let endpoints = [try await a.start(), try await b.start()]
@@ -104,26 +104,27 @@ import WireFormat
 
     @Test func `a peer that reads nothing costs a bounded queue, and the oldest frames`() async throws {
         let greeting = RawPeer.framed(.hello(TestNode.hello("b", incarnation: 2)))
-        let sink = try await RawPeer.listen(reading: false, answer: greeting)
+        let pause = DispatchSemaphore(value: 0)
+        defer { pause.signal() }
+        let sink = try PeerServer(answer: greeting, pause: pause)
         var limits = TransportConfiguration.Limits()
         limits.frameBytes = 128 << 10
         limits.queuedBytes = 256 << 10
         limits.queuedFrames = 50
         let a = try TestNode(hello: TestNode.hello("a", incarnation: 1), limits: limits)
         _ = try await a.start()
-        let address = try #require(sink.localAddress.map { "\($0.ipAddress ?? ""):\($0.port ?? 0)" })
-        a.transport.setPeers([PeerEndpoint(id: NodeID(2), name: "b", address: address)])
+        a.transport.setPeers([sink.endpoint])
         try await a.events.await("open") { if case .linkOpened(NodeID(2), _, .outbound) = $0 { true } else { false } }
         for _ in 0..<1_000 { a.transport.send(bulky(100 << 10), to: NodeID(2)) }
-        let peer = try #require(try await a.transport.statistics().peers.first)
+        let peer = try #require(await a.transport.statistics().peers.first)
         #expect(peer.queuedBytes <= 256 << 10 && peer.queuedFrames <= 50)
         #expect(peer.droppedFrames > 900)
         a.transport.send(bulky(200 << 10), to: NodeID(2))
-        let after = try #require(try await a.transport.statistics().peers.first)
+        let after = try #require(await a.transport.statistics().peers.first)
         #expect(after.droppedFrames == peer.droppedFrames + 1)
         #expect(a.log.errors(containing: "a frame above the limit is dropped") == 1)
         await TestNode.shutdown([a])
-        try await sink.close()
+        sink.close()
     }
 
     @Test func `an inbound connection that falls silent is let go`() async throws {
@@ -131,7 +132,7 @@ import WireFormat
         timing.inboundSilence = .milliseconds(100)
         let a = try TestNode(hello: TestNode.hello("a", incarnation: 1), timing: timing)
         let address = try await a.start().address
-        let silent = try await RawPeer.dial(address, saying: RawPeer.framed(.hello(TestNode.hello("b", incarnation: 2))))
+        let silent = try RawPeer.dial(address, saying: RawPeer.framed(.hello(TestNode.hello("b", incarnation: 2))))
         let frames = try await silent.framesUntilClosed()
         #expect(frames.count == 1)
         try await a.events.await("closed") { if case .linkClosed(NodeID(2), _, .inbound) = $0 { true } else { false } }
@@ -140,21 +141,20 @@ import WireFormat
 
     @Test func `an inbound connection is let go by its last frame, however old it is`() async throws {
         var timing = TestNode.fastTiming
-        timing.inboundSilence = .hours(1)
+        timing.inboundSilence = .seconds(3_600)
         let a = try TestNode(hello: TestNode.hello("a", incarnation: 1), timing: timing)
         let address = try await a.start().address
-        let b = try await RawPeer.dial(address, saying: RawPeer.framed(.hello(TestNode.hello("b", incarnation: 2))))
+        let b = try RawPeer.dial(address, saying: RawPeer.framed(.hello(TestNode.hello("b", incarnation: 2))))
         try await a.events.await("open") { if case .linkOpened(NodeID(2), _, .inbound) = $0 { true } else { false } }
         b.say(RawPeer.framed(numbered(1)))
         try await a.events.await("frame") { $0 == .frame(from: NodeID(2), numbered(1)) }
-        let core = a.transport.core
-        let counts = try await a.transport.eventLoop.submit {
-            let last = core.value.inbound.values.map(\.lastReceived).max() ?? .now()
-            return [last + .hours(1), last + .hours(1) + .nanoseconds(1)].map { moment in
-                core.value.endSilentInbound(at: moment)
-                return core.value.inbound.count
+        let counts = await a.transport.withCore { core in
+            let last = core.inbound.values.map(\.lastReceived).max() ?? .now
+            return [last + .seconds(3_600), last + .seconds(3_600) + .nanoseconds(1)].map { moment in
+                core.endSilentInbound(at: moment)
+                return core.inbound.count
             }
-        }.get()
+        }
         #expect(counts == [1, 0])
         await TestNode.shutdown([a])
     }

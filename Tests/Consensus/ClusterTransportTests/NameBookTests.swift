@@ -1,5 +1,5 @@
-import NIOCore
-import NIOPosix
+import EventLoops
+import Streams
 import Testing
 
 @testable import ClusterTransport
@@ -7,34 +7,27 @@ import Testing
 /// What a dial learns of a peer's name.
 struct NameBookTests {
     private let names = TestNames()
-    private let loop: any EventLoop
-    private let book: NIOLoopBoundBox<NameBook>
+    private let executor: LoopExecutor
+    private let book: NameBook
 
-    init() {
-        loop = MultiThreadedEventLoopGroup.singleton.next()
-        book = NIOLoopBoundBox.makeBoxSendingValue(NameBook(eventLoop: loop, lookUp: names.addresses), eventLoop: loop)
+    init() throws {
+        executor = try TestNode.sharedExecutor()
+        book = NameBook(executor: executor, lookUp: names.addresses)
     }
 
-    private func find(_ host: String, within patience: TimeAmount = .seconds(120)) async throws -> NameBook.Answer {
-        let (loop, book) = (loop, book)
-        return try await loop.flatSubmit {
-            let promise = loop.makePromise(of: NameBook.Answer.self)
-            book.value.find(host, within: patience) { promise.succeed($0) }
-            return promise.futureResult
-        }.get()
+    private func find(_ host: String, within patience: Duration = .seconds(120)) async throws -> NameBook.Answer {
+        try #require(await find(host, within: patience, before: patience + .seconds(1)))
     }
 
     /// As `find`, but nil when a timer of the same event loop comes first. Timers keep their order, however busy the machine is.
-    private func find(_ host: String, within patience: TimeAmount = .seconds(120), before limit: TimeAmount) async throws
-        -> NameBook.Answer?
-    {
-        let (loop, book) = (loop, book)
-        return try await loop.flatSubmit {
-            let promise = loop.makePromise(of: NameBook.Answer?.self)
-            book.value.find(host, within: patience) { promise.succeed($0) }
-            loop.scheduleTask(in: limit) { promise.succeed(nil) }
-            return promise.futureResult
-        }.get()
+    private func find(_ host: String, within patience: Duration = .seconds(120), before limit: Duration) async -> NameBook.Answer? {
+        await withCheckedContinuation { continuation in
+            executor.execute {
+                var waiting = Optional(continuation)
+                book.find(host, within: patience) { waiting.take()?.resume(returning: $0) }
+                executor.loop.schedule(after: limit) { waiting.take()?.resume(returning: nil) }
+            }
+        }
     }
 
     /// As `find`, once the lookup has ended. A dial does not wait for that where addresses are known.
@@ -49,7 +42,7 @@ struct NameBookTests {
     }
 
     private func answer(_ addresses: [String], _ failure: HostLookupFailure? = nil) throws -> NameBook.Answer {
-        NameBook.Answer(addresses: try addresses.map { try SocketAddress(ipAddress: $0, port: 0) }, failure: failure)
+        NameBook.Answer(addresses: try addresses.map { try #require(SocketAddress(ip: $0, port: 0)) }, failure: failure)
     }
 
     @Test func `a name keeps its last addresses while it is not found, and loses them to new ones`() async throws {
@@ -68,7 +61,7 @@ struct NameBookTests {
         for name in ["b.test", "c.test"] {
             if name == "c.test" { names.set(name, ["127.0.0.3"]) }
             _ = try await findPatiently(name)
-            try await loop.submit { book.value.reached(name, at: reached) }.get()
+            await executor.run { book.reached(name, at: reached) }
         }
         names.set("c.test", [])
         #expect(try await findPatiently("b.test") == answer(["127.0.0.2"], .notFound))
@@ -127,8 +120,8 @@ struct NameBookTests {
         defer { names.release() }
         names.set("b.test", ["127.0.0.2", "127.0.0.3"])
         names.hang("b.test")
-        async let first = find("b.test", within: .minutes(1))
-        async let second = find("b.test", within: .minutes(1))
+        async let first = find("b.test", within: .seconds(60))
+        async let second = find("b.test", within: .seconds(60))
         #expect(try await find("b.test", within: .milliseconds(20)) == answer([], .noAnswer), "one that has no more time")
         names.release()
         let both = try await [first, second]
@@ -142,13 +135,13 @@ struct NameBookTests {
         names.set("b.test", ["127.0.0.3"])
         _ = try await findPatiently("a.test")
         names.hang("b.test")
-        async let late = find("b.test", within: .minutes(1))
+        async let late = find("b.test", within: .seconds(60))
         defer { names.release() }
         for _ in 0..<4_000 where !names.lookups.contains("b.test") { try await Task.sleep(for: .milliseconds(5)) }
         let (book, address) = (book, try answer(["127.0.0.4"]).addresses[0])
-        try await loop.submit {
-            for number in 0..<NameBook.maximumNames { book.value.reached("stranger-\(number).test", at: address) }
-        }.get()
+        await executor.run {
+            for number in 0..<NameBook.maximumNames { book.reached("stranger-\(number).test", at: address) }
+        }
         names.set("a.test", [])
         #expect(try await findPatiently("a.test") == answer([], .notFound))
         names.release()

@@ -1,9 +1,10 @@
 import ClusterTransport
+import Dispatch
 import Glibc
-import NIOConcurrencyHelpers
-import NIOCore
 import NodeReplica
 import RaftCore
+import Streams
+import Synchronization
 import Testing
 import WireFormat
 
@@ -60,7 +61,7 @@ struct NameTests {
         a.transport.setPeers([try names.name("b.test", for: endpoint)])
         _ = try await a.awaitOpen(.outbound, to: b)
         names.hang("b.test")
-        try await b.vanish()
+        await b.transport.shutdown()
         let again = try await TestNode.restarted(TestNode.hello("b", incarnation: 2), at: endpoint.address)
         // Without the last address, a dial would wait for longer than the test.
         try await a.events.await("another boot") {
@@ -110,12 +111,12 @@ struct NameTests {
         // Others are connected as well, from elsewhere.
         for number in 3...7 {
             let hello = RawPeer.framed(.hello(TestNode.hello("n\(number)", incarnation: UInt64(number))))
-            _ = try await RawPeer.dial(one.address, saying: hello, from: "127.0.0.\(number)")
+            _ = try RawPeer.dial(one.address, saying: hello, from: "127.0.0.\(number)")
         }
         b.transport.setPeers([one])
         _ = try await a.awaitOpen(.outbound, to: b)
         // It is found there again, although it dials nobody now.
-        try await b.vanish()
+        await b.transport.shutdown()
         let again = try await TestNode.restarted(TestNode.hello("b", incarnation: 2), at: other.address)
         _ = try await a.awaitOpen(.outbound, to: again)
         await TestNode.shutdown([a, again])
@@ -178,7 +179,7 @@ struct NameTests {
     @Test func `a refusal where only the peer's own connection comes from proves nothing`() async throws {
         let a = try node(TestNames())
         let address = try await a.start().address
-        _ = try await RawPeer.dial(address, saying: RawPeer.framed(.hello(TestNode.hello("b", incarnation: 2))))
+        _ = try RawPeer.dial(address, saying: RawPeer.framed(.hello(TestNode.hello("b", incarnation: 2))))
         try await a.events.await("the hello of b") { if case .linkOpened(NodeID(2), _, .inbound) = $0 { true } else { false } }
         a.transport.setPeers([PeerEndpoint(id: NodeID(2), name: "b", address: "b.test:9")])
         try await a.events.await("a dial that failed", where: failure(with: "connection refused"))
@@ -198,9 +199,9 @@ struct NameTests {
     }
 
     @Test func `the system knows this machine`() throws {
-        let found = try SystemNames.addresses(of: "localhost").compactMap(\.ipAddress)
+        let found = try SystemNames.addresses(of: "localhost").compactMap(\.ip)
         #expect(!found.isEmpty && found.allSatisfy { ["127.0.0.1", "::1"].contains($0) }, "\(found)")
-        #expect(try SystemNames.addresses(of: "::1").compactMap(\.ipAddress) == ["::1"])
+        #expect(try SystemNames.addresses(of: "::1").compactMap(\.ip) == ["::1"])
     }
 }
 
@@ -212,23 +213,20 @@ final class TestNames: Sendable {
         var lookups: [String] = []
     }
 
-    private let state: NIOLockedValueBox<State>
-    private let isReleased = ConditionLock(value: false)
+    private let state: Mutex<State>
+    private let isReleased = DispatchSemaphore(value: 0)
 
-    init(hanging: [String] = []) { state = NIOLockedValueBox(State(hanging: Set(hanging))) }
+    init(hanging: [String] = []) { state = Mutex(State(hanging: Set(hanging))) }
 
     /// Every name that was looked up, in order.
-    var lookups: [String] { state.withLockedValue { $0.lookups } }
+    var lookups: [String] { state.withLock { $0.lookups } }
 
-    func set(_ host: String, _ addresses: [String]) { state.withLockedValue { $0.addresses[host] = addresses } }
+    func set(_ host: String, _ addresses: [String]) { state.withLock { $0.addresses[host] = addresses } }
 
-    func hang(_ host: String) { state.withLockedValue { _ = $0.hanging.insert(host) } }
+    func hang(_ host: String) { state.withLock { _ = $0.hanging.insert(host) } }
 
     /// Ends the lookups that hang.
-    func release() {
-        isReleased.lock()
-        isReleased.unlock(withValue: true)
-    }
+    func release() { isReleased.signal() }
 
     /// Gives a node that listens at an address in digits a name.
     func name(_ host: String, for endpoint: PeerEndpoint) throws -> PeerEndpoint {
@@ -238,20 +236,16 @@ final class TestNames: Sendable {
     }
 
     func addresses(of host: String) throws(HostLookupFailure) -> [SocketAddress] {
-        let (known, hangs) = state.withLockedValue { state in
+        let (known, hangs) = state.withLock { state in
             state.lookups.append(host)
             return (state.addresses[host] ?? [], state.hanging.contains(host))
         }
         if hangs {
-            isReleased.lock(whenValue: true)
-            isReleased.unlock(withValue: true)
+            isReleased.wait()
+            isReleased.signal()
         }
         guard !known.isEmpty else { throw .notFound }
-        do {
-            return try known.map { try SocketAddress(ipAddress: $0, port: 0) }
-        } catch {
-            throw .failed("\(error)")
-        }
+        return known.compactMap { SocketAddress(ip: $0, port: 0) }
     }
 }
 

@@ -1,11 +1,13 @@
+import EventLoops
 import Glibc
-import NIOCore
 import NodeReplica
 import RaftCore
+import TLS
 import Testing
 import WireFormat
 
 @testable import ClusterTransport
+@testable import Streams
 
 struct HostPortTests {
     @Test(
@@ -33,7 +35,7 @@ struct HostPortTests {
 struct BackoffTests {
     @Test func `the first wait is none, the next double from 10 ms to the maximum`() {
         var backoff = Backoff(maximum: .milliseconds(100))
-        let waits = (0..<8).map { _ in backoff.next(jitter: 0).nanoseconds / 1_000_000 }
+        let waits = (0..<8).map { _ in backoff.next(jitter: 0).wholeMilliseconds }
         #expect(waits == [0, 10, 20, 40, 80, 100, 100, 100])
     }
 
@@ -46,10 +48,10 @@ struct BackoffTests {
 
     @Test func `a broken connection is dialled at once, but not more than once a second`() {
         var backoff = Backoff(maximum: .seconds(1))
-        let start = NIODeadline.now()
+        let start = SuspendingClock.now
         for _ in 0..<10 { _ = backoff.next(jitter: 0) }
-        let breaks: [TimeAmount] = [.zero, .milliseconds(999), .seconds(1)]
-        let waits = breaks.map { moment -> TimeAmount in
+        let breaks: [Duration] = [.zero, .milliseconds(999), .seconds(1)]
+        let waits = breaks.map { moment -> Duration in
             backoff.connectionBroke(at: start + moment)
             return backoff.next(jitter: 0)
         }
@@ -57,10 +59,10 @@ struct BackoffTests {
     }
 
     @Test func `the wait stays at the maximum for ever`() {
-        var backoff = Backoff(maximum: .hours(1))
+        var backoff = Backoff(maximum: .seconds(3_600))
         for _ in 0..<1_000 { _ = backoff.next(jitter: 0) }
         let wait = backoff.next(jitter: 0)
-        #expect(wait == .hours(1))
+        #expect(wait == .seconds(3_600))
     }
 
     @Test func `a peer that refused in words is asked again after the longest wait`() {
@@ -80,30 +82,27 @@ struct ProblemWordsTests {
             (EACCES, "Permission denied"),
         ])
     func dials(number: CInt, words: String) {
-        let error = IOError(errnoCode: number, reason: "connect")
-        #expect(dialProblem(error) == words)
-        #expect(isConnectionRefused(error) == (number == ECONNREFUSED))
-    }
-
-    @Test func `a dial that took too long had no answer, and is no refusal`() {
-        let error = ChannelError.connectTimeout(.seconds(1))
-        #expect(dialProblem(error) == "no response" && !isConnectionRefused(error))
+        let error = Dialler.Failure([SystemError(number)])
+        #expect(connectionProblem(error.cause) == words)
+        #expect(error.isRefused == (number == ECONNREFUSED))
     }
 
     @Test(
         "A failed handshake is told in plain words, which say whose certificate is at fault",
         arguments: [
-            ("CERTIFICATE_VERIFY_FAILED", "the other side's certificate has expired or does not come from this node's CA"),
-            ("TLSV1_ALERT_UNKNOWN_CA", "the other side does not know the CA of this node's certificate"),
-            ("SSLV3_ALERT_CERTIFICATE_EXPIRED", "the other side says that this node's certificate has expired"),
-            ("TLSV1_ALERT_CERTIFICATE_REQUIRED", "the other side wants a certificate, and this node has shown none"),
-            ("SSLV3_ALERT_BAD_CERTIFICATE", "the other side does not accept this node's certificate"),
-            ("SSLV3_ALERT_CERTIFICATE_UNKNOWN", "the other side does not accept this node's certificate"),
-            ("PEER_DID_NOT_RETURN_A_CERTIFICATE", "the other side has shown no certificate"),
-            ("WRONG_VERSION_NUMBER", "the other side does not speak TLS"),
-            ("SOMETHING_ELSE", "TLS failed: [Error: 1 error:SOMETHING_ELSE at x.cc:1]"),
+            (TLSError.Cause.untrustedCertificate, "the other side's certificate has expired or does not come from this node's CA"),
+            (.alert(.unknownCA), "the other side does not know the CA of this node's certificate"),
+            (.alert(.certificateExpired), "the other side says that this node's certificate has expired"),
+            (.alert(.certificateRequired), "the other side wants a certificate, and this node has shown none"),
+            (.alert(.badCertificate), "the other side does not accept this node's certificate"),
+            (.alert(.certificateUnknown), "the other side does not accept this node's certificate"),
+            (.missingCertificate, "the other side has shown no certificate"),
+            (.notTLS, "the other side does not speak TLS"),
+            (.other, "TLS failed: something else"),
         ])
-    func alerts(name: String, words: String) { #expect(tlsProblem("[Error: 1 error:\(name) at x.cc:1]") == words) }
+    func alerts(cause: TLSError.Cause, words: String) {
+        #expect(tlsProblem(TLSError(cause: cause, description: "something else")) == words)
+    }
 
     @Test(
         "An address that cannot be listened on is told in plain words",
@@ -111,7 +110,7 @@ struct ProblemWordsTests {
             (EADDRINUSE, "the address is in use"), (EACCES, "permission denied"), (EADDRNOTAVAIL, "the address is not this machine's"),
             (EMFILE, "Too many open files"),
         ])
-    func listening(number: CInt, words: String) { #expect(listenProblem(IOError(errnoCode: number, reason: "bind")) == words) }
+    func listening(number: CInt, words: String) { #expect(listenProblem(SystemError(number)) == words) }
 
     /// glibc returns -5 for a name that has no address, and shows its name only to GNU programs.
     @Test(
@@ -125,13 +124,13 @@ struct ProblemWordsTests {
 
 struct OutboundQueueTests {
     private func item(_ number: UInt8, size: Int = 1, expendable: Bool = false) -> OutboundQueue.Item {
-        OutboundQueue.Item(buffer: ByteBuffer(repeating: number, count: size), expendable: expendable)
+        OutboundQueue.Item(buffer: Array(repeating: number, count: size), expendable: expendable)
     }
 
     private func contents(_ queue: OutboundQueue) -> [UInt8] {
         var queue = queue
         var result: [UInt8] = []
-        while let buffer = queue.popFirst() { result.append(buffer.readableBytesView.first ?? 0) }
+        while let buffer = queue.popFirst() { result.append(buffer.first ?? 0) }
         return result
     }
 
@@ -187,44 +186,10 @@ struct OutboundQueueTests {
             }
             var copy = queue
             var bytes = 0
-            while let buffer = copy.popFirst() { bytes += buffer.readableBytes }
+            while let buffer = copy.popFirst() { bytes += buffer.count }
             #expect(bytes == queue.bytes && queue.bytes <= 50 && queue.count <= 5)
             #expect(copy.bytes == 0)
         }
-    }
-}
-
-struct FrameDecoderTests {
-    private func buffer(_ bytes: [UInt8]) -> ByteBuffer { ByteBuffer(bytes: bytes) }
-
-    @Test func `frames are cut wherever the bytes are split`() throws {
-        let whole: [UInt8] = [0, 0, 0, 2, 7, 8, 0, 0, 0, 0, 0, 0, 0, 1, 9]
-        for split in 0...whole.count {
-            let decoder = FrameDecoder(limit: 2)
-            var gathered = ByteBuffer()
-            var frames: [[UInt8]] = []
-            for part in [whole[..<split], whole[split...]] {
-                gathered.writeBytes(part)
-                while let frame = try decoder.decode(buffer: &gathered) { frames.append(Array(frame.readableBytesView)) }
-            }
-            #expect(frames == [[7, 8], [], [9]])
-            let rest = try decoder.decodeLast(buffer: &gathered, seenEOF: true)
-            #expect(rest == nil)
-        }
-    }
-
-    @Test func `a length above the limit is refused at the prefix`() {
-        let decoder = FrameDecoder(limit: 2)
-        var bytes = buffer([0, 0, 0, 3])
-        #expect(throws: FrameDecoder.Failure.oversized(length: 3, limit: 2)) { try decoder.decode(buffer: &bytes) }
-        var all = buffer([0xFF, 0xFF, 0xFF, 0xFF])
-        #expect(throws: FrameDecoder.Failure.oversized(length: 4_294_967_295, limit: 2)) { try decoder.decode(buffer: &all) }
-    }
-
-    @Test func `an end within a frame is told from an end between frames`() {
-        let decoder = FrameDecoder(limit: 10)
-        var bytes = buffer([0, 0, 0, 3, 1])
-        #expect(throws: FrameDecoder.Failure.truncated(bytes: 5)) { try decoder.decodeLast(buffer: &bytes, seenEOF: true) }
     }
 }
 
@@ -232,13 +197,13 @@ struct RejectionLogTests {
     @Test func `each kind is new once, and forgotten when too many others came`() {
         var log = RejectionLog(maximum: 2)
         let keys = ["a", "b", "c"].map { RejectionLog.Key(address: $0, member: nil, kind: "garbage") }
-        let answers = [0, 0, 1, 2, 2, 0].map { log.isNew(keys[$0], at: .now()) }
+        let answers = [0, 0, 1, 2, 2, 0].map { log.isNew(keys[$0], at: .now) }
         #expect(answers == [true, false, true, true, false, true])
     }
 
     @Test func `many kinds have so many lines a minute, and one that was held back comes later`() {
         var log = RejectionLog(maximum: 1_000)
-        let start = NIODeadline.now()
+        let start = SuspendingClock.now
         let keys = (0..<100).map { RejectionLog.Key(address: "\($0)", member: nil, kind: "garbage") }
         let logged = keys.filter { log.isNew($0, at: start) }
         #expect(logged.count == LineBudget.linesPerMinute)
@@ -248,7 +213,7 @@ struct RejectionLogTests {
     }
     @Test func `a rejection that is known takes no line from a new one`() {
         var log = RejectionLog(maximum: 10)
-        let now = NIODeadline.now()
+        let now = SuspendingClock.now
         let keys = ["a", "b"].map { RejectionLog.Key(address: $0, member: nil, kind: "garbage") }
         let answers = (0..<100).map { _ in log.isNew(keys[0], at: now) }
         #expect(answers.count { $0 } == 1)

@@ -1,4 +1,3 @@
-import NIOCore
 import NodeReplica
 import RaftCore
 import TestTraits
@@ -11,7 +10,7 @@ import WireFormat
     @Test func `a frame that arrives slowly is told before it is whole`() async throws {
         let nodes = try await TestNode.cluster(of: 1)
         let (node, frame) = (nodes[0], RawPeer.framed(bulky(2 << 20)))
-        let peer = try await RawPeer.dial(node.address, saying: RawPeer.framed(.hello(TestNode.hello("b", incarnation: 2))))
+        let peer = try RawPeer.dial(node.address, saying: RawPeer.framed(.hello(TestNode.hello("b", incarnation: 2))))
         try await node.events.await("the hello") { if case .linkOpened = $0 { true } else { false } }
         var sent = 0
         while !node.events.all.contains(.progress(NodeID(2))), sent < frame.count / 2 {

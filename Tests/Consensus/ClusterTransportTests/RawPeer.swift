@@ -1,171 +1,153 @@
-import ClusterTransport
-import NIOConcurrencyHelpers
-import NIOCore
-import NIOPosix
-import NIOSSL
+import ClusterHarness
+import Foundation
+import Synchronization
+import TLS
+import Testing
 import WireFormat
 
-/// A socket that says what it is told to, well-behaved or not.
+/// A socket that says what it is told to, well-behaved or not. Its own thread reads until the connection ends.
 final class RawPeer: Sendable {
-    let channel: any Channel
-    private let received: NIOLockedValueBox<[UInt8]>
+    /// The own end, `address:port`.
+    let localAddress: String
+    private let state: Mutex<State>
 
-    private init(channel: any Channel, received: NIOLockedValueBox<[UInt8]>) {
-        self.channel = channel
-        self.received = received
+    private struct State {
+        /// -1 once it is closed.
+        var descriptor: Int32
+        var session: TLSSession?
+        var received: [UInt8] = []
+        /// Waits for the end of the handshake.
+        var unsent: [UInt8] = []
+        var isClosing: Bool = false
+
+        /// - Returns: the data in what was read.
+        mutating func advance(reading input: ArraySlice<UInt8> = []) -> [UInt8] {
+            guard let session else {
+                write(exchange(&unsent, with: []))
+                return Array(input)
+            }
+            var data: [UInt8] = []
+            do {
+                try session.decrypt(input, into: &data)
+                if session.isEstablished { try session.encrypt(exchange(&unsent, with: [])[...]) }
+            } catch {
+                // The alert makes the other side close the connection.
+                unsent = []
+            }
+            write(session.takeOutput())
+            return data
+        }
+
+        /// It fails only when the connection has ended, which the reading thread sees too.
+        func write(_ bytes: [UInt8]) { if !bytes.isEmpty { unsafe send(descriptor, bytes, bytes.count, Int32(MSG_NOSIGNAL)) } }
+    }
+
+    /// - Parameter onRead: called whenever data has come, with how often that was, from 1. Nothing is read meanwhile.
+    init(_ descriptor: Int32, tls: TLSContext?, onRead: @escaping @Sendable (RawPeer, Int) -> Void = { _, _ in }) throws {
+        localAddress = TestSockets.address(of: descriptor)
+        state = Mutex(State(descriptor: descriptor, session: try tls.map { try TLSSession($0) }))
+        Thread.detachNewThread { self.read(descriptor, onRead: onRead) }
     }
 
     /// Dials, says the bytes and listens.
-    static func dial(
-        _ address: String, saying bytes: [UInt8], from host: String? = nil, tls: NIOSSLContext? = nil
-    ) async throws -> RawPeer {
-        let parts = address.split(separator: ":")
-        let received = NIOLockedValueBox<[UInt8]>([])
-        var bootstrap = ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton)
-        if let host { bootstrap = bootstrap.bind(to: try SocketAddress(ipAddress: host, port: 0)) }
-        let channel =
-            try await bootstrap
-            .channelInitializer { channel in
-                channel.eventLoop.makeCompletedFuture {
-                    let pipeline = channel.pipeline.syncOperations
-                    if let tls {
-                        try pipeline.addHandler(BelowTLS())
-                        try pipeline.addHandler(try NIOSSLClientHandler(context: tls, serverHostname: nil))
-                    }
-                    try pipeline.addHandler(Keeper(received: received))
-                }
-            }
-            .connect(host: String(parts[0]), port: Int(parts[1]) ?? 0).get()
-        channel.writeAndFlush(ByteBuffer(bytes: bytes), promise: nil)
-        return RawPeer(channel: channel, received: received)
-    }
-
-    /// Listens and answers each connection's first bytes with what `answer` gives; nil answers nothing.
-    static func listen(reading: Bool = true, answer: [UInt8]?) async throws -> any Channel {
-        try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
-            .childChannelOption(.socketOption(.so_rcvbuf), value: 4_096)
-            .childChannelInitializer { channel in
-                channel.eventLoop.makeCompletedFuture {
-                    try channel.pipeline.syncOperations.addHandler(Answerer(answer: answer, reading: reading))
-                }
-            }
-            .bind(host: TestNode.freshHost(), port: 0).get()
-    }
-
-    func say(_ bytes: [UInt8]) { channel.writeAndFlush(ByteBuffer(bytes: bytes), promise: nil) }
-
-    /// Awaits the other side's end of the connection.
-    ///
-    /// - Returns: the frames that came before it.
-    /// - Throws: `EventLoopError` or a timeout when it does not end.
-    func framesUntilClosed(within time: TimeAmount = .seconds(120)) async throws -> [Frame] {
-        struct StillOpen: Error {}
-        let promise = channel.eventLoop.makePromise(of: Void.self)
-        let timer = channel.eventLoop.scheduleTask(in: time) { promise.fail(StillOpen()) }
-        channel.closeFuture.whenComplete { _ in
-            timer.cancel()
-            promise.succeed()
-        }
-        try await promise.futureResult.get()
-        return try frames()
-    }
-
-    func frames() throws -> [Frame] {
-        var buffer = ByteBuffer(bytes: received.withLockedValue { $0 })
-        var result: [Frame] = []
-        while let length: UInt32 = buffer.readInteger(), let bytes = buffer.readBytes(length: Int(length)) {
-            result.append(try FrameCoding.decode(bytes))
-        }
-        return result
-    }
-
-    /// The own end, `address:port`.
-    var localAddress: String { channel.localAddress.map { "\($0.ipAddress ?? ""):\($0.port ?? 0)" } ?? "" }
-
-    func close() async throws { try await channel.close() }
-
-    /// Ends a connection with TLS as the system does for a process that is killed.
-    func endBelowTLS() async throws {
-        try await channel.eventLoop.submit {
-            try self.channel.pipeline.syncOperations.context(handlerType: BelowTLS.self).close(promise: nil)
-        }.get()
+    static func dial(_ address: String, saying bytes: [UInt8], from host: String? = nil, tls: TLSContext? = nil) throws -> RawPeer {
+        let peer = try RawPeer(try TestSockets.connect(to: address, from: host), tls: tls)
+        peer.say(bytes)
+        return peer
     }
 
     static func framed(_ frame: Frame) -> [UInt8] {
         let bytes = FrameCoding.encode(frame)
-        var buffer = ByteBuffer()
-        buffer.writeInteger(UInt32(bytes.count))
-        buffer.writeBytes(bytes)
-        return Array(buffer.readableBytesView)
-    }
-}
-
-/// Marks the place in a pipeline from where a connection ends without a goodbye in TLS.
-private final class BelowTLS: ChannelInboundHandler, Sendable {
-    typealias InboundIn = ByteBuffer
-}
-
-private final class Keeper: ChannelInboundHandler, Sendable {
-    typealias InboundIn = ByteBuffer
-    private let received: NIOLockedValueBox<[UInt8]>
-
-    init(received: NIOLockedValueBox<[UInt8]>) { self.received = received }
-
-    func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-        let bytes = Array(unwrapInboundIn(data).readableBytesView)
-        received.withLockedValue { $0 += bytes }
+        return unsafe withUnsafeBytes(of: UInt32(bytes.count).bigEndian, Array.init) + bytes
     }
 
-    func errorCaught(context: ChannelHandlerContext, error: any Error) { context.close(promise: nil) }
-}
+    var isOpen: Bool { state.withLock { $0.descriptor >= 0 } }
 
-private final class Answerer: ChannelInboundHandler {
-    typealias InboundIn = ByteBuffer
-    private let answer: [UInt8]?
-    private let reading: Bool
-    private var answered = false
+    var received: [UInt8] { state.withLock { $0.received } }
 
-    init(answer: [UInt8]?, reading: Bool) {
-        self.answer = answer
-        self.reading = reading
-    }
-
-    func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-        guard !answered else { return }
-        answered = true
-        if let answer { context.channel.writeAndFlush(ByteBuffer(bytes: answer), promise: nil) }
-        if !reading { context.channel.setOption(.autoRead, value: false).whenComplete { _ in } }
-    }
-}
-
-/// A dialler with TLS files and a hello of the test's choice.
-enum TLSPeer {
-    /// Dials, says the hello and listens until the other side ends the connection.
-    ///
-    /// - Returns: the frames that came.
-    static func greet(_ address: String, files: TransportSecurity.TLSFiles, hello: Hello, showing: Bool = true) async throws -> [Frame] {
-        let context = try context(files, showing: showing)
-        let peer = try await RawPeer.dial(address, saying: RawPeer.framed(.hello(hello)), tls: context)
-        return try await peer.framesUntilClosed()
-    }
-
-    /// - Parameter showing: whether to show the certificate.
-    static func context(_ files: TransportSecurity.TLSFiles, showing: Bool = true) throws -> NIOSSLContext {
-        var configuration = TLSConfiguration.makeClientConfiguration()
-        configuration.trustRoots = .file(files.authority)
-        configuration.certificateVerification = .noHostnameVerification
-        if showing {
-            configuration.certificateChain = try NIOSSLCertificate.fromPEMFile(files.certificate).map { .certificate($0) }
-            configuration.privateKey = .privateKey(try NIOSSLPrivateKey(file: files.key, format: .pem))
+    func say(_ bytes: [UInt8]) {
+        state.withLock { state in
+            state.unsent += bytes
+            _ = state.advance()
         }
-        return try NIOSSLContext(configuration: configuration)
     }
 
-    /// The other end of such a connection. It takes any certificate, and none as well.
-    static func server(_ files: TransportSecurity.TLSFiles) throws -> NIOSSLContext {
-        try NIOSSLContext(
-            configuration: .makeServerConfiguration(
-                certificateChain: try NIOSSLCertificate.fromPEMFile(files.certificate).map { .certificate($0) },
-                privateKey: .privateKey(try NIOSSLPrivateKey(file: files.key, format: .pem))))
+    /// The TLS records for `sayBelowTLS`.
+    func encrypt(_ bytes: [UInt8]) throws -> [UInt8] {
+        try state.withLock { state in
+            try state.session?.encrypt(bytes[...])
+            return state.session?.takeOutput() ?? bytes
+        }
+    }
+
+    func sayBelowTLS(_ bytes: [UInt8]) { state.withLock { $0.write(bytes) } }
+
+    /// Blocks until the other side's kernel has all that was said.
+    func waitForAcknowledgement() {
+        let deadline = ContinuousClock.now + .hangLimit
+        var left: Int32 = 0
+        while unsafe ioctl(state.withLock { $0.descriptor }, UInt(TIOCOUTQ), &left) == 0, left > 0, .now < deadline { usleep(1_000) }
+    }
+
+    /// Awaits the other side's end of the connection.
+    ///
+    /// - Returns: the frames that came before it.
+    func framesUntilClosed() async throws -> [Frame] {
+        try await waitUntil("the connection is closed") { !isOpen }
+        var (rest, frames): (ArraySlice<UInt8>, [Frame]) = (received[...], [])
+        while case let length = rest.prefix(4).reduce(0, { $0 * 256 + Int($1) }), rest.count >= 4 + length {
+            frames.append(try FrameCoding.decode(Array(rest.dropFirst(4).prefix(length))))
+            rest = rest.dropFirst(4 + length)
+        }
+        return frames
+    }
+
+    func close() {
+        state.withLock { state in
+            state.session?.shutDown()
+            state.write(state.session?.takeOutput() ?? [])
+        }
+        endBelowTLS()
+    }
+
+    /// Ends a connection with TLS as the system does for a process that is killed.
+    func endBelowTLS() { end(SHUT_WR) }
+
+    /// Ends the connection by a reset, as the system does for a process that leaves something unread.
+    func reset() {
+        state.withLock { TestSockets.set(SO_LINGER, of: $0.descriptor, to: linger(l_onoff: 1, l_linger: 0)) }
+        // This sends nothing, and makes the thread close the socket.
+        end(SHUT_RD)
+    }
+
+    private func end(_ direction: Int) {
+        state.withLock { state in
+            state.isClosing = true
+            shutdown(state.descriptor, Int32(direction))
+        }
+    }
+
+    private func read(_ descriptor: Int32, onRead: (RawPeer, Int) -> Void) {
+        var (buffer, reads) = ([UInt8](repeating: 0, count: 65_536), 0)
+        while case let count = unsafe recv(descriptor, &buffer, buffer.count, 0), count > 0 {
+            let hasData = state.withLock { [input = buffer[..<count]] state in
+                let data = state.advance(reading: input)
+                state.received += data
+                return !data.isEmpty && !state.isClosing
+            }
+            guard hasData else { continue }
+            reads += 1
+            onRead(self, reads)
+        }
+        state.withLock { _ = Glibc.close(exchange(&$0.descriptor, with: -1)) }
+    }
+}
+
+/// For what no event tells.
+func waitUntil(_ what: Comment, _ isMet: () async -> Bool) async throws {
+    let deadline = ContinuousClock.now + .hangLimit
+    while await !isMet() {
+        try #require(ContinuousClock.now < deadline, what)
+        try await Task.sleep(for: .milliseconds(2))
     }
 }

@@ -1,8 +1,7 @@
 import ClusterTransport
-import NIOConcurrencyHelpers
-import NIOCore
 import NodeReplica
 import RaftCore
+import Synchronization
 import TestTraits
 import Testing
 import WireFormat
@@ -31,10 +30,10 @@ import WireFormat
     func strangers(bytes: [UInt8], cause: RejectionCause) async throws {
         let a = try node(timing: cause == .helloTimeout ? TestNode.impatientTiming : TestNode.fastTiming)
         let address = try await a.start().address
-        let stranger = try await RawPeer.dial(address, saying: bytes)
+        let stranger = try RawPeer.dial(address, saying: bytes)
         #expect(try await stranger.framesUntilClosed().isEmpty)
         try await a.awaitRejection(cause)
-        let statistics = try await a.transport.statistics()
+        let statistics = await a.transport.statistics()
         #expect(statistics.rejectedConnections[cause] == 1)
         #expect(statistics.rejectedConnections.values.reduce(0, +) == 1)
         #expect(statistics.rejectedConnections.count == RejectionCause.allCases.count)
@@ -44,10 +43,10 @@ import WireFormat
     @Test func `a connection that ends within its hello is garbage, one that says nothing is not`() async throws {
         let a = try node()
         let address = try await a.start().address
-        try await RawPeer.dial(address, saying: []).close()
-        try await RawPeer.dial(address, saying: [0, 0, 0, 9, 1]).close()
+        try RawPeer.dial(address, saying: []).close()
+        try RawPeer.dial(address, saying: [0, 0, 0, 9, 1]).close()
         try await a.awaitRejection(.garbage)
-        #expect(try await a.transport.statistics().rejectedConnections.values.reduce(0, +) == 1)
+        #expect(await a.transport.statistics().rejectedConnections.values.reduce(0, +) == 1)
         await TestNode.shutdown([a])
     }
 
@@ -61,10 +60,10 @@ import WireFormat
         let a = try node()
         a.owner.refuse { _ in Refusal(cause: cause, text: "so it is") }
         let address = try await a.start().address
-        let peer = try await RawPeer.dial(address, saying: RawPeer.framed(.hello(TestNode.hello("b", incarnation: 2))))
+        let peer = try RawPeer.dial(address, saying: RawPeer.framed(.hello(TestNode.hello("b", incarnation: 2))))
         #expect(try await peer.framesUntilClosed() == [.rejection(Rejection(reason: reason, text: "so it is"))])
         try await a.awaitRejection(cause)
-        #expect(try await a.transport.statistics().rejectedConnections[cause] == 1)
+        #expect(await a.transport.statistics().rejectedConnections[cause] == 1)
         #expect(!a.events.all.contains { if case .linkOpened = $0 { true } else { false } })
         await TestNode.shutdown([a])
     }
@@ -76,7 +75,7 @@ import WireFormat
         let a = try node()
         let address = try await a.start().address
         let hello = RawPeer.framed(.hello(TestNode.hello("b", incarnation: 2)))
-        let peer = try await RawPeer.dial(
+        let peer = try RawPeer.dial(
             address, saying: hello + RawPeer.framed(numbered(3)) + garbage + RawPeer.framed(numbered(4)))
         #expect(try await peer.framesUntilClosed().count == 1)
         try await a.awaitRejection(.garbage)
@@ -93,7 +92,7 @@ import WireFormat
         let a = try node(limits: limits)
         let address = try await a.start().address
         let hello = RawPeer.framed(.hello(TestNode.hello("b", incarnation: 2)))
-        let peer = try await RawPeer.dial(address, saying: hello + RawPeer.framed(bulky(30 << 10)) + [0, 0, 0x80, 1])
+        let peer = try RawPeer.dial(address, saying: hello + RawPeer.framed(bulky(30 << 10)) + [0, 0, 0x80, 1])
         _ = try await peer.framesUntilClosed()
         try await a.awaitRejection(.oversized)
         #expect(a.events.all.contains(.frame(from: NodeID(2), bulky(30 << 10))))
@@ -118,18 +117,18 @@ import WireFormat
         let a = try node(limits: limits)
         let address = try await a.start().address
         let hello = RawPeer.framed(.hello(TestNode.hello("b", incarnation: 2)))
-        let other = try await RawPeer.dial(address, saying: hello)
+        let other = try RawPeer.dial(address, saying: hello)
         try await a.events.await("the hello of b") { if case .linkOpened = $0 { true } else { false } }
-        let silent = try await RawPeer.dial(address, saying: [])
-        _ = try await RawPeer.dial(address, saying: [])
-        _ = try await RawPeer.dial(address, saying: [])
+        let silent = try RawPeer.dial(address, saying: [])
+        _ = try RawPeer.dial(address, saying: [])
+        _ = try RawPeer.dial(address, saying: [])
         _ = try await silent.framesUntilClosed()
         try await a.awaitRejection(.tooManyConnections)
-        #expect(try await a.transport.statistics().inboundConnections == 3)
+        #expect(await a.transport.statistics().inboundConnections == 3)
         // Who has said hello keeps its place, and the next one gets one.
-        let next = try await RawPeer.dial(address, saying: RawPeer.framed(.hello(TestNode.hello("c", incarnation: 3))))
+        let next = try RawPeer.dial(address, saying: RawPeer.framed(.hello(TestNode.hello("c", incarnation: 3))))
         try await a.events.await("the hello of c") { if case .linkOpened(NodeID(3), _, _) = $0 { true } else { false } }
-        #expect(other.channel.isActive && next.channel.isActive)
+        #expect(other.isOpen && next.isOpen)
         await TestNode.shutdown([a])
     }
 
@@ -138,11 +137,11 @@ import WireFormat
         limits.strangerConnections = 3
         let a = try node(limits: limits)
         let address = try await a.start().address
-        let quiet = try await RawPeer.dial(address, saying: [], from: "127.0.0.2")
-        let flood = try await RawPeer.dial(address, saying: [], from: "127.0.0.3")
-        for _ in 0..<2 { _ = try await RawPeer.dial(address, saying: [], from: "127.0.0.3") }
+        let quiet = try RawPeer.dial(address, saying: [], from: "127.0.0.2")
+        let flood = try RawPeer.dial(address, saying: [], from: "127.0.0.3")
+        for _ in 0..<2 { _ = try RawPeer.dial(address, saying: [], from: "127.0.0.3") }
         _ = try await flood.framesUntilClosed()
-        #expect(quiet.channel.isActive)
+        #expect(quiet.isOpen)
         await TestNode.shutdown([a])
     }
 
@@ -150,18 +149,18 @@ import WireFormat
         var limits = TransportConfiguration.Limits()
         limits.guestFrameBytes = 4 << 10
         let a = try node(limits: limits)
-        a.owner.trustsGuests.withLockedValue { $0 = false }
+        a.owner.trustsGuests.withLock { $0 = false }
         let address = try await a.start().address
         let hello = RawPeer.framed(.hello(TestNode.hello("b", incarnation: 2)))
-        let guest = try await RawPeer.dial(address, saying: hello + RawPeer.framed(bulky(5 << 10)))
+        let guest = try RawPeer.dial(address, saying: hello + RawPeer.framed(bulky(5 << 10)))
         _ = try await guest.framesUntilClosed()
         try await a.awaitRejection(.oversized)
         let position = a.events.count
-        let member = try await RawPeer.dial(address, saying: hello)
+        let member = try RawPeer.dial(address, saying: hello)
         try await a.events.await("the hello", from: position) { if case .linkOpened = $0 { true } else { false } }
         for connection in a.owner.connections.keys { a.transport.trust(connection) }
         // The event loop may read from its sockets before it trusts.
-        _ = try await a.transport.statistics()
+        _ = await a.transport.statistics()
         member.say(RawPeer.framed(bulky(5 << 10)))
         try await a.events.await("the frame") { $0 == .frame(from: NodeID(2), bulky(5 << 10)) }
         await TestNode.shutdown([a])
@@ -173,15 +172,15 @@ import WireFormat
     func pongs(echoed: Int64, sequence: UInt64) async throws {
         let a = try node()
         let address = try await a.start().address
-        let b = try await RawPeer.listen(answer: nil)
-        let place = b.localAddress.map { "\($0.ipAddress ?? ""):\($0.port ?? 0)" } ?? ""
+        let b = try PeerServer(answer: nil)
+        let place = b.address
         a.transport.setPeers([PeerEndpoint(id: NodeID(2), name: "b", address: place)])
         let hello = RawPeer.framed(.hello(TestNode.hello("b", incarnation: 2)))
         let pong = RawPeer.framed(.pong(Pong(to: Ping(sequence: sequence, sentNanoseconds: echoed))))
-        _ = try await RawPeer.dial(address, saying: hello + pong)
+        _ = try RawPeer.dial(address, saying: hello + pong)
         try await a.events.await("the pong") { $0 == .contact(NodeID(2), roundTrip: nil) }
-        #expect(try await a.transport.statistics().peers.first?.roundTrip == nil)
-        try await b.close()
+        #expect(await a.transport.statistics().peers.first?.roundTrip == nil)
+        b.close()
         await TestNode.shutdown([a])
     }
 
@@ -197,7 +196,7 @@ import WireFormat
             let hello = TestNode.hello("b", incarnation: 2, cluster: "other")
             _ = try await RawPeer.dial(address, saying: RawPeer.framed(.hello(hello))).framesUntilClosed()
         }
-        #expect(try await a.transport.statistics().rejectedConnections[.clusterName] == 5)
+        #expect(await a.transport.statistics().rejectedConnections[.clusterName] == 5)
         #expect(a.log.warnings(containing: "connection cut off") == 1)
         await TestNode.shutdown([a])
     }
@@ -210,7 +209,7 @@ import WireFormat
             let hello = TestNode.hello("stranger-\(number)", incarnation: UInt64(100 + number), cluster: "other")
             _ = try await RawPeer.dial(address, saying: RawPeer.framed(.hello(hello))).framesUntilClosed()
         }
-        #expect(try await a.transport.statistics().rejectedConnections[.clusterName] == 50)
+        #expect(await a.transport.statistics().rejectedConnections[.clusterName] == 50)
         #expect(a.log.warnings(containing: "connection cut off") == 1)
         await TestNode.shutdown([a])
     }
@@ -218,13 +217,13 @@ import WireFormat
     @Test func `a connection that a newer one replaces hears why, and is no rejection`() async throws {
         let a = try node()
         let address = try await a.start().address
-        let peer = try await RawPeer.dial(address, saying: RawPeer.framed(.hello(TestNode.hello("b", incarnation: 2))))
+        let peer = try RawPeer.dial(address, saying: RawPeer.framed(.hello(TestNode.hello("b", incarnation: 2))))
         try await a.events.await("the hello") { if case .linkOpened = $0 { true } else { false } }
         let rejection = Rejection(reason: .nameTaken, text: "another process")
         for connection in a.owner.connections.keys { a.transport.close(connection, saying: rejection) }
         #expect(try await peer.framesUntilClosed().last == .rejection(rejection))
-        #expect(try await a.transport.statistics().rejectedConnections.values.reduce(0, +) == 0)
-        #expect(try await a.transport.statistics().inboundConnections == 0)
+        #expect(await a.transport.statistics().rejectedConnections.values.reduce(0, +) == 0)
+        #expect(await a.transport.statistics().inboundConnections == 0)
         await TestNode.shutdown([a])
     }
 
@@ -277,12 +276,12 @@ import WireFormat
         // Field 99, a string of one byte.
         let later: [UInt8] = [0, 0, 0, 4, 0x9A, 0x06, 0x01, 0x41]
         let rejection = RawPeer.framed(.rejection(Rejection(reason: .stopping, text: "")))
-        let peer = try await RawPeer.dial(
+        let peer = try RawPeer.dial(
             try await a.start().address, saying: hello + later + RawPeer.framed(numbered(1)) + rejection + RawPeer.framed(numbered(2)))
         _ = try await peer.framesUntilClosed()
         try await a.events.await("closed") { if case .linkClosed(NodeID(2), _, .inbound) = $0 { true } else { false } }
         #expect(a.events.all.filter { if case .frame = $0 { true } else { false } } == [.frame(from: NodeID(2), numbered(1))])
-        #expect(try await a.transport.statistics().rejectedConnections.values.reduce(0, +) == 0)
+        #expect(await a.transport.statistics().rejectedConnections.values.reduce(0, +) == 0)
         await TestNode.shutdown([a])
     }
 }

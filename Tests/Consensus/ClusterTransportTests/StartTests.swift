@@ -1,7 +1,7 @@
 import ClusterTransport
-import NIOCore
 import NodeReplica
 import RaftCore
+import Streams
 import TestTraits
 import Testing
 import WireFormat
@@ -31,7 +31,7 @@ import WireFormat
         for _ in 0..<3 {
             _ = try await RawPeer.dial(address, saying: RawPeer.framed(.hello(TestNode.hello("b", incarnation: 2)))).framesUntilClosed()
         }
-        try await a.vanish()
+        await a.transport.shutdown()
         let again = try await TestNode.restarted(TestNode.hello("a", incarnation: 1), at: address)
         #expect(again.address == address)
         await TestNode.shutdown([again])
@@ -40,7 +40,7 @@ import WireFormat
     @Test("The others are told the advertised address, or the one that is listened on", arguments: ["a.example:7", nil])
     func advertised(address: String?) async throws {
         let a = try TestNode(hello: TestNode.hello("a", incarnation: 1), listen: "localhost:0", advertise: address)
-        let place = "localhost:\(try #require(try await a.transport.start().port))"
+        let place = "localhost:\(try await a.transport.start().port)"
         let b = try TestNode(hello: TestNode.hello("b", incarnation: 2))
         _ = try await b.start()
         b.transport.setPeers([PeerEndpoint(name: "a", address: place)])
@@ -56,10 +56,10 @@ import WireFormat
     @Test func `a shutdown ends every connection, with and without a hello`() async throws {
         let a = try TestNode(hello: TestNode.hello("a", incarnation: 1))
         let address = try await a.start().address
-        var peers = [try await RawPeer.dial(address, saying: [])]
-        peers.append(try await RawPeer.dial(address, saying: RawPeer.framed(.hello(TestNode.hello("b", incarnation: 2)))))
+        var peers = [try RawPeer.dial(address, saying: [])]
+        peers.append(try RawPeer.dial(address, saying: RawPeer.framed(.hello(TestNode.hello("b", incarnation: 2)))))
         try await a.events.await("the hello") { if case .linkOpened = $0 { true } else { false } }
-        #expect(try await a.transport.statistics().inboundConnections == 2)
+        #expect(await a.transport.statistics().inboundConnections == 2)
         await a.transport.shutdown()
         // Far less than the time for a hello.
         for peer in peers { _ = try await peer.framesUntilClosed() }
@@ -117,21 +117,21 @@ import WireFormat
         #expect(timing.connect + timing.maximumBackoff <= .seconds(2))
         // There and back may take half a second, and TLS needs it three times.
         #expect(timing.connect >= .milliseconds(500) && timing.hello >= .milliseconds(1_500))
-        #expect(timing.ping <= .milliseconds(500) && timing.inboundSilence >= 10 * timing.ping)
+        #expect(timing.ping <= .milliseconds(500) && timing.inboundSilence >= timing.ping * 10)
     }
 
     @Test func `each wait has to be between a millisecond and an hour`() throws {
-        let waits: [(String, WritableKeyPath<TransportConfiguration.Timing, TimeAmount>)] = [
+        let waits: [(String, WritableKeyPath<TransportConfiguration.Timing, Duration>)] = [
             ("connect", \.connect), ("hello", \.hello), ("ping", \.ping), ("maximumBackoff", \.maximumBackoff),
             ("unacknowledged", \.unacknowledged), ("inboundSilence", \.inboundSilence),
         ]
         for (name, wait) in waits {
             var timing = TransportConfiguration.Timing()
-            for amount in [TimeAmount.milliseconds(1), .hours(1)] {
+            for amount in [Duration.milliseconds(1), .seconds(3_600)] {
                 timing[keyPath: wait] = amount
                 _ = try TransportConfiguration(listenAddress: "127.0.0.1:0", timing: timing)
             }
-            for amount in [TimeAmount.zero, .hours(1) + .milliseconds(1)] {
+            for amount in [Duration.zero, .seconds(3_600) + .milliseconds(1)] {
                 timing[keyPath: wait] = amount
                 #expect { try TransportConfiguration(listenAddress: "127.0.0.1:0", timing: timing) } throws: { "\($0)".hasPrefix(name) }
             }

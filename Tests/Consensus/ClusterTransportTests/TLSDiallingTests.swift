@@ -2,7 +2,6 @@ import Certificates
 import ClusterHarness
 import ClusterTransport
 import Foundation
-import NIOCore
 import NodeReplica
 import RaftCore
 import TestSupport
@@ -26,7 +25,7 @@ import WireFormat
     /// Why the node's only peer is not connected.
     private func problem(of node: TestNode) async throws -> String {
         try await node.events.await("a failed dial") { if case .dialFailed = $0 { true } else { false } }
-        return try await node.transport.statistics().peers.first?.problem ?? "none"
+        return await node.transport.statistics().peers.first?.problem ?? "none"
     }
 
     @Test(
@@ -37,10 +36,10 @@ import WireFormat
         ])
     func name(uri: String, isAccepted: Bool) async throws {
         let files = try fixture.issue("b", uri: uri, by: "authority")
-        let server = try await PeerServer(
+        let server = try PeerServer(
             tls: try TLSPeer.server(.init(certificate: files.certificate, key: files.key, authority: files.authority))
-        ) { channel, count in
-            if count == 1 { channel.say(PeerServer.greeting()) }
+        ) { connection, count in
+            if count == 1 { connection.say(PeerServer.greeting()) }
         }
         let a = try node("a", try fixture.member("a"))
         _ = try await a.start()
@@ -54,7 +53,7 @@ import WireFormat
             #expect(!a.events.all.contains { if case .linkOpened = $0 { true } else { false } })
         }
         await TestNode.shutdown([a])
-        try await server.close()
+        server.close()
     }
 
     @Test(.needs("openssl")) func `a member with a certificate of an intermediate authority reaches the others, and they reach it`()

@@ -2,9 +2,6 @@ import Certificates
 import ClusterHarness
 import ClusterTransport
 import Foundation
-import NIOCore
-import NIOPosix
-import NIOSSL
 import NodeReplica
 import RaftCore
 import TestSupport
@@ -237,7 +234,7 @@ import WireFormat
 
     @Test(.needs("openssl")) func `a stranger that says nothing is cut off`() async throws {
         let a = try TestNode(hello: TestNode.hello("a", incarnation: 1), security: right, timing: TestNode.impatientTiming)
-        let stranger = try await RawPeer.dial(try await a.start().address, saying: [])
+        let stranger = try RawPeer.dial(try await a.start().address, saying: [])
         try await a.awaitRejection(.helloTimeout)
         _ = try await stranger.framesUntilClosed()
         await TestNode.shutdown([a])

@@ -1,29 +1,35 @@
 import ClusterTransport
+import EventLoops
 import Glibc
 import Logging
-import NIOConcurrencyHelpers
-import NIOCore
-import NIOPosix
 import NodeReplica
 import RaftCore
+import Streams
+import Synchronization
 import WireFormat
 
 /// One transport on loopback, with an address of its own so that tests that run side by side share no port.
 final class TestNode: Sendable {
     let hello: Hello
     let transport: ClusterTransport
+    let executor: LoopExecutor
     let events = EventRecorder()
     let owner: TestOwner
     let log: LogLines
     let listenAddress: String
 
-    private let endpoint = NIOLockedValueBox<PeerEndpoint?>(nil)
-    private static let lastAddress = NIOLockedValueBox(1)
-    private static let lastBoot = NIOLockedValueBox<UInt64>(0)
+    private let endpoint = Mutex<PeerEndpoint?>(nil)
+    private static let lastAddress = Mutex(1)
+    private static let lastBoot = Mutex<UInt64>(0)
+
+    private static let executors = Result { try (0..<4).map { try LoopExecutor(name: "transport \($0)") } }
+
+    /// One of a few that all tests share, because an executor never stops.
+    static func sharedExecutor() throws -> LoopExecutor { try executors.get().shuffled()[0] }
 
     /// An address of the loopback network that no other test uses, not even one of another process that runs at the same time.
     static func freshHost() -> String {
-        let number = lastAddress.withLockedValue { last -> Int in
+        let number = lastAddress.withLock { last -> Int in
             last += 1
             return last
         }
@@ -33,7 +39,7 @@ final class TestNode: Sendable {
     static func hello(
         _ name: String, incarnation: UInt64, cluster: String = "test", clusterID: ClusterID? = nil, version: UInt32 = 1
     ) -> Hello {
-        let boot = lastBoot.withLockedValue { last -> UInt64 in
+        let boot = lastBoot.withLock { last -> UInt64 in
             last += 1
             return last
         }
@@ -56,9 +62,10 @@ final class TestNode: Sendable {
         self.owner = owner
         let configuration = try TransportConfiguration(
             listenAddress: address, advertiseAddress: advertise, security: security, limits: limits, timing: timing, lookUp: lookUp)
+        executor = try TestNode.sharedExecutor()
         transport = try ClusterTransport(
-            configuration: configuration, hello: hello, eventLoop: MultiThreadedEventLoopGroup.singleton.next(),
-            logger: Logger(label: "test") { _ in log }, onEvent: { owner.handle($0) })
+            configuration: configuration, hello: hello, executor: executor,
+            logger: Logger(threshold: .debug, write: log.record), onEvent: { owner.handle($0) })
         owner.own(transport)
     }
 
@@ -67,10 +74,10 @@ final class TestNode: Sendable {
         timing.ping = .milliseconds(20)
         timing.maximumBackoff = .milliseconds(200)
         // Longer than any test waits, so that load cannot make them expire.
-        timing.inboundSilence = .minutes(10)
-        timing.connect = .minutes(10)
-        timing.hello = .minutes(10)
-        timing.unacknowledged = .minutes(10)
+        timing.inboundSilence = .seconds(600)
+        timing.connect = .seconds(600)
+        timing.hello = .seconds(600)
+        timing.unacknowledged = .seconds(600)
         return timing
     }
 
@@ -83,32 +90,12 @@ final class TestNode: Sendable {
     /// Starts and gives the endpoint under which others dial it.
     func start() async throws -> PeerEndpoint {
         let address = try await transport.start()
-        let endpoint = PeerEndpoint(
-            id: hello.incarnation, name: hello.memberName, address: "\(address.ipAddress ?? ""):\(address.port ?? 0)")
-        self.endpoint.withLockedValue { $0 = endpoint }
+        let endpoint = PeerEndpoint(id: hello.incarnation, name: hello.memberName, address: address.description)
+        self.endpoint.withLock { $0 = endpoint }
         return endpoint
     }
 
-    /// Shuts down, and waits until the port refuses. A process that another test starts has copies of all sockets for a moment, and until
-    /// then the port still accepts connections and cannot be bound.
-    func vanish() async throws {
-        await transport.shutdown()
-        let (host, port) = (address.prefix { $0 != ":" }, Int(address.drop { $0 != ":" }.dropFirst()) ?? 0)
-        let place = try SocketAddress(ipAddress: String(host), port: port)
-        for _ in 0..<9_000 {
-            do {
-                try await ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton).connect(to: place).get().close()
-            } catch let error as IOError where error.errnoCode == ECONNREFUSED {
-                return
-            } catch {
-                // The copy was closed meanwhile, which resets the connection.
-            }
-            try await Task.sleep(for: .milliseconds(10))
-        }
-        throw TransportConfigurationError.cannotListen(address: address, problem: "it still accepts connections")
-    }
-
-    /// A node that listens where another one did, after that one's `vanish`.
+    /// A node that listens where another one did, after that one's shutdown.
     static func restarted(_ hello: Hello, at address: String) async throws -> TestNode {
         let node = try TestNode(hello: hello, listen: address)
         _ = try await node.start()
@@ -116,7 +103,7 @@ final class TestNode: Sendable {
     }
 
     /// Where it is dialled, once started.
-    var address: String { endpoint.withLockedValue { $0?.address ?? "" } }
+    var address: String { endpoint.withLock { $0?.address ?? "" } }
 
     func awaitOpen(_ direction: LinkDirection, to peer: TestNode, from: Int = 0) async throws -> Int {
         try await events.await("link \(direction) of \(hello.memberName) to \(peer.hello.memberName)", from: from) {
@@ -151,33 +138,17 @@ final class TestNode: Sendable {
     }
 }
 
-/// A log handler that keeps its lines. Each connection that the transport cuts off has one, so it also tells of those.
-final class LogLines: LogHandler, Sendable {
-    private let lines = NIOLockedValueBox<[(level: Logger.Level, text: String)]>([])
+/// A log that keeps its lines. Each connection that the transport cuts off has one, so it also tells of those.
+final class LogLines: Sendable {
+    private let lines = Mutex<[(level: Logger.Level, text: String)]>([])
     private let events: EventRecorder
 
     init(_ events: EventRecorder) { self.events = events }
 
-    var metadata: Logger.Metadata {
-        get { [:] }
-        set {}
-    }
-    var logLevel: Logger.Level {
-        get { .trace }
-        set {}
-    }
-
-    subscript(metadataKey key: String) -> Logger.Metadata.Value? {
-        get { nil }
-        set {}
-    }
-
-    func log(event: LogEvent) {
-        let text = "\(event.message) \(event.metadata ?? [:])"
-        let level = event.level
-        lines.withLockedValue { $0.append((level, text)) }
-        guard "\(event.message)" == "connection cut off", let reason = event.metadata?["reason"] else { return }
-        if let cause = RejectionCause(rawValue: "\(reason)") { events.record(.rejected(cause)) }
+    func record(_ entry: Logger.Entry) {
+        lines.withLock { $0.append((entry.level, "\(entry.message) \(entry.metadata)")) }
+        guard entry.message == "connection cut off", let reason = entry.metadata["reason"] else { return }
+        if let cause = RejectionCause(rawValue: reason) { events.record(.rejected(cause)) }
     }
 
     func infos(containing text: String) -> Int { count(.info, text) }
@@ -187,7 +158,7 @@ final class LogLines: LogHandler, Sendable {
     func errors(containing text: String) -> Int { count(.error, text) }
 
     private func count(_ level: Logger.Level, _ text: String) -> Int {
-        lines.withLockedValue { $0.count { $0.level == level && $0.text.contains(text) } }
+        lines.withLock { $0.count { $0.level == level && $0.text.contains(text) } }
     }
 }
 

@@ -1,7 +1,7 @@
 import ClusterTransport
-import NIOConcurrencyHelpers
 import NodeReplica
 import RaftCore
+import Synchronization
 import WireFormat
 
 /// An event as these tests await it: by the node at the other end and not by the number of the connection.
@@ -21,7 +21,7 @@ enum TestEvent: Equatable, Sendable {
 /// Answers a transport as a node does: accepts connections, unless a test says otherwise.
 final class TestOwner: Sendable {
     let events: EventRecorder
-    private let state = NIOLockedValueBox(State())
+    private let state = Mutex(State())
 
     private struct State {
         var transport: ClusterTransport?
@@ -30,23 +30,23 @@ final class TestOwner: Sendable {
     }
 
     /// Whether guests may send frames of full size at once.
-    let trustsGuests = NIOLockedValueBox(true)
+    let trustsGuests = Mutex(true)
 
     init(_ events: EventRecorder) { self.events = events }
 
-    func own(_ transport: ClusterTransport) { state.withLockedValue { $0.transport = transport } }
+    func own(_ transport: ClusterTransport) { state.withLock { $0.transport = transport } }
 
     /// Refuses some of the further connections.
-    func refuse(where judge: @escaping @Sendable (Greeting) -> Refusal?) { state.withLockedValue { $0.judge = judge } }
+    func refuse(where judge: @escaping @Sendable (Greeting) -> Refusal?) { state.withLock { $0.judge = judge } }
 
     /// The connections that were accepted and have not ended.
-    var connections: [ConnectionID: Greeting] { state.withLockedValue { $0.connections } }
+    var connections: [ConnectionID: Greeting] { state.withLock { $0.connections } }
 
     func handle(_ event: NetworkEvent) {
         switch event {
         case .greeted(let connection, let greeting): greeted(connection, greeting)
         case .closed(let connection):
-            guard let greeting = state.withLockedValue({ $0.connections.removeValue(forKey: connection) }) else { return }
+            guard let greeting = state.withLock({ $0.connections.removeValue(forKey: connection) }) else { return }
             events.record(.linkClosed(greeting.hello.incarnation, boot: greeting.hello.boot, direction: greeting.direction))
         case .frame(let frame, let connection):
             if let sender = connections[connection]?.hello.incarnation { events.record(.frame(from: sender, frame)) }
@@ -61,14 +61,14 @@ final class TestOwner: Sendable {
     }
 
     private func greeted(_ connection: ConnectionID, _ greeting: Greeting) {
-        let (transport, judge) = state.withLockedValue { ($0.transport, $0.judge) }
+        let (transport, judge) = state.withLock { ($0.transport, $0.judge) }
         let certificate = greeting.certificateProblem.map { Refusal(cause: .certificate, text: $0) }
         if let refusal = judge(greeting) ?? certificate {
             transport?.refuse(connection, refusal)
             return
         }
-        state.withLockedValue { $0.connections[connection] = greeting }
-        transport?.accept(connection, isTrusted: trustsGuests.withLockedValue { $0 })
+        state.withLock { $0.connections[connection] = greeting }
+        transport?.accept(connection, isTrusted: trustsGuests.withLock { $0 })
         events.record(.linkOpened(greeting.hello.incarnation, boot: greeting.hello.boot, direction: greeting.direction))
         events.record(.hello(greeting))
     }
