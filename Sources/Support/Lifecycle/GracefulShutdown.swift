@@ -1,0 +1,55 @@
+import Synchronization
+
+/// Returns when it is the current service's turn to stop. Outside a `ServiceGroup` that never happens.
+///
+/// - Throws: when the task is cancelled.
+public func gracefulShutdown() async throws(CancellationError) {
+    await (ShutdownRequest.current ?? ShutdownRequest()).wait()
+    if Task.isCancelled { throw CancellationError() }
+}
+
+/// Runs `work`, and cancels it when it is the current service's turn to stop. The caller's own task goes on.
+public func cancelWhenGracefulShutdown(_ work: @escaping @Sendable () async -> Void) async {
+    guard let request: ShutdownRequest = ShutdownRequest.current else { return await work() }
+    await withTaskGroup(of: Void.self) { tasks in
+        tasks.addTask { await work() }
+        tasks.addTask { await request.wait() }
+        await tasks.next()
+        tasks.cancelAll()
+    }
+}
+
+/// Tells all tasks of one service that it should stop, also those that ask later.
+final class ShutdownRequest: Sendable {
+    @TaskLocal static var current: ShutdownRequest?
+
+    private let state: Mutex<State> = Mutex(State())
+
+    private struct State {
+        var isMade: Bool = false
+        var lastTicket: Int = 0
+        var waiters: [Int: AsyncStream<Void>.Continuation] = [:]
+    }
+
+    func make() {
+        let waiters: [AsyncStream<Void>.Continuation] = state.withLock { state in
+            state.isMade = true
+            return Array(state.waiters.values)
+        }
+        for waiter in waiters { waiter.finish() }
+    }
+
+    /// Returns when the request is made, or the task is cancelled.
+    func wait() async {
+        let (waiting, waiter) = AsyncStream<Void>.makeStream()
+        let ticket: Int? = state.withLock { state in
+            if state.isMade { return nil }
+            state.lastTicket += 1
+            state.waiters[state.lastTicket] = waiter
+            return state.lastTicket
+        }
+        guard let ticket else { return }
+        for await _ in waiting {}
+        state.withLock { $0.waiters[ticket] = nil }
+    }
+}
