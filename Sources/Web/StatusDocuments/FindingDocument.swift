@@ -17,7 +17,12 @@ extension HeadlineDocument {
         self.init(level: finding.level, title: finding.title, detail: finding.detail, concerns: concerns, runbook: finding.runbook)
     }
 
-    var worst: FindingDocument { FindingDocument(level: level, title: title, detail: detail, runbook: runbook) }
+    /// With its own part of `detail` only. A node of version 0.3.0 sends no more than that.
+    var worst: FindingDocument {
+        var own: Substring = " \(detail ?? "")"
+        for other in (others ?? []).reversed() where own.hasSuffix(" \(other.line)") { own.removeLast(" \(other.line)".count) }
+        return FindingDocument(level: level, title: title, detail: own.count > 1 ? String(own.dropFirst()) : nil, runbook: runbook)
+    }
 
     /// The worst becomes the title. Of two with the same level, the earlier one comes first.
     func adding(_ findings: [FindingDocument]) -> HeadlineDocument {
@@ -31,10 +36,16 @@ extension HeadlineDocument {
         adding([FindingDocument(level: "warning", title: title, detail: cause, runbook: runbook)])
     }
 
-    /// Good news needs no rows.
-    var joinedIfWell: HeadlineDocument {
-        guard level == "ok", let others else { return self }
-        let parts: [String] = [detail].compactMap { $0 } + others.map(\.line)
-        return HeadlineDocument(level: level, title: title, detail: parts.joined(separator: " "), concerns: concerns)
+    /// Appends the other findings to `detail`, where scripts search for them. Good news then needs no rows.
+    ///
+    /// - Parameter targets: the findings about targets. That they are all up is left out while the members are not well.
+    func withWholeDetail(targets: [FindingDocument]) -> HeadlineDocument {
+        guard var appended: [FindingDocument] = others else { return self }
+        if appended.filter({ $0.level == "ok" }) == targets { appended.removeAll { $0.level == "ok" } }
+        let parts: [String] = [detail].compactMap { $0 } + appended.map(\.line)
+        var whole: HeadlineDocument = self
+        if !parts.isEmpty { whole.detail = parts.joined(separator: " ") }
+        if level == "ok" { whole.others = nil }
+        return whole
     }
 }

@@ -4,14 +4,15 @@ extension HeadlineDocument {
     ///   - view: the same node's view, proven or not.
     ///   - isStarting: whether the node has started so recently that it need not know a leader yet.
     public init(_ status: StatusDocument, _ view: ViewDocument, isStarting: Bool = false) {
+        let headline: Headline = Headline(status: status, view: view, isStarting: isStarting)
         self =
-            Headline(status: status, view: view, isStarting: isStarting).document
+            headline.document
             .with(alerting: status.alerting, of: status.node.member)
             .with(sources: status.targetSources ?? [])
             .with(listErrors: status.targetListErrors ?? [], of: status.node.member)
             .withModules(of: status)
             .withWindows(of: status)
-            .joinedIfWell
+            .withWholeDetail(targets: headline.targets)
     }
 }
 
@@ -41,7 +42,7 @@ private struct Headline {
         return HeadlineDocument(all[0], concerns: concerns).adding(Array(all.dropFirst()))
     }
 
-    private var targets: [FindingDocument] { status.targets.map { TargetsHeadline(targets: $0).findings } ?? [] }
+    var targets: [FindingDocument] { status.targets.map { TargetsHeadline(targets: $0).findings } ?? [] }
 
     /// The view is still recent, so its problems stay. Nothing is called well.
     private func unconfirmed(_ title: String) -> HeadlineDocument {

@@ -8,7 +8,7 @@ public struct HeadlineDocument: Codable, Equatable, Sendable {
     public var level: String
     /// One sentence, about the worst finding.
     public var title: String
-    /// What follows from it or what to do; absent when there is nothing to add.
+    /// What follows from it or what to do, and then the lines of `others`; absent when there is nothing to add.
     public var detail: String?
     /// The members that are not simply up, worst first.
     public var concerns: [ConcernDocument]
@@ -28,7 +28,7 @@ public struct HeadlineDocument: Codable, Equatable, Sendable {
         self.runbook = runbook
     }
 
-    /// Title and detail in one line.
+    /// The worst finding in one line, without the others.
     public var line: String { worst.line }
 }
 

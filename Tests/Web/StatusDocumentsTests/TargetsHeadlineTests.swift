@@ -87,11 +87,31 @@ import Testing
     @Test func `the rack in which most are down is named`() {
         let one = headline(summary(23, [rack("r7", down: 20, of: 40)]))
         #expect(one.title == "23 of 10,000 targets are down, 20 of them in rack r7.")
-        #expect(one.level == "critical" && one.detail == nil && one.others?.map(\.line) == [well])
+        #expect(one.level == "critical" && one.line == one.title && one.others?.map(\.line) == [well])
         #expect(headline(summary(20, [rack("r7", down: 20, of: 40)])).title == "20 of 10,000 targets are down, all of them in rack r7.")
         let two = [rack("r7", down: 20, of: 20), rack("r9", down: 19, of: 20), rack("r1", down: 3, of: 5)]
         #expect(headline(summary(42, two)).title == "42 of 10,000 targets are down, 39 of them in rack r7 and r9.")
         #expect(headline(summary(90, two)).title == "90 of 10,000 targets are down.", "most of them are elsewhere")
+    }
+
+    @Test func `scripts find the other findings in the detail`() {
+        #expect(headline(summary(23)).detail == well)
+        #expect(headline(summary(0)).detail == well)
+        #expect(headline(summary(23), memberDown: true).detail == "1 of 3 members is down: b. No failure tolerance left.")
+        #expect(headline(summary(0), memberDown: true).detail == "No failure tolerance left.")
+        var (status, view) = members
+        (status.targets, status.targetListErrors) = (summary(0), ["no such file"])
+        #expect(HeadlineDocument(status, view).detail == "no such file. All 10,000 targets are up. \(well)")
+        (view.members[1].state, view.members[1].isUp) = ("down", false)
+        #expect(HeadlineDocument(status, view).detail == "No failure tolerance left. The target list of a is refused. no such file.")
+    }
+
+    @Test func `the line repeats no other finding, whichever version sent it`() {
+        var sent: HeadlineDocument = headline(TargetsSummaryDocument(counts: TargetCountsDocument(up: 9, unknown: 1)), memberDown: true)
+        #expect(sent.detail == "No failure tolerance left. 1 of 10 targets has no data.")
+        #expect(sent.line == "1 of 3 members is down: b. No failure tolerance left.")
+        sent.detail = "No failure tolerance left."
+        #expect(sent.line == "1 of 3 members is down: b. No failure tolerance left.")
     }
 
     @Test func `a few are named, and all together are not counted twice`() {

@@ -1,13 +1,19 @@
 "use strict";
 // One row for each problem that the headline is not about. A tap opens its cause and its runbook.
 /* global $, el, say, patch, arrange, signs, answer */
-/* exported showFindings */
+/* exported ownDetail, showFindings */
 
 /** More rows would push the first target off a phone's screen. */
 const firstFindings = 6;
 let showsAllFindings = false;
 /** By kind, so that a row stays open while its numbers change. */
 let findingRows = new Map();
+
+/** The headline's `detail` without the other findings at its end, which have rows. */
+function ownDetail({ detail = "", others = [] }) {
+  const lines = others.map(other => other.detail ? ` ${other.title} ${other.detail}` : ` ${other.title}`);
+  return lines.reduceRight((own, line) => own.endsWith(line) ? own.slice(0, -line.length) : own, ` ${detail}`).slice(1);
+}
 
 function showFindings({ others = [] }) {
   const findings = others.filter(finding => finding.level !== "ok");

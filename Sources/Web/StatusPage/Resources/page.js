@@ -52,8 +52,8 @@ function show() {
   $("main").hidden = false;
   $("main").classList.remove("old");
   if (subject) return requestSubject();
-  const { level, title, detail, runbook } = status.headline;
-  banner(level, title, detail || "");
+  const { level, title, runbook } = status.headline;
+  banner(level, title, ownDetail(status.headline));
   $("guide").hidden = !runbook;
   if (runbook) $("guide").firstChild.href = `runbooks#${runbook.toLowerCase()}`;
   showFindings(status.headline);
