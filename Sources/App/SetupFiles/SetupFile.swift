@@ -1,4 +1,5 @@
 import Certificates
+import EmbeddedFiles
 
 /// A generated file.
 public struct SetupFile: Equatable, Sendable {
@@ -24,10 +25,10 @@ public struct SetupFile: Equatable, Sendable {
 
 /// The files of `rules/` and `packaging/` that are compiled into the program.
 enum Bundled {
-    static var routes: String { String(decoding: PackageResources.alertmanager_example_yml, as: UTF8.self) }
-    static var template: String { String(decoding: PackageResources.alertmanager_tmpl, as: UTF8.self) }
-    static var rules: String { String(decoding: PackageResources.quorum_rules_yml, as: UTF8.self) }
-    static var installer: String { String(decoding: PackageResources.install_machine_sh, as: UTF8.self) }
+    static var routes: String { EmbeddedFile("alertmanager.example.yml").text }
+    static var template: String { EmbeddedFile("alertmanager.tmpl").text }
+    static var rules: String { EmbeddedFile("quorum.rules.yml").text }
+    static var installer: String { EmbeddedFile("install-machine.sh").text }
 }
 
 /// A YAML list of texts that contain neither a double quote nor a backslash.

@@ -1,3 +1,5 @@
+import EmbeddedFiles
+
 /// A file of the public page that never changes.
 public struct PublicFile: Sendable {
     public let path: String
@@ -5,9 +7,9 @@ public struct PublicFile: Sendable {
     public let bytes: [UInt8]
 
     public static let all: [PublicFile] = [
-        PublicFile(path: "/", contentType: "text/html; charset=utf-8", bytes: PackageResources.public_html),
-        PublicFile(path: "/public.css", contentType: "text/css; charset=utf-8", bytes: PackageResources.public_css),
-        PublicFile(path: "/public.js", contentType: "text/javascript; charset=utf-8", bytes: PackageResources.public_js),
+        PublicFile(path: "/", contentType: "text/html; charset=utf-8", bytes: EmbeddedFile("public.html").bytes),
+        PublicFile(path: "/public.css", contentType: "text/css; charset=utf-8", bytes: EmbeddedFile("public.css").bytes),
+        PublicFile(path: "/public.js", contentType: "text/javascript; charset=utf-8", bytes: EmbeddedFile("public.js").bytes),
     ]
 
     public static let securityPolicy: String =

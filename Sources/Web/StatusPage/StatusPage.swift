@@ -1,3 +1,5 @@
+import EmbeddedFiles
+
 /// The page at `/`: one document with its style and scripts inside, which needs nothing from elsewhere.
 ///
 ///     let page = StatusPage(nonce: "5b0c…")
@@ -27,28 +29,21 @@ public struct StatusPage: Sendable {
 
     /// The document, cut where the nonce goes.
     private static let template: [String] = {
-        var page = text(PackageResources.page_html)
-        page = page.replacing(#"<link rel="stylesheet" href="page.css">"#, with: inline("style", PackageResources.page_css))
-        for (name, bytes) in scripts { page = page.replacing(#"<script src="\#(name)"></script>"#, with: inline("script", bytes)) }
+        var page = EmbeddedFile("page.html").text
+        page = page.replacing(#"<link rel="stylesheet" href="page.css">"#, with: inline("style", "page.css"))
+        for name in scripts { page = page.replacing(#"<script src="\#(name)"></script>"#, with: inline("script", name)) }
         return page.split(separator: mark, omittingEmptySubsequences: false).map(String.init)
     }()
 
-    private static let scripts = [
-        ("tools.js", PackageResources.tools_js), ("history.js", PackageResources.history_js), ("members.js", PackageResources.members_js),
-        ("details.js", PackageResources.details_js), ("feed.js", PackageResources.feed_js), ("arrows.js", PackageResources.arrows_js),
-        ("targets.js", PackageResources.targets_js), ("filters.js", PackageResources.filters_js), ("grid.js", PackageResources.grid_js),
-        ("uptime.js", PackageResources.uptime_js), ("list.js", PackageResources.list_js), ("target.js", PackageResources.target_js),
-        ("report.js", PackageResources.report_js), ("planned.js", PackageResources.planned_js),
-        ("findings.js", PackageResources.findings_js), ("silences.js", PackageResources.silences_js),
-        ("page.js", PackageResources.page_js),
+    private static let scripts: [String] = [
+        "tools.js", "history.js", "members.js", "details.js", "feed.js", "arrows.js", "targets.js", "filters.js", "grid.js", "uptime.js",
+        "list.js", "target.js", "report.js", "planned.js", "findings.js", "silences.js", "page.js",
     ]
 
     /// Stands for the nonce; no text of the page contains it.
     private static let mark = "\u{0}"
 
-    private static func inline(_ tag: String, _ bytes: [UInt8]) -> String {
-        "<\(tag) nonce=\"\(mark)\">\n\(text(bytes))</\(tag)>"
+    private static func inline(_ tag: String, _ name: String) -> String {
+        "<\(tag) nonce=\"\(mark)\">\n\(EmbeddedFile(name).text)</\(tag)>"
     }
-
-    private static func text(_ bytes: [UInt8]) -> String { String(decoding: bytes, as: UTF8.self) }
 }

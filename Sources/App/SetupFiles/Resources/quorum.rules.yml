@@ -1,1 +1,0 @@
-../../../../rules/quorum.rules.yml
