@@ -1,0 +1,50 @@
+/// Properties that are read from the command line: those with `@Argument`, `@Option`, `@Flag` or `@OptionGroup`.
+public protocol ParsableArguments: Sendable {
+    init()
+
+    /// Runs when all properties have their values, and after that of each `@OptionGroup`.
+    ///
+    /// - Throws: `ValidationError` for a usage error.
+    func validate() throws
+}
+
+extension ParsableArguments {
+    public func validate() throws {}
+}
+
+/// A program, or one of its commands. One that has subcommands has no properties, and never runs itself.
+///
+///     struct Greet: ParsableCommand {
+///         @Argument(help: "Whom to greet.") var name: String
+///         func run() throws { print("Hello, \(name)") }
+///     }
+///     try await Greet.parseAsRoot(["world"]).execute()
+public protocol ParsableCommand: ParsableArguments {
+    static var configuration: CommandConfiguration { get }
+
+    func run() throws
+}
+
+/// A command that only `execute` can run.
+public protocol AsyncParsableCommand: ParsableCommand {
+    func run() async throws
+}
+
+extension ParsableCommand {
+    public static var configuration: CommandConfiguration { CommandConfiguration() }
+
+    public func run() throws { preconditionFailure("\(Self.self) has no synchronous run()") }
+
+    /// Runs a command of either kind. A synchronous one stays on the caller's thread.
+    public nonisolated(nonsending) func execute() async throws {
+        guard let command = self as? any AsyncParsableCommand else { return try run() }
+        try await command.run()
+    }
+
+    static var name: String { configuration.commandName ?? "\(Self.self)".hyphenated }
+}
+
+extension StringProtocol {
+    /// `base-port` for `basePort` or `BasePort`.
+    var hyphenated: String { enumerated().map { ($0 > 0 && $1.isUppercase ? "-" : "") + $1.lowercased() }.joined() }
+}

@@ -1,0 +1,69 @@
+/// A value that is known by its position. A list takes all that remain.
+@propertyWrapper public struct Argument<Value: ParameterValue>: Sendable, Declaring {
+    private let slot: Slot<Value>
+    private let help: ArgumentHelp
+    private let passedOptions: [OptionSummary]?
+
+    public init(help: ArgumentHelp = "") { (slot, self.help, passedOptions) = (Slot(fallback: Value.absent), help, nil) }
+
+    /// Takes every word as it is, for a command with a parser of its own. Only requests for help or completions are recognised.
+    ///
+    /// - Parameter options: what shells offer.
+    public init(passingThrough options: [OptionSummary]) where Value == [String] {
+        (slot, help, passedOptions) = (Slot(fallback: []), "", options)
+    }
+
+    public var wrappedValue: Value { slot.value }
+
+    func declaration(property: String) -> Declaration {
+        if let passedOptions { return .passthrough(slot, passedOptions) }
+        return .parameter(Parameter(kind: .argument, name: property, help: help, slot: slot))
+    }
+}
+
+/// `--name value` or `--name=value`. The last one counts, unless the property is a list.
+///
+/// `name` has no dashes in front. By default it is the property's, as in `base-port` for `basePort`.
+@propertyWrapper public struct Option<Value: ParameterValue>: Sendable, Declaring {
+    private let slot: Slot<Value>
+    private let name: String?
+    private let help: ArgumentHelp
+
+    public init(name: String? = nil, help: ArgumentHelp) { (slot, self.name, self.help) = (Slot(fallback: Value.absent), name, help) }
+
+    public init(wrappedValue: Value, name: String? = nil, help: ArgumentHelp) {
+        (slot, self.name, self.help) = (Slot(fallback: wrappedValue), name, help)
+    }
+
+    public var wrappedValue: Value { slot.value }
+
+    func declaration(property: String) -> Declaration {
+        .parameter(Parameter(kind: .option, name: name ?? property, help: help, slot: slot))
+    }
+}
+
+/// `--name`, which makes the property true. It is named as an `Option` is.
+@propertyWrapper public struct Flag: Sendable, Declaring {
+    private let slot: Slot<Bool>
+    private let name: String?
+    private let help: ArgumentHelp
+
+    public init(wrappedValue: Bool, name: String? = nil, help: ArgumentHelp) {
+        (slot, self.name, self.help) = (Slot(fallback: wrappedValue), name, help)
+    }
+
+    public var wrappedValue: Bool { slot.value }
+
+    func declaration(property: String) -> Declaration {
+        .parameter(Parameter(kind: .flag, name: name ?? property, help: help, slot: slot))
+    }
+}
+
+/// Properties that several commands share.
+@propertyWrapper public struct OptionGroup<Value: ParsableArguments>: Sendable, Declaring {
+    public let wrappedValue: Value = Value()
+
+    public init() {}
+
+    func declaration(property: String) -> Declaration { .group(wrappedValue) }
+}
