@@ -1,4 +1,4 @@
-public import ArgumentParser
+public import CommandParsing
 import FoundationEssentials
 
 /// `quorum-exporter demo`.

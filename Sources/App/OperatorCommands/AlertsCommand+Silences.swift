@@ -1,4 +1,4 @@
-import ArgumentParser
+import CommandParsing
 import FoundationEssentials
 import StatusDocuments
 
@@ -14,7 +14,7 @@ extension AlertsCommand {
                 """)
 
         @OptionGroup var silenced: Silenced
-        @Option(name: .customLong("for"), help: ArgumentHelp("How long: 30m, 2h, 1d12h; at most 30d.", valueName: "duration"))
+        @Option(name: "for", help: ArgumentHelp("How long: 30m, 2h, 1d12h; at most 30d.", valueName: "duration"))
         var duration: String
         @Option(help: ArgumentHelp("Why, for whoever sees it.", valueName: "text")) var reason: String
         @Option(help: ArgumentHelp("Who silences it; by default the user who ran sudo, or this one.", valueName: "name")) var author:

@@ -1,5 +1,5 @@
-public import ArgumentParser
 import ClusterRecovery
+public import CommandParsing
 import Glibc
 import StatusDocuments
 

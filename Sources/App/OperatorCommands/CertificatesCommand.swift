@@ -1,5 +1,5 @@
-public import ArgumentParser
 import Certificates
+public import CommandParsing
 import ExporterConfiguration
 import StatusDocuments
 
@@ -57,7 +57,7 @@ extension CertificatesCommand {
                 can make a member of the cluster. A new CA invalidates all certificates of the former one.
                 """)
 
-        @Option(name: .customLong("cluster.name"), help: ArgumentHelp("The cluster, as 'serve' has it.", valueName: "name"))
+        @Option(name: "cluster.name", help: ArgumentHelp("The cluster, as 'serve' has it.", valueName: "name"))
         var cluster = "default"
 
         @Option(help: ArgumentHelp("How long it is valid.", valueName: "number"))
@@ -105,7 +105,7 @@ extension CertificatesCommand {
         var days: Int?
 
         @Option(
-            name: .customLong("cluster.name"),
+            name: "cluster.name",
             help: ArgumentHelp("The cluster. Default: the one that the CA belongs to.", valueName: "name"))
         var cluster: String?
 

@@ -1,4 +1,4 @@
-public import ArgumentParser
+public import CommandParsing
 import Foundation
 import SetupFiles
 import StatusDocuments
@@ -35,7 +35,7 @@ public struct InitCommand: ParsableCommand {
         help: ArgumentHelp("An Alertmanager that you run already; repeat it for each peer. Writes routes to merge.", valueName: "url"))
     var alertmanager: [String] = []
 
-    @Option(name: .customLong("cluster.name"), help: ArgumentHelp("The name of the cluster.", valueName: "name"))
+    @Option(name: "cluster.name", help: ArgumentHelp("The name of the cluster.", valueName: "name"))
     var cluster: String = "default"
 
     @Option(help: ArgumentHelp("Where to write. It must be new or empty.", valueName: "directory"))

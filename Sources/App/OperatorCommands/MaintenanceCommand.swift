@@ -1,5 +1,5 @@
-public import ArgumentParser
 import ClusterHealth
+public import CommandParsing
 import DocumentFiles
 import ExporterConfiguration
 import Foundation
@@ -33,7 +33,7 @@ extension MaintenanceCommand {
                 """)
 
         @OptionGroup var chosen: Chosen
-        @Option(name: .customLong("for"), help: ArgumentHelp("How long: 30m, 2h, 1d12h; at most 30d.", valueName: "duration"))
+        @Option(name: "for", help: ArgumentHelp("How long: 30m, 2h, 1d12h; at most 30d.", valueName: "duration"))
         var duration: String
         @Option(help: ArgumentHelp("When it begins, if not now: 02:00, '2027-03-01 02:00' or RFC 3339.", valueName: "time")) var at: String?
         @Option(help: ArgumentHelp("What is done to it, for whoever sees it.", valueName: "text")) var reason: String
@@ -86,7 +86,7 @@ extension MaintenanceCommand {
             discussion: "It ends a running maintenance, also that of a window. Without one, it cancels those that --at has planned.")
 
         @OptionGroup var chosen: Chosen
-        @Flag(name: .customLong("planned"), help: "Only cancel what has not begun.") var isPlanned: Bool = false
+        @Flag(name: "planned", help: "Only cancel what has not begun.") var isPlanned: Bool = false
         @OptionGroup var options: NodeOptions
         @OptionGroup var limit: TimeLimit
 
@@ -106,7 +106,7 @@ extension MaintenanceCommand {
 
         @OptionGroup var options: NodeOptions
         @OptionGroup var output: OutputOptions
-        @Flag(name: .customLong("planned"), help: "Only the plans and windows. Without it, --json lists only who is in maintenance.")
+        @Flag(name: "planned", help: "Only the plans and windows. Without it, --json lists only who is in maintenance.")
         var isPlanned: Bool = false
 
         public init() {}

@@ -1,4 +1,4 @@
-public import ArgumentParser
+public import CommandParsing
 import ExporterConfiguration
 import StatusDocuments
 
@@ -123,7 +123,7 @@ extension MembersCommand {
 
         @Argument(help: "The name of the member that goes.") var member: String
         @Argument(help: "Where the new one is dialled, host:port.") var address: String
-        @Option(name: .customLong("with"), help: ArgumentHelp("The new one's name. Default: the same.", valueName: "name"))
+        @Option(name: "with", help: ArgumentHelp("The new one's name. Default: the same.", valueName: "name"))
         var replacement: String?
         @OptionGroup var options: NodeOptions
         @OptionGroup var limit: TimeLimit
@@ -151,7 +151,7 @@ public struct TransferLeadershipCommand: ParsableCommand {
         discussion: "Run this on any node. It exits with 1 if no other node became leader, or if the outcome is unknown.")
 
     @Option(
-        name: .customLong("to"), help: ArgumentHelp("The voter that is to lead. Default: the one with most of the log.", valueName: "name"))
+        name: "to", help: ArgumentHelp("The voter that is to lead. Default: the one with most of the log.", valueName: "name"))
     var target: String?
     @OptionGroup var options: NodeOptions
     @OptionGroup var limit: TimeLimit

@@ -1,4 +1,4 @@
-import ArgumentParser
+import CommandParsing
 import ExporterConfiguration
 import Foundation
 import Glibc
@@ -6,13 +6,13 @@ import Glibc
 /// Which node a command talks to.
 struct NodeOptions: ParsableArguments {
     @Option(
-        name: .customLong("admin.socket"),
+        name: "admin.socket",
         help: ArgumentHelp(
             "The node's socket. Default: QUORUM_ADMIN_SOCKET, or admin.sock in the storage path.", valueName: "file"))
     var adminSocket: String?
 
     @Option(
-        name: .customLong("storage.path"),
+        name: "storage.path",
         help: ArgumentHelp(
             "The node's storage path. Default: QUORUM_STORAGE_PATH, or data/, or that of the installed service.", valueName: "directory"))
     var storagePath: String?

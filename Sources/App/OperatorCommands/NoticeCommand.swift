@@ -1,5 +1,5 @@
-public import ArgumentParser
 import ClusterHealth
+public import CommandParsing
 import StatusDocuments
 
 /// `quorum-exporter notice …`.
@@ -21,7 +21,7 @@ extension NoticeCommand {
 
         @Argument(help: "Plain text, in quotes.") var text: String
         @Option(
-            name: .customLong("for"), help: ArgumentHelp("How long: 30m, 2h; at most 30d. Else until it is ended.", valueName: "duration"))
+            name: "for", help: ArgumentHelp("How long: 30m, 2h; at most 30d. Else until it is ended.", valueName: "duration"))
         var duration: String?
         @Option(help: ArgumentHelp("The public target that it is about. The page shows its title.", valueName: "name")) var target: String?
         @OptionGroup var options: NodeOptions
@@ -62,7 +62,7 @@ extension NoticeCommand {
             abstract: "Ends a notice. The public page keeps it among the past ones.")
 
         @Argument(help: "As 'notice list' shows it. Not needed when only one notice is active.") var id: UInt32?
-        @Flag(name: .customLong("delete"), help: "Takes it off the page altogether, also when it has ended.") var deletes: Bool = false
+        @Flag(name: "delete", help: "Takes it off the page altogether, also when it has ended.") var deletes: Bool = false
         @OptionGroup var options: NodeOptions
         @OptionGroup var limit: TimeLimit
 

@@ -1,10 +1,10 @@
-import ArgumentParser
+import CommandParsing
 import FoundationEssentials
 import StatusDocuments
 
 /// How a command that reads prints its result.
 package struct OutputOptions: ParsableArguments {
-    @Flag(name: .customLong("json"), help: "Prints JSON instead of text.") var isJSON = false
+    @Flag(name: "json", help: "Prints JSON instead of text.") var isJSON = false
 
     package init() {}
 

@@ -1,6 +1,6 @@
-public import ArgumentParser
 import ClusterHealth
 import ClusterRecovery
+public import CommandParsing
 import FoundationEssentials
 import Glibc
 import LogStorage
@@ -16,21 +16,21 @@ public struct RecoverCommand: ParsableCommand {
             are kept. It shows the data and asks before it changes anything, and it keeps the old store.
             """)
 
-    @Option(name: .customLong("storage.path"), help: ArgumentHelp("The stopped node's storage path.", valueName: "directory"))
+    @Option(name: "storage.path", help: ArgumentHelp("The stopped node's storage path.", valueName: "directory"))
     var storagePath: String
     @Option(
-        name: .customLong("from"),
+        name: "from",
         help: ArgumentHelp("Takes the data from a backup instead of the store; - is standard input.", valueName: "file"))
     var backup: String?
     @Option(
-        name: .customLong("cluster.member"),
+        name: "cluster.member",
         help: ArgumentHelp("The former member that this machine becomes. Default: the store's, or else the backup's.", valueName: "name"))
     var memberName: String?
     @Option(
-        name: .customLong("cluster.advertise-address"),
+        name: "cluster.advertise-address",
         help: ArgumentHelp("Where the others dial this machine. Default: the member's former address.", valueName: "host:port"))
     var address: String?
-    @Flag(name: .customLong("yes"), help: "Does not ask.") var isConfirmed = false
+    @Flag(name: "yes", help: "Does not ask.") var isConfirmed = false
 
     public init() {}
 

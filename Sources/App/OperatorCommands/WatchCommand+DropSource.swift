@@ -1,4 +1,4 @@
-public import ArgumentParser
+public import CommandParsing
 
 extension WatchCommand {
     /// `watch drop-source`.

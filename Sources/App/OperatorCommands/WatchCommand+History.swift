@@ -1,5 +1,5 @@
-import ArgumentParser
 import ClusterHealth
+import CommandParsing
 import FoundationEssentials
 import Glibc
 import StatusDocuments
@@ -29,7 +29,7 @@ extension WatchCommand {
             discussion: "Maintenance and time without data count as neither up nor down.")
         private static let windows = UptimeWindow.allCases.map(\.rawValue).joined(separator: ", ")
 
-        @Option(name: .customLong("for"), help: ArgumentHelp("One of \(windows), until now. The default is 30d.", valueName: "period"))
+        @Option(name: "for", help: ArgumentHelp("One of \(windows), until now. The default is 30d.", valueName: "period"))
         var window: String?
         @Option(help: ArgumentHelp("A calendar month in UTC, such as 2026-11.", valueName: "month")) var month: String?
         @Option(help: ArgumentHelp("The first UTC day, such as 2026-11-01.", valueName: "day")) var from: String?
@@ -41,7 +41,7 @@ extension WatchCommand {
         @Option(help: ArgumentHelp("Only targets with this label. Can be repeated.", valueName: "name=value"))
         var label: [String] = []
         @Option(help: ArgumentHelp("The most to list. The default is 100, and all with --csv.", valueName: "number")) var limit: Int?
-        @Flag(name: .customLong("csv"), help: "Prints CSV for a spreadsheet.") var isCSV: Bool = false
+        @Flag(name: "csv", help: "Prints CSV for a spreadsheet.") var isCSV: Bool = false
         @OptionGroup var source: DocumentSource
         @OptionGroup var output: OutputOptions
 

@@ -1,5 +1,5 @@
-public import ArgumentParser
 import ClusterHealth
+public import CommandParsing
 import DocumentFiles
 import FoundationEssentials
 import Glibc
@@ -70,8 +70,8 @@ extension WatchCommand {
 
         @Argument(help: "The files with the whole list. Patterns such as 'racks/*.yml' are allowed. MODULE=FILE sets a default module.")
         var files: [String]
-        @Flag(name: .customLong("dry-run"), help: "Only says what would change.") var isDryRun = false
-        @Flag(name: .customLong("empty"), help: "Allows an empty list, which removes all targets.") var allowsEmpty = false
+        @Flag(name: "dry-run", help: "Only says what would change.") var isDryRun = false
+        @Flag(name: "empty", help: "Allows an empty list, which removes all targets.") var allowsEmpty = false
         @OptionGroup var options: NodeOptions
         @OptionGroup var limit: TimeLimit
 

@@ -1,4 +1,4 @@
-import ArgumentParser
+import CommandParsing
 import ProbeHTTP
 import ProbeOptions
 import ProbeRuntime
@@ -9,9 +9,8 @@ struct WebOptions: ParsableArguments {
     var url: String?
 
     @Option(
-        name: .customLong("http.config.file"),
-        help: ArgumentHelp("The CA, password and client certificate for --url, in Prometheus's HTTP client format.", valueName: "file"),
-        completion: .file())
+        name: "http.config.file",
+        help: ArgumentHelp("The CA, password and client certificate for --url, in Prometheus's HTTP client format.", valueName: "file"))
     var clientFile: String?
 
     func validate() throws {

@@ -1,4 +1,4 @@
-import ArgumentParser
+import CommandParsing
 import ExporterConfiguration
 import ExporterNode
 import Foundation
@@ -20,8 +20,8 @@ struct CheckConfig: ParsableCommand {
             running node.
             """)
 
-    @Argument(parsing: .captureForPassthrough, help: .hidden)
-    var flags: [String] = []
+    @Argument(passingThrough: [OptionSummary(flag: "--json", help: "Prints JSON.")] + OptionTable.summaries)
+    var flags: [String]
 
     /// What `--json` prints.
     private struct Outcome: Encodable {
@@ -31,7 +31,6 @@ struct CheckConfig: ParsableCommand {
     }
 
     func run() throws {
-        if flags.contains("--help") || flags.contains("-h") { throw CleanExit.helpRequest(self) }
         let (isJSON, flags) = (flags.contains("--json"), flags.filter { $0 != "--json" })
         var notes: [String] = []
         do {

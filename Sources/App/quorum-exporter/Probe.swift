@@ -1,6 +1,6 @@
 import Addresses
-import ArgumentParser
 import ClusterHealth
+import CommandParsing
 import DocumentFiles
 import ExporterConfiguration
 import ExporterNode
@@ -35,9 +35,8 @@ struct Probe: AsyncParsableCommand {
     var module: String?
 
     @Option(
-        name: .customLong("probe.config-file"),
-        help: ArgumentHelp("File with probe modules. By default QUORUM_PROBE_CONFIG_FILE names it.", valueName: "file"), completion: .file()
-    )
+        name: "probe.config-file",
+        help: ArgumentHelp("File with probe modules. By default QUORUM_PROBE_CONFIG_FILE names it.", valueName: "file"))
     var moduleFile: String?
 
     @Option(help: ArgumentHelp("Replaces the host in the Host header and in the TLS handshake.", valueName: "name"))

@@ -1,4 +1,4 @@
-import ArgumentParser
+import CommandParsing
 import DemoCluster
 import ExporterNode
 import OperatorCommands
@@ -14,5 +14,5 @@ struct QuorumExporter: ParsableCommand {
             Serve.self, InitCommand.self, DemoCommand.self, StatusCommand.self, MembersCommand.self, WatchCommand.self,
             MaintenanceCommand.self, NoticeCommand.self, AlertsCommand.self, TransferLeadershipCommand.self, BackupCommand.self,
             RecoverCommand.self, CertificatesCommand.self, CheckConfig.self, Probe.self, DemoNode.self, DemoServersCommand.self,
-        ])
+        ], synonyms: CommandRouting.synonyms)
 }

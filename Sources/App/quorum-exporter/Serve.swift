@@ -1,4 +1,4 @@
-import ArgumentParser
+import CommandParsing
 import ExporterConfiguration
 import ExporterNode
 import Foundation
@@ -18,8 +18,8 @@ struct Serve: AsyncParsableCommand {
             \(OptionTable.helpText(width: 78))
             """)
 
-    @Argument(parsing: .captureForPassthrough, help: .hidden)
-    var flags: [String] = []
+    @Argument(passingThrough: OptionTable.summaries)
+    var flags: [String]
 
     /// Before any thread is started: the library that runs them ends the process where /proc is missing.
     func validate() throws {
@@ -31,10 +31,10 @@ struct Serve: AsyncParsableCommand {
         }
     }
 
-    func run() async throws {
-        if flags.contains("--help") || flags.contains("-h") { throw CleanExit.helpRequest(self) }
-        if flags.contains("--version") { throw CleanExit.message(BuildInfo.version) }
-        let flags = flags
+    func run() async throws { try await Self.run(flags: flags) }
+
+    static func run(flags: [String]) async throws {
+        if flags.contains("--version") { return print(BuildInfo.version) }
         let environment = ProcessInfo.processInfo.environment
         let exitStatus: Int32
         do {
@@ -54,13 +54,11 @@ struct Serve: AsyncParsableCommand {
 struct DemoNode: AsyncParsableCommand {
     static let configuration = CommandConfiguration(abstract: "A node of the demo.", shouldDisplay: false)
 
-    @Argument(parsing: .captureForPassthrough, help: .hidden)
-    var flags: [String] = []
+    @Argument(passingThrough: [])
+    var flags: [String]
 
     func run() async throws {
         InputWatch.start()
-        var serve = Serve()
-        serve.flags = flags
-        try await serve.run()
+        try await Serve.run(flags: flags)
     }
 }

@@ -1,4 +1,4 @@
-import ArgumentParser
+import CommandParsing
 import StatusDocuments
 import Testing
 
@@ -123,7 +123,7 @@ import Testing
                     _ = try MembersCommand.parseAsRoot([command, "n", address])
                     return nil
                 } catch {
-                    return MembersCommand.message(for: error)
+                    return CommandExit(error).message
                 }
             }
         }

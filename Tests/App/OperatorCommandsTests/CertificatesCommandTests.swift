@@ -1,6 +1,6 @@
-import ArgumentParser
 import Certificates
 import CommandFixtures
+import CommandParsing
 import Foundation
 import Testing
 
@@ -15,7 +15,7 @@ import Testing
         init() throws { scratch = try Scratch() }
 
         func run(_ words: String...) throws {
-            var command = try CertificatesCommand.parseAsRoot(words + (words.first == "show" ? [] : ["--folder", folder]))
+            let command = try CertificatesCommand.parseAsRoot(words + (words.first == "show" ? [] : ["--folder", folder]))
             try command.run()
         }
 
@@ -30,11 +30,11 @@ import Testing
 
         func problem(_ words: [String]) -> String {
             do {
-                var command = try CertificatesCommand.parseAsRoot(words + ["--folder", folder])
+                let command = try CertificatesCommand.parseAsRoot(words + ["--folder", folder])
                 try command.run()
                 return "no problem"
             } catch {
-                return CertificatesCommand.message(for: error)
+                return CommandExit(error).message
             }
         }
     }

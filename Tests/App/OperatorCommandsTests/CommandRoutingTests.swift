@@ -1,4 +1,4 @@
-import ArgumentParser
+import CommandParsing
 import Testing
 
 @testable import OperatorCommands
@@ -20,7 +20,7 @@ import Testing
             subcommands: [
                 MembersCommand.self, TransferLeadershipCommand.self, CertificatesCommand.self, StatusCommand.self, MaintenanceCommand.self,
                 Serve.self, CheckConfig.self, Hidden.self,
-            ])
+            ], synonyms: CommandRouting.synonyms)
     }
 
     private struct Serve: ParsableCommand {}
@@ -34,7 +34,7 @@ import Testing
         "certificates init": "certificates create-authority",
     ])
     func `other programs' words lead to ours`(typed: String, meant: String) {
-        let found = CommandRouting.unknownCommand(in: typed.split(separator: " ").map { String($0) }, of: Program.self)
+        let found = errorText(typed.split(separator: " ").map { String($0) })
         #expect(found?.contains("; did you mean 'program \(meant)'?\n") == true, "\(found ?? "nothing")")
     }
 
@@ -54,12 +54,17 @@ import Testing
         (["members", "xyzzy"], "'xyzzy' is not a command of 'program members'\nCommands: list, add, promote, demote, remove, replace"),
     ])
     func `an unknown command is told, with the one that was meant`(arguments: [String], text: String) {
-        let found = CommandRouting.unknownCommand(in: arguments, of: Program.self)
+        let found = errorText(arguments)
         #expect(found?.hasPrefix("Error: " + text) == true, "\(found ?? "nothing")")
     }
 
     @Test(arguments: [[], ["members"], ["members", "remove", "rm"], ["help", "members"], ["--help"], ["members", "--u"]])
-    func `what is no unknown command is left to the parser`(arguments: [String]) {
-        #expect(CommandRouting.unknownCommand(in: arguments, of: Program.self) == nil)
+    func `arguments, options and requests for help are no unknown commands`(arguments: [String]) {
+        #expect(errorText(arguments)?.contains("is not a command") != true)
+    }
+
+    private func errorText(_ arguments: [String]) -> String? {
+        do { _ = try Program.parseAsRoot(arguments) } catch { return error.standardError }
+        return nil
     }
 }

@@ -1,5 +1,5 @@
-import ArgumentParser
 import CommandFixtures
+import CommandParsing
 import StatusDocuments
 import Testing
 

@@ -1,5 +1,5 @@
-import ArgumentParser
 import CommandFixtures
+import CommandParsing
 import Testing
 
 @testable import OperatorCommands
@@ -27,7 +27,7 @@ import Testing
         func problem(_ flags: String...) throws -> String {
             let command = try StatusCommand.parse(flags + ["--storage.path", scratch.path])
             let error = #expect(throws: (any Error).self) { try command.run() }
-            return error.map { StatusCommand.message(for: $0) } ?? ""
+            return error.map { CommandExit($0).message } ?? ""
         }
         #expect(try problem().hasPrefix("\(scratch.path)/admin.sock: no node listens there"))
         #expect(try problem("--url", "http://127.0.0.1:1").contains("give one"))

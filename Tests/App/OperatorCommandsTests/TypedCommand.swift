@@ -1,4 +1,4 @@
-import ArgumentParser
+import CommandParsing
 import Foundation
 import Glibc
 import Testing
@@ -23,10 +23,10 @@ func typed(_ words: [String], environment: [String: String] = [:]) async throws 
         [words = words as [String], environment = environment as [String: String]] in
         for (name, value) in environment { unsafe setenv(name, value, 1) }
         do {
-            var command = try Program.parseAsRoot(words)
+            let command = try Program.parseAsRoot(words)
             try command.run()
         } catch {
-            print("\(Program.message(for: error))\nends with \(Program.exitCode(for: error).rawValue)")
+            print("\(CommandExit(error).message)\nends with \(CommandExit(error).status)")
         }
     }
     let ended = try #require(result)

@@ -1,5 +1,5 @@
-import ArgumentParser
 import CommandFixtures
+import CommandParsing
 import Foundation
 import StatusDocuments
 import Testing
@@ -219,7 +219,7 @@ import Testing
             node.answerOnce("HTTP/1.1 404 Not Found\r\n\r\n", afterBodyOf: 0)
             for _ in queries { node.answerOnce(answer, afterBodyOf: bodyBytes) }
         }
-        var command = try WatchCommand.parseAsRoot(["apply", scratch.path + "/list.yml", "--admin.socket", scratch.path + "/s"] + flags)
+        let command = try WatchCommand.parseAsRoot(["apply", scratch.path + "/list.yml", "--admin.socket", scratch.path + "/s"] + flags)
         try command.run()
         #expect(node.request.matches(of: /POST (\S+) HTTP/).map { String($0.1) } == queries.map { "/api/v1/targets" + $0 })
         let body = try #require(node.request.split(separator: "\r\n\r\n").last)
