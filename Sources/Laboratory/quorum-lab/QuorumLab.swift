@@ -1,9 +1,9 @@
-import ArgumentParser
+import CommandParsing
 import Glibc
 
 /// `quorum-lab`: its commands, and those of the child processes that they start.
 @main
-struct QuorumLab: AsyncParsableCommand {
+struct QuorumLab: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "quorum-lab", abstract: "Benchmarks, soak test and upgrade test of quorum-exporter.",
         subcommands: [
@@ -11,19 +11,14 @@ struct QuorumLab: AsyncParsableCommand {
             SoakCommand.self, UpgradeCommand.self, CommitFollowerCommand.self, WatchInsideCommand.self, WatchListenerCommand.self,
         ])
 
-    /// Differs from ArgumentParser's own in that a usage error exits with 2, not 64.
     @MainActor static func main() async {
         do {
-            var command = try parseAsRoot()
-            if var asynchronous = command as? any AsyncParsableCommand {
-                try await asynchronous.run()
-            } else {
-                try command.run()
-            }
+            try await parseAsRoot(Array(CommandLine.arguments.dropFirst())).execute()
         } catch {
-            guard exitCode(for: error) == .validationFailure else { exit(withError: error) }
-            report(fullMessage(for: error))
-            Glibc.exit(2)
+            let end: CommandExit = CommandExit(error)
+            if let text = end.standardOutput { print(text) }
+            if let text = end.standardError { report(text) }
+            exit(end.status)
         }
     }
 }

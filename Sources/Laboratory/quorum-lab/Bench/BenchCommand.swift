@@ -1,4 +1,4 @@
-import ArgumentParser
+import CommandParsing
 import Glibc
 
 /// Measures three real nodes on loopback and prints one table.

@@ -1,4 +1,4 @@
-import ArgumentParser
+import CommandParsing
 
 /// What the command line asked for.
 struct BenchOptions: ParsableArguments {

@@ -1,7 +1,6 @@
-import ArgumentParser
 import ClusterHarness
+import CommandParsing
 import Foundation
-import NIOPosix
 
 /// Measures commits of three processes on loopback, one and 64 in flight, beside the disk's own syncs in the same run.
 struct BenchCommitsCommand: AsyncParsableCommand {
@@ -23,7 +22,7 @@ struct BenchCommitsCommand: AsyncParsableCommand {
                 executable: "/proc/self/exe", arguments: place.arguments, environment: [:], logPath: "\(folder)/\(place.position).log")
         }
         defer { for follower in followers { follower.killAndWait() } }
-        let leader = try CommitNode(places[0], eventLoop: MultiThreadedEventLoopGroup.singleton.next())
+        let leader = try CommitNode(places[0])
         try await leader.start()
         _ = try await eventually("the first node to lead two level followers", within: .seconds(20)) { () -> Bool? in
             await leader.isReady ? true : nil
@@ -51,7 +50,7 @@ struct CommitFollowerCommand: AsyncParsableCommand {
 
     func run() async throws {
         let place = ClusterPlace(position: position, ports: ports.elements, folder: folder)
-        let node = try CommitNode(place, eventLoop: MultiThreadedEventLoopGroup.singleton.next())
+        let node = try CommitNode(place)
         try await node.start()
         try await Task.sleep(for: .seconds(600))
     }

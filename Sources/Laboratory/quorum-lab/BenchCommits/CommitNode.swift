@@ -1,7 +1,7 @@
 import ClusterTransport
+import EventLoops
 import LogStorage
 import Logging
-import NIOCore
 import NodeReplica
 import RaftCore
 import WireFormat
@@ -10,26 +10,23 @@ import WireFormat
 ///
 /// Commands are what the load makes them; the state machine throws them away.
 actor CommitNode {
-    nonisolated let eventLoop: any EventLoop
-    nonisolated var unownedExecutor: UnownedSerialExecutor {
-        // The loop outlives the actor: the process ends first.
-        unsafe eventLoop.executor.asUnownedSerialExecutor()
-    }
+    private nonisolated let executor: LoopExecutor
+    nonisolated var unownedExecutor: UnownedSerialExecutor { unsafe executor.asUnownedSerialExecutor() }
 
     private var raft: RaftNode
     private var gate = WriteGate()
     private let store: LogStore
     private let place: ClusterPlace
     private var transport: ClusterTransport?
-    private var timer: Scheduled<Void>?
+    private var timer: IOLoop.Timer?
     private var load: CommitLoad?
     private var syncs: [Duration] = []
     /// The nodes at the other ends of the connections.
     private var peers: [ConnectionID: NodeID] = [:]
 
-    init(_ place: ClusterPlace, eventLoop: any EventLoop) throws {
+    init(_ place: ClusterPlace) throws {
         self.place = place
-        self.eventLoop = eventLoop
+        executor = try LoopExecutor(name: "commits")
         let (store, recovered) = try LogStore.open(
             path: place.folder, cluster: ClusterPlace.clusterName, member: place.own.name, incarnation: place.own.id)
         self.store = store
@@ -42,8 +39,8 @@ actor CommitNode {
     /// Listens, and founds the cluster: all nodes are told the same first entry.
     func start() async throws {
         let transport = try ClusterTransport(
-            configuration: try TransportConfiguration(listenAddress: place.own.address), hello: place.hello, eventLoop: eventLoop,
-            logger: Logger(label: "commit-bench") { _ in SwiftLogNoOpLogHandler() }, onEvent: { event in self.handle(event) })
+            configuration: try TransportConfiguration(listenAddress: place.own.address), hello: place.hello, executor: executor,
+            logger: .silent, onEvent: { event in self.handle(event) })
         self.transport = transport
         transport.setPeers(place.peers)
         _ = try await transport.start()
@@ -126,7 +123,7 @@ actor CommitNode {
             return true
         case .store(let batch):
             store.write(batch.writes) { result in
-                self.eventLoop.execute { self.assumeIsolated { $0.wrote(batch.number, result) } }
+                self.executor.execute { self.assumeIsolated { $0.wrote(batch.number, result) } }
             }
             return false
         }
@@ -158,10 +155,10 @@ actor CommitNode {
     }
 
     private func setTimer() {
-        timer?.cancel()
+        executor.loop.cancel(timer)
         guard raft.nextDeadline < .never else { return timer = nil }
         let wait = max(.zero, raft.nextDeadline - CommitNode.now())
-        timer = eventLoop.assumeIsolated().scheduleTask(in: .nanoseconds(Int64(wait / .nanoseconds(1)))) {
+        timer = executor.loop.schedule(after: wait) {
             self.assumeIsolated {
                 $0.raft.deadlineReached(now: CommitNode.now())
                 $0.handOverToFirst()

@@ -1,5 +1,5 @@
-import ArgumentParser
 import ClusterHarness
+import CommandParsing
 import Foundation
 
 /// What the command line asked for.

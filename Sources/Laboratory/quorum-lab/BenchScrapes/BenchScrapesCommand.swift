@@ -1,4 +1,4 @@
-import ArgumentParser
+import CommandParsing
 import Exposition
 import Glibc
 import ScrapeRendering

@@ -1,5 +1,5 @@
-import ArgumentParser
 import ClusterHealth
+import CommandParsing
 import ProbeScheduling
 import RaftCore
 

@@ -1,4 +1,4 @@
-import ArgumentParser
+import CommandParsing
 import Foundation
 
 /// Measures three real nodes that watch thousands of servers, in a network of its own, and prints one table.

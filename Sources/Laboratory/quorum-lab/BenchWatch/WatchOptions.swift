@@ -1,4 +1,4 @@
-import ArgumentParser
+import CommandParsing
 
 /// The command line.
 struct WatchOptions: ParsableArguments {
@@ -14,12 +14,11 @@ struct WatchOptions: ParsableArguments {
 
     /// Each can be measured alone.
     enum Part: String, CaseIterable, ExpressibleByArgument {
-        case cpu, channels, overload, cost, spread, death, hanging, slow, churn, history, quick, rack, lossy, restart, scrape
+        case cpu, overload, cost, spread, death, hanging, slow, churn, history, quick, rack, lossy, restart, scrape
 
         var summary: String {
             switch self {
             case .cpu: "CPU time per TCP, HTTP and HTTPS probe"
-            case .channels: "the same for a minimal prober on NIO channels"
             case .overload: "more HTTPS targets than a node can probe"
             case .cost: "CPU time and memory with 10,000 targets"
             case .spread: "CPU time of five nodes, with three probers for each target and with all"
@@ -39,7 +38,6 @@ struct WatchOptions: ParsableArguments {
         func measure(on stage: Stage) async throws -> [Comparison] {
             switch self {
             case .cpu: try await ProbeCost.measure(on: stage)
-            case .channels: try await ProbeCost.measureChannels(on: stage)
             case .overload: try await Overload.measure(on: stage)
             case .cost: try await Cost.measure(on: stage)
             case .spread: try await Spread.measure(on: stage)

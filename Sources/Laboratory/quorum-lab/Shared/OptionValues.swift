@@ -1,4 +1,4 @@
-import ArgumentParser
+import CommandParsing
 
 /// One or more values in one argument, such as `3,5`.
 struct CommaList<Element: ExpressibleByArgument>: ExpressibleByArgument {

@@ -1,5 +1,5 @@
-import ArgumentParser
 import ClusterHarness
+import CommandParsing
 import FlippedStores
 import Foundation
 

@@ -1,14 +1,14 @@
-import ArgumentParser
 import ClusterHarness
+import CommandParsing
 
 /// What the command line asked for.
 struct SoakOptions: ParsableArguments {
     @Argument(help: "The quorum-exporter binary.") var binary: String
     @Option(help: "How long to inject faults, 0 to 1000.") var minutes = 10.0
     @Option(help: "Determines the faults.") var seed: UInt64 = 1
-    @Option(name: .customLong("nodes"), help: "The sizes of the clusters, used in turn: 3 to 7, separated by commas.")
+    @Option(name: "nodes", help: "The sizes of the clusters, used in turn: 3 to 7, separated by commas.")
     var sizes = CommaList([3, 5])
-    @Option(name: .customLong("flips"), help: "Stores with a flipped bit, 0 to 100000. Default: 100 a minute, at most 1000.")
+    @Option(name: "flips", help: "Stores with a flipped bit, 0 to 100000. Default: 100 a minute, at most 1000.")
     var givenFlips: Int?
     @Option(help: "Only faults whose name contains this text, such as 'ruin the store' or 'leader'.") var only = ""
 

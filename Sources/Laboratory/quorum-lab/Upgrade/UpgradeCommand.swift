@@ -1,4 +1,4 @@
-import ArgumentParser
+import CommandParsing
 import Foundation
 
 /// Rolls a cluster from a former program to a new one and back while it is scraped, and prints what went wrong.
