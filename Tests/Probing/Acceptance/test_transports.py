@@ -92,14 +92,6 @@ def test_a_failed_handshake_names_its_cause(probe, tls_server, flags, cause):
     expect(probe(f"https://{tls_server(flags)[1]}", "http"), 1, cause)
 
 
-@pytest.mark.parametrize("version", ["-tls1_2", "-tls1_3"])
-def test_a_wrong_key_usage_is_named(probe, tls_server, spawn, version):
-    command = ("openssl req -x509 -key leaf.key -out usage.pem -subj /CN=usage -CA middle.pem -CAkey middle.key "
-               "-addext subjectAltName=IP:127.0.0.1 -addext keyUsage=keyEncipherment")
-    expect(spawn(*command.split()), 0)
-    expect(probe(tls_server(f"{version} -cert usage.pem")[1], "tls_connect"), 1, "digitalSignature")
-
-
 def test_renegotiation_is_named(probe, tls_server):
     server, address = tls_server("-tls1_2")
     running = probe(f"https://{address}", "http")

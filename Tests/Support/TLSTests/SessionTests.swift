@@ -84,6 +84,19 @@ import Testing
         #expect(pair.client.cause == .untrustedCertificate && pair.server.cause == .alert(.badCertificate))
     }
 
+    /// No server on OpenSSL would show such a certificate, so `digitalSignature` becomes `keyAgreement` on the way.
+    @Test func anECDSACertificateThatMayNotSignIsNamedInTLS12() throws {
+        var settings: TLSSettings = try Identity("usage", flags: "-addext keyUsage=digitalSignature").settings(.server)
+        settings.maximumVersion = .tls12
+        let (client, server): (Pair.Side, Pair.Side) = try (Pair.Side(TLSContext(own.settings(.prober))), Pair.Side(TLSContext(settings)))
+        client.take([])
+        server.take(client.session.takeOutput())
+        client.take(server.session.takeOutput().replacing([4, 4, 3, 2, 7, 0x80], with: [4, 4, 3, 2, 3, 0x08]))
+        client.session.judge(isAccepted: true)
+        client.take([])
+        #expect(client.cause == .keyUsage)
+    }
+
     @Test func aServerWithoutSecureRenegotiationIsHeard() throws { #expect(try prober(shown: own.der).session.awaitsVerdict) }
 
     @Test func aMalformedCertificateIsNamed() throws { #expect(try prober(shown: [0x30, 1, 0]).cause == .malformedCertificate) }
