@@ -2,23 +2,22 @@
 
 SHELL := /bin/bash
 .DELETE_ON_ERROR:
-.PHONY: demo test test-bundle test-core scenarios simulate mutants bench bench-watch soak lab build package container test-package lint
+.PHONY: demo test test-bundle scenarios simulate mutants bench bench-watch soak lab build package container test-package lint
 .PHONY: test-tools docs test-notifications test-upgrade screenshots protobuf dashboard bench-dashboard bench-page test-outage test-prometheus3
-.PHONY: kubernetes test-deploy test-c-ares check-release bench-slow-disks bench-sites bench-public-page
+.PHONY: kubernetes test-deploy test-c-ares check-release bench-slow-disks bench-sites bench-public-page test-leaks fuzz
 
 # What the build needs, and what the tests need beside it: Debian's packages.
-BUILD_PACKAGES := git zlib1g-dev libcrypt-dev libsqlite3-dev libc-ares-dev libre2-dev
-LICENSE_PACKAGES := libyaml-0-2 libicu-dev libuuid1
+BUILD_PACKAGES := git zlib1g-dev libcrypt-dev libsqlite3-dev libc-ares-dev libre2-dev libssl-dev libnghttp2-dev libyaml-dev libboost-dev
+LICENSE_PACKAGES := libicu-dev libuuid1
 TEST_PACKAGES  := $(BUILD_PACKAGES) prometheus prometheus-alertmanager curl openssl iproute2 nftables python3 e2fsprogs mount chromium tzdata
 TEST_PACKAGES  += prometheus-blackbox-exporter nginx dnsmasq-base tinyproxy-bin microsocks strace util-linux ca-certificates
+TEST_PACKAGES  += protobuf-compiler libfaketime zsh fish
 
 # A debug build for less CPU time: whole modules, no debug information, and no index of C or system modules. SwiftPM needs the index of
 # Swift sources to find tests, and the threads to find the objects. Other flags would rebuild everything, so it has its own directory.
 QUICK = --scratch-path .build-quick -debug-info-format none --disable-index-store $(addprefix -Xswiftc ,$(QUICK_SWIFTC) $(WARNINGS)) \
 	-Xswiftc -index-store-path -Xswiftc "$$(swift build --scratch-path .build-quick --show-bin-path)/index/store"
 QUICK_SWIFTC := -use-ld=lld -whole-module-optimization -num-threads 2 -disable-batch-mode -index-ignore-system-modules
-# Running nodes spend their CPU time in these libraries, so they are optimised, with their assertions. Optimising all doubles the build.
-HOT := NIOCore NIOPosix NIOHTTP1 NIOConcurrencyHelpers _NIODataStructures DequeModule GRDB SwiftProtobuf
 DEBUG := .build-quick/debug
 BUNDLE := $(DEBUG)/quorum-exporterPackageTests.xctest
 RUN_TESTS := $(BUNDLE) --testing-library swift-testing --filter
@@ -33,17 +32,12 @@ WARNINGS := $(if $(CI),-warnings-as-errors)
 # A test whose outside program is missing fails, where plain `swift test` skips it.
 export QUORUM_REQUIRE_PROGRAMS := 1
 
-# An optimised build without debug information. The second line lets the linker drop the libraries' unused public functions.
+# An optimised build without debug information. The second line lets the linker drop unused public functions.
 # The third leaves out the unwind tables of C code, which keeps frame pointers.
 RELEASE := -c release --scratch-path .build-release --static-swift-stdlib -debug-info-format none -Xswiftc -use-ld=lld
 RELEASE += -Xswiftc -Xfrontend -Xswiftc -internalize-at-link -Xcc -ffunction-sections -Xcc -fdata-sections
 RELEASE += -Xcc -fno-asynchronous-unwind-tables -Xcc -fno-unwind-tables
-
-# A node spends little time in these modules, so they are optimised for size.
-COLD := X509 SwiftASN1 Crypto _CryptoExtras ArgumentParser ArgumentParserToolInfo Yams NIOHTTP2 NIOHPACK AsyncAlgorithms OrderedCollections
-COLD += SystemPackage ServiceLifecycle GRDB Certificates DemoCluster ExporterConfiguration OperatorCommands ProbeOptions quorum_exporter
-COLD += MaintenanceCalendar SetupFiles
-BUILD_RELEASE = SWIFT_EXEC=$$(Tests/Support/optimising-toolchain .build-release/toolchain -Osize $(COLD)) swift build $(RELEASE)
+BUILD_RELEASE = swift build $(RELEASE)
 
 # Python 3.11 or later with the packages of requirements.txt. A target that uses it depends on PYTHON_READY.
 PYTHON := .build-python/bin/python
@@ -76,10 +70,6 @@ test-bundle:
 	@$(call require,$(BUILD_PACKAGES))
 	@$(call build,--build-tests $(QUICK) --explicit-target-dependency-import-check error)
 
-test-core:
-	@$(call require,zlib1g-dev prometheus)
-	QUORUM_PURE=1 swift test --scratch-path .build-core --skip TidyTests --skip AlertRuleTests
-
 # Writes what every node does in each scenario anew; what changed is a diff to be read.
 scenarios: test-bundle
 	RECORD_SCENARIOS=1 $(RUN_TESTS) 'ScenarioTests|StoryTests'
@@ -90,6 +80,13 @@ MUTANTS ?=
 mutants:
 	@$(call require,$(BUILD_PACKAGES) patch)
 	nice Tests/Laboratory/Mutants/run $(MUTANTS)
+
+FUZZ ?=
+FUZZ_SECONDS ?= 600
+
+fuzz: $(PYTHON_READY)
+	@$(call require,$(BUILD_PACKAGES) protobuf-compiler openssl)
+	nice $(PYTHON) -B Tests/Laboratory/Fuzzing/run --seconds $(FUZZ_SECONDS) $(FUZZ)
 
 EVENTS ?= 1e7
 STATE ?=
@@ -108,16 +105,9 @@ test-prometheus3: .build-prometheus3/usr/bin/promtool test-bundle
 	Tests/Support/unpack-debian-packages.sh .build-prometheus3 sid prometheus promtool prometheus-alertmanager
 	$@ --version | grep 'version 3\.'
 
-# Debian 13's c-ares needs that release's C library, and so its loader.
-test-c-ares: .build-c-ares/usr test-bundle $(PYTHON_READY)
-	set -e; libraries=$$(echo $(abspath $<)/lib/*-linux-gnu); \
-	export QUORUM_LOADER="$$(echo $$libraries/ld-linux*) --library-path $$libraries"; \
-	$$QUORUM_LOADER --list $(BUNDLE) | grep $$libraries/libcares; \
-	$$QUORUM_LOADER $(RUN_TESTS) '^NameResolutionTests\.'; \
-	$(PYTHON) -B -m pytest -q Tests/Probing/Acceptance/test_name_resolution.py --binary=$(DEBUG)/quorum-exporter
-
-.build-c-ares/usr:
-	Tests/Support/unpack-debian-packages.sh $(@D) trixie libcares2 libc6
+test-c-ares: test-bundle $(PYTHON_READY)
+	@$(call require,$(TEST_PACKAGES) patchelf)
+	Tests/Support/test-newer-libraries.sh .build-c-ares $(BUNDLE) $(DEBUG)/quorum-exporter $(PYTHON)
 
 # Half an hour: from a death to the notification, with rules and routes as they are. First the cluster posts, to Debian's Alertmanager and
 # to the newest one. Then Prometheus does, about targets, and about nodes at three scrape intervals.
@@ -133,16 +123,23 @@ test-notifications: test-bundle .build-prometheus3/usr/bin/promtool $(PYTHON_REA
 FORMER ?= 69e8d82
 FORMER_FOLDER = .build-former/$(shell git rev-parse --verify --quiet $(FORMER)^0)
 
+# A finished program takes the place of FORMER, for example the installed one.
+FORMER_BINARY ?=
+
 # Two minutes once both programs are built. The former one is kept for the next time.
 test-upgrade:
 	@$(call require,$(BUILD_PACKAGES) nginx)
+ifeq ($(FORMER_BINARY),)
 	@git rev-parse --verify --quiet $(FORMER)^0 >/dev/null || { echo "FORMER=$(FORMER) is no commit of this clone" >&2; exit 1; }
 	[ -d $(FORMER_FOLDER) ] || { rm -rf .build-former/new && mkdir -p .build-former/new && \
 		git archive $(FORMER) | tar -x -C .build-former/new && mv .build-former/new $(FORMER_FOLDER); }
 	@cd $(FORMER_FOLDER) && export QUORUM_COMMIT=$(shell git rev-parse --short=7 $(FORMER)) && $(call build,--product quorum-exporter $(QUICK))
+else
+	@[ -f "$(FORMER_BINARY)" ] && [ -x "$(FORMER_BINARY)" ] || { echo "FORMER_BINARY=$(FORMER_BINARY) is no executable file" >&2; exit 1; }
+endif
 	@$(call build,--product quorum-exporter $(QUICK))
 	@$(call build,--product quorum-lab $(QUICK))
-	$(DEBUG)/quorum-lab upgrade $(FORMER_FOLDER)/$(DEBUG)/quorum-exporter $(DEBUG)/quorum-exporter
+	$(DEBUG)/quorum-lab upgrade "$(or $(FORMER_BINARY),$(FORMER_FOLDER)/$(DEBUG)/quorum-exporter)" $(DEBUG)/quorum-exporter
 
 BINARY ?=
 
@@ -177,12 +174,10 @@ $(PYTHON_READY): requirements.txt
 docs: test-bundle
 	QUORUM_WRITE_DOCS=1 $(RUN_TESTS) '(OptionDocumentationTests|MetricDocumentationTests)'
 
-# The plugin is built from the sources of swift-protobuf that the program uses too.
 protobuf:
 	@$(call require,protobuf-compiler)
-	swift package resolve
-	swift build -c release --package-path .build/checkouts/swift-protobuf --scratch-path .build-protobuf --product protoc-gen-swift
-	PROTOC_GEN_SWIFT=$(abspath .build-protobuf/release/protoc-gen-swift) Sources/Consensus/WireFormat/Protocol/generate.sh
+	@$(call build,--product protobuf-generator $(QUICK))
+	Sources/Consensus/WireFormat/Protocol/generate.sh $(abspath $(DEBUG))/protobuf-generator
 
 SCREENSHOTS ?= screenshots
 
@@ -199,10 +194,17 @@ lint: $(PYTHON_READY)
 	.ci/lint $(PYTHON)
 	swift format lint --strict --recursive --parallel Package.swift Sources Tests
 
-# The program as it is installed: optimised, with most libraries inside, and with less Unicode data than Foundation brings.
+# Links the program with these options of link-flags.
+LINK_RELEASE = flags=$$(packaging/link-flags .build-release $(1)) && \
+	$(BUILD_RELEASE) --product quorum-exporter $$(cat .build-release/unicode.flags) $$flags
+
+# The program as it is installed: optimised, with most libraries inside, and with less Unicode data than Foundation brings. It is compiled
+# once and linked twice, first for the Debian package. The flags alternate, so each run links the libraries that are installed now.
 build: .build-release/unicode.flags
 	@$(call require,$(BUILD_PACKAGES))
-	flags=$$(packaging/link-flags .build-release) && $(BUILD_RELEASE) --product quorum-exporter $$(cat $<) $$flags
+	$(call LINK_RELEASE,--system-openssl)
+	mv .build-release/release/quorum-exporter{,-system-openssl}
+	$(call LINK_RELEASE)
 
 .build-release/unicode.flags: packaging/cut-icu-data.py
 	@$(call require,binutils python3)
@@ -210,17 +212,17 @@ build: .build-release/unicode.flags
 	packaging/cut-icu-data.py "$$(swiftc -print-target-info | \
 		sed -n 's|.*"runtimeResourcePath": "\(.*\)/swift".*|\1|p')/swift_static/linux/lib_FoundationICU.a" $(@D)/unicode.o >$@
 
-# The targets below take a finished program from BINARY. CHECKOUTS then names the sources of its dependencies, for their licenses.
+# The targets below take a finished program from BINARY. `package` also needs BINARY-system-openssl beside it.
 PROGRAM = $(or $(BINARY),.build-release/release/quorum-exporter)
 CHECK_DEPLOYMENT = $(PYTHON) -B -m pytest -q --exitfirst --tb=short --binary=$(PROGRAM)
 
 package: $(if $(BINARY),,build)
-	@$(call require,dpkg-dev xz-utils $(LICENSE_PACKAGES))
-	packaging/build $(PROGRAM) .build-package
+	@$(call require,dpkg-dev xz-utils $(BUILD_PACKAGES) $(LICENSE_PACKAGES))
+	packaging/build $(PROGRAM) $(PROGRAM)-system-openssl .build-package
 
 # The files of a container image.
 container: $(if $(BINARY),,build)
-	@$(call require,ca-certificates tzdata $(LICENSE_PACKAGES))
+	@$(call require,ca-certificates tzdata $(BUILD_PACKAGES) $(LICENSE_PACKAGES))
 	packaging/container $(PROGRAM) .build-package/container
 	@echo "Now: docker build --tag quorum-exporter --file .build-package/container/Containerfile .build-package/container"
 
@@ -270,17 +272,22 @@ bench-watch: $(if $(BINARY),,build)
 	@$(call require,iproute2 nftables util-linux prometheus-blackbox-exporter nginx openssl ca-certificates chromium)
 	$(LAB) bench-watch $(PROGRAM) $(BENCH_WATCH_OPTIONS)
 
+LEAK_CONNECTIONS ?= 100000
+
+test-leaks: $(if $(BINARY),,build) $(PYTHON_READY)
+	@$(call require,protobuf-compiler)
+	PYTHONPATH+=:Tests/Consensus/Acceptance $(PYTHON) -B Tests/App/Acceptance/check_leaks.py $(PROGRAM) $(LEAK_CONNECTIONS)
+
 soak: lab
 	@$(call require,iproute2 nftables)
 	$(LAB) soak .build-release/release/quorum-exporter --minutes $(SOAK_MINUTES) --seed $(SOAK_SEED) $(SOAK_OPTIONS)
 
 # Runs a QUICK `swift build` with these arguments. It prints warnings and errors, and on a terminal one line of progress.
 define build
-{ echo "Building. The first build takes about 18 minutes on two cores."; set -o pipefail; \
-SWIFT_EXEC=$$($(CURDIR)/Tests/Support/optimising-toolchain .build-quick/toolchain '-O -assert-config Debug' $(HOT)) \
+{ echo "Building. The first build takes some minutes."; set -o pipefail; \
 swift build $(1) 2>&1 | while IFS= read -r line; do case $$line in \
 	\[[0-9]*/[0-9]*\]*) [ ! -t 1 ] || printf '%s\r' "$${line%% *}" ;; \
-	'' | remark:* | Fetch* | Comput* | 'Creating working'* | 'Working copy'* | 'Building for'* | 'Planning build' | Updat*) ;; \
+	'' | remark:* | 'Building for'* | 'Planning build') ;; \
 	*) echo "$$line" ;; \
 esac; done; }
 endef

@@ -7,20 +7,19 @@ enum Architecture {
     ]
 
     /// Who may write log lines.
-    static let logging: Set = ["ClusterTransport", "MetricsServer", "LogStorage", "ExporterNode", "OperatorCommands", "quorum-exporter"]
+    static let logging: Set = [
+        "Logging", "ClusterTransport", "MetricsServer", "LogStorage", "ExporterNode", "OperatorCommands", "quorum-exporter",
+    ]
 
-    /// A module outside the project that only these targets may see.
+    /// A library, or a module around one, that only these targets may see.
     static let guarded: [String: Set<String>] = [
         "CZlib": ["Zlib"], "CCrypt": ["WebSecurity"], "CCertificates": ["Certificates"],
         "CEpoll": ["EventLoops"], "CProbeTLS": ["ProbeRuntime"], "CResolver": ["NameResolution"], "CDNSMessages": ["DNSMessages"],
-        "CRE2": ["RegularExpressions"], "NIOHTTP2": ["ProbeHTTP"],
-        "GRDB": ["LogStorage"], "SQLite3": [],
-        "SwiftProtobuf": ["WireFormat", "ProbeKinds"], "Yams": [], "CYaml": ["DocumentFiles"],
-        "ArgumentParser": ["OperatorCommands", "DemoCluster", "quorum-exporter"],
-        "NIOSSL": ["ClusterTransport", "WebSecurity", "ExporterNode"],
-        "NIOCore": ["ProbeRuntime", "ProbeHTTP", "ProbeKinds", "ClusterTransport", "MetricsServer", "WebSecurity", "ExporterNode"],
-        "NIOPosix": ["ProbeHTTP", "ClusterTransport", "MetricsServer", "WebSecurity", "ExporterNode"],
-        "NIOHTTP1": ["MetricsServer", "ProbeHTTP"],
+        "CRE2": ["RegularExpressions"], "CNghttp2": ["ProbeHTTP"], "CRequestParser": ["MetricsServer"], "CSockets": ["Streams"],
+        "CSQLite": ["SQLite"], "SQLite": ["LogStorage"], "CYaml": ["DocumentFiles"], "Protobuf": ["WireFormat", "ProbeKinds"],
+        "CommandParsing": ["OperatorCommands", "DemoCluster", "quorum-exporter"],
+        "CTLS": ["TLS"], "TLS": ["Streams", "ProbeRuntime", "ClusterTransport", "MetricsServer", "WebSecurity"],
+        "Streams": ["ClusterTransport", "MetricsServer", "ExporterNode"],
         "Logging": logging,
     ]
 

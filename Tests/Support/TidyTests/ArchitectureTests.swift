@@ -17,10 +17,10 @@ struct ArchitectureTests {
     @Test func plantedImportsAreFound() {
         let libraries = Architecture.librariesStayBehindTheirTarget
         expectFound(libraries, "Sources/Consensus/WireFormat/A.swift", "import CZlib")
-        expectFound(libraries, "Sources/App/ExporterNode/A.swift", "import GRDB")
-        expectFound(libraries, "Sources/App/ExporterNode/A.swift", "import NIOHTTP1")
-        expectQuiet(libraries, "Sources/Consensus/LogStorage/A.swift", "import GRDB")
-        for module in ["Foundation", "NIOCore", "Dispatch", "Logging", "Metrics", "Glibc", "Synchronization"] {
+        expectFound(libraries, "Sources/App/ExporterNode/A.swift", "import SQLite")
+        expectFound(libraries, "Sources/App/ExporterNode/A.swift", "import CRequestParser")
+        expectQuiet(libraries, "Sources/Consensus/LogStorage/A.swift", "import SQLite")
+        for module in ["Foundation", "EventLoops", "Dispatch", "Logging", "Metrics", "Glibc", "Synchronization"] {
             expectFound(Architecture.pureTargetsImportOnlyPureOnes, "Sources/Consensus/RaftCore/A.swift", "import \(module)")
         }
         expectQuiet(Architecture.pureTargetsImportOnlyPureOnes, "Sources/Health/HostCollectors/A.swift", "import Glibc")
