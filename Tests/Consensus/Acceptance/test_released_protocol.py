@@ -3,6 +3,7 @@
 A busy machine only makes a wait longer. So a test checks a wait's lower bound, and repeats until it has seen a short one.
 """
 
+import copy
 import ctypes
 import os
 import socket
@@ -80,14 +81,14 @@ class Node:
         process = os.pidfd_open(self.process.pid)
         try:
             for number in os.listdir(f"/proc/{self.process.pid}/fd"):
-                if (copy := ctypes.CDLL(None).syscall(PIDFD_GETFD, process, int(number), 0)) < 0:
+                if (duplicate := ctypes.CDLL(None).syscall(PIDFD_GETFD, process, int(number), 0)) < 0:
                     continue
                 try:
-                    with suppress(OSError), socket.fromfd(copy, socket.AF_INET, socket.SOCK_STREAM) as other:
+                    with suppress(OSError), socket.fromfd(duplicate, socket.AF_INET, socket.SOCK_STREAM) as other:
                         if (other.getsockname(), other.getpeername()) == ends:
                             return other.getsockopt(socket.IPPROTO_TCP, name)
                 finally:
-                    os.close(copy)
+                    os.close(duplicate)
         finally:
             os.close(process)
         raise AssertionError("the node has no such socket")
@@ -157,11 +158,14 @@ def connect(request, node, guest):
     if request.param == "dialling":
         return lambda: guest.dial(node.address)
 
+    # A test may spoil the guest's certificate, and the node dials back only after a good one.
+    unspoiled = copy.copy(guest)
+
     def accept():
+        unspoiled.greet(node.address)
         connection = guest.accept()
         assert kind(connection.receive()) == "hello"
         return connection
-    guest.greet(node.address)
     return accept
 
 
@@ -266,7 +270,7 @@ def test_pings_come_every_200_ms(node, guest):
     assert_pings_every(guest.accepted, 200)
 
 
-@once
+@pytest.mark.parametrize("mode", ["plaintext"])
 def test_pings_backoff_and_socket_options_follow_down_after(new_node, new_peer):
     peer = new_peer("a")
     node = new_node(f"--cluster.initial-members=a={peer.address},b={{own}}", "--health.down-after=800ms", "--health.interval=100ms",
@@ -348,7 +352,7 @@ def test_a_guest_joins_and_then_speaks_as_a_member(new_node, guest):
     guest.dialled.send(measurement_request=dict(sequence=8, target=1))
     reply = guest.follow("measurement_reply").measurement_reply
     assert (reply.sequence, reply.detail) == (8, "not probed yet")
-    maintain = dict(member=guest.id, maintenance=dict(end_milliseconds=1 << 30, reason="new disk"))
+    maintain = dict(member=guest.id, maintenance=dict(end_milliseconds=int(time.time() + 3600) * 1000, reason="new disk"))
     guest.dialled.send(operator_request=dict(sequence=9, membership_change=dict(maintain=maintain)))
     reply = guest.follow("operator_reply").operator_reply
     assert (reply.sequence, reply.refusal) == (9, "") and reply.log_index > 0
