@@ -1,9 +1,11 @@
 """Real nodes at sites with one-way, distant and lossy links."""
 
 import http.server
+import itertools
 import json
 import os
 import subprocess
+import time
 
 import pytest
 from programs import eventually, serve
@@ -70,6 +72,18 @@ def test_a_follower_uploads_a_list_only_when_the_leader_lacks_it(start_cluster, 
     def sent():
         return cluster.metrics(follower)[f'quorum_transport_sent_bytes_total{{peer="{leader}"}}']
 
+    def uploads_after_writing(name, count):
+        """A list is one frame, so it shows as a jump between two readings. Heartbeats make none, however long the wait is."""
+        def check():
+            readings.append(sent())
+            has(name, count)
+
+        readings[:] = readings[-1:]
+        write(name, count)
+        eventually(check)
+        readings.append(sent())
+        return sum((after - before) // (900 * 290) for before, after in itertools.pairwise(readings))
+
     for name in "abc":
         write(name, 1)
     sites = Sites(cleanup, tmp_path, "abc")
@@ -80,11 +94,21 @@ def test_a_follower_uploads_a_list_only_when_the_leader_lacks_it(start_cluster, 
     leader = eventually(cluster.leader)
     follower = "abc".replace(leader, "")[0]
     eventually(lambda: has(follower, 1))
-    before = sent()
-    for name, count in [(leader, 900), (follower, 900), (follower, 901)]:
-        write(name, count)
-        eventually(lambda name=name, count=count: has(name, count))
-    assert 1 < (sent() - before) / (900 * 290) < 2
+    readings = [sent()]
+    assert uploads_after_writing(leader, 900) == 0
+    assert uploads_after_writing(follower, 900) == 0
+    assert uploads_after_writing(follower, 901) == 1
+
+
+def run_watching_stalls(command):
+    """Returns the exit code, the output, and the longest time for which this process got no CPU meanwhile."""
+    with subprocess.Popen(["timeout", "90", *command], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as process:
+        moments = [time.monotonic()]
+        while process.poll() is None:
+            time.sleep(0.005)
+            moments.append(time.monotonic())
+        moments.append(time.monotonic())
+        return process.returncode, process.communicate()[0], max(after - before for before, after in itertools.pairwise(moments))
 
 
 @pytest.mark.parametrize("target", ["{}:80", "http://{}/"])
@@ -94,11 +118,17 @@ def test_one_lost_syn_fails_no_probe_at_400_ms(binary, cleanup, tmp_path, target
     with server.visit():
         serve(cleanup, http.server.ThreadingHTTPServer(("", 80), http.server.SimpleHTTPRequestHandler))
 
-    def check():
+    # Like the packets' carrier, the probe goes before this process, which therefore sees any stall that delays them.
+    command = ["nice", "-n", "-10", *sites.hosts["a"].launcher, binary, "probe", target.format(server.address)]
+    successes = 0
+    for _ in range(20):
         subprocess.run([*server.launcher, "nft", "flush", "ruleset"], check=True)
-        drop(server, "tcp flags syn numgen inc mod 1000 == 0")
-        command = [*sites.hosts["a"].launcher, binary, "probe", target.format(server.address)]
-        result = subprocess.run(command, capture_output=True, text=True)
-        assert result.returncode == 0, result.stdout + result.stderr
-    # A busy machine may delay the packets further. Without a second connection, no attempt succeeds.
-    eventually(check, seconds=20)
+        drop(server, "tcp flags syn numgen inc mod 1000 == 0 counter")
+        code, output, stall = run_watching_stalls(command)
+        # The probe has 250 ms to spare. Only a measured stall excuses a failure, because the round trip was then not 400 ms.
+        assert code == 0 or stall > 0.1, output
+        assert "counter packets 1 " in subprocess.check_output([*server.launcher, "nft", "list", "ruleset"], text=True)
+        successes += code == 0
+        if successes == 3:
+            return
+    pytest.fail(f"only {successes} of 20 probes succeeded, on a machine that stalls: {output}")
