@@ -45,6 +45,11 @@ struct HTTP2Frame: Equatable {
     /// Source: RFC 7541, §5.1.
     private static func length(_ count: Int) -> [UInt8] {
         guard count >= 127 else { return [UInt8(count)] }
-        return [127] + sequence(first: count - 127) { $0 >= 128 ? $0 >> 7 : nil }.map { $0 >= 128 ? UInt8($0 & 127) | 128 : UInt8($0) }
+        var (bytes, rest): ([UInt8], Int) = ([127], count - 127)
+        while rest >= 128 {
+            bytes.append(UInt8(truncatingIfNeeded: rest) | 128)
+            rest >>= 7
+        }
+        return bytes + [UInt8(rest)]
     }
 }

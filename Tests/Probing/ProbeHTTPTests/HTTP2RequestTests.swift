@@ -51,7 +51,7 @@ struct HTTP2RequestTests {
         #expect(first.filter { $0.kind == .data }.flatMap(\.payload).count == min(count, 65_535))
         let updates: [Frame] = [0, 1].map { Frame(kind: .windowUpdate, stream: $0, payload: Frame.word(50_000)) }
         let all: [Frame] = try (first + reply(of: codec, to: settings + updates)).filter { $0.stream == 1 }
-        #expect(all.dropFirst().flatMap(\.payload) == body)
+        #expect(all.dropFirst().flatMap(\.payload).elementsEqual(body))
         #expect(all.firstIndex { $0.flags & Frame.endStream != 0 } == all.count - 1)
     }
 

@@ -34,6 +34,6 @@ enum HealthServer {
 
     /// A literal of HPACK.
     private static func field(_ name: String, _ value: String) -> [UInt8] {
-        [0] + [name, value].flatMap { [UInt8($0.utf8.count)] + $0.utf8 }
+        Array([[0, UInt8(name.utf8.count)], Array(name.utf8), [UInt8(value.utf8.count)], Array(value.utf8)].joined())
     }
 }
