@@ -1,16 +1,16 @@
 import ClusterHealth
 import ClusterTransport
+import EventLoops
 public import ExporterConfiguration
 import Glibc
 import LogStorage
 import Logging
 import MaintenanceCalendar
 import MetricsServer
-import NIOCore
-import NIOPosix
 import ProbeKinds
 import RaftCore
 import StatusDocuments
+import Streams
 import WatchList
 import WebSecurity
 
@@ -174,13 +174,24 @@ extension Exporter {
             + [configuration.web.publicAddress, cluster.listensForMembers ? cluster.listenAddress : nil].compactMap { $0 }
         let mistakes = addresses.filter { !$0.isWildcard }.compactMap { address in
             do {
-                try DatagramBootstrap(group: MultiThreadedEventLoopGroup.singleton).bind(host: address.host, port: 0).wait().close().wait()
+                try bindOnce(to: address.host)
                 return String?.none
             } catch {
                 return "\(MetricsServerError(listeningOn: address.description, failed: error))"
             }
         }
         guard mistakes.isEmpty else { throw ConfigurationMistakes(lines: mistakes) }
+    }
+
+    /// Tries the host's first address, which is where a port listens.
+    private static func bindOnce(to host: String) throws {
+        guard let address = try SocketAddress(ip: host, port: 0) ?? SystemNames.addresses(of: host).first else {
+            throw HostLookupFailure.notFound
+        }
+        let descriptor: Int32 = socket(address.family, Int32(SOCK_DGRAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
+        guard descriptor >= 0 else { throw SystemError(errno) }
+        defer { close(descriptor) }
+        guard unsafe address.withRaw({ unsafe bind(descriptor, $0, $1) }) == 0 else { throw SystemError(errno) }
     }
 
     private static func checkConsensus(_ configuration: NodeConfiguration) throws { _ = try replicaConfiguration(configuration) }
@@ -191,8 +202,8 @@ extension Exporter {
         let transport = try transportConfiguration(configuration, own: own)
         _ = try ClusterTransport(
             configuration: transport,
-            hello: hello(configuration, own: own, clusterID: nil, boot: BootID(1)), eventLoop: MultiThreadedEventLoopGroup.singleton.next(),
-            logger: Logger(label: "check") { _ in SwiftLogNoOpLogHandler() }, onEvent: { _ in })
+            hello: hello(configuration, own: own, clusterID: nil, boot: BootID(1)), executor: try consensusLoop.get(),
+            logger: .silent, onEvent: { _ in })
         if case .mutualTLS(let files) = transport.security { try files.checkAcceptance() }
     }
 }

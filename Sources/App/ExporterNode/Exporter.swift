@@ -1,19 +1,18 @@
 import ClusterHealth
 import ClusterTransport
+import EventLoops
 public import ExporterConfiguration
+import Glibc
 import HealthProbes
+import Lifecycle
 import LogStorage
 import Logging
 import MetricsServer
-import NIOCore
-import NIOPosix
 import NodeReplica
 import ProbeRuntime
 import RaftCore
 import ScrapeRendering
-import ServiceLifecycle
 import TargetProbes
-import UnixSignals
 import WatchList
 import WebSecurity
 import WireFormat
@@ -34,14 +33,13 @@ public enum Exporter {
         let log = NodeLog(configuration.log)
         let logger = log.makeLogger()
         // Until the end: without it, SIGHUP ends the process.
-        let hangUps = await UnixSignalsSequence(trapping: .sighup)
+        let hangUps = await SignalTrap([SIGHUP])
         announceStart(configuration, logger)
-        let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
         var exitStatus: Int32 = 0
         do {
             let reloader = Reloader(running: configuration, read: read, log: log, startedAt: startedAt)
             let node = try await assemble(
-                configuration, eventLoop: group.next(), log: log, reload: ReloadService(reloader: reloader, hangUps: hangUps))
+                configuration, executor: try consensusLoop.get(), log: log, reload: ReloadService(reloader: reloader, hangUps: hangUps))
             try await node.run()
             logger.info("stopped")
         } catch {
@@ -50,12 +48,14 @@ public enum Exporter {
             let mayPass = ServiceManager.isPresent && failure.cause is ConfigurationMistakes && lacksAnAddress(configuration)
             exitStatus = mayPass ? ServiceManager.retryExitStatus : failure.exitStatus
         }
-        await end(group)
         // The last lines say why the process ends.
         log.output.flush(within: logPatience)
         withExtendedLifetime(hangUps) {}
         return exitStatus
     }
+
+    /// The event loop of the driver and the transport. No web port runs on it, so no client delays a heartbeat.
+    static let consensusLoop: Result<LoopExecutor, any Error> = Result { try LoopExecutor(name: "consensus") }
 
     /// How long the end of the process may wait for a log that is read slowly.
     private static let logPatience = Duration.seconds(1)
@@ -70,19 +70,10 @@ public enum Exporter {
             ])
     }
 
-    private static func end(_ group: MultiThreadedEventLoopGroup) async {
-        do {
-            try await group.shutdownGracefully()
-        } catch {
-            // The process ends with its event loops either way.
-            return
-        }
-    }
-
     /// - Parameter signals: those that stop the node in order.
     static func assemble(
-        _ configuration: NodeConfiguration, eventLoop: any EventLoop, log: NodeLog, reload: ReloadService,
-        signals: [UnixSignal] = [.sigterm, .sigint], stopLimit: Duration = maximumStop
+        _ configuration: NodeConfiguration, executor: LoopExecutor, log: NodeLog, reload: ReloadService,
+        signals: [Int32] = [SIGTERM, SIGINT], stopLimit: Duration = maximumStop
     ) async throws -> ServiceGroup {
         let logger = log.makeLogger()
         try checkAtStart(configuration)
@@ -103,16 +94,16 @@ public enum Exporter {
             own: own, hello: hello, start: startingPoint.start(cluster), firstPeers: startingPoint.peers(cluster),
             newClusterID: ClusterID(high: random.next(), low: random.next()), provesNames: cluster.tls != nil)
         let driver = NodeDriver(
-            eventLoop: eventLoop, node: Node(settings: settings, replica: replica), store: store, recorder: recorder, logger: logger)
+            executor: executor, node: Node(settings: settings, replica: replica), store: store, recorder: recorder, logger: logger)
         let transport = try ClusterTransport(
-            configuration: try transportConfiguration(configuration, own: own), hello: hello, eventLoop: eventLoop, logger: logger,
+            configuration: try transportConfiguration(configuration, own: own), hello: hello, executor: executor, logger: logger,
             onEvent: { driver.handle($0) })
         var probing: ProbeLoop.Settings = ProbeLoop.Settings(
             observer: own.id, timing: try RosterTiming(interval: configuration.watch.interval, timeout: configuration.watch.timeout),
             userAgent: "quorum-exporter/\(BuildInfo.release)")
         probing.thresholds = { configuration.watch.thresholds.overridden(by: $0.labels) }
         // The driver first, because it answers the transport's events.
-        let watcher = TargetWatcher(probing, logger: logger) { report in eventLoop.execute { driver.received(report) } }
+        let watcher = TargetWatcher(probing, logger: logger) { report in executor.execute { driver.received(report) } }
         let modules = ActiveModules(path: configuration.moduleFile, logger: logger) { watcher.use($0) }
         try modules.reload()
         let stored: StoredRoster? = configuration.web.allowsProbe ? StoredRoster(recovered.state) : nil
@@ -125,7 +116,7 @@ public enum Exporter {
                 startedAt: head.moment, listensForMembers: listensForMembers, log: log, reload: reload, signals: signals,
                 stopLimit: stopLimit, modules: modules, stored: stored)
         } catch {
-            // What has begun ends before the loop it runs on does.
+            // No service will end what has begun.
             await driver.shutDown()
             await onOwnThread(watcher.stop)
             recorder?.finish()
@@ -163,9 +154,9 @@ public enum Exporter {
             }
         var timing = TransportConfiguration.Timing()
         let patience = configuration.health.downAfter / 2
-        timing.maximumBackoff = .nanoseconds(patience.wholeNanoseconds)
-        timing.ping = .nanoseconds(min(.milliseconds(200), patience / 4).wholeNanoseconds)
-        timing.unacknowledged = .nanoseconds(patience.wholeNanoseconds)
+        timing.maximumBackoff = patience
+        timing.ping = min(.milliseconds(200), patience / 4)
+        timing.unacknowledged = patience
         let listen = cluster.listenAddress
         return try TransportConfiguration(
             listenAddress: listen.host.isEmpty ? "0.0.0.0:\(listen.port)" : listen.description, advertiseAddress: own.address,
@@ -261,7 +252,7 @@ public enum Exporter {
     private static func services(
         _ configuration: NodeConfiguration, own: Membership.Member, driver: NodeDriver, transport: ClusterTransport, watcher: TargetWatcher,
         store: LogStore, recorder: FlightRecorder?, startedAt: Moment, listensForMembers: Bool, log: NodeLog, reload: ReloadService,
-        signals: [UnixSignal], stopLimit: Duration, modules: ActiveModules, stored: StoredRoster?
+        signals: [Int32], stopLimit: Duration, modules: ActiveModules, stored: StoredRoster?
     ) throws -> ServiceGroup {
         let logger = log.makeLogger()
         let telemetry = NodeTelemetry()
@@ -295,9 +286,6 @@ public enum Exporter {
             ? [ProbeRoute(driver: driver, documents: documents, watcher: watcher, modules: modules, stored: stored)] : []
         let probeRoutes = probe.isEmpty && configuration.web.telemetryPath != "/probe" ? [ProbeRoute.disabled] : probe.map(\.route)
         if !probe.isEmpty { limits.slowRequests = ProbeRoute.maximumProbes }
-        // The libraries' own lines tell the same as those below, or list all parts of the program.
-        var quietLogger = logger
-        quietLogger.logLevel = .warning
         let ports = PortCount(configuration.web.publicAddress == nil ? 2 : 3) {
             ServiceManager.reportReady(logger: logger)
             Task { await driver.perform(.portsOpened) }
@@ -373,20 +361,9 @@ public enum Exporter {
         if let alerts { all.append(alerts) }
         if let silences { all.append(silences) }
         all.append(HandoverService(driver: driver, isStopping: isStopping, logger: logger))
-        var group = ServiceGroupConfiguration(
-            services: all.map {
-                .init(service: ReportingService(service: $0, logger: logger), failureTerminationBehavior: afterFailure(of: $0))
-            },
-            gracefulShutdownSignals: signals, logger: quietLogger)
-        group.maximumGracefulShutdownDuration = stopLimit
-        return ServiceGroup(configuration: group)
+        return ServiceGroup(services: all.map { ReportingService(service: $0, logger: logger) }, signals: signals, stopLimit: stopLimit)
     }
 
     /// Hand-over and last requests together take less; whatever hangs longer is cut off.
     private static let maximumStop = Duration.seconds(15)
-
-    /// A driver that failed may not go on for a moment; when anything else fails, such as a web address in use, the node stops in order.
-    private static func afterFailure(of service: any Service) -> ServiceGroupConfiguration.ServiceConfiguration.TerminationBehavior {
-        service is DriverService ? .cancelGroup : .gracefullyShutdownGroup
-    }
 }

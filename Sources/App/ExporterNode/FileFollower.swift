@@ -1,6 +1,6 @@
 import ClusterHealth
+import Lifecycle
 import Logging
-import ServiceLifecycle
 
 /// Applies changes of some files while the node runs, and warns before a certificate ends.
 struct FileFollower: Service {

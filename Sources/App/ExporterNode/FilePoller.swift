@@ -1,6 +1,6 @@
 import HealthProbes
+import Lifecycle
 import Logging
-import ServiceLifecycle
 
 /// Reads files at an interval until shutdown, on a thread that may hang with its disk.
 struct FilePoller {

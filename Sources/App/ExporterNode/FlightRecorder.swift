@@ -1,7 +1,7 @@
 import Dispatch
 import Logging
-import NIOConcurrencyHelpers
 import NodeReplica
+import Synchronization
 
 /// Keeps what a replica takes in and what comes of it in a file, from which `quorum-simulator --replay` makes it happen again.
 ///
@@ -12,9 +12,9 @@ final class FlightRecorder: Sendable {
     private let path: String
     private let logger: Logger
     let queue = DispatchQueue(label: "recording")
-    private let waiting = NIOLockedValueBox(Waiting())
+    private let waiting = Mutex(Waiting())
     /// Touched on the queue only; the lock is never waited for.
-    private let file: NIOLockedValueBox<RecordingFile>
+    private let file: Mutex<RecordingFile>
 
     private struct Waiting {
         var items: [RecordingFile.Item] = []
@@ -53,7 +53,7 @@ final class FlightRecorder: Sendable {
     init(path: String, head: RecordingHead, maximumBytes: Int = RecordingFile.usualMaximumBytes, logger: Logger) throws {
         self.path = path
         self.logger = logger
-        file = NIOLockedValueBox(try RecordingFile(path: path, maximumBytes: maximumBytes))
+        file = Mutex(try RecordingFile(path: path, maximumBytes: maximumBytes))
         enqueue(.head(head), bytes: 0)
     }
 
@@ -74,7 +74,7 @@ final class FlightRecorder: Sendable {
     }
 
     private func enqueue(_ item: RecordingFile.Item, bytes: Int) {
-        let mustSchedule = waiting.withLockedValue { waiting in
+        let mustSchedule = waiting.withLock { waiting in
             guard !waiting.isOver else { return false }
             waiting.add(item, bytes: bytes)
             defer { waiting.isScheduled = true }
@@ -84,16 +84,16 @@ final class FlightRecorder: Sendable {
     }
 
     private func writeWaiting() {
-        let items = waiting.withLockedValue { waiting in
+        let items = waiting.withLock { waiting in
             defer { waiting.take() }
             return waiting.items
         }
-        let ending = file.withLockedValue { file in
+        let ending = file.withLock { file in
             for item in items { file.add(item) }
             return file.write()
         }
         guard let ending else { return }
-        waiting.withLockedValue { $0.isOver = true }
+        waiting.withLock { $0.isOver = true }
         logger.warning("recording \(path) stops: \(ending)")
     }
 }

@@ -1,8 +1,8 @@
 import ClusterTransport
+import Lifecycle
 import Logging
 import NodeReplica
 import RaftCore
-import ServiceLifecycle
 import StatusDocuments
 
 extension NodeDriver {

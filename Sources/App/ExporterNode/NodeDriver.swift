@@ -1,12 +1,12 @@
 import ClusterHealth
 import ClusterTransport
 import Dispatch
+import EventLoops
 import LogStorage
 import Logging
-import NIOConcurrencyHelpers
-import NIOCore
 import NodeReplica
 import RaftCore
+import Synchronization
 import WireFormat
 
 /// Carries out the effects of a `Node`, in order. It decides nothing.
@@ -14,11 +14,8 @@ import WireFormat
 /// Its executor is one event loop, which is also the transport's. So frames, timers and confirmations reach the node one at a time, and
 /// received frames come before a timer that was due meanwhile.
 actor NodeDriver {
-    nonisolated let eventLoop: any EventLoop
-    nonisolated var unownedExecutor: UnownedSerialExecutor {
-        // The loop outlives the actor: the group is shut down after the last service has ended.
-        unsafe eventLoop.executor.asUnownedSerialExecutor()
-    }
+    nonisolated let executor: LoopExecutor
+    nonisolated var unownedExecutor: UnownedSerialExecutor { unsafe executor.asUnownedSerialExecutor() }
 
     private(set) var node: Node
     let store: LogStore
@@ -28,33 +25,31 @@ actor NodeDriver {
     private(set) var watcher: TargetWatcher?
     /// By their sequence numbers.
     var polls: [UInt64: MeasurementPoll] = [:]
-    private var timer: Scheduled<Void>?
+    private var timer: IOLoop.Timer?
     private let snapshotQueue = DispatchQueue(label: "snapshot")
     private(set) var askers = Askers()
-    private let published: NIOLockedValueBox<ReplicaSnapshot>
-    private let ended: EventLoopPromise<Void>
+    private let published: Mutex<ReplicaSnapshot>
+    /// Why the node could not go on; nil while it runs, and after a shutdown.
+    private(set) var failure: (any Error)?
+    private let ended: (stream: AsyncStream<Void>, continuation: AsyncStream<Void>.Continuation) = AsyncStream.makeStream()
 
     /// - Parameter recorder: keeps the inputs of the replica and their effects; nil without `--debug.record`.
-    init(eventLoop: any EventLoop, node: Node, store: LogStore, recorder: FlightRecorder? = nil, logger: Logger) {
-        self.eventLoop = eventLoop
+    init(executor: LoopExecutor, node: Node, store: LogStore, recorder: FlightRecorder? = nil, logger: Logger) {
+        self.executor = executor
         self.node = node
         self.store = store
         self.recorder = recorder
         self.logger = logger
-        ended = eventLoop.makePromise()
-        published = NIOLockedValueBox(node.published)
+        published = Mutex(node.published)
     }
-
-    /// When a start fails before the services run, nothing else ends the promise.
-    deinit { ended.succeed() }
 
     // MARK: For everyone
 
     /// The newest published state; proves nothing.
-    nonisolated var snapshot: ReplicaSnapshot { published.withLockedValue { $0 } }
+    nonisolated var snapshot: ReplicaSnapshot { published.withLock { $0 } }
 
-    /// Completes when the node can no longer go on, with the reason.
-    nonisolated var failure: EventLoopFuture<Void> { ended.futureResult }
+    /// Returns when the node has ended, or the task is cancelled. Only one task may wait.
+    func waitForEnd() async { for await _ in ended.stream {} }
 
     /// Starts with a transport that is bound already.
     func start(transport: ClusterTransport, watcher: TargetWatcher) {
@@ -99,7 +94,7 @@ actor NodeDriver {
     func stop(within budget: Duration) async {
         await withCheckedContinuation { continuation in
             let ticket = askers.add(.stop(continuation))
-            eventLoop.assumeIsolated().scheduleTask(in: .nanoseconds(budget.wholeNanoseconds)) {
+            executor.loop.schedule(after: budget) {
                 self.assumeIsolated { $0.askers.answer(ticket, .stopped) }
             }
             perform(.stopping)
@@ -158,7 +153,7 @@ actor NodeDriver {
                 logProbers(snapshot)
                 logProberNames(snapshot)
                 logPlans(snapshot)
-                published.withLockedValue { $0 = snapshot }
+                published.withLock { $0 = snapshot }
             case .log(let fact): log(fact)
             case .transition(let transition): log(transition)
             case .unwatched(let gap): log(gap)
@@ -172,7 +167,7 @@ actor NodeDriver {
 
     private func write(_ batch: StorageBatch) {
         store.write(batch.writes) { result in
-            self.eventLoop.execute {
+            self.executor.execute {
                 self.assumeIsolated { $0.wrote(batch.number, result) }
             }
         }
@@ -189,17 +184,17 @@ actor NodeDriver {
     private func encode(_ request: SnapshotRequest) {
         snapshotQueue.async {
             let snapshot = request.encoded()
-            self.eventLoop.execute {
+            self.executor.execute {
                 self.assumeIsolated { $0.perform(.snapshotEncoded(snapshot)) }
             }
         }
     }
 
     private func setTimer(_ deadline: MonotonicInstant) {
-        timer?.cancel()
+        executor.loop.cancel(timer)
         guard deadline < .never else { return timer = nil }
         let wait = max(.zero, deadline - SystemClock.moment().monotonic)
-        timer = eventLoop.assumeIsolated().scheduleTask(in: .nanoseconds(wait.wholeNanoseconds)) {
+        timer = executor.loop.schedule(after: wait) {
             self.assumeIsolated { $0.perform(.deadline) }
         }
     }
@@ -207,8 +202,9 @@ actor NodeDriver {
     /// The node stops, or cannot go on. Nothing of it may be stored or sent any more.
     private func end(with error: (any Error)?) {
         guard !askers.isClosed else { return }
-        timer?.cancel()
-        if let error { ended.fail(error) } else { ended.succeed() }
+        executor.loop.cancel(timer)
+        failure = error
+        ended.continuation.finish()
         askers.close()
     }
 }

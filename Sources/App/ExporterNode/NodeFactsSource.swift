@@ -5,10 +5,10 @@ import Exposition
 import HealthProbes
 import LogStorage
 import MetricCatalog
-import NIOConcurrencyHelpers
 import NameResolution
 import NodeReplica
 import RaftCore
+import Synchronization
 import TargetProbes
 import WebSecurity
 
@@ -41,7 +41,7 @@ struct NodeFactsSource: Sendable {
     /// Whether the node has caught up with the cluster and goes on: what `/-/ready` answers, and every document and metric that says so.
     func isReady(_ snapshot: ReplicaSnapshot) -> Bool { snapshot.caughtUp && !isStopping.isSet }
 
-    func facts(_ snapshot: ReplicaSnapshot, servesView: Bool) async throws -> NodeFacts {
+    func facts(_ snapshot: ReplicaSnapshot, servesView: Bool) async -> NodeFacts {
         var facts = NodeFacts(
             version: BuildInfo.version, swiftVersion: BuildInfo.swiftVersion, member: member, isReady: isReady(snapshot),
             clusterName: clusterName, status: snapshot.status, appliedIndex: snapshot.appliedIndex,
@@ -57,7 +57,7 @@ struct NodeFactsSource: Sendable {
         facts.storage = NodeFacts.StorageFacts(
             logEntries: sizes.logEntries, logSizeBytes: sizes.fileBytes, snapshotSizeBytes: sizes.snapshotBytes,
             snapshotTime: snapshot.snapshotTakenAt)
-        let statistics = try await transport.statistics()
+        let statistics = await transport.statistics()
         facts.links = links(snapshot, statistics)
         facts.rejectedConnections = RejectionCause.allCases.map {
             NodeFacts.LabelledCount(label: $0.rawValue, count: statistics.rejectedConnections[$0] ?? 0)
@@ -85,16 +85,16 @@ struct NodeFactsSource: Sendable {
     }
 
     /// The versions of the programs of those that this node is connected to.
-    func peerVersions() async throws -> [NodeID: String] {
-        let pairs = try await transport.statistics().peers.compactMap { peer in
+    func peerVersions() async -> [NodeID: String] {
+        let pairs = await transport.statistics().peers.compactMap { peer in
             peer.endpoint.id.flatMap { id in peer.programVersion.map { (id, $0) } }
         }
         return Dictionary(pairs) { first, _ in first }
     }
 
     /// The paths of the metrics that peers have announced since this process started.
-    func peerTelemetryPaths() async throws -> [NodeID: String] {
-        try await transport.statistics().peers.reduce(into: [:]) { paths, peer in
+    func peerTelemetryPaths() async -> [NodeID: String] {
+        await transport.statistics().peers.reduce(into: [:]) { paths, peer in
             if let id = peer.endpoint.id, let path = peer.telemetryPath { paths[id] = path }
         }
     }
@@ -131,18 +131,18 @@ struct NodeFactsSource: Sendable {
 
 /// The latest results of the probes, for the scrapes.
 final class ProbeBoard: Sendable {
-    private let results = NIOLockedValueBox<[ProbeResult]>([])
+    private let results = Mutex<[ProbeResult]>([])
 
-    var latest: [ProbeResult] { results.withLockedValue { $0 } }
+    var latest: [ProbeResult] { results.withLock { $0 } }
 
-    func post(_ round: ProbeRound) { results.withLockedValue { $0 = round.results } }
+    func post(_ round: ProbeRound) { results.withLock { $0 = round.results } }
 }
 
 /// Set once the process was told to stop.
 final class StopFlag: Sendable {
-    private let flag = NIOLockedValueBox(false)
+    private let flag = Mutex(false)
 
-    var isSet: Bool { flag.withLockedValue { $0 } }
+    var isSet: Bool { flag.withLock { $0 } }
 
-    func set() { flag.withLockedValue { $0 = true } }
+    func set() { flag.withLock { $0 = true } }
 }

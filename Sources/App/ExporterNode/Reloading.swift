@@ -1,12 +1,11 @@
 import ClusterHealth
 import ExporterConfiguration
 import HealthProbes
+import Lifecycle
 import Logging
 import MetricCatalog
 import MetricsServer
-import ServiceLifecycle
 import Synchronization
-import UnixSignals
 
 /// A part of the node that can take something new while it runs, such as certificates that were renewed.
 struct ReloadStep: Sendable {
@@ -152,9 +151,9 @@ final class Reloader: Sendable {
 /// Reloads at each SIGHUP.
 struct ReloadService: Service {
     let reloader: Reloader
-    let hangUps: UnixSignalsSequence
+    let hangUps: SignalTrap
 
     func run() async throws {
-        for await _ in hangUps.cancelOnGracefulShutdown() { _ = await reloader.reload() }
+        await cancelWhenGracefulShutdown { await hangUps.onEach { _ = await reloader.reload() } }
     }
 }

@@ -1,6 +1,6 @@
+import EventLoops
 import Foundation
 import Logging
-import NIOCore
 
 /// systemd, when it runs the node with `Type=notify`. `systemctl start` then waits for the node, and fails if the node cannot start.
 enum ServiceManager {
@@ -17,27 +17,27 @@ enum ServiceManager {
         do {
             try send("READY=1", to: socketPath)
         } catch {
-            logger.warning("cannot tell systemd that the node has started: \(error)")
+            logger.warning("cannot tell systemd that the node has started: \(socketPath): \(error)")
         }
     }
 
     /// Source: sd_notify(3).
-    private static func send(_ message: String, to path: String) throws(IOError) {
+    private static func send(_ message: String, to path: String) throws(SystemError) {
         let name = path.hasPrefix("@") ? [0] + Array(path.utf8.dropFirst()) : Array(path.utf8)
         var address = sockaddr_un()
-        guard name.count < MemoryLayout.size(ofValue: address.sun_path) else { throw IOError(errnoCode: ENAMETOOLONG, reason: path) }
+        guard name.count < MemoryLayout.size(ofValue: address.sun_path) else { throw SystemError(ENAMETOOLONG) }
         address.sun_family = sa_family_t(AF_UNIX)
         unsafe withUnsafeMutableBytes(of: &address.sun_path) { unsafe $0.copyBytes(from: name) }
         let length = socklen_t(MemoryLayout<sa_family_t>.size + name.count)
 
         let descriptor = socket(AF_UNIX, Int32(SOCK_DGRAM.rawValue | SOCK_CLOEXEC.rawValue | SOCK_NONBLOCK.rawValue), 0)
-        guard descriptor >= 0 else { throw IOError(errnoCode: errno, reason: path) }
+        guard descriptor >= 0 else { throw SystemError(errno) }
         defer { close(descriptor) }
         let sent = unsafe withUnsafePointer(to: address) {
             unsafe $0.withMemoryRebound(to: sockaddr.self, capacity: 1) {
                 unsafe sendto(descriptor, message, message.utf8.count, 0, $0, length)
             }
         }
-        guard sent >= 0 else { throw IOError(errnoCode: errno, reason: path) }
+        guard sent >= 0 else { throw SystemError(errno) }
     }
 }

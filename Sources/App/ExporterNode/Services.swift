@@ -2,13 +2,12 @@ import ClusterHealth
 import ClusterTransport
 import ExporterConfiguration
 import HealthProbes
+import Lifecycle
 import LogStorage
 import Logging
-import NIOCore
 import NodeReplica
 import ProbeKinds
 import ProbeRuntime
-import ServiceLifecycle
 import Synchronization
 
 /// Runs until shutdown, or throws when the node cannot go on; stops last.
@@ -16,29 +15,28 @@ struct DriverService: Service {
     let driver: NodeDriver
     let store: LogStore
     let recorder: FlightRecorder?
+    /// Nothing may go on for a moment without the driver. After any other failure, such as a web address in use, the node stops in order.
+    let isEssential: Bool = true
 
     func run() async throws {
         // Nothing more is handed to the replica by then, also when the node could not go on.
         defer { recorder?.finish() }
-        try await withGracefulShutdownHandler {
-            try await withTaskCancellationHandler {
-                try await driver.failure.get()
-            } onCancel: {
-                Task { await driver.shutDown() }
-            }
-        } onGracefulShutdown: {
-            Task { await driver.shutDown() }
-        }
+        await cancelWhenGracefulShutdown { await driver.waitForEnd() }
+        await driver.shutDown()
+        if let failure = await driver.failure { throw failure }
         try store.close()
     }
 }
 
-/// Keeps the connections until shutdown.
+/// Keeps the connections until shutdown or cancellation.
 struct TransportService: Service {
     let transport: ClusterTransport
 
     func run() async throws {
-        try await gracefulShutdown()
+        do { try await gracefulShutdown() } catch {
+            await transport.shutdown()
+            throw error
+        }
         await transport.shutdown()
     }
 }
@@ -117,6 +115,8 @@ struct HandoverService: Service {
 struct ReportingService: Service {
     let service: any Service
     let logger: Logger
+
+    var isEssential: Bool { service.isEssential }
 
     func run() async throws {
         do {

@@ -2,11 +2,11 @@ import ClusterHealth
 import DocumentFiles
 import ExporterConfiguration
 import Foundation
+import Lifecycle
 import Logging
 import NodeReplica
 import ProbeOptions
 import RaftCore
-import ServiceLifecycle
 import StatusDocuments
 import Synchronization
 
@@ -43,7 +43,7 @@ final class SharedFile<Content: SharedContent>: Sendable {
     private let stamps: Mutex<(read: [FileStamp], polled: [FileStamp])> = Mutex(([], []))
 
     /// - Parameter changed: gets the content of each good reading, in order.
-    init(path: String? = nil, logger: Logger = Logger(label: "files"), changed: @escaping @Sendable (Content) -> Void = { _ in }) {
+    init(path: String? = nil, logger: Logger = .silent, changed: @escaping @Sendable (Content) -> Void = { _ in }) {
         (self.path, self.logger, self.changed) = (path, logger, changed)
     }
 

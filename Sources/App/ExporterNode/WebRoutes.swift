@@ -48,7 +48,7 @@ struct WebRoutes: Sendable {
         let outcome = await prove(request)
         let snapshot = picture(outcome)
         let view = viewFacts(outcome)
-        var node = try await facts.facts(snapshot, servesView: view != nil)
+        var node = await facts.facts(snapshot, servesView: view != nil)
         node.targetSources = await driver.sources(polled: polledSources).map(\.facts)
         node.targetListRefused = await driver.errors(of: facts.ownList).map { !$0.isEmpty }
         if exportsLatency { node.targetLatencies = facts.watcher.latencies(of: snapshot.view.roster) }
@@ -141,7 +141,7 @@ struct WebRoutes: Sendable {
             return response
         }
         // A peer that has announced no path most likely has the same flags as this node.
-        let paths = try await facts.peerTelemetryPaths()
+        let paths = await facts.peerTelemetryPaths()
         return try json(DiscoveryTarget.all(membership.members, clusterName: documents.clusterName) { paths[$0] ?? telemetryPath })
     }
 
@@ -153,7 +153,7 @@ struct WebRoutes: Sendable {
     private func status(_ request: WebRequest) async throws -> WebResponse {
         let outcome = await prove(request)
         let snapshot = picture(outcome)
-        let versions = try await facts.peerVersions()
+        let versions = await facts.peerVersions()
         var document = documents.status(
             snapshot, versions: versions, isReady: facts.isReady(snapshot), isServing: viewFacts(outcome) != nil)
         let waitedFor = await driver.waitedFor()

@@ -1,6 +1,5 @@
 import ClusterHealth
 import Foundation
-import NIOHTTP1
 import NodeReplica
 import RaftCore
 import StatusDocuments
@@ -55,7 +54,7 @@ import Testing
         try await withDriver { driver, _ in
             let routes = AdminRoutes(driver: driver)
             for (patience, budget) in [("", Duration.seconds(60)), ("10", .milliseconds(9_500)), ("600", .seconds(60))] {
-                let fields = HTTPHeaders([("X-Prometheus-Scrape-Timeout-Seconds", patience)])
+                let fields = HeaderFields([("X-Prometheus-Scrape-Timeout-Seconds", patience)])
                 let request = WebRequest(method: .post, target: RequestTarget("/"), fields: fields, body: [], remote: "")
                 #expect(routes.budget(of: request) == budget, "\(patience)")
             }

@@ -3,7 +3,6 @@ import ClusterTransport
 import ExporterConfiguration
 import Foundation
 import Logging
-import NIOPosix
 import RaftCore
 import Testing
 import WebSecurity
@@ -96,7 +95,7 @@ import WireFormat
         let secured = try Exporter.transportConfiguration(try configuration(), own: own)
         let hello = Exporter.hello(try configuration(), own: own, clusterID: nil, boot: BootID(1))
         let transport = try ClusterTransport(
-            configuration: secured, hello: hello, eventLoop: MultiThreadedEventLoopGroup.singleton.next(), logger: LogLines().logger,
+            configuration: secured, hello: hello, executor: try sharedLoop.get(), logger: LogLines().logger,
             onEvent: { _ in })
         let files = try #require(FollowedFiles.memberCertificates(transport, secured))
         try expectRenewal(of: files) { try issue(by: authority, days: 60) }

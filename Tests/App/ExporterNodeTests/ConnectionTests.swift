@@ -1,10 +1,9 @@
 import ClusterHealth
 import ClusterTransport
 import Logging
-import NIOCore
-import NIOPosix
 import NodeReplica
 import RaftCore
+import Streams
 import Synchronization
 import TargetProbes
 import TestSupport
@@ -34,13 +33,13 @@ import WireFormat
         func start() async throws -> String {
             let transport = try ClusterTransport(
                 configuration: try TransportConfiguration(listenAddress: "127.0.0.1:0", security: .plaintext(beyondLoopback: false)),
-                hello: hello, eventLoop: MultiThreadedEventLoopGroup.singleton.next(), logger: LogLines().logger
+                hello: hello, executor: try sharedLoop.get(), logger: LogLines().logger
             ) { [self] event in
                 if case .greeted(let connection, _) = event { self.transport?.accept(connection, isTrusted: true) }
                 events.withLock { $0.append(event) }
             }
             started.withLock { $0 = transport }
-            return "127.0.0.1:\(try await transport.start().port ?? 0)"
+            return "127.0.0.1:\(try await transport.start().port)"
         }
 
         /// Waits for an event.
@@ -65,10 +64,10 @@ import WireFormat
         try await withDriver(stored: stored, logger: lines.logger) { driver, _ in
             let transport = try ClusterTransport(
                 configuration: try TransportConfiguration(listenAddress: "127.0.0.1:0", security: .plaintext(beyondLoopback: false)),
-                hello: testedHello, eventLoop: driver.eventLoop, logger: lines.logger, onEvent: { driver.handle($0) })
+                hello: testedHello, executor: driver.executor, logger: lines.logger, onEvent: { driver.handle($0) })
             let watcher = TargetWatcher(ProbeLoop.Settings(observer: testedNode.id), logger: lines.logger) { _ in }
             await driver.start(transport: transport, watcher: watcher)
-            let address = "127.0.0.1:\(try await transport.start().port ?? 0)"
+            let address = "127.0.0.1:\(try await transport.start().port)"
             voter.transport?.setPeers([PeerEndpoint(id: testedNode.id, name: testedNode.name, address: address)])
             try await body(driver, address, voter)
             await transport.shutdown()
@@ -105,7 +104,7 @@ import WireFormat
             }
             #expect(report.observer == testedNode.id)
             beats.cancel()
-            let peer = try #require(try await driver.transport?.statistics().peers.first)
+            let peer = try #require(await driver.transport?.statistics().peers.first)
             #expect(peer.endpoint.name == "b" && peer.outboundOpen && peer.inboundOpen && peer.programVersion == "0.1")
         }
     }
@@ -119,7 +118,7 @@ import WireFormat
                 if case .refusedByPeer(_, let rejection) = event { rejection } else { nil }
             }
             #expect(rejection.reason == .otherCluster && rejection.text == "member of cluster \"other\", this is \"test\"")
-            let counts = try #require(try await driver.transport?.statistics().rejectedConnections)
+            let counts = try #require(await driver.transport?.statistics().rejectedConnections)
             #expect(counts[.clusterName] ?? 0 > 0 && counts[.clusterID] == 0, "\(counts)")
             await stranger.transport?.shutdown()
         }

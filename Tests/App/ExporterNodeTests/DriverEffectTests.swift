@@ -1,8 +1,8 @@
 import ClusterHealth
 import ClusterTransport
+import EventLoops
 import LogStorage
 import Logging
-import NIOCore
 import RaftCore
 import Synchronization
 import TestSupport
@@ -26,31 +26,16 @@ import WireFormat
         let logger = LogLines().logger
         let transport = try ClusterTransport(
             configuration: try TransportConfiguration(listenAddress: "127.0.0.1:0", security: .plaintext(beyondLoopback: false)),
-            hello: testedHello, eventLoop: driver.eventLoop, logger: logger, onEvent: { _ in })
+            hello: testedHello, executor: driver.executor, logger: logger, onEvent: { _ in })
         let other = TargetWatcher(ProbeLoop.Settings(observer: testedNode.id), logger: logger) { _ in }
         await driver.start(transport: transport, watcher: watcher ?? other)
-    }
-
-    /// The result of a driver; nil while it goes on.
-    private final class Ending: Sendable {
-        private let result = Mutex<Result<Void, any Error>?>(nil)
-
-        init(of driver: NodeDriver) { driver.failure.whenComplete { result in self.result.withLock { $0 = result } } }
-
-        var error: (any Error)? {
-            guard case .failure(let error)? = result.withLock({ $0 }) else { return nil }
-            return error
-        }
-
-        var hasCome: Bool { result.withLock { $0 != nil } }
     }
 
     // MARK: The log
 
     @Test func eachLineOfTheNodeHasItsLevel() async throws {
         let lines = LogLines()
-        var logger = lines.logger
-        logger.logLevel = .trace
+        let logger = lines.logger(from: .debug)
         try await withDriver(logger: logger) { driver, _ in
             await driver.carryOut([
                 .tell(.error, "one"), .tell(.warning, "two"), .tell(.notice, "three {x}"), .tell(.debug, "four"),
@@ -62,8 +47,7 @@ import WireFormat
 
     @Test func theStepsOfAnElectionAreForTheLevelDebug() async throws {
         let lines = LogLines()
-        var logger = lines.logger
-        logger.logLevel = .debug
+        let logger = lines.logger(from: .debug)
         let (term, stranger) = (Term(3), NodeID(0xAB))
         let table: [(fact: RaftFact, line: String)] = [
             (.becameFollower(term: term, leader: testedNode.id), "follows a in term 3"),
@@ -108,12 +92,11 @@ import WireFormat
 
     @Test func aWriteThatFailsEndsTheNodeWithItsReason() async throws {
         try await withDriver(stored: DriverEffectTests.alone) { driver, store in
-            let ending = Ending(of: driver)
             try store.close()
             // It votes for itself, and has to store that.
             try await start(driver)
-            try await eventually("the end of the node") { ending.hasCome }
-            let error = try #require(ending.error)
+            await driver.waitForEnd()
+            let error = try #require(await driver.failure)
             #expect("\(error)".contains(store.file), "\(error)")
             #expect(await driver.prove(within: .seconds(600)) == .failed(.leadershipLost))
         }
@@ -122,20 +105,20 @@ import WireFormat
     @Test func nothingIsDoneBehindTheEndOfANode() async throws {
         let lines = LogLines()
         try await withDriver(logger: lines.logger) { driver, _ in
-            let ending = Ending(of: driver)
             await driver.carryOut([.tell(.error, "before"), .end(.removed), .tell(.error, "after"), .end(.diverged("x"))])
             #expect(lines.all == ["error before"])
-            #expect(ending.hasCome && ending.error as? NodeFailure == .removed)
+            await driver.waitForEnd()
+            #expect(await driver.failure as? NodeFailure == .removed)
         }
     }
 
     @Test func aNodeThatIsShutDownHasNotFailed() async throws {
         try await withDriver(stored: DriverEffectTests.alone) { driver, _ in
-            let ending = Ending(of: driver)
             try await start(driver)
-            #expect(!ending.hasCome)
+            #expect(await !driver.askers.isClosed)
             await driver.shutDown()
-            #expect(ending.hasCome && ending.error == nil)
+            await driver.waitForEnd()
+            #expect(await driver.failure == nil)
         }
     }
 
@@ -183,12 +166,13 @@ import WireFormat
 
 extension NodeDriver {
     /// Whether a stop still waits when a later timer of the same event loop is due. Timers keep their order, however busy the machine is.
-    fileprivate func raceStop(within budget: Duration, against limit: TimeAmount) async -> (waited: Duration, isLate: Bool) {
+    fileprivate func raceStop(within budget: Duration, against limit: Duration) async -> (waited: Duration, isLate: Bool) {
         let began = ContinuousClock.now
-        let isWaiting = eventLoop.flatSubmit {
-            self.eventLoop.scheduleTask(in: limit) { self.assumeIsolated { !$0.askers.isEmpty } }.futureResult
+        let (isWaiting, verdict) = AsyncStream<Bool>.makeStream()
+        executor.execute {
+            self.executor.loop.schedule(after: limit) { verdict.yield(self.assumeIsolated { !$0.askers.isEmpty }) }
         }
         await stop(within: budget)
-        return (began.duration(to: .now), (try? await isWaiting.get()) ?? true)
+        return (began.duration(to: .now), await isWaiting.first { @Sendable _ in true } ?? true)
     }
 }

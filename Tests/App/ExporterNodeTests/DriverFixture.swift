@@ -1,9 +1,8 @@
 import ClusterHealth
+import EventLoops
 import Foundation
 import LogStorage
 import Logging
-import NIOCore
-import NIOPosix
 import NodeReplica
 import RaftCore
 import WireFormat
@@ -18,18 +17,20 @@ let testedHello = Hello(
     protocolVersion: 1, clusterName: "test", clusterID: nil, memberName: testedNode.name, incarnation: testedNode.id, boot: BootID(1),
     programVersion: "1", listenAddress: testedNode.address, webURL: testedNode.webURL, kind: .node, bootstrapped: false)
 
-/// A driver with a store and an event loop of its own, and without connections.
+/// Tests share it, because a loop's thread never ends.
+let sharedLoop: Result<LoopExecutor, any Error> = Result { try LoopExecutor(name: "test") }
+
+/// A driver with a store of its own, and without connections.
 ///
 /// - Parameters:
 ///   - entries: the content of its store at the start.
 ///   - electionTimeout: how long it follows or leads without a word from the others.
 func withDriver(
     stored entries: [LogEntry] = [], electionTimeout: Duration = .milliseconds(100),
-    logger: Logger = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() },
+    logger: Logger = .silent,
     _ body: (NodeDriver, LogStore) async throws -> Void
 ) async throws {
     let path = FileManager.default.temporaryDirectory.path + "/driver-\(UUID().uuidString)"
-    let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
     let (store, _) = try LogStore.open(path: path, cluster: "test", member: testedNode.name, incarnation: testedNode.id)
     let state = RecoveredState(hardState: HardState(term: entries.last?.term ?? .zero), entries: entries)
     try await store.keep(state)
@@ -42,11 +43,10 @@ func withDriver(
     let settings = NodeSettings(
         own: testedNode, hello: testedHello, start: .member, firstPeers: [], newClusterID: ClusterID(high: 1, low: 1), provesNames: false)
     let driver = NodeDriver(
-        eventLoop: group.next(), node: Node(settings: settings, replica: replica), store: store, logger: logger)
+        executor: try sharedLoop.get(), node: Node(settings: settings, replica: replica), store: store, logger: logger)
     try await body(driver, store)
     await driver.shutDown()
     try store.close()
-    try await group.shutdownGracefully()
     try FileManager.default.removeItem(atPath: path)
 }
 

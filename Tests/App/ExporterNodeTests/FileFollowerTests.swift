@@ -1,4 +1,4 @@
-import ServiceLifecycle
+import Lifecycle
 import Synchronization
 import TestSupport
 import Testing
@@ -23,10 +23,10 @@ import Testing
                 changed: "changed", kept: "the former ones stay", repaired: "usable", certificate: "the certificate",
                 consequence: "it is refused"))
         let group = ServiceGroup(
-            services: [FileFollower(files: files, logger: lines.logger, patience: .milliseconds(10))], logger: lines.logger)
+            services: [FileFollower(files: files, logger: lines.logger, patience: .milliseconds(10))])
         async let end: Void = group.run()
         while lines.all.isEmpty || reads.withLock({ $0 }) == 0 { await Task.yield() }
-        await group.triggerGracefulShutdown()
+        group.beginShutdown()
         try await end
         #expect(reads.withLock { $0 } == 1)
         #expect(lines.all.contains("error web.yml cannot be read: the disk does not respond"), "\(lines.all)")
@@ -47,10 +47,10 @@ import Testing
             words: .init(
                 changed: "renewed", kept: "the former ones stay", repaired: "usable", certificate: "the certificate",
                 consequence: "it is refused"))
-        let group = ServiceGroup(services: [FileFollower(files: files, logger: lines.logger)], logger: lines.logger)
+        let group = ServiceGroup(services: [FileFollower(files: files, logger: lines.logger)])
         async let end: Void = group.run()
         while looks.withLock({ $0 }) < 6 { await Task.yield() }
-        await group.triggerGracefulShutdown()
+        group.beginShutdown()
         try await end
         let help = "a renewed one is picked up without a restart"
         #expect(

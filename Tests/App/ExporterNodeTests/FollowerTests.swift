@@ -2,10 +2,10 @@ import ClusterHealth
 import Foundation
 import Logging
 import MetricCatalog
-import NIOConcurrencyHelpers
 import NodeReplica
 import RaftCore
 import StatusDocuments
+import Synchronization
 import TestSupport
 import Testing
 
@@ -119,17 +119,17 @@ import Testing
     @Test func aFollowerStopsOnceItsLeaderKnows() async throws {
         try await withFollower { pages, voter in
             await pages.driver.perform(.sample(HealthSample(measuredAt: SystemClock.wall(), version: "1", degradedReasons: [])))
-            let hasStopped = NIOLockedValueBox(false)
+            let hasStopped = Mutex(false)
             let stop = Task {
                 await pages.driver.stop(within: .seconds(3_600))
-                hasStopped.withLockedValue { $0 = true }
+                hasStopped.withLock { $0 = true }
             }
             // Only the response to a heartbeat can tell the leader.
             try await Task.sleep(for: .milliseconds(300))
-            #expect(!hasStopped.withLockedValue { $0 }, "it stopped before its leader knew")
+            #expect(!hasStopped.withLock { $0 }, "it stopped before its leader knew")
             try await eventually("the stop") {
                 await voter.lead()
-                return hasStopped.withLockedValue { $0 }
+                return hasStopped.withLock { $0 }
             }
             await stop.value
         }

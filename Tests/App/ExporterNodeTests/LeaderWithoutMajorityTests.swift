@@ -1,6 +1,5 @@
 import Foundation
 import MetricCatalog
-import NIOHTTP1
 import NodeReplica
 import RaftCore
 import StatusDocuments
@@ -22,7 +21,7 @@ import Testing
 
     /// The answer to a reader that does not wait for long.
     private func answer(_ pages: LonePages, _ path: String) async throws -> (status: Int, text: String, headers: [String: String]) {
-        try await pages.answer(path, fields: ["X-Prometheus-Scrape-Timeout-Seconds": "0.7"])
+        try await pages.answer(path, fields: [("X-Prometheus-Scrape-Timeout-Seconds", "0.7")])
     }
 
     /// It would only ask the same node again.

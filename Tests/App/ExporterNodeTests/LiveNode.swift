@@ -1,10 +1,9 @@
+import EventLoops
 import ExporterConfiguration
 import Foundation
 import Glibc
-import NIOCore
-import NIOPosix
-import ServiceLifecycle
-import UnixSignals
+import Lifecycle
+import Streams
 
 @testable import ExporterNode
 
@@ -47,31 +46,20 @@ actor LiveNode {
         let log = NodeLog(configuration.log, descriptor: descriptor)
         let reloader = Reloader(
             running: configuration, read: { () throws(ConfigurationMistakes) in configuration }, log: log, startedAt: SystemClock.wall())
-        let loops = MultiThreadedEventLoopGroup(numberOfThreads: 1)
-        do {
-            // The signals of the whole test run are not for this node.
-            let reload = ReloadService(reloader: reloader, hangUps: await UnixSignalsSequence(trapping: .sigwinch))
-            let services = try await assembleOncePortsAreFree(configuration, eventLoop: loops.next(), log: log, reload: reload)
-            let end = Task {
-                let result = await Result { try await services.run() }
-                try await loops.shutdownGracefully()
-                try result.get()
-            }
-            running = (services, log, end)
-        } catch {
-            try await loops.shutdownGracefully()
-            throw error
-        }
+        // The signals of the whole test run are not for this node.
+        let reload = ReloadService(reloader: reloader, hangUps: await SignalTrap([]))
+        let services = try await assembleOncePortsAreFree(configuration, executor: try LoopExecutor(name: name), log: log, reload: reload)
+        running = (services, log, Task { try await services.run() })
     }
 
     /// Other tests start processes meanwhile. Such a process has copies of this node's sockets for a moment, also after the node has ended.
     private func assembleOncePortsAreFree(
-        _ configuration: NodeConfiguration, eventLoop: any EventLoop, log: NodeLog, reload: ReloadService
+        _ configuration: NodeConfiguration, executor: LoopExecutor, log: NodeLog, reload: ReloadService
     ) async throws -> ServiceGroup {
         for _ in 0..<100 where hasRun {
             do {
                 return try await Exporter.assemble(
-                    configuration, eventLoop: eventLoop, log: log, reload: reload, signals: [], stopLimit: .seconds(120))
+                    configuration, executor: executor, log: log, reload: reload, signals: [], stopLimit: .seconds(120))
             } catch {
                 guard "\(error)".contains("the address is in use") else { throw error }
                 try await Task.sleep(for: .milliseconds(100))
@@ -79,12 +67,12 @@ actor LiveNode {
         }
         hasRun = true
         return try await Exporter.assemble(
-            configuration, eventLoop: eventLoop, log: log, reload: reload, signals: [], stopLimit: .seconds(120))
+            configuration, executor: executor, log: log, reload: reload, signals: [], stopLimit: .seconds(120))
     }
 
     /// Stops it in order.
     func stop() async throws {
-        await running?.services.triggerGracefulShutdown()
+        running?.services.beginShutdown()
         try await waitForEnd()
     }
 
@@ -130,7 +118,7 @@ actor LiveNode {
                 let answer = try await ask(target, method: method, body: body)
                 if try isExpected(answer) { return answer }
                 last = "\(answer.status) \(answer.text)"
-            } catch is IOError {
+            } catch is SystemError {
                 // It has not opened its socket yet.
             }
             try await Task.sleep(for: .milliseconds(20))
@@ -140,23 +128,31 @@ actor LiveNode {
 
     nonisolated func ask(_ target: String, method: String = "GET", body: String = "") async throws -> Answer {
         let request = "\(method) \(target) HTTP/1.1\r\nHost: test\r\nConnection: close\r\nContent-Length: \(body.utf8.count)\r\n\r\n\(body)"
-        let bootstrap = ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton)
-        let connected: EventLoopFuture<any Channel> = bootstrap.connect(unixDomainSocketPath: folder + "/admin.sock")
-        // The event loop sends the request, because this task may wait for a thread for longer than the node waits for a request.
-        let channel = try await connected.flatMapThrowing { channel in
-            let wrapped = try NIOAsyncChannel<ByteBuffer, ByteBuffer>(wrappingChannelSynchronously: channel)
-            channel.writeAndFlush(ByteBuffer(string: request), promise: nil)
-            return wrapped
-        }.get()
-        let text = try await channel.executeThenClose { inbound, _ in
-            var bytes: [UInt8] = []
-            for try await part in inbound { bytes += part.readableBytesView }
-            return String(decoding: bytes, as: UTF8.self)
+        // A thread sends the request, because this task may wait for its turn for longer than the node waits for a request.
+        let text: String = try await withCheckedThrowingContinuation { continuation in
+            Thread.detachNewThread { continuation.resume(with: Result(catching: { try self.exchange(request) })) }
         }
         guard let end = text.firstRange(of: "\r\n\r\n"), let status = Int(text.split(separator: " ").dropFirst().first ?? "") else {
             throw Unanswered(description: "\(target): \(text)")
         }
         return Answer(status: status, text: String(text[end.upperBound...]))
+    }
+
+    /// Blocks until the node closes the connection.
+    private nonisolated func exchange(_ request: String) throws -> String {
+        guard let address = SocketAddress(socketPath: folder + "/admin.sock") else { throw SystemError(ENAMETOOLONG) }
+        let descriptor = socket(AF_UNIX, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
+        defer { close(descriptor) }
+        var limit = timeval(tv_sec: 120, tv_usec: 0)
+        guard unsafe setsockopt(descriptor, SOL_SOCKET, SO_RCVTIMEO, &limit, socklen_t(MemoryLayout<timeval>.size)) == 0,
+            unsafe address.withRaw({ unsafe connect(descriptor, $0, $1) }) == 0,
+            unsafe send(descriptor, request, request.utf8.count, Int32(MSG_NOSIGNAL)) == request.utf8.count
+        else { throw SystemError(errno) }
+        var (bytes, part) = ([UInt8](), [UInt8](repeating: 0, count: 1 << 16))
+        while case let count = unsafe read(descriptor, &part, part.count), count != 0 {
+            if count > 0 { bytes += part[..<count] } else if errno != EINTR { throw SystemError(errno) }
+        }
+        return String(decoding: bytes, as: UTF8.self)
     }
 }
 

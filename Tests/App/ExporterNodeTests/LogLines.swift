@@ -7,25 +7,12 @@ final class LogLines: Sendable {
 
     var all: [String] { kept.withLock { $0 } }
 
-    var logger: Logger { Logger(label: "test") { [self] _ in Handler(lines: self) } }
+    var logger: Logger { logger(from: .notice) }
 
     /// Keeps lines of the level `info` too.
-    var informed: Logger {
-        var logger = logger
-        logger.logLevel = .info
-        return logger
-    }
+    var informed: Logger { logger(from: .info) }
 
-    private struct Handler: LogHandler {
-        let lines: LogLines
-        var metadata = Logger.Metadata()
-        var logLevel = Logger.Level.notice
-
-        subscript(metadataKey key: String) -> Logger.Metadata.Value? {
-            get { metadata[key] }
-            set { metadata[key] = newValue }
-        }
-
-        func log(event: LogEvent) { lines.kept.withLock { $0.append("\(event.level) \(event.message)") } }
+    func logger(from threshold: Logger.Level) -> Logger {
+        Logger(threshold: threshold) { [self] entry in kept.withLock { $0.append("\(entry.level) \(entry.message)") } }
     }
 }

@@ -3,7 +3,6 @@ import ClusterTransport
 import ExporterConfiguration
 import Foundation
 import Logging
-import NIOHTTP1
 import NodeReplica
 import RaftCore
 import ScrapeRendering
@@ -25,13 +24,13 @@ struct LonePages {
     struct UnknownPath: Error { let path: String }
 
     func answer(
-        _ target: String, method: WebMethod = .get, body: String = "", fields: HTTPHeaders = [:]
+        _ target: String, method: WebMethod = .get, body: String = "", fields: [(String, String)] = []
     ) async throws -> (status: Int, text: String, headers: [String: String]) {
         let target = RequestTarget(target)
         guard let route = routes.first(where: { $0.method == method && $0.path == target.path }) else {
             throw UnknownPath(path: target.path)
         }
-        let request = WebRequest(method: method, target: target, fields: fields, body: Array(body.utf8), remote: "test")
+        let request = WebRequest(method: method, target: target, fields: HeaderFields(fields), body: Array(body.utf8), remote: "test")
         let answer = try await route.handler(request)
         let headers = Dictionary(answer.headers.map { ($0.name, $0.value) }) { first, _ in first }
         return (answer.status, String(decoding: answer.body, as: UTF8.self), headers)
@@ -57,7 +56,7 @@ func withLonePages(
         // It is not started, so it dials nobody.
         let transport = try ClusterTransport(
             configuration: try TransportConfiguration(listenAddress: "127.0.0.1:0", security: .plaintext(beyondLoopback: false)),
-            hello: testedHello, eventLoop: driver.eventLoop, logger: logger, onEvent: { _ in })
+            hello: testedHello, executor: driver.executor, logger: logger, onEvent: { _ in })
         let watcher = TargetWatcher(ProbeLoop.Settings(observer: testedNode.id), logger: logger) { _ in }
         let facts = NodeFactsSource(
             clusterName: "test", webURL: testedNode.webURL, store: store, transport: transport, security: nil, telemetry: telemetry,

@@ -26,7 +26,7 @@ import WireFormat
             snapshot.patienceThousandths = 1_500
             snapshot.snapshotTakenAt = WallTime(milliseconds: 9)
             snapshot.peers[learner.id] = .init(isUp: true, roundTrip: .milliseconds(3))
-            let facts = try await pages.facts.facts(snapshot, servesView: true)
+            let facts = await pages.facts.facts(snapshot, servesView: true)
             #expect(facts.commitDuration?.sumNanoseconds == 1_000_000_000 && facts.syncDuration?.sumNanoseconds == 0)
             #expect(facts.observerPatienceThousandths == 1_500 && facts.storage.snapshotTime == WallTime(milliseconds: 9))
             let link = try #require(facts.links[learner.id])
@@ -84,11 +84,11 @@ import WireFormat
             source.telemetry.proofFailed(.stale)
             source.telemetry.requestAnswered(WebRequestReport(label: "/a", status: 404, duration: .zero))
             let snapshot = pages.driver.snapshot
-            let facts = try await other.facts(snapshot, servesView: false)
+            let facts = await other.facts(snapshot, servesView: false)
             #expect(facts.member == "z" && facts.clusterName == "prod" && facts.webURL == "http://z.example:1")
             #expect(facts.version == BuildInfo.version && facts.swiftVersion == BuildInfo.swiftVersion && !facts.servesView)
             #expect(facts.divergedTime == WallTime(milliseconds: 7) && facts.droppedLogLines == 3)
-            #expect(try await source.facts(snapshot, servesView: true).divergedTime == nil)
+            #expect(await source.facts(snapshot, servesView: true).divergedTime == nil)
             #expect(
                 facts.probes == [
                     .init(name: "cpu", success: true, duration: .milliseconds(1)),

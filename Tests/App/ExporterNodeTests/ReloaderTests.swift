@@ -4,7 +4,6 @@ import Foundation
 import Glibc
 import Logging
 import MetricCatalog
-import NIOHTTP1
 import Synchronization
 import TestSupport
 import Testing
@@ -122,7 +121,7 @@ import Testing
         func post(_ reloader: Reloader, isAllowed: Bool) async throws -> (status: Int, text: String) {
             let route = reloader.route(isAllowed: isAllowed)
             #expect(route.method == .post && route.path == "/-/reload")
-            let request = WebRequest(method: .post, target: RequestTarget(route.path), fields: [:], body: [], remote: "test")
+            let request = WebRequest(method: .post, target: RequestTarget(route.path), fields: HeaderFields(), body: [], remote: "test")
             let answer = try await route.handler(request)
             return (answer.status, String(decoding: answer.body, as: UTF8.self))
         }

@@ -1,11 +1,11 @@
 import ClusterHealth
 import Foundation
 import HealthProbes
+import Lifecycle
 import LogStorage
 import Logging
 import NodeReplica
 import RaftCore
-import ServiceLifecycle
 import Synchronization
 import TestSupport
 import Testing
@@ -16,7 +16,7 @@ import Testing
 @Suite(.idlePool, .timeLimit(.minutes(5))) struct ServicesTests {
     /// Runs a service, tells it to stop once a body has ended, and waits for its end.
     private func run(_ service: any Service, until body: () async throws -> Void) async throws {
-        let group = ServiceGroup(services: [service], logger: LogLines().logger)
+        let group = ServiceGroup(services: [service])
         let task = Task { try await group.run() }
         do {
             try await body()
@@ -24,7 +24,7 @@ import Testing
             task.cancel()
             throw error
         }
-        await group.triggerGracefulShutdown()
+        group.beginShutdown()
         try await task.value
     }
 
@@ -105,6 +105,20 @@ import Testing
             let task = Task { try await DriverService(driver: driver, store: store, recorder: nil).run() }
             await driver.carryOut([.end(.diverged("x"))])
             await #expect(throws: NodeFailure.diverged("x")) { try await task.value }
+        }
+    }
+
+    @Test func aFailedDriverLeavesNoTimeForAHandoverAndAnyOtherFailureDoes() async throws {
+        for driverFails in [true, false] {
+            try await withDriver { driver, store in
+                let isStopping = StopFlag()
+                var all: [any Service] = [DriverService(driver: driver, store: store, recorder: nil)]
+                if driverFails { await driver.carryOut([.end(.removed)]) } else { all.append(Ending(error: NodeFailure.removed)) }
+                all.append(HandoverService(driver: driver, isStopping: isStopping, logger: .silent))
+                let group = ServiceGroup(services: all.map { ReportingService(service: $0, logger: .silent) })
+                await #expect(throws: ReportedFailure.self) { try await group.run() }
+                #expect(isStopping.isSet == !driverFails)
+            }
         }
     }
 

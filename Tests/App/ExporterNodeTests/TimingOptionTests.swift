@@ -2,7 +2,6 @@ import ClusterHealth
 import ClusterTransport
 import DocumentFiles
 import ExporterConfiguration
-import NIOCore
 import NodeReplica
 import RaftCore
 import Testing

@@ -1,7 +1,6 @@
 import ClusterHealth
 import Exposition
 import Foundation
-import NIOHTTP1
 import RaftCore
 import ScrapeRendering
 import StatusDocuments
@@ -34,7 +33,7 @@ import Testing
     private func answer(_ routes: [Route], _ path: String, _ fields: [(String, String)] = []) async throws -> WebResponse {
         let route = try #require(routes.first { $0.path == path })
         return try await route.handler(
-            WebRequest(method: route.method, target: RequestTarget(path), fields: HTTPHeaders(fields), body: [], remote: "test"))
+            WebRequest(method: route.method, target: RequestTarget(path), fields: HeaderFields(fields), body: [], remote: "test"))
     }
 
     private func lines(_ response: WebResponse, _ name: String) -> [String] {

@@ -1,10 +1,10 @@
 import Alerting
 import ClusterHealth
 import ExporterConfiguration
+import Lifecycle
 import Logging
 import NodeReplica
 import RaftCore
-import ServiceLifecycle
 import WireFormat
 
 /// Posts the cluster's alerts to Alertmanager. docs/alerting.md describes the protocol.

@@ -1,6 +1,6 @@
 import ClusterHealth
 import ClusterTransport
-import NIOCore
+import EventLoops
 import NodeReplica
 import RaftCore
 import WireFormat
@@ -11,7 +11,7 @@ import WireFormat
 struct MeasurementPoll {
     var awaited: [NodeID]
     var received: NodeMap<TargetMeasurement>
-    let deadline: Scheduled<Void>
+    let deadline: IOLoop.Timer
     let continuation: CheckedContinuation<NodeMap<TargetMeasurement>, Never>
 
     /// Further requests get only this node's measurement, so that web clients cannot fill the queues between nodes.
@@ -29,7 +29,7 @@ extension NodeDriver {
         // Random, so that a late reply to this node's former process matches nothing.
         let sequence = UInt64.random(in: 0 ... .max)
         return await withCheckedContinuation { continuation in
-            let deadline = eventLoop.assumeIsolated().scheduleTask(in: .nanoseconds(timeout.wholeNanoseconds)) {
+            let deadline = executor.loop.schedule(after: timeout) {
                 self.assumeIsolated { $0.finishPoll(sequence) }
             }
             polls[sequence] = MeasurementPoll(awaited: peers, received: own, deadline: deadline, continuation: continuation)
@@ -54,7 +54,7 @@ extension NodeDriver {
 
     private func finishPoll(_ sequence: UInt64) {
         guard let poll = polls.removeValue(forKey: sequence) else { return }
-        poll.deadline.cancel()
+        executor.loop.cancel(poll.deadline)
         poll.continuation.resume(returning: poll.received)
     }
 }

@@ -1,9 +1,9 @@
 import ClusterHealth
+import Lifecycle
 import Logging
 import MaintenanceCalendar
 import NodeReplica
 import RaftCore
-import ServiceLifecycle
 import WireFormat
 
 /// Keeps the next occurrences of the recurring windows in the replicated schedule. The leader begins and ends them from there.

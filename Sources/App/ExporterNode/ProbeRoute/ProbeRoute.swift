@@ -1,10 +1,10 @@
 import ClusterHealth
+import Lifecycle
 import MetricsServer
 import NodeReplica
 import ProbeKinds
 import ProbeRuntime
 import RaftCore
-import ServiceLifecycle
 import TargetProbes
 
 /// blackbox_exporter's `/probe`: the committed verdict where there is one, otherwise a probe by this node alone, unless the

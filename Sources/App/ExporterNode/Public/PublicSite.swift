@@ -42,7 +42,7 @@ actor PublicSite {
         // Strangers can hold all of these. With the web port's, the connections stay within the descriptors that probes leave.
         (limits.connections, limits.unreadBytes, limits.requestBodyBytes, limits.idleTimeout) = (128, 16 << 20, 0, .seconds(60))
         var portLogger: Logger = logger
-        portLogger[metadataKey: "port"] = "public"
+        portLogger.metadata["port"] = "public"
         return try MetricsServer(
             listenAddresses: [address], routes: routes, limits: limits, hasOwnThread: true, logger: portLogger,
             onListening: { [logger] addresses in

@@ -1,8 +1,8 @@
 import Alerting
 import ExporterConfiguration
+import Lifecycle
 import Logging
 import NodeReplica
-import ServiceLifecycle
 
 /// Reads the silences of each Alertmanager on every node, apart from the posting of alerts.
 ///

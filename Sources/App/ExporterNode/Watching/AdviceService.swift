@@ -1,9 +1,9 @@
 import ClusterHealth
+import Lifecycle
 import Logging
 import MaintenanceCalendar
 import NodeReplica
 import ProbeKinds
-import ServiceLifecycle
 
 /// Logs what does not fit together between the active targets, from whichever source, and this node's files and flags.
 struct AdviceService: Service {

@@ -1,8 +1,8 @@
 import ClusterHealth
+import Lifecycle
 import Logging
 import NodeReplica
 import RaftCore
-import ServiceLifecycle
 import Synchronization
 import WatchList
 

@@ -2,6 +2,7 @@ import ClusterHealth
 import ExporterConfiguration
 import FoundationEssentials
 import HealthProbes
+import Lifecycle
 import Logging
 import NodeReplica
 import ProbeHTTP
@@ -9,7 +10,6 @@ import ProbeKinds
 import ProbeOptions
 import PrometheusTargets
 import RaftCore
-import ServiceLifecycle
 import WatchList
 
 /// Polls one Prometheus server for its targets, and hands each result to the node.

@@ -30,48 +30,25 @@ final class NodeLog: Sendable {
     }
 
     /// A logger whose lines go here.
-    func makeLogger() -> Logger { Logger(label: "quorum-exporter") { _ in LineLogHandler(log: self) } }
-}
-
-/// Makes one line of each message.
-struct LineLogHandler: LogHandler {
-    private let log: NodeLog
-    /// The least important level of this logger. The node's log may leave out more.
-    private var least = Logger.Level.trace
-    var metadata: Logger.Metadata = [:]
-
-    init(log: NodeLog) { self.log = log }
-
-    var logLevel: Logger.Level {
-        get { max(log.level.least, least) }
-        set { least = newValue }
-    }
-
-    subscript(metadataKey key: String) -> Logger.Metadata.Value? {
-        get { metadata[key] }
-        set { metadata[key] = newValue }
-    }
-
-    func log(event: LogEvent) {
-        let extra = metadata.merging(event.metadata ?? [:]) { _, new in new }
-        var fields = extra.sorted { $0.key < $1.key }.map { ($0.key, $0.value.description) }
-        if let error = event.error { fields.append(("error", "\(error)")) }
-        log.output.write(log.format.line(level: .init(event.level), message: event.message.description, fields))
+    func makeLogger() -> Logger {
+        Logger(threshold: self.level.least) { [self] entry in
+            output.write(format.line(level: .init(entry.level), message: entry.message, entry.metadata.sorted { $0.key < $1.key }))
+        }
     }
 }
 
 extension NodeConfiguration.Log.Level {
-    /// The library has seven levels, and the log shows four.
+    /// The log shows a notice as `info`.
     init(_ level: Logger.Level) {
         switch level {
-        case .trace, .debug: self = .debug
+        case .debug: self = .debug
         case .info, .notice: self = .info
         case .warning: self = .warn
-        case .error, .critical: self = .error
+        case .error: self = .error
         }
     }
 
-    /// The least important level that is written. The libraries' traces never are.
+    /// The least important level that is written.
     var least: Logger.Level {
         switch self {
         case .debug: .debug

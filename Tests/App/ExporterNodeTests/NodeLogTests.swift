@@ -6,7 +6,7 @@ import Testing
 
 @testable import ExporterNode
 
-@Suite struct LineLogHandlerTests {
+@Suite struct NodeLogTests {
     @Test func aLineStaysOneLineAndText() {
         let logfmt = NodeConfiguration.Log.Format.logfmt
         #expect(logfmt.logfmt(("peer", "a-1")) == "peer=a-1")
@@ -30,32 +30,37 @@ import Testing
         return try String(contentsOfFile: path, encoding: .utf8).split(separator: "\n").map(String.init)
     }
 
-    /// The libraries' seven levels are shown as four. Their traces never are.
-    private static let shown = [
-        "debug debug", "info info", "info notice", "warn warning", "error error", "error critical",
-    ]
+    /// A notice is shown as `info`.
+    private static let shown = ["debug debug", "info info", "info notice", "warn warning", "error error"]
 
-    @Test(arguments: [("debug", 6), ("info", 5), ("warn", 3), ("error", 2)])
+    @Test(arguments: [("debug", 5), ("info", 4), ("warn", 2), ("error", 1)])
     func theLogLeavesOutWhatIsBelowItsOwnLevel(level: String, count: Int) throws {
         let lines = try lines(["--log.format=json", "--log.level=\(level)"]) { log in
-            var quiet = log.makeLogger()
-            quiet.logLevel = .error
-            for logger in [log.makeLogger(), quiet] {
-                for level in Logger.Level.allCases { logger.log(level: level, "\(level)", metadata: ["k": "v"]) }
-            }
+            for level in Logger.Level.allCases { log.makeLogger().log(level: level, "\(level)", metadata: ["k": "v"]) }
         }.map { try JSONDecoder().decode([String: String].self, from: Data($0.utf8)) }
-        let expected = LineLogHandlerTests.shown.suffix(count) + LineLogHandlerTests.shown.suffix(2)
+        let expected = NodeLogTests.shown.suffix(count)
         #expect(lines.map { "\($0["level"] ?? "") \($0["msg"] ?? "")" } == Array(expected))
         #expect(lines.allSatisfy { $0["k"] == "v" && $0["ts"] != nil })
+    }
+
+    @Test func aNewLevelReachesTheLoggersThatExist() throws {
+        let lines = try lines([]) { log in
+            let logger = log.makeLogger()
+            logger.debug("before")
+            log.level = .debug
+            logger.debug("after")
+        }
+        #expect(lines.map { $0.split(separator: " ").last } == ["msg=after"])
     }
 
     @Test func theFieldsOfAMessageFollowItByTheirNames() throws {
         let lines = try lines([]) { log in
             var logger = log.makeLogger()
-            logger[metadataKey: "b"] = "old"
-            logger[metadataKey: "c"] = "3"
-            logger.warning("two words", error: ConfigurationMistakes(lines: ["why"]), metadata: ["b": "2", "a": ""])
+            logger.metadata["b"] = "old"
+            logger.metadata["c"] = "3"
+            logger.warning("two words", metadata: ["error": "why", "b": "2", "a": ""])
         }
+        #expect(lines.first?.hasPrefix("ts=") == true)
         #expect(lines.first?.hasSuffix(#"Z level=warn msg="two words" a="" b=2 c=3 error=why"#) == true, "\(lines)")
     }
 }
