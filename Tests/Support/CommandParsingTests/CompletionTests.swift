@@ -22,7 +22,7 @@ import Testing
     }
 
     @Test func `help texts are quoted for each shell`() {
-        #expect(Shell.zsh.script(for: Shop.self).contains(#"'*--note=[The buyer'\''s \[own\] $words\: `any` \\ "text".]:text: '"#))
+        #expect(Shell.zsh.script(for: Shop.self).contains(#"'*--note=[The buyer'\''s \[own\] $words\: `any` \\ "text".]:text:()'"#))
         #expect(Shell.fish.script(for: Shop.self).contains(#"-d 'The buyer\'s [own] $words: `any` \\ "text".'"#))
     }
 }

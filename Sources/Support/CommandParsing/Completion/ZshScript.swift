@@ -42,7 +42,8 @@ enum ZshScript {
 
     private static func action(_ kind: Offer.ValueKind) -> String {
         switch kind {
-        case .text: " "
+        // With only a message for an argument, zsh would list an option instead of completing it.
+        case .text: "()"
         case .file: "_files"
         case .directory: "_files -/"
         }
