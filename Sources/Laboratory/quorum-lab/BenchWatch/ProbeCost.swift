@@ -14,9 +14,9 @@ enum ProbeCost {
     static func measure(on stage: Stage) async throws -> [Comparison] {
         let count = stage.options.targets
         let loads = [
-            Load(kind: "TCP", module: "tcp", targets: (0..<count).map { "\(Server.address($0)):\(WebServer.httpPort)" }, goal: 7),
+            Load(kind: "TCP", module: "tcp", targets: (0..<count).map { "\(Server.address($0)):\(WebServer.httpPort)" }, goal: 6),
             Load(kind: "HTTP", module: "http", targets: (0..<count / 2).map { "\(WebServer.http)/\($0)" }, goal: 5),
-            Load(kind: "HTTPS", module: "http", targets: (0..<count / 5).map { "\(WebServer.https)/\($0)" }, goal: 3),
+            Load(kind: "HTTPS", module: "http", targets: (0..<count / 5).map { "\(WebServer.https)/\($0)" }, goal: 2),
         ]
         var comparisons: [Comparison] = []
         for load in loads {
