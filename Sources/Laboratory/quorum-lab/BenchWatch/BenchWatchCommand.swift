@@ -30,8 +30,12 @@ struct WatchListenerCommand: ParsableCommand {
 
     /// Only there so that the watchdog recognises the process.
     @Argument var folder: String
+    @Argument var port: UInt16
+    @Argument var kept: Int
 
-    func run() throws { try Listener.serve() }
+    func validate() throws { try require("<kept>", kept, in: 1...100_000) }
+
+    func run() throws { try Listener.serve(port: port, kept: kept) }
 }
 
 /// `bench-watch` once it is in its network namespace.

@@ -1,14 +1,14 @@
 import ClusterHarness
 import Glibc
 
-/// Accepts every connection to the port of the servers, on all addresses, in a process of its own.
+/// Accepts every connection to a port, on all addresses, in a process of its own.
 enum Listener {
+    /// That of the servers.
     static let port: UInt16 = 5_000
-    /// The prober hangs up first, as from a real server. So the newest connections stay open for a moment.
-    private static let kept = 2_000
 
     /// Serves until its parent has ended.
-    static func serve() throws {
+    /// - Parameter kept: how many of the newest connections stay open, so that the prober hangs up first, as from a real server.
+    static func serve(port: UInt16, kept: Int) throws {
         let socket = Glibc.socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
         var place = sockaddr_in()
         place.sin_family = sa_family_t(AF_INET)

@@ -20,7 +20,7 @@ final class Stage {
         try Network.build()
         folder = try TemporaryFolder.make()
         watchdog = try Watchdog(folder: folder)
-        _ = try start("/proc/self/exe", [WatchListenerCommand.name, folder])
+        _ = try startListener(port: Listener.port, kept: 2_000)
         try Data("modules: {tcp: {prober: tcp}, http: {prober: http}, brief: {prober: http, timeout: 4s}}\n".utf8).write(
             to: URL(filePath: modulesFile))
         try web.start(on: self)
@@ -38,6 +38,10 @@ final class Stage {
         let path = "\(folder)/\(module)-targets.json"
         try JSONSerialization.data(withJSONObject: [["targets": targets, "labels": ["module": module]]]).write(to: URL(filePath: path))
         return "--watch.file=\(path)"
+    }
+
+    func startListener(port: UInt16, kept: Int) throws -> NodeProcess {
+        try start("/proc/self/exe", [WatchListenerCommand.name, folder, "\(port)", "\(kept)"])
     }
 
     /// - Parameter arguments: must contain the folder, so that the watchdog knows the process.

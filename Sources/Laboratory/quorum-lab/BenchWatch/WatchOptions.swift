@@ -5,7 +5,7 @@ struct WatchOptions: ParsableArguments {
     @Argument(help: "The quorum-exporter binary.") var binary: String
     @Option(help: "Deaths of each kind, 1 to 100.") var runs = 10
     @Option(help: "The length of the part lossy, 1 to 100.") var minutes = 5
-    @Option(help: "The length of each measurement of CPU time, 1 to 600.") var seconds = 20
+    @Option(help: "The length of each measurement of CPU time, and of the part handshakes, 1 to 600.") var seconds = 20
     @Option(help: "Targets in the parts from cpu to history, 200 to 15,000. The goals are for the default.") var targets = 10_000
     @Option(help: "The parts to measure, separated by commas.") var only = CommaList(Part.allCases)
 
@@ -14,7 +14,7 @@ struct WatchOptions: ParsableArguments {
 
     /// Each can be measured alone.
     enum Part: String, CaseIterable, ExpressibleByArgument {
-        case cpu, overload, cost, spread, death, hanging, slow, churn, history, quick, rack, lossy, restart, scrape
+        case cpu, overload, cost, spread, death, hanging, slow, churn, handshakes, history, quick, rack, lossy, restart, scrape
 
         var summary: String {
             switch self {
@@ -26,6 +26,7 @@ struct WatchOptions: ParsableArguments {
             case .hanging: "the same, and memory, beside 1,000 targets that hang"
             case .slow: "the same, and elections, while all targets turn slow"
             case .churn: "the same, and replicated bytes, while targets from Prometheus change"
+            case .handshakes: "memory and elections while 2,000 TLS handshakes hang"
             case .history: "memory, scrapes, the status page and snapshots with 90 days of outages"
             case .quick: "deaths among 1,000 targets that are probed every second"
             case .rack: "10 of 1,000 targets die together"
@@ -45,6 +46,7 @@ struct WatchOptions: ParsableArguments {
             case .hanging: try await Deaths.measureBesideHanging(on: stage)
             case .slow: try await AllSlow.measure(on: stage)
             case .churn: try await Churn.measure(on: stage)
+            case .handshakes: try await HungHandshakes.measure(on: stage)
             case .history: try await LongHistory.measure(on: stage)
             case .quick: try await Deaths.measureQuick(on: stage)
             case .rack: try await Rack.measure(on: stage)
