@@ -81,6 +81,8 @@ import WireFormat
                 clusterName: "prod", webURL: "http://z.example:1", store: source.store, transport: source.transport, security: nil,
                 telemetry: source.telemetry, probes: source.probes, log: lost, reloader: source.reloader, member: "z",
                 isStopping: source.isStopping, watcher: source.watcher, ownList: source.ownList, divergedAt: WallTime(milliseconds: 7))
+            // The wait for the first view may have counted some.
+            let staleBefore = try #require(source.telemetry.proofFailures.first { $0.label == "stale" }).count
             source.telemetry.proofFailed(.stale)
             source.telemetry.requestAnswered(WebRequestReport(label: "/a", status: 404, duration: .zero))
             let snapshot = pages.driver.snapshot
@@ -94,7 +96,7 @@ import WireFormat
                     .init(name: "cpu", success: true, duration: .milliseconds(1)),
                     .init(name: "load", success: false, duration: .seconds(2)),
                 ])
-            #expect(facts.proofFailures.first { $0.label == "stale" }?.count == 1)
+            #expect(facts.proofFailures.first { $0.label == "stale" }?.count == staleBefore + 1)
             #expect(facts.httpRequests == [.init(handler: "/a", code: 404, count: 1)])
             #expect(facts.configReload == source.reloader.state && facts.configReload?.successful == true)
             #expect(facts.certificateExpiry == nil && facts.webCertificateExpiry == nil && facts.targetListDiffers == nil)

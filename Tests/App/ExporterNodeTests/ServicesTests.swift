@@ -45,10 +45,11 @@ import Testing
                 try await eventually("a sample with the problems \(reasons)") { newest()?.degradedReasons == reasons }
                 return try #require(newest())
             }
+            let began = SystemClock.wall()
             try await run(service) {
-                let began = SystemClock.wall()
                 let first = try await sample(reasons: ["storage"])
-                #expect(first.version == BuildInfo.version && abs(first.measuredAt.milliseconds - began.milliseconds) < 60_000)
+                #expect(first.version == BuildInfo.version)
+                #expect(began <= first.measuredAt && first.measuredAt <= SystemClock.wall())
                 isInPlace.withLock { $0 = true }
                 let resources = try await sample(reasons: []).resources
                 let measured: [Any?] = [
