@@ -1,4 +1,4 @@
-"""Which alerts a real cluster posts. No Prometheus runs. The tests share the cluster, and the last one blinds it."""
+"""Which alerts a real cluster posts. No Prometheus runs. The tests share the cluster."""
 
 import json
 import ssl
@@ -120,6 +120,7 @@ def test_restarts_in_maintenance_page_nobody_and_a_dead_target_does(site):
 
 
 def test_a_blind_cluster_pages(site):
+    site.wait_for("www", "state", "up")
     for name in "bc":
         site.hosts[name].ip(f"route add unreachable {FAR}")
     site.webhook.wait_for("firing", "QuorumServersUnwatched")

@@ -1,16 +1,18 @@
-"""Silences in real Alertmanagers, of which two are peers, and the page of a bad night. The tests share one outage, in this order."""
+"""Silences in real Alertmanagers, of which two are peers, and the page of a bad night. The tests share one outage."""
 
 import http.server
 import json
 import re
 import time
+import urllib.request
+from contextlib import ExitStack
 from datetime import UTC, datetime, timedelta, timezone
 
 import pytest
 
 from alertmanagers import Alertmanager, Target, Webhook
 from browser import LAPTOP, PHONE, Browser, each, text
-from programs import HOST, Cluster, eventually, fetch, free_addresses, serve
+from programs import HOST, WITHOUT_PROXY, Cluster, eventually, fetch, free_addresses, serve
 
 RACK = ["db1", "db.2", "db|3"]
 MARKUP = "<img src=x onerror=alert(1)>" + "w" * 80
@@ -26,7 +28,7 @@ def by_hand(matchers, comment):
 
 class Night:
     def __init__(self, stack, directory, binary):
-        self.directory, self.webhook = directory, Webhook(stack)
+        self.directory, self.webhook, self.dead_alertmanager = directory, Webhook(stack), None
         gossip = free_addresses(2)
         peer = [f"--cluster.peer={address}" for address in gossip] + ["--cluster.peer-timeout=1s", "--cluster.settle-timeout=1s"]
         flags = [[f"--cluster.listen-address={address}", *peer] for address in gossip] + [["--cluster.listen-address="]]
@@ -63,6 +65,33 @@ class Night:
                 assert set(names) <= {alert["labels"]["member"] for alert in one.alerts("QuorumServerDown")}
         eventually(have_all)
 
+    def lose_machine(self):
+        """Kills c and one of the peers, unless they are dead already."""
+        if not self.dead_alertmanager:
+            self.cluster.kill("c")
+            self.dead_alertmanager = self.alertmanagers.pop(0)
+            self.dead_alertmanager.process.kill()
+
+    def has_only_its_outage(self):
+        for one in self.alertmanagers:
+            assert sorted(alert["labels"]["member"] for alert in one.alerts("QuorumServerDown")) == sorted([*RACK, "api"])
+            assert not one.alerts("QuorumMostServersDown")
+
+    def expire_silences(self):
+        def expire():
+            for one, ids in zip(self.alertmanagers, self.ids(), strict=True):
+                for silence in ids:
+                    WITHOUT_PROXY.open(urllib.request.Request(f"{one.url}/api/v2/silence/{silence}", method="DELETE"), timeout=120).close()
+            assert not any(self.ids())
+        eventually(expire)
+
+    def with_timely_gossip(self, check):
+        """A node rightly gives a peer its own copy of a silence when gossip takes 3 s. `check` then starts afresh."""
+        def attempt():
+            self.expire_silences()
+            check()
+        eventually(attempt)
+
     def alerts(self, *words, name="a", status=0):
         result = self.cluster.run("alerts", *words, name=name)
         assert result.returncode == status, result.stdout + result.stderr
@@ -79,6 +108,11 @@ class Night:
         """Of the active silences, for each Alertmanager."""
         return [[silence["id"] for silence in json.loads(fetch(f"{one.url}/api/v2/silences")) if silence["status"]["state"] == "active"]
                 for one in self.alertmanagers]
+
+    def expect_resolved(self, name):
+        def check():
+            assert all(alert["labels"]["member"] != name for one in self.alertmanagers for alert in one.alerts("QuorumServerDown"))
+        eventually(check)
 
     def expect_silenced(self, *expected):
         """By Alertmanager's own account. An alert is its `member`, or else its name."""
@@ -97,17 +131,45 @@ class Night:
 
 
 @pytest.fixture(scope="module")
-def night(stack, tmp_path_factory, binary):
-    night = Night(stack, tmp_path_factory.mktemp("night"), binary)
-    yield night
-    assert night.browser.errors == []
+def nights(stack, tmp_path_factory, binary):
+    """Gives the shared night without silences. A new one begins when a test needs the machine that another has killed."""
+    running, night = stack.enter_context(ExitStack()), None
+
+    def expect_no_errors(browser):
+        assert browser.errors == []
+
+    def get(needs_all_machines):
+        nonlocal night
+        if night is None or (needs_all_machines and night.dead_alertmanager):
+            running.close()
+            night = Night(running, tmp_path_factory.mktemp("night"), binary)
+            running.callback(expect_no_errors, night.browser)
+        night.expire_silences()
+        if not night.dead_alertmanager:
+            eventually(night.has_only_its_outage)
+        return night
+    return get
+
+
+@pytest.fixture
+def night(nights):
+    return nights(needs_all_machines=True)
+
+
+@pytest.fixture
+def bad_night(nights):
+    night = nights(needs_all_machines=False)
+    night.lose_machine()
+    return night
 
 
 def test_a_silence_is_shared_by_peers_shown_by_every_node_and_ends_with_its_outage(night):
-    output = night.silence("api", reason="disk ordered", name="b")
-    assert "QuorumServerDown of api: silenced until" in output and "sends no resolve" in output
-    one, peer, lone = night.ids()
-    assert len(one) == len(lone) == 1 and one == peer != lone
+    def silence():
+        output = night.silence("api", reason="disk ordered", name="b")
+        assert "QuorumServerDown of api: silenced until" in output and "sends no resolve" in output
+        one, peer, lone = night.ids()
+        assert len(one) == len(lone) == 1 and one == peer != lone
+    night.with_timely_gossip(silence)
     night.expect_silenced("api")
     for name in "bac":
         [shown] = night.expect_shown((["api"], "disk ordered", []), name=name)
@@ -120,23 +182,23 @@ def test_a_silence_is_shared_by_peers_shown_by_every_node_and_ends_with_its_outa
     public = "http://" + re.findall(r"serves the public status page.* listen=\"?([\d.:]+)", night.cluster.log())[-1]
     assert not re.search("(?i)silence|disk ordered", fetch(f"{public}/status.json") + fetch(f"{public}/"))
 
+    earlier = len(night.webhook.statuses("QuorumServerDown", "api"))
     night.targets["api"].start()
-
-    def is_resolved():
-        assert all(alert["labels"]["member"] != "api" for one in night.alertmanagers for alert in one.alerts("QuorumServerDown"))
-    eventually(is_resolved)
+    night.expect_resolved("api")
     night.kill("api")
     night.expect_silenced()
     night.expect_shown()
-    assert "resolved" not in night.webhook.statuses("QuorumServerDown", "api")
+    assert "resolved" not in night.webhook.statuses("QuorumServerDown", "api")[earlier:]
     night.alerts("unsilence", "api")
     assert night.ids() == [[], [], []]
 
 
 def test_a_group_is_one_silence_from_which_a_target_can_leave(night):
-    assert "of 3 targets" in night.silence("--label=rack=r7", reason="first")
-    night.silence("--label=rack=r7", reason="no power", name="c")
-    assert [len(ids) for ids in night.ids()] == [1, 1, 1]
+    def silence_twice():
+        assert "of 3 targets" in night.silence("--label=rack=r7", reason="first")
+        night.silence("--label=rack=r7", reason="no power", name="c")
+        assert [len(ids) for ids in night.ids()] == [1, 1, 1]
+    night.with_timely_gossip(silence_twice)
     night.expect_silenced(*RACK)
     assert night.alerts("unsilence", "db.2") == "ended the silence of db.2\n"
     night.expect_silenced("db1", "db|3")
@@ -145,20 +207,22 @@ def test_a_group_is_one_silence_from_which_a_target_can_leave(night):
     night.expect_silenced()
 
 
-def test_alerts_from_prometheus_are_silenced_but_not_those_of_another_cluster(night):
+def test_alerts_from_prometheus_are_silenced_but_not_those_of_another_cluster(night, cleanup):
     [own] = [alert["labels"] for alert in night.alertmanagers[0].alerts("QuorumServerDown") if alert["labels"]["member"] == "api"]
     scraped = {name: value for name, value in own.items() if name not in ["sender", "quorum_cluster_id"]} | {"replica": "p1"}
     slow = {"alertname": "QuorumServerSlow", "member": "web", "cluster": "one"}
     alerts = [scraped, slow, scraped | {"cluster": "two"}, slow | {"cluster": "two"}, own | {"quorum_cluster_id": "other"}]
-    night.post("alerts", json.dumps([{"labels": labels} for labels in alerts]).encode(), to=range(3))
+
+    def post(**times):
+        night.post("alerts", json.dumps([{"labels": labels} | times for labels in alerts]).encode(), to=range(3))
+    post()
+    cleanup.callback(lambda: post(startsAt="2020-01-01T00:00:00Z", endsAt=datetime.now(UTC).isoformat()))
     night.silence("api")
     assert "The next QuorumServerSlow in that time is silenced too" in night.silence("web")
     night.expect_silenced("api", "api", "web")
     night.expect_shown((["api", "web"], "on it", []))
     night.alerts("unsilence", "--all")
     night.expect_silenced()
-    past = {"startsAt": "2020-01-01T00:00:00Z", "endsAt": datetime.now(UTC).isoformat()}
-    night.post("alerts", json.dumps([{"labels": labels} | past for labels in alerts]).encode(), to=range(3))
 
 
 def test_a_silence_stays_in_sight_when_its_target_gets_another_dead_address(night):
@@ -202,7 +266,8 @@ def test_a_silence_with_all_labels_of_the_clusters_own_warning_is_shown_and_ende
     assert node.run("alerts", "unsilence", "shop").stdout == "ended the silence of shop\n"
 
 
-def test_a_mass_failure_is_silenced_with_the_last_of_its_targets(night):
+def test_a_mass_failure_is_silenced_with_the_last_of_its_targets(night, cleanup):
+    cleanup.callback(night.targets["web"].start)
     night.kill("web")
     night.webhook.wait_for("firing", "QuorumMostServersDown")
     assert "QuorumMostServersDown still notifies" in night.silence("--label=rack=r7")
@@ -213,7 +278,6 @@ def test_a_mass_failure_is_silenced_with_the_last_of_its_targets(night):
     night.alerts("unsilence", "web")
     night.expect_silenced(*RACK, "api")
     night.alerts("unsilence", "--all")
-    night.targets["web"].start()
 
 
 @pytest.mark.parametrize("words, error", [
@@ -247,31 +311,35 @@ def test_silences_made_in_alertmanager_are_shown_as_text_and_only_narrow_ones_ar
 
 def test_maintenance_for_a_target_that_is_down_says_that_it_resolves_the_alert(night):
     output = night.cluster.succeed("maintenance", "on", "api", "--for=1h", "--reason=x")
-    assert "it is down, so this resolves the alert" in output and "alerts silence" in output
+    night.expect_resolved("api")
     night.cluster.succeed("maintenance", "off", "api")
+    assert "it is down, so this resolves the alert" in output and "alerts silence" in output
 
 
-def test_when_a_machine_dies_the_other_alertmanagers_get_the_silence(night):
-    night.cluster.kill("c")
-    night.alertmanagers[0].process.kill()
-    dead, night.alertmanagers = night.alertmanagers[0], night.alertmanagers[1:]
-
+def test_when_a_machine_dies_the_other_alertmanagers_get_the_silence(bad_night):
     def silence():
-        output = night.silence("c", reason="power supply", status=1)
-        assert "QuorumNodeDown of c: silenced" in output and dead.url in output
+        output = bad_night.silence("c", reason="power supply", status=1)
+        assert "QuorumNodeDown of c: silenced" in output and bad_night.dead_alertmanager.url in output
     eventually(silence)
-    assert all(alert["status"]["silencedBy"] for one in night.alertmanagers for alert in one.alerts("QuorumNodeDown"))
+    assert all(alert["status"]["silencedBy"] for one in bad_night.alertmanagers for alert in one.alerts("QuorumNodeDown"))
 
 
-@pytest.mark.parametrize("name, size, theme", [("night-phone", PHONE, "light"), ("night", LAPTOP, "dark")])
-def test_with_six_kinds_of_trouble_the_first_problem_is_on_the_first_screen(night, name, size, theme):
+def test_with_six_kinds_of_trouble_the_first_problem_is_on_the_first_screen(bad_night):
+    cluster = bad_night.cluster
+    bad_night.post("silences", by_hand({"member": "db.*"}, MARKUP), to=[0])
+    bad_night.post("silences", by_hand({"member": "c"}, "power supply"), to=[0, 1])
+    assert "alerts silence" not in cluster.succeed("maintenance", "on", "queue", "--for=1h", "--reason=upgrade")
+    cluster.kill("a")
+    cluster.start("a", f"--watch.prometheus=http://{free_addresses(1)[0]}")
+    eventually(lambda: cluster.get("/-/ready"))
+    (bad_night.directory / "targets.json").write_text("[")
+    expect_first_screen(bad_night, "night-phone", PHONE, "light")
+    expect_first_screen(bad_night, "night", LAPTOP, "dark")
+    assert "1 of 3 members is down: c" in json.loads(cluster.get("/api/v1/status"))["headline"]["detail"]
+
+
+def expect_first_screen(night, name, size, theme):
     cluster, browser = night.cluster, night.browser
-    if size == PHONE:
-        assert "alerts silence" not in cluster.succeed("maintenance", "on", "queue", "--for=1h", "--reason=upgrade")
-        cluster.kill("a")
-        cluster.start("a", f"--watch.prometheus=http://{free_addresses(1)[0]}")
-        eventually(lambda: cluster.get("/-/ready"))
-        (night.directory / "targets.json").write_text("[")
     browser.open(night.url, size, theme)
     rows = ["1 of 3 members is down: c", "1 of 3 Alertmanagers", "target source .* is stale", "list of a is refused", "in maintenance"]
     browser.wait(text("#findings"), re.compile(".*".join(rows), re.S))
