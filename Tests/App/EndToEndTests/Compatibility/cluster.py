@@ -20,9 +20,11 @@ PAGES = [
     "/metrics", "/cluster/metrics", "/http_sd", "/api/v1/status", "/api/v1/view", "/api/v1/view?proven=false", "/api/v1/events",
     "/api/v1/targets", "/api/v1/targets?fold=true", "/api/v1/targets?limit=x", "/api/v1/grid?group=rack", "/api/v1/uptime",
     "/api/v1/uptime?group=rack", "/api/v1/target?name=c", "/api/v1/target?name=closed", "/api/v1/target?name=secure",
-    "/api/v1/target?name=nobody", "/probe", "/api/v1/uptime?from=2020-01-01",
+    "/api/v1/target?name=nobody", "/probe", "/api/v1/uptime?from=2020-01-01", "/api/v1/uptime?outages=true",
 ]
-PUBLIC_PAGES = ["/", "/status.json", "/badge/state.svg?title=Shop", "/badge/uptime.svg?title=Shop&for=7d", "/badge/state.svg?title=Nobody"]
+PUBLIC_PAGES = [
+    "/", "/status.json", "/logo", "/badge/state.svg?title=Shop", "/badge/uptime.svg?title=Shop&for=7d", "/badge/state.svg?title=Nobody",
+]
 
 
 class Cluster:
@@ -54,6 +56,8 @@ class Cluster:
         self.plan()
         self.probe()
         self.until(lambda: "heartbeat_receivers" in self.request("a", "POST", "/api/v1/alerts/test", admin=True)[1], lambda: "a heartbeat")
+        self.announce()
+        self.silence()
         self.lose_quorum()
         self.observe("json /api/v1/view .members[].reason string", "json /api/v1/view .links[].reason string")
         shutil.rmtree(self.program.directory / "c")
@@ -75,7 +79,7 @@ class Cluster:
             self.program.run("certificates", "issue", name, "--address", HOST, "--days=10").check_returncode()
 
         def public(title: str) -> dict[str, str]:
-            return {"quorum_public": "true", "quorum_title": title, "quorum_group": "Sites"}
+            return {"quorum_public": "true", "quorum_title": title, "quorum_group": "Sites", "quorum_key": title.lower()}
 
         groups = [
             {"targets": [f"https://{self.web['d']}/-/healthy?{n}" for n in range(4)], "labels": {"rack": "up"}},
@@ -83,6 +87,8 @@ class Cluster:
             {"targets": [f"http://{self.closed}/{n}" for n in range(4)], "labels": {"rack": "down"}},
             {"targets": [self.closed], "labels": {"member": "closed", "rack": "down", **public("Shop")}},
             {"targets": [f"https://{self.web['d']}/-/healthy"], "labels": {"member": "secure", "rack": "up", **public("Secure")}},
+            {"targets": [self.closed], "labels": {"member": "private", "rack": "down", "module": "port", "quorum_probers": "a"}},
+            {"targets": [self.closed], "labels": {"member": "orphan", "quorum_probers": "nobody"}},
         ]
         for name in "abc":
             (directory / f"{name}.yml").write_text(f"modules: {{port: {{prober: tcp, timeout: {2 if name == 'c' else 1}s}}}}")
@@ -90,6 +96,7 @@ class Cluster:
             (directory / f"{name}-windows.yml").write_text(json.dumps({"windows": [window]}))
         (directory / "targets.json").write_text(json.dumps(groups))
         (directory / "https.json").write_text(json.dumps(groups[:1]))
+        (directory / "logo.svg").write_text('<svg xmlns="http://www.w3.org/2000/svg"/>')
         (directory / "web.yml").write_text("tls_server_config: {cert_file: d.pem, key_file: d.key}")
 
     def start(self, name: str) -> None:
@@ -109,7 +116,9 @@ class Cluster:
             flags += [f"--cluster.initial-members={members}", "--watch.file=targets.json", f"--probe.config-file={name}.yml"]
             flags += ["--web.enable-probe", f"--watch.prometheus={self.source.url}", "--watch.prometheus-interval=1s"]
             flags += [f"--maintenance.file={name}-windows.yml", f"--alert.alertmanager=http://{self.web['alertmanager']},http://{self.closed}"]
-            flags += [f"--web.public-listen-address={self.web['public']}"] if name == "a" else []
+            if name == "a":
+                flags += [f"--web.public-listen-address={self.web['public']}", "--web.public-name=Shops", "--web.public-logo=logo.svg"]
+                flags += ["--web.public-link=https://shop.example/", "--web.public-degraded"]
             self.program.start(name, *flags, SSL_CERT_FILE="authority.pem")
 
     def administer(self) -> None:
@@ -156,6 +165,18 @@ class Cluster:
             (self.program.directory / file).write_text("[")
             self.observe(f"json /api/v1/status .{key}_errors array")
             (self.program.directory / file).write_text(content)
+
+    def announce(self) -> None:
+        self.succeed("POST", "/api/v1/notices?text=Repairs&for=3600&target=closed")
+        self.observe("json /status.json .notices[].title string")
+        self.succeed("GET", "/api/v1/notices")
+        self.succeed("DELETE", "/api/v1/notices?id=1")
+
+    def silence(self) -> None:
+        self.succeed("POST", "/api/v1/alerts/silences?member=closed&for=3600&reason=known&author=alice")
+        self.observe("json /api/v1/status .silences[].author string", "json /api/v1/targets .targets[].silences[] string",
+                     "json /api/v1/target .target.silences[] string")
+        self.succeed("DELETE", "/api/v1/alerts/silences?member=closed")
 
     def lose_quorum(self) -> None:
         for name in "bc":
