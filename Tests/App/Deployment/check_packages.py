@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 from containers import run, wait_for_targets
 from machines import PACKAGES, SCRIPTS, Machine, base_system
-from programs import ROOT, eventually, fetch, request, serve, start
+from programs import eventually, fetch, request, serve, start
 
 METRICS = "http://127.0.0.1:10310/metrics"
 LOGIN = {"Authorization": "Basic " + base64.b64encode(b"reader:secret").decode()}
@@ -66,11 +66,12 @@ def check_probes_and_password():
     eventually(has_the_zone)
 
 
-def check_notices(text):
-    headings = "\n".join(re.findall(r"^======== .*", text, re.MULTILINE))
-    packages = re.findall(r'url: ".*/(.*?)"', (ROOT / "Package.swift").read_text())
-    for name in [*packages, "BoringSSL", "llhttp", "libyaml", "ICU", "Foundation", "SQLite", "c-ares", "RE2", "libstdc++"]:
-        assert name in headings
+def check_notices(text, has_openssl=True):
+    licenses = dict(re.findall(r"^======== ([\w+.-]+)(.*?)(?=^======== |\Z)", text, re.MULTILINE | re.DOTALL))
+    inside = {"Swift", "nghttp2", "libyaml", "SQLite", "c-ares", "RE2", "libstdc++", "Boost.Beast", "ICU", "UUID"}
+    assert set(licenses) == inside | ({"OpenSSL"} if has_openssl else set())
+    assert all(len(words) > 500 for words in licenses.values())
+    assert not has_openssl or licenses["OpenSSL"].startswith(" 3.")
 
 
 def fail_to_restart(machine, flags, state, message):
@@ -83,6 +84,18 @@ def test_checksums_and_symbol_versions(tmp_path):
     run("sha256sum", "--check", "sha256sums.txt", cwd=PACKAGES)
     run("tar", "--strip-components=1", "-xf", *PACKAGES.glob("*.tar.gz"), cwd=tmp_path)
     run(SCRIPTS / "symbols", tmp_path / "quorum-exporter")
+    run(SCRIPTS / "symbols", PACKAGES / "container/root/usr/bin/quorum-exporter")
+    (package,) = PACKAGES.glob("*.deb")
+    run("dpkg-deb", "--extract", package, tmp_path / "package")
+    run(SCRIPTS / "symbols", tmp_path / "package/usr/bin/quorum-exporter", "--system-openssl")
+    assert "libssl3" in run("dpkg-deb", "--field", package, "Depends")
+
+
+def test_the_manual_and_the_completions_know_commands_and_options(tmp_path):
+    run("tar", "--strip-components=1", "-xf", *PACKAGES.glob("*.tar.gz"), cwd=tmp_path)
+    for name in ["quorum-exporter.8", *(f"completions/quorum-exporter.{shell}" for shell in ["bash", "zsh", "fish"])]:
+        text = (tmp_path / name).read_text().replace("\\-", "-")
+        assert all(word in text for word in ["create-authority", "notify-format", "dry-run", "health.down-after"]), name
 
 
 @pytest.mark.parametrize("kind", INSTALL)
@@ -90,7 +103,7 @@ def test_checksums_and_symbol_versions(tmp_path):
 def test_the_service_runs_under_systemd(roots, settings, cleanup, tmp_path, release, kind):
     machine = Machine(cleanup, tmp_path, roots[release])
     machine.sh(INSTALL[kind])
-    check_notices(machine.sh("cat /usr/share/doc/quorum-exporter/THIRD-PARTY-NOTICES"))
+    check_notices(machine.sh("cat /usr/share/doc/quorum-exporter/THIRD-PARTY-NOTICES"), has_openssl=kind == "archive")
     machine.sh("cd /usr/share/quorum-exporter && ls rules/quorum.rules.yml grafana/*.json ../doc/quorum-exporter/docs/operating.md")
     assert machine.sh("systemd-analyze verify --man=no quorum-exporter.service 2>&1") == ""
     machine.expect("systemd-analyze security quorum-exporter", r"exposure level for quorum-exporter.service: [01]\.")
@@ -112,6 +125,8 @@ def test_the_service_runs_under_systemd(roots, settings, cleanup, tmp_path, rele
     machine.sh(INSTALL[kind])
     machine.sh("systemctl restart quorum-exporter; systemctl reload quorum-exporter")
     check_probes_and_password()
+    mapped = machine.sh("cat /proc/$(systemctl show --value --property=MainPID quorum-exporter)/maps")
+    assert ("/libssl.so.3" in mapped) == (kind == "package")
     machine.expect("systemctl stop quorum-exporter; systemctl show --value --property=Result quorum-exporter", "success")
 
     fail_to_restart(machine, "--log.level=loud", "^failed$", "log.level.*loud")
