@@ -201,7 +201,8 @@ class Site:
         return min(counts)
 
     def mebibytes(self):
-        return sum(map(int, re.findall(r"Vm(?:RSS|Swap):\s+(\d+)", Path(f"/proc/{self.node.pid}/status").read_text()))) / 1024
+        """Without the pages of files, because their eviction would hide a leak."""
+        return sum(map(int, re.findall(r"(?:RssAnon|VmSwap):\s+(\d+)", Path(f"/proc/{self.node.pid}/status").read_text()))) / 1024
 
 
 def cases(stages, *more):
