@@ -143,7 +143,7 @@ public final class ByteStream {
     public func close() {
         guard isOpen else { return }
         if output == .open { output = .ending }
-        write()
+        while canWrite { write() }
         socket.close(on: loop)
         (layer, queue, outgoing) = (.discarding, SendQueue(), [])
         // What the handler holds may call the stream when it is freed.

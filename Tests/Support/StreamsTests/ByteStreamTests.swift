@@ -81,10 +81,13 @@ struct ByteStreamTests {
 
     @Test(arguments: [false, true]) func closingSendsTheLastBytesAndGivesNoEvent(tls: Bool) throws {
         let pair = try StreamPair(tls: tls)
-        pair.server.stream.send([9])
+        // No two of these can be joined, so they take more writes than one turn allows.
+        let parts = [[1], Array(Self.large.prefix(65_536)), [2], Array(Self.large.prefix(65_536)), [3]]
+        pair.server.stream.socket.setSendBuffer(bytes: 200_000)
+        for part in parts { pair.server.stream.send(part) }
         pair.server.stream.close()
         try pair.loop.turn { pair.client.isOver }
-        #expect(pair.client.data == [9] && pair.client.stream.hasTLSEnded == tls)
+        #expect(pair.client.data.count == parts.joined().count && pair.client.stream.hasTLSEnded == tls)
         #expect(pair.server.events.isEmpty && pair.server.unsentWhenTold == nil)
     }
 
