@@ -2,7 +2,6 @@
 #include "trust.h"
 
 #include <string.h>
-#include <strings.h>
 
 /// These bound the signatures that a server can have us check.
 enum { MAXIMUM_DEPTH = 16, MAXIMUM_CANDIDATES = 100 };
@@ -26,21 +25,6 @@ static int are_well_formed(const STACK_OF(GENERAL_SUBTREE) *subtrees) {
     return 1;
 }
 
-/// Whether the name is a wildcard that stands for one of the subtrees, as *.lab.test does for db.lab.test. OpenSSL takes the star literally.
-static int covers_subtree(const ASN1_STRING *name, const STACK_OF(GENERAL_SUBTREE) *subtrees) {
-    const char *pattern = (const char *)ASN1_STRING_get0_data(name);
-    int count = ASN1_STRING_length(name) - 1;
-    if (count < 1 || pattern[0] != '*' || pattern[1] != '.') return 0;
-    for (int index = 0; index < sk_GENERAL_SUBTREE_num(subtrees); index++) {
-        const GENERAL_NAME *base = sk_GENERAL_SUBTREE_value(subtrees, index)->base;
-        int label = base->type == GEN_DNS ? ASN1_STRING_length(base->d.dNSName) - count : 0;
-        if (label <= 0) continue;
-        const char *host = (const char *)ASN1_STRING_get0_data(base->d.dNSName);
-        if (memchr(host, '.', (size_t)label) == NULL && strncasecmp(host + label, pattern + 1, (size_t)count) == 0) return 1;
-    }
-    return 0;
-}
-
 static int check_constraints(X509 *certificate, X509 *ca, int is_leaf) {
     NAME_CONSTRAINTS *constraints = X509_get_ext_d2i(ca, NID_name_constraints, NULL, NULL);
     if (constraints == NULL) return X509_V_OK;
@@ -51,7 +35,6 @@ static int check_constraints(X509 *certificate, X509 *ca, int is_leaf) {
         const GENERAL_NAME *name = sk_GENERAL_NAME_value(names, index);
         if (name->type != GEN_DNS) continue;
         if (!is_well_formed(name->d.dNSName)) error = X509_V_ERR_UNSUPPORTED_NAME_SYNTAX;
-        if (covers_subtree(name->d.dNSName, constraints->excludedSubtrees)) error = X509_V_ERR_EXCLUDED_VIOLATION;
     }
     if (!are_well_formed(constraints->permittedSubtrees) || !are_well_formed(constraints->excludedSubtrees)) {
         error = X509_V_ERR_UNSUPPORTED_CONSTRAINT_SYNTAX;

@@ -1,5 +1,8 @@
-// No security level of OpenSSL admits SHA-1 and refuses MD5. So the level is 0, and this file says which algorithms a path may use.
+// What a path must meet beyond OpenSSL's own checks. No security level admits SHA-1 and refuses MD5, so the algorithms are listed here.
 #include "quorum_openssl.h"
+
+#include <string.h>
+#include <strings.h>
 
 #include <openssl/x509v3.h>
 
@@ -33,13 +36,53 @@ static int check_algorithms(const STACK_OF(X509) *path) {
     return X509_V_OK;
 }
 
+/// Whether the name is a wildcard that stands for one of the subtrees, as *.lab.test does for db.lab.test. OpenSSL takes the star literally.
+static int covers_subtree(const ASN1_STRING *name, const STACK_OF(GENERAL_SUBTREE) *subtrees) {
+    const char *pattern = (const char *)ASN1_STRING_get0_data(name);
+    int count = ASN1_STRING_length(name) - 1;
+    if (count < 1 || pattern[0] != '*' || pattern[1] != '.') return 0;
+    for (int index = 0; index < sk_GENERAL_SUBTREE_num(subtrees); index++) {
+        const GENERAL_NAME *base = sk_GENERAL_SUBTREE_value(subtrees, index)->base;
+        int label = base->type == GEN_DNS ? ASN1_STRING_length(base->d.dNSName) - count : 0;
+        if (label <= 0) continue;
+        const char *host = (const char *)ASN1_STRING_get0_data(base->d.dNSName);
+        if (memchr(host, '.', (size_t)label) == NULL && strncasecmp(host + label, pattern + 1, (size_t)count) == 0) return 1;
+    }
+    return 0;
+}
+
+static int has_excluded_wildcard(const X509 *certificate, const NAME_CONSTRAINTS *constraints) {
+    GENERAL_NAMES *names = X509_get_ext_d2i(certificate, NID_subject_alt_name, NULL, NULL);
+    int is_found = 0;
+    for (int index = 0; !is_found && index < sk_GENERAL_NAME_num(names); index++) {
+        const GENERAL_NAME *name = sk_GENERAL_NAME_value(names, index);
+        is_found = name->type == GEN_DNS && covers_subtree(name->d.dNSName, constraints->excludedSubtrees);
+    }
+    GENERAL_NAMES_free(names);
+    return is_found;
+}
+
+static int check_wildcards(const STACK_OF(X509) *path) {
+    int is_found = 0;
+    for (int ca = 1; !is_found && ca < sk_X509_num(path); ca++) {
+        NAME_CONSTRAINTS *constraints = X509_get_ext_d2i(sk_X509_value(path, ca), NID_name_constraints, NULL, NULL);
+        for (int below = 0; constraints != NULL && !is_found && below < ca; below++) {
+            is_found = has_excluded_wildcard(sk_X509_value(path, below), constraints);
+        }
+        NAME_CONSTRAINTS_free(constraints);
+    }
+    return is_found ? X509_V_ERR_EXCLUDED_VIOLATION : X509_V_OK;
+}
+
 int quorum_openssl_verify(X509_STORE_CTX *check) {
     // Beside alternative names of any kind, the common name is only for people. So a CA's constraints on host names do not apply to it.
     if (X509_get_ext_by_NID(X509_STORE_CTX_get0_cert(check), NID_subject_alt_name, -1) >= 0) {
         X509_VERIFY_PARAM_set_hostflags(X509_STORE_CTX_get0_param(check), X509_CHECK_FLAG_NEVER_CHECK_SUBJECT);
     }
     if (X509_verify_cert(check) == 1) {
-        X509_STORE_CTX_set_error(check, check_algorithms(X509_STORE_CTX_get0_chain(check)));
+        const STACK_OF(X509) *path = X509_STORE_CTX_get0_chain(check);
+        int error = check_algorithms(path);
+        X509_STORE_CTX_set_error(check, error == X509_V_OK ? check_wildcards(path) : error);
     } else if (X509_STORE_CTX_get_error(check) == X509_V_OK) {
         X509_STORE_CTX_set_error(check, X509_V_ERR_UNSPECIFIED);
     }

@@ -48,6 +48,7 @@ import Testing
         ("rsa:1024", "-sha256", "-sha1", true), ("rsa:1024", "-md5", "-sha256", true), ("rsa:1024", "-sha256", "-md5", false),
         ("ec -pkeyopt ec_paramgen_curve:secp112r1", "", "", false), ("ed25519", "", "", true),
         (Identity.p256, "-addext nameConstraints=permitted;DNS:lab.test", "-addext subjectAltName=URI:quorum://c/node/a", true),
+        (Identity.p256, "-addext nameConstraints=excluded;DNS:db.lab.test", "-addext subjectAltName=DNS:*.lab.test", false),
     ])
     func bothSidesAndTheCheckAtStartAgreeOnAChain(rootKey: String, rootFlags: String, leafFlags: String, isAccepted: Bool) throws {
         let root: Identity = try Identity("root", key: rootKey, flags: rootFlags)
