@@ -33,10 +33,8 @@ WARNINGS := $(if $(CI),-warnings-as-errors)
 export QUORUM_REQUIRE_PROGRAMS := 1
 
 # An optimised build without debug information. The second line lets the linker drop unused public functions.
-# The third leaves out the unwind tables of C code, which keeps frame pointers.
 RELEASE := -c release --scratch-path .build-release --static-swift-stdlib -debug-info-format none -Xswiftc -use-ld=lld
-RELEASE += -Xswiftc -Xfrontend -Xswiftc -internalize-at-link -Xcc -ffunction-sections -Xcc -fdata-sections
-RELEASE += -Xcc -fno-asynchronous-unwind-tables -Xcc -fno-unwind-tables
+RELEASE += -Xswiftc -Xfrontend -Xswiftc -internalize-at-link
 BUILD_RELEASE = swift build $(RELEASE)
 
 # Python 3.11 or later with the packages of requirements.txt. A target that uses it depends on PYTHON_READY.

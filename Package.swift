@@ -342,6 +342,20 @@ for target in targets where !(target.name.hasPrefix("C") && target.name.dropFirs
     target.swiftSettings = target.swiftSettings ?? strict
 }
 
+// SwiftPM compiles a module again only when a direct dependency changes, but the size of a struct also depends on the indirect ones.
+// So each target names them all, or an incremental build would link objects that disagree about a layout.
+let direct: [String: [String]] = targets.reduce(into: [:]) { names, target in
+    for case .byNameItem(let name, _) in target.dependencies { names[target.name, default: []].append(name) }
+}
+for target in targets {
+    var reached: Set<String> = []
+    var pending: [String] = direct[target.name] ?? []
+    while let name = pending.popLast() {
+        if reached.insert(name).inserted { pending += direct[name] ?? [] }
+    }
+    target.dependencies = reached.sorted().map { .byName(name: $0) }
+}
+
 let package: Package = Package(
     name: "quorum-exporter", products: [.executable(name: "quorum-exporter", targets: ["quorum-exporter"])], targets: targets,
     cxxLanguageStandard: .cxx17)
