@@ -36,7 +36,7 @@ int quorum_spawn(const char *texts, size_t count, size_t word_count, int input, 
     }
     posix_spawn_file_actions_addopen(&actions, 1, log, O_WRONLY | O_CREAT | O_APPEND, 0600);
     posix_spawn_file_actions_adddup2(&actions, 1, 2);
-    // NIO opens sockets without close-on-exec, and a child with a copy would hold their ports for as long as it lives.
+    // A library may open sockets without close-on-exec, and a child with a copy would hold their ports for as long as it lives.
     posix_spawn_file_actions_addclosefrom_np(&actions, 3);
 
     posix_spawnattr_t attributes;

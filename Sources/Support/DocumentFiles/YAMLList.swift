@@ -2,7 +2,7 @@ import CYaml
 
 /// Reads YAML from the parser's events.
 ///
-/// A tree of Yams would cost more time, and it has no bounds: neither for the depth, nor for aliases of aliases.
+/// A whole tree would cost more time, and it has no bounds: neither for the depth, nor for aliases of aliases.
 @safe public struct YAMLList: ~Copyable {
     /// At an address of its own, because the parser keeps pointers into itself.
     private let parser: UnsafeMutablePointer<yaml_parser_t>

@@ -26,6 +26,11 @@ import Testing
         }
     }
 
+    /// Versions of libyaml differ on `:` and `?` in a flow sequence.
+    @Test func aURLWithAQueryNeedsNoQuotes() throws {
+        #expect(try read("- targets: [http://a/b?c=d]").addresses == ["http://a/b?c=d"])
+    }
+
     @Test func anotherEncodingIsNamedWithItsPlace() throws {
         let folder = try ListFolder()
         try folder.write(Array("# x\n- targets: [B".utf8) + [0xFC, 0x5D], to: "a.yml")
