@@ -20,10 +20,13 @@ final class RawLine: Sendable {
     init(to server: SocketAddress, from own: SocketAddress?, chunks: AsyncStream<[UInt8]>.Continuation) throws(SystemError) {
         let opened = socket(server.family, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
         var (size, on, silence) = (Int32(Self.readBytes), Int32(1), timeval(tv_sec: Self.silenceSeconds, tv_usec: 0))
-        setsockopt(opened, SOL_SOCKET, SO_RCVBUF, &size, 4)
-        setsockopt(opened, Int32(IPPROTO_TCP), TCP_NODELAY, &on, 4)
-        for option in [SO_RCVTIMEO, SO_SNDTIMEO] { setsockopt(opened, SOL_SOCKET, option, &silence, socklen_t(MemoryLayout<timeval>.size)) }
-        guard own?.withRaw({ bind(opened, $0, $1) }) ?? 0 == 0, server.withRaw({ connect(opened, $0, $1) }) == 0 else {
+        unsafe setsockopt(opened, SOL_SOCKET, SO_RCVBUF, &size, 4)
+        unsafe setsockopt(opened, Int32(IPPROTO_TCP), TCP_NODELAY, &on, 4)
+        for option in [SO_RCVTIMEO, SO_SNDTIMEO] {
+            unsafe setsockopt(opened, SOL_SOCKET, option, &silence, socklen_t(MemoryLayout<timeval>.size))
+        }
+        guard unsafe own?.withRaw({ unsafe bind(opened, $0, $1) }) ?? 0 == 0, unsafe server.withRaw({ unsafe connect(opened, $0, $1) }) == 0
+        else {
             defer { Glibc.close(opened) }
             throw SystemError(errno)
         }
@@ -36,13 +39,13 @@ final class RawLine: Sendable {
 
     func send(_ bytes: [UInt8]) throws {
         try descriptor.withLock {
-            guard Glibc.send($0, bytes, bytes.count, Int32(MSG_NOSIGNAL)) == bytes.count else { throw SystemError(errno) }
+            guard unsafe Glibc.send($0, bytes, bytes.count, Int32(MSG_NOSIGNAL)) == bytes.count else { throw SystemError(errno) }
         }
     }
 
     /// Sends what the kernel takes at once, and returns its size.
     func offer(_ bytes: [UInt8]) -> Int {
-        descriptor.withLock { max(0, Glibc.send($0, bytes, bytes.count, Int32(MSG_NOSIGNAL | MSG_DONTWAIT))) }
+        descriptor.withLock { unsafe max(0, Glibc.send($0, bytes, bytes.count, Int32(MSG_NOSIGNAL | MSG_DONTWAIT))) }
     }
 
     func finishSending() { _ = descriptor.withLock { shutdown($0, Int32(SHUT_WR)) } }
@@ -65,8 +68,8 @@ final class RawLine: Sendable {
     private func read(_ opened: Int32, into chunks: AsyncStream<[UInt8]>.Continuation) {
         while permits.wait(timeout: .now() + .seconds(Self.silenceSeconds)) == .success, !isClosing.load(ordering: .sequentiallyConsistent)
         {
-            let chunk = [UInt8](unsafeUninitializedCapacity: Self.readBytes) { room, count in
-                repeat { count = recv(opened, room.baseAddress, Self.readBytes, 0) } while count < 0 && errno == EINTR
+            let chunk = unsafe [UInt8](unsafeUninitializedCapacity: Self.readBytes) { room, count in
+                repeat { count = unsafe recv(opened, room.baseAddress, Self.readBytes, 0) } while count < 0 && errno == EINTR
                 count = max(0, count)
             }
             guard !chunk.isEmpty else { break }
