@@ -208,6 +208,12 @@ import WireFormat
         #expect(throws: WireFormatError.unpaired(field: "view_snapshot.links", count: 1, expected: 0)) { try SnapshotCoding.decode(link) }
     }
 
+    @Test func aRosterWithoutARevisionIsRefused() {
+        // Field 10 again, which sets its field 17 to 0.
+        let bytes = SnapshotCoding.encode(Examples.view) + [0x52, 3, 0x88, 1, 0]
+        #expect(throws: WireFormatError.missing(field: "view_snapshot.roster.revision")) { try SnapshotCoding.decode(bytes) }
+    }
+
     @Test func timesThatLeaveNoRoomForLaterOnesAreRefused() {
         // Field 3, a number above 2⁶².
         let time: [UInt8] = [0x18, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 1]

@@ -7,10 +7,7 @@ func fuzz(_ input: FuzzInput) {
     switch input.variant {
     case 1: checkRoundTrip(input.bytes, FrameCoding.decode, FrameCoding.encode)
     case 2: checkRoundTrip(input.bytes, HealthRoundCoding.decode, HealthRoundCoding.encode)
-    case 3:
-        // A snapshot that no node writes, such as one with targets at revision 0, loses them when it is encoded. The rest must be stable.
-        guard case .success(let view) = Result(catching: { try SnapshotCoding.decode(input.bytes) }) else { return }
-        require(checkRoundTrip(SnapshotCoding.encode(view), SnapshotCoding.decode, SnapshotCoding.encode), "\(view)\ndoes not come back")
+    case 3: checkRoundTrip(input.bytes, SnapshotCoding.decode, SnapshotCoding.encode)
     default:
         let limit: Int = input.variant == 0 ? WireLimits.frameBytes : input.variant
         for case .success(let frame) in input.readBothWays({ frames(in: $0, limit: limit) }) {
