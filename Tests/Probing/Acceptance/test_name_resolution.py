@@ -1,8 +1,6 @@
 """Verdicts on names while the name server misbehaves. `make test-c-ares` runs these with a later c-ares."""
 
 import json
-import os
-import shlex
 import socket
 import time
 from collections import Counter
@@ -12,7 +10,6 @@ from programs import eventually
 from scripted_dns import CNAME, NXDOMAIN, SERVFAIL, A, record, start_name_server
 
 LIVE, DEAD, UNROUTABLE = "127.0.0.2", "127.0.0.9", "2001:db8::1"
-LOADER = shlex.split(os.environ.get("QUORUM_LOADER", ""))
 ASKED = Counter()
 
 
@@ -60,7 +57,7 @@ def zone(stack, network):
 def watch(network, tmp_path, start_cluster):
     def start(hosts, *flags):
         (tmp_path / "targets.json").write_text(json.dumps([{"targets": [f"{host}:80" for host in hosts]}]))
-        return start_cluster("--watch.file=targets.json", *flags, names="a", launcher=lambda name: network.launcher + LOADER)
+        return start_cluster("--watch.file=targets.json", *flags, names="a", launcher=lambda name: network.launcher)
     return start
 
 
