@@ -2,9 +2,11 @@
 #include "quorum_poll.h"
 
 #include <sched.h>
+#include <signal.h>
 #include <stddef.h>
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
+#include <sys/prctl.h>
 
 _Static_assert((int)QUORUM_POLL_READ == (int)EPOLLIN && (int)QUORUM_POLL_WRITE == (int)EPOLLOUT, "epoll's values");
 _Static_assert((int)QUORUM_POLL_ERROR == (int)EPOLLERR && (int)QUORUM_POLL_HANGUP == (int)(EPOLLHUP | EPOLLRDHUP), "epoll's values");
@@ -35,4 +37,14 @@ void quorum_wakeup_signal(int wakeup) { eventfd_write(wakeup, 1); }
 int quorum_cpu_count(void) {
     cpu_set_t set;
     return sched_getaffinity(0, sizeof set, &set) == 0 ? CPU_COUNT(&set) : 1;
+}
+
+void quorum_thread_prepare(const char *name) {
+    // Swift's backtracer pauses the other threads with SIGPROF.
+    static const int kept[] = {SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGPROF, SIGSEGV, SIGSYS, SIGTRAP};
+    sigset_t blocked;
+    sigfillset(&blocked);
+    for (size_t index = 0; index < sizeof kept / sizeof *kept; index++) sigdelset(&blocked, kept[index]);
+    pthread_sigmask(SIG_BLOCK, &blocked, NULL);
+    prctl(PR_SET_NAME, name);
 }

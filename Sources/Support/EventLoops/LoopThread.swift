@@ -20,7 +20,7 @@ public final class LoopThread<State: SendableMetatype>: Sendable {
 
     /// Starts the thread. It runs until `stop`.
     ///
-    /// - Throws: when the process has no descriptor left.
+    /// - Throws: when the process has no descriptor or thread left.
     public init(
         name: String, makeState: @escaping @Sendable (IOLoop) -> State, shutDown: @escaping @Sendable (State) -> Void
     ) throws(SystemError) {
@@ -32,13 +32,16 @@ public final class LoopThread<State: SendableMetatype>: Sendable {
             throw error
         }
         self.wakeup = wakeup
-        // A serial queue gets a thread of its own.
-        DispatchQueue(label: name).async(group: running) { [self] in
-            let loop = IOLoop(owning: poll)
-            let state = makeState(loop)
-            while runJobs(on: state) { loop.turn() }
-            shutDown(state)
-            loop.removeAll()
+        running.enter()
+        do {
+            try ThreadStart.run(named: name) { [self] in
+                serve(IOLoop(owning: poll), makeState: makeState, shutDown: shutDown)
+                running.leave()
+            }
+        } catch {
+            running.leave()
+            close(poll)
+            throw error
         }
     }
 
@@ -62,6 +65,13 @@ public final class LoopThread<State: SendableMetatype>: Sendable {
         inbox.withLock { $0.isStopping = true }
         quorum_wakeup_signal(wakeup)
         running.wait()
+    }
+
+    private func serve(_ loop: IOLoop, makeState: (IOLoop) -> State, shutDown: (State) -> Void) {
+        let state = makeState(loop)
+        while runJobs(on: state) { loop.turn() }
+        shutDown(state)
+        loop.removeAll()
     }
 
     /// - Returns: whether the thread goes on.

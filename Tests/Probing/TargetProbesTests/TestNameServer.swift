@@ -1,4 +1,4 @@
-import Dispatch
+import Foundation
 import Glibc
 import Synchronization
 
@@ -46,7 +46,7 @@ final class TestNameServer: Sendable {
         port = try TestServer.bind(socket, to: "127.0.0.1")
         let state = StateBox(State(names: names, isSilent: isSilent, rotates: rotates, seconds: answersHoldSeconds))
         (self.socket, self.state) = (socket, state)
-        DispatchQueue(label: "test name server").async { TestNameServer.serve(socket, state) }
+        Thread.detachNewThread { TestNameServer.serve(socket, state) }
     }
 
     // Wakes the thread, which closes the socket.

@@ -1,4 +1,4 @@
-import Dispatch
+import Foundation
 import Glibc
 import Synchronization
 
@@ -47,7 +47,7 @@ final class TestServer: Sendable {
         default:
             listen(socket, 64)
             let (socket, accepted) = (socket, accepted)
-            DispatchQueue(label: "test server").async { TestServer.serve(socket, behaviour, accepted) }
+            Thread.detachNewThread { TestServer.serve(socket, behaviour, accepted) }
         }
         self.held = held
     }
@@ -92,7 +92,7 @@ final class TestServer: Sendable {
             let connection = Glibc.accept(socket, nil, nil)
             guard connection >= 0 else { break }
             accepted.value.add(1, ordering: .relaxed)
-            DispatchQueue(label: "test connection").async {
+            Thread.detachNewThread {
                 answer(connection, behaviour)
                 close(connection)
             }

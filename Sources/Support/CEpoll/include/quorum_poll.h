@@ -27,4 +27,7 @@ void quorum_wakeup_signal(int wakeup);
 /// The CPUs on which this process may run; at least 1.
 int quorum_cpu_count(void);
 
+/// Names the calling thread, and leaves all signals to other threads, except those of its own crash.
+void quorum_thread_prepare(const char *name);
+
 #endif

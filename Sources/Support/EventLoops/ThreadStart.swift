@@ -1,0 +1,29 @@
+import CEpoll
+import Glibc
+
+/// Starts a thread outside Dispatch, whose serial queues share a limited pool. A loop would hold one of those threads for good.
+final class ThreadStart {
+    private let name: String
+    private let body: @Sendable () -> Void
+
+    private init(name: String, body: @escaping @Sendable () -> Void) { (self.name, self.body) = (name, body) }
+
+    static func run(named name: String, _ body: @escaping @Sendable () -> Void) throws(SystemError) {
+        let start = unsafe Unmanaged.passRetained(ThreadStart(name: name, body: body))
+        var thread: pthread_t = 0
+        let code = unsafe pthread_create(&thread, nil, { unsafe ThreadStart.main($0) }, start.toOpaque())
+        guard code == 0 else {
+            unsafe start.release()
+            throw SystemError(code)
+        }
+        pthread_detach(thread)
+    }
+
+    private static func main(_ pointer: UnsafeMutableRawPointer?) -> UnsafeMutableRawPointer? {
+        guard let pointer = unsafe pointer else { return nil }
+        let start = unsafe Unmanaged<ThreadStart>.fromOpaque(pointer).takeRetainedValue()
+        unsafe quorum_thread_prepare(start.name)
+        start.body()
+        return nil
+    }
+}
