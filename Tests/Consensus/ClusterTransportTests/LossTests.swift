@@ -111,7 +111,11 @@ import WireFormat
         limits.frameBytes = 128 << 10
         limits.queuedBytes = 256 << 10
         limits.queuedFrames = 50
-        let a = try TestNode(hello: TestNode.hello("a", incarnation: 1), limits: limits)
+        // A ping would be dropped too, between the two counts below.
+        var timing = TestNode.fastTiming
+        timing.ping = .seconds(600)
+        timing.unacknowledged = .seconds(600)
+        let a = try TestNode(hello: TestNode.hello("a", incarnation: 1), limits: limits, timing: timing)
         _ = try await a.start()
         a.transport.setPeers([sink.endpoint])
         try await a.events.await("open") { if case .linkOpened(NodeID(2), _, .outbound) = $0 { true } else { false } }
