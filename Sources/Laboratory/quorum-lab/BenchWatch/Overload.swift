@@ -9,7 +9,7 @@ enum Overload {
         let targets = (0..<stage.options.targets).map { "\(WebServer.https)/\($0)" }
         let flags = [stage.modulesFlag, try stage.listFlag(targets, module: "brief"), "--watch.interval=1s"]
         // nginx shares the cores. It goes first, so that the prober is overloaded and the targets are not.
-        return try await stage.withCluster(.init(nodes: 1, up: nil, flags: flags, niceness: 5)) { watching in
+        return try await stage.withCluster(.init(nodes: 1, up: nil, flags: flags, niceness: 10)) { watching in
             let node = try await watching.leader()
             guard let process = node.current else { throw HarnessError("the node has exited") }
             try await eventually("the first probes", within: .seconds(60), every: .seconds(1)) {

@@ -24,7 +24,8 @@ final class WatchingCluster {
         for node in ["a", "b", "c"] {
             settings.launchers[node] = [
                 "/usr/bin/env", "SSL_CERT_FILE=\(stage.web.caFile)", "nice", "-n", "\(plan.niceness)",
-                "setpriv", "--regid=\(Network.group(of: node))", "--clear-groups",
+                // With this capability, Dispatch would set its threads' niceness back to 0.
+                "setpriv", "--bounding-set=-sys_nice", "--regid=\(Network.group(of: node))", "--clear-groups",
             ]
         }
         cluster = try HarnessCluster(settings)
