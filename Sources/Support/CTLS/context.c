@@ -1,6 +1,6 @@
 #include "internal.h"
 
-// Security level 0 admits TLS 1.0, SHA-1 and RSA 1024. It forbids nothing, so these lists and quorum_openssl_verify name all that is allowed.
+// Security level 0 admits TLS 1.0, SHA-1 and RSA 1024. It forbids nothing, so these lists and quorum_openssl_verify name what is allowed.
 static const char tls13_ciphers[] = "TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256";
 static const char ciphers[] = "ECDHE+AES128+AESGCM:ECDHE+AESGCM:ECDHE+CHACHA20:ECDHE+AES128+SHA1:ECDHE+AES+SHA1:"
                               "AES128-GCM-SHA256:AES256-GCM-SHA384:AES128-SHA:AES256-SHA";
@@ -84,7 +84,8 @@ quorum_context *quorum_context_new(int role, uint16_t minimum, uint16_t maximum,
     quorum_context *context = malloc(sizeof *context);
     if (context == NULL) return NULL;
     *context = (quorum_context){.role = role, .ticket_key_seconds = ticket_key_seconds, .lock = PTHREAD_MUTEX_INITIALIZER};
-    context->ssl = SSL_CTX_new(role == QUORUM_ROLE_SERVER ? TLS_server_method() : TLS_client_method());
+    OSSL_LIB_CTX *library = role == QUORUM_ROLE_PROBER ? quorum_lean_library() : NULL;
+    context->ssl = SSL_CTX_new_ex(library, NULL, role == QUORUM_ROLE_SERVER ? TLS_server_method() : TLS_client_method());
     if (context->ssl != NULL && configure(context, minimum, maximum)) return context;
     quorum_context_free(context);
     return NULL;

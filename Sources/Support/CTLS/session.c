@@ -11,7 +11,8 @@ static bool configure(quorum_session *session, const char *name) {
         return true;
     }
     SSL_set_connect_state(ssl);
-    return (name[0] == 0 || SSL_set_tlsext_host_name(ssl, name)) && SSL_set_alpn_protos(ssl, session->protocols, session->protocol_count) == 0;
+    return (name[0] == 0 || SSL_set_tlsext_host_name(ssl, name))
+           && SSL_set_alpn_protos(ssl, session->protocols, session->protocol_count) == 0;
 }
 
 quorum_session *quorum_session_new(const quorum_context *context, const char *name, const uint8_t *protocols, size_t count) {
@@ -63,7 +64,9 @@ int quorum_session_write(quorum_session *session, const void *bytes, size_t coun
     return result(session, SSL_write_ex(session->ssl, bytes, count, &written));
 }
 
-void quorum_session_judge(quorum_session *session, bool is_accepted) { session->verdict = is_accepted ? VERDICT_ACCEPTED : VERDICT_REFUSED; }
+void quorum_session_judge(quorum_session *session, bool is_accepted) {
+    session->verdict = is_accepted ? VERDICT_ACCEPTED : VERDICT_REFUSED;
+}
 
 void quorum_session_shut_down(quorum_session *session) {
     if (!(SSL_get_shutdown(session->ssl) & SSL_SENT_SHUTDOWN)) SSL_shutdown(session->ssl);

@@ -36,7 +36,7 @@ static int check_algorithms(const STACK_OF(X509) *path) {
     return X509_V_OK;
 }
 
-/// Whether the name is a wildcard that stands for one of the subtrees, as *.lab.test does for db.lab.test. OpenSSL takes the star literally.
+/// Whether the name is a wildcard for one of the subtrees, as *.lab.test is for db.lab.test. OpenSSL takes the star literally.
 static int covers_subtree(const ASN1_STRING *name, const STACK_OF(GENERAL_SUBTREE) *subtrees) {
     const char *pattern = (const char *)ASN1_STRING_get0_data(name);
     int count = ASN1_STRING_length(name) - 1;
