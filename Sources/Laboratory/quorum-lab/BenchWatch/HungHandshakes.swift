@@ -10,9 +10,9 @@ enum HungHandshakes {
     static func measure(on stage: Stage) async throws -> [Comparison] {
         let listener: NodeProcess = try stage.startListener(port: port, kept: kept)
         defer { listener.killAndWait() }
-        let count: Int = stage.options.targets
-        let hanging: [String] = (0..<count / 5).map { "https://\(Server.address($0)):\(port)/" }
-        let healthy: [String] = (0..<count / 100).map { "\(WebServer.https)/\($0)" }
+        let count: Int = stage.options.targets / 10
+        let hanging: [String] = (0..<count * 2).map { "https://\(Server.address($0)):\(port)/" }
+        let healthy: [String] = (0..<count / 10).map { "\(WebServer.https)/\($0)" }
         let flags: [String] = [
             stage.modulesFlag, try stage.listFlag(servers: count), try stage.listFlag(hanging + healthy, module: "http"),
         ]
