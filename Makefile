@@ -118,7 +118,7 @@ test-notifications: test-bundle .build-prometheus3/usr/bin/promtool $(PYTHON_REA
 	QUORUM_MEASURE_NOTIFICATIONS=1 $(RUN_TESTS) aNotificationArrivesWithin90Seconds
 
 # The last commit that users may run. Before you change a format, name the commit before your change.
-FORMER ?= 69e8d82
+FORMER ?= d78ec2b
 FORMER_FOLDER = .build-former/$(shell git rev-parse --verify --quiet $(FORMER)^0)
 
 # A finished program takes the place of FORMER, for example the installed one.
