@@ -3,14 +3,14 @@
 SHELL := /bin/bash
 .DELETE_ON_ERROR:
 .PHONY: demo test test-bundle scenarios simulate mutants bench bench-watch soak lab build package container test-package lint
-.PHONY: test-tools docs test-notifications test-upgrade screenshots protobuf dashboard bench-dashboard bench-page test-outage test-prometheus3
+.PHONY: servers test-tools docs test-notifications test-upgrade screenshots protobuf dashboard bench-dashboard bench-page test-outage test-prometheus3
 .PHONY: kubernetes test-deploy test-c-ares check-release bench-slow-disks bench-sites bench-public-page test-leaks fuzz
 
 # What the build needs, and what the tests need beside it: Debian's packages.
 BUILD_PACKAGES := git zlib1g-dev libcrypt-dev libsqlite3-dev libc-ares-dev libre2-dev libssl-dev libnghttp2-dev libyaml-dev libboost-dev
 LICENSE_PACKAGES := libicu-dev libuuid1
-TEST_PACKAGES  := $(BUILD_PACKAGES) prometheus prometheus-alertmanager curl openssl iproute2 nftables python3 e2fsprogs mount chromium tzdata
-TEST_PACKAGES  += prometheus-blackbox-exporter nginx dnsmasq-base tinyproxy-bin microsocks strace util-linux ca-certificates
+TEST_PACKAGES  := $(BUILD_PACKAGES) curl openssl iproute2 nftables python3 e2fsprogs mount chromium tzdata
+TEST_PACKAGES  += dnsmasq-base tinyproxy-bin microsocks strace util-linux ca-certificates
 TEST_PACKAGES  += protobuf-compiler libfaketime zsh fish
 
 # A debug build for less CPU time: whole modules, no debug information, and no index of C or system modules. SwiftPM needs the index of
@@ -42,6 +42,9 @@ PYTHON := .build-python/bin/python
 PYTHON_READY := .build-python/requirements.txt
 export PYTHONPATH := $(abspath Tests/Support/Python)
 
+# A target that runs Prometheus, Alertmanager, blackbox_exporter or nginx depends on `servers`. Installed ones come first.
+export PATH := $(PATH):/usr/sbin:$(abspath .build-servers/bin)
+
 DEMO_OPTIONS ?= --watch
 BENCH_OPTIONS ?=
 BENCH_WATCH_OPTIONS ?=
@@ -49,7 +52,7 @@ SOAK_MINUTES ?= 10
 SOAK_SEED ?= 1
 SOAK_OPTIONS ?=
 
-demo:
+demo: $(if $(filter --prometheus,$(DEMO_OPTIONS)),servers)
 	@$(call require,$(BUILD_PACKAGES))
 	@$(call build,--product quorum-exporter $(QUICK))
 	@$(DEBUG)/quorum-exporter demo $(DEMO_OPTIONS)
@@ -61,7 +64,10 @@ test: test-tools lint test-bundle
 check-release:
 	$(MAKE) --keep-going simulate test-upgrade test-package test-deploy
 
-test-tools:
+servers:
+	@Tests/Support/unpack-servers.sh .build-servers
+
+test-tools: servers
 	@$(call require,$(TEST_PACKAGES))
 
 test-bundle:
@@ -103,13 +109,13 @@ test-prometheus3: .build-prometheus3/usr/bin/promtool test-bundle
 	Tests/Support/unpack-debian-packages.sh .build-prometheus3 sid prometheus promtool prometheus-alertmanager
 	$@ --version | grep 'version 3\.'
 
-test-c-ares: test-bundle $(PYTHON_READY)
+test-c-ares: servers test-bundle $(PYTHON_READY)
 	@$(call require,$(TEST_PACKAGES) patchelf)
 	Tests/Support/test-newer-libraries.sh .build-c-ares $(BUNDLE) $(DEBUG)/quorum-exporter $(PYTHON)
 
 # Half an hour: from a death to the notification, with rules and routes as they are. First the cluster posts, to Debian's Alertmanager and
 # to the newest one. Then Prometheus does, about targets, and about nodes at three scrape intervals.
-test-notifications: test-bundle .build-prometheus3/usr/bin/promtool $(PYTHON_READY)
+test-notifications: servers test-bundle .build-prometheus3/usr/bin/promtool $(PYTHON_READY)
 	@$(call require,$(TEST_PACKAGES))
 	$(PYTHON) -B Tests/Metrics/Notifications/bench_direct.py $(DEBUG)/quorum-exporter
 	$(PYTHON) -B Tests/Metrics/Notifications/bench_direct.py $(DEBUG)/quorum-exporter \
@@ -125,8 +131,8 @@ FORMER_FOLDER = .build-former/$(shell git rev-parse --verify --quiet $(FORMER)^0
 FORMER_BINARY ?=
 
 # Two minutes once both programs are built. The former one is kept for the next time.
-test-upgrade:
-	@$(call require,$(BUILD_PACKAGES) nginx)
+test-upgrade: servers
+	@$(call require,$(BUILD_PACKAGES))
 ifeq ($(FORMER_BINARY),)
 	@git rev-parse --verify --quiet $(FORMER)^0 >/dev/null || { echo "FORMER=$(FORMER) is no commit of this clone" >&2; exit 1; }
 	[ -d $(FORMER_FOLDER) ] || { rm -rf .build-former/new && mkdir -p .build-former/new && \
@@ -142,7 +148,7 @@ endif
 BINARY ?=
 
 # A quarter of an hour, because the rules and the routes keep their real times.
-test-outage:
+test-outage: servers
 	@$(call require,$(TEST_PACKAGES))
 	@$(if $(BINARY),,$(call build,--product quorum-exporter $(QUICK)))
 	python3 -B Tests/Metrics/DashboardTests/outage.py $(or $(BINARY),$(DEBUG)/quorum-exporter)
@@ -154,12 +160,12 @@ bench-page: lab
 	@$(call require,python3 chromium)
 	python3 -B Tests/Web/Acceptance/bench_page.py .build-release/release/quorum-exporter
 
-bench-public-page: $(if $(BINARY),,build) $(PYTHON_READY)
-	@$(call require,hey nginx)
+bench-public-page: servers $(if $(BINARY),,build) $(PYTHON_READY)
+	@$(call require,hey)
 	$(PYTHON) -B Tests/Web/Acceptance/bench_public_page.py $(PROGRAM)
 
-bench-dashboard:
-	@$(call require,prometheus python3)
+bench-dashboard: servers
+	@$(call require,python3)
 	python3 -B Tests/Metrics/DashboardTests/bench.py $(BENCH_DASHBOARD_OPTIONS)
 
 $(PYTHON_READY): requirements.txt
@@ -188,7 +194,7 @@ screenshots: test-bundle $(PYTHON_READY)
 	@ls $(SCREENSHOTS)
 
 lint: $(PYTHON_READY)
-	@$(call require,$(BUILD_PACKAGES) shellcheck eslint,--no-install-recommends)
+	@$(call require,$(BUILD_PACKAGES) shellcheck eslint)
 	.ci/lint $(PYTHON)
 	swift format lint --strict --recursive --parallel Package.swift Sources Tests
 
@@ -229,7 +235,7 @@ kubernetes:
 
 # The first run bootstraps Debian 12 and 13 in ROOTS, by default .build-roots. The guide mostly waits, so it runs beside the rest.
 test-package: package container .build-release/unicode.flags $(PYTHON_READY)
-	@$(call require,debootstrap buildah systemd-container iproute2 procps openssh-client openssl python3,--no-install-recommends)
+	@$(call require,debootstrap buildah systemd-container iproute2 procps openssh-client openssl python3)
 	packaging/tests/base-system bookworm
 	$(CHECK_DEPLOYMENT) Tests/App/Deployment/check_guide.py & \
 	packaging/tests/compare-foundation $$(cat .build-release/unicode.flags) && \
@@ -238,8 +244,8 @@ test-package: package container .build-release/unicode.flags $(PYTHON_READY)
 
 DEPLOY_TOOLS ?= .build-deploy
 
-test-deploy: $(if $(BINARY),,build) kubernetes $(DEPLOY_TOOLS)/bin/kube-apiserver $(PYTHON_READY)
-	@$(call require,ca-certificates dnsmasq-base iproute2 openssl procps prometheus prometheus-alertmanager)
+test-deploy: servers $(if $(BINARY),,build) kubernetes $(DEPLOY_TOOLS)/bin/kube-apiserver $(PYTHON_READY)
+	@$(call require,ca-certificates dnsmasq-base iproute2 openssl procps)
 	PATH="$(abspath $(DEPLOY_TOOLS))/bin:$$PATH" $(CHECK_DEPLOYMENT) Tests/App/Deployment/check_{kubernetes,pod_updates,compose}.py
 
 $(DEPLOY_TOOLS)/bin/kube-apiserver:
@@ -265,9 +271,9 @@ bench-sites: $(if $(BINARY),,build)
 	@$(call require,python3 iproute2 util-linux etcd-server)
 	python3 -B Tests/Consensus/Acceptance/bench_sites.py $(PROGRAM) $(BENCH_SITES_OPTIONS)
 
-bench-watch: $(if $(BINARY),,build)
+bench-watch: servers $(if $(BINARY),,build)
 	$(BUILD_RELEASE) --product quorum-lab
-	@$(call require,iproute2 nftables util-linux prometheus-blackbox-exporter nginx openssl ca-certificates chromium)
+	@$(call require,iproute2 nftables util-linux openssl ca-certificates chromium)
 	$(LAB) bench-watch $(PROGRAM) $(BENCH_WATCH_OPTIONS)
 
 LEAK_CONNECTIONS ?= 100000
@@ -291,12 +297,13 @@ esac; done; }
 endef
 
 # Installs those of the packages that are missing, through sudo unless we are root. Without dpkg, the step that needs one reports it.
+# It leaves out recommended packages, because Chromium's include services.
 define require
 command -v dpkg-query >/dev/null || exit 0; \
 missing=$$(for package in $(1); do dpkg-query -W -f='$${Status}\n' $$package 2>/dev/null | grep -q 'ok installed' || echo $$package; done); \
 [ -n "$$missing" ] || exit 0; \
 echo "Installing" $$missing; \
 sudo=$$([ "$$(id -u)" = 0 ] || echo sudo); \
-$$sudo apt-get update -qq && $$sudo env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq $(2) $$missing >/dev/null || \
-	{ echo "Install them as root, then try again: apt-get install" $$missing >&2; exit 1; }
+$$sudo apt-get update -qq && $$sudo env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends $$missing >/dev/null || \
+	{ echo "Install them as root, then try again: apt-get install --no-install-recommends" $$missing >&2; exit 1; }
 endef

@@ -13,6 +13,9 @@ os.environ.pop("CI", None)
 from network import Network  # noqa: E402
 from programs import ROOT, Cluster  # noqa: E402
 
+# As in the Makefile, for a run without it.
+os.environ["PATH"] += f":/usr/sbin:{ROOT}/.build-servers/bin"
+
 
 def pytest_addoption(parser):
     parser.addoption("--binary", default=ROOT / ".build-quick/debug/quorum-exporter", help="the quorum-exporter that runs the real nodes")

@@ -12,6 +12,12 @@ public enum Programs {
         return candidates.first { FileManager.default.isExecutableFile(atPath: $0) }
     }
 
+    /// As `path(of:)`, but throws when the program is missing.
+    public static func require(_ program: String) throws -> String {
+        guard let found = path(of: program) else { throw Missing(description: "not installed: \(program)") }
+        return found
+    }
+
     fileprivate struct Missing: Error, CustomStringConvertible {
         let description: String
     }

@@ -1,6 +1,7 @@
 import ClusterHarness
 import Foundation
 import Glibc
+import TestSupport
 
 /// A real Alertmanager with the bundled example as its configuration, and a receiver that writes down what arrives.
 final class AlertmanagerServer: Sendable {
@@ -54,10 +55,7 @@ final class AlertmanagerServer: Sendable {
 
     /// - Parameter folder: where its files are kept.
     init(in folder: String) async throws {
-        let executable = "/usr/bin/prometheus-alertmanager"
-        guard unsafe access(executable, X_OK) == 0 else {
-            throw HarnessError("\(executable) is missing: install the package prometheus-alertmanager")
-        }
+        let executable = try Programs.require("prometheus-alertmanager")
         self.folder = folder + "/alertmanager"
         try FileManager.default.createDirectory(atPath: self.folder, withIntermediateDirectories: true)
         let ports = try FreePorts.take(2)

@@ -6,7 +6,7 @@ import Testing
 extension EndToEnd {
     /// A node's ports among clients that hold connections and want nothing.
     @Suite(.serialized) struct Crowds {
-        @Test(.needs("/usr/bin/prometheus")) func aRealPrometheusMissesNoScrapeBeside400SlowClients() async throws {
+        @Test(.needs("prometheus")) func aRealPrometheusMissesNoScrapeBeside400SlowClients() async throws {
             try await withCluster(of: 1) { cluster in
                 try await cluster.startAll()
                 let node = cluster.nodes[0]

@@ -53,7 +53,7 @@ extension EndToEnd {
             }
         }
 
-        @Test(.needs("/usr/bin/promtool")) func promtoolAcceptsTheScrapeOfEveryNodeAndNoSeriesComesTwice() async throws {
+        @Test(.needs("promtool")) func promtoolAcceptsTheScrapeOfEveryNodeAndNoSeriesComesTwice() async throws {
             try await withCluster(of: 3) { cluster in
                 try await cluster.startAll()
                 for node in cluster.nodes {
@@ -61,7 +61,7 @@ extension EndToEnd {
                     let samples = try Samples(parsing: scrape.body)
                     expectNone(samples.duplicates)
                     expectNone(samples.all.filter { $0.value.isNaN }.map(\.name))
-                    let checked = try await Tool.run("/usr/bin/promtool", ["check", "metrics"], input: scrape.body)
+                    let checked = try await Tool.run("promtool", ["check", "metrics"], input: scrape.body)
                     #expect(checked.status == 0, "\(checked.text)")
                     let open = try await node.request("/metrics", headers: [("Accept", "application/openmetrics-text;version=1.0.0")])
                     expectNone(try Samples(parsing: open.body).duplicates)

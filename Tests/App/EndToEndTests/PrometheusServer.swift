@@ -26,8 +26,7 @@ final class PrometheusServer: Sendable {
     }
 
     init(_ cluster: HarnessCluster, _ setup: Setup = .hurried, alertmanagerPort: UInt16? = nil) async throws {
-        let executable = "/usr/bin/prometheus"
-        guard unsafe access(executable, X_OK) == 0 else { throw HarnessError("\(executable) is missing: install the package prometheus") }
+        let executable = try Programs.require("prometheus")
         let folder = cluster.folder + "/prometheus"
         port = try FreePorts.take(1)[0]
         let targets = cluster.nodes.map { "\"127.0.0.1:\($0.webPort)\"" }.joined(separator: ", ")

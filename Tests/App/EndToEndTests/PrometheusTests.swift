@@ -8,7 +8,7 @@ import Testing
 extension EndToEnd {
     /// The bundled configuration, rules and routes, with a real Prometheus and a real Alertmanager.
     @Suite struct Alerting {
-        @Test(.needs("/usr/bin/curl", "/usr/bin/prometheus", "/usr/bin/prometheus-alertmanager", "/usr/bin/python3"))
+        @Test(.needs("/usr/bin/curl", "prometheus", "prometheus-alertmanager", "/usr/bin/python3"))
         func eachProblemIsOneNotification() async throws {
             try await withWatchedTrio { cluster, _ in
                 let alertmanager = try await AlertmanagerServer(in: cluster.folder)
@@ -39,7 +39,7 @@ extension EndToEnd {
             }
         }
 
-        @Test(.needs("/usr/bin/prometheus")) func aDeadLeaderIsOneAlertThatSurvivesLeaderChangesAndEndsOnce() async throws {
+        @Test(.needs("prometheus")) func aDeadLeaderIsOneAlertThatSurvivesLeaderChangesAndEndsOnce() async throws {
             try await withWatchedTrio { cluster, watch in
                 let prometheus = try await PrometheusServer(cluster)
                 defer { prometheus.stop() }
@@ -73,7 +73,7 @@ extension EndToEnd {
 
         /// `make test-notifications`: the rules as they are, at three scrape intervals at once. It takes six minutes.
         @Test(
-            .needs("/usr/bin/curl", "/usr/bin/prometheus", "/usr/bin/prometheus-alertmanager", "/usr/bin/python3"),
+            .needs("/usr/bin/curl", "prometheus", "prometheus-alertmanager", "/usr/bin/python3"),
             .enabled(
                 if: ProcessInfo.processInfo.environment["QUORUM_MEASURE_NOTIFICATIONS"] != nil, "only `make test-notifications` runs it"))
         func aNotificationArrivesWithin90Seconds() async throws {
@@ -172,7 +172,7 @@ extension EndToEnd {
 
     /// The bundled routes, with alerts that no cluster has to cause.
     @Suite struct Routing {
-        @Test(.needs("/usr/bin/curl", "/usr/bin/prometheus-alertmanager", "/usr/bin/python3"))
+        @Test(.needs("/usr/bin/curl", "prometheus-alertmanager", "/usr/bin/python3"))
         func severityDecidesWhoIsNotifiedAndNothingWaitsBehindAnOlderProblem() async throws {
             let folder = try TemporaryFolder.make()
             defer { try? FileManager.default.removeItem(atPath: folder) }

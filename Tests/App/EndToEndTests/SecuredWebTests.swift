@@ -10,7 +10,7 @@ extension EndToEnd {
         private static let secret = "$2y$10$abcdefghijklmnopqrstuuqflPDzB6gcMhKa1rZqKiun2YGL5sa2u"
         private static let other = "$2y$04$abcdefghijklmnopqrstuu0HtfOlPbTiymk5tcV.3TsFPDd3SYZqu"
 
-        @Test(.needs("/usr/bin/curl", "/usr/bin/prometheus", "openssl")) func aRealPrometheusScrapesWithCertificateAndPassword()
+        @Test(.needs("/usr/bin/curl", "prometheus", "openssl")) func aRealPrometheusScrapesWithCertificateAndPassword()
             async throws
         {
             try await withCluster(of: 1) { cluster in
@@ -115,7 +115,7 @@ private struct SecuredPort {
             """
         try Data(text.utf8).write(to: URL(filePath: folder + "/secured.yml"))
         let prometheus = try NodeProcess(
-            executable: "/usr/bin/prometheus",
+            executable: try Programs.require("prometheus"),
             arguments: [
                 "--config.file=\(folder)/secured.yml", "--storage.tsdb.path=\(folder)/secured", "--web.listen-address=127.0.0.1:\(port)",
             ], logPath: folder + "/secured.log")

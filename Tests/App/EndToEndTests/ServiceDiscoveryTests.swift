@@ -6,7 +6,7 @@ import Testing
 extension EndToEnd {
     @Suite struct ServiceDiscovery {
         /// Prometheus asks only a. The others share a proxy, and no two nodes have the same telemetry path.
-        @Test(.needs("/usr/bin/prometheus")) func prometheusScrapesEachNodeAtItsOwnPath() async throws {
+        @Test(.needs("prometheus")) func prometheusScrapesEachNodeAtItsOwnPath() async throws {
             try await withCluster(of: 3) { cluster in
                 let (a, b, c) = (cluster.node("a"), cluster.node("b"), cluster.node("c"))
                 let proxy = try proxy(["/b": b.webPort, "/node%20c": c.webPort])
@@ -22,7 +22,7 @@ extension EndToEnd {
                     http_sd_configs: [{url: "http://127.0.0.1:\(a.webPort)/http_sd", refresh_interval: 1s}]
                 """.write(toFile: file, atomically: true, encoding: .utf8)
                 let prometheus = try NodeProcess(
-                    executable: "/usr/bin/prometheus",
+                    executable: try Programs.require("prometheus"),
                     arguments: ["--config.file=\(file)", "--storage.tsdb.path=\(file).data", "--web.listen-address=127.0.0.1:\(port)"],
                     logPath: file + ".log")
                 defer { prometheus.killAndWait() }

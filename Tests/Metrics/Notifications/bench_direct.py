@@ -56,8 +56,9 @@ def machines(stack, directory, options):
 
 def mass_failure(stack, directory, options):
     webhook, target = Webhook(stack), SimpleNamespace(address=free_addresses(1)[0])
+    paths = " ".join(f"{kind}_temp_path .;" for kind in ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"])
     (directory / "nginx.conf").write_text("daemon off; master_process off; pid nginx.pid; events { worker_connections 4096; } "
-                                          f"http {{ access_log off; server {{ listen {target.address} backlog=4096; }} }}")
+                                          f"http {{ access_log off; {paths} server {{ listen {target.address} backlog=4096; }} }}")
     nginx = start(stack, directory, "nginx", "nginx", "-p", directory, "-c", "nginx.conf", "-e", "stderr")
     alertmanager = Alertmanager(stack, directory / "alertmanager", webhook, {}, program=options.alertmanager)
     cluster = Cluster(stack, directory, options.binary, watch(directory, {f"t{number}": target for number in range(10_000)}),

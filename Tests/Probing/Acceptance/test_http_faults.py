@@ -139,7 +139,7 @@ def test_many_scheduled_targets_each_get_their_own_verdict(start_cluster, cleanu
     (tmp_path / "nginx.conf").write_text(f"""daemon off; master_process off; pid nginx.pid; events {{}}
         http {{ access_log off; {paths} server {{ listen {address}; location /up {{ return 302 /; }} location /down {{ return 500; }} }} }}
     """)
-    start(cleanup, tmp_path, "nginx", "/usr/sbin/nginx", "-p", ".", "-c", "nginx.conf", "-e", "stderr")
+    start(cleanup, tmp_path, "nginx", "nginx", "-p", ".", "-c", "nginx.conf", "-e", "stderr")
     eventually(lambda: request(f"http://{address}/down"), pause=0.05)
     states = {f"http://{address}/{state}/{n}": state for state in ["up", "down"] for n in range(260)}
     (tmp_path / "targets.yml").write_text(f"- targets: {list(states)}")

@@ -26,7 +26,7 @@ def test_a_target_that_takes_one_probe_per_interval_is_up_after_an_outage(start_
     (tmp_path / "targets.json").write_text(json.dumps([{"targets": targets}]))
     cluster = start_cluster("--watch.file=targets.json", "--watch.interval=2s", names="a")
     cluster.wait_for(dict.fromkeys(targets, "down"))
-    start(cleanup, tmp_path, "nginx", "/usr/sbin/nginx", "-p", ".", "-c", "nginx.conf", "-e", "stderr")
+    start(cleanup, tmp_path, "nginx", "nginx", "-p", ".", "-c", "nginx.conf", "-e", "stderr")
     cluster.wait_for(dict.fromkeys(targets, "up"))
     assert "limiting requests" in (tmp_path / "nginx.log").read_text()
     assert transitions_to_down(cluster) == [1] * 12

@@ -49,9 +49,11 @@ def main():
         leader = eventually(cluster.leader)
         url, term = public_url(cluster, leader), cluster.metrics(leader)["quorum_raft_term"]
         (directory / "status.gz").write_bytes(gzip.compress(fetch(f"{url}/status.json").encode()))
+        paths = " ".join(f"{kind}_temp_path .;" for kind in ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"])
         (directory / "nginx.conf").write_text(
-            f"daemon off; master_process off; pid nginx.pid; events {{}} http {{ access_log off; server {{ listen {peer}; root .; }} }}")
-        start(stack, directory, "nginx", "/usr/sbin/nginx", "-p", ".", "-c", "nginx.conf", "-e", "stderr")
+            f"daemon off; master_process off; pid nginx.pid; events {{}} "
+            f"http {{ access_log off; {paths} server {{ listen {peer}; root .; }} }}")
+        start(stack, directory, "nginx", "nginx", "-p", ".", "-c", "nginx.conf", "-e", "stderr")
         print(f"{options.targets} public targets on {HOST}")
         for what, address, rate in [
             ("no requests", None, 0), ("status.json", f"{url}/status.json", 2000), ("a badge", f"{url}/badge/state.svg?title=t1", 2000),

@@ -275,7 +275,7 @@ def test_any_node_serves_it_and_a_stale_copy_is_grey(cleanup, tmp_path, start_cl
         proxy_cache_path cache keys_zone=pages:1m;
         server {{ listen {proxy}; location /status/ {{ proxy_pass {urls["a"]}/; proxy_cache pages; proxy_cache_valid 1s;
         proxy_ignore_headers Cache-Control; proxy_cache_use_stale error; }} }} }}""")
-    start(cleanup, tmp_path, "nginx", "/usr/sbin/nginx", "-p", ".", "-c", "nginx.conf", "-e", "stderr")
+    start(cleanup, tmp_path, "nginx", "nginx", "-p", ".", "-c", "nginx.conf", "-e", "stderr")
     eventually(lambda: fetch(f"http://{proxy}/status/"), pause=0.1)
     browser.open(f"http://{proxy}/status/")
     browser.wait(BANNER, "up")

@@ -29,7 +29,7 @@ struct WebServer {
         try Data(configuration.utf8).write(to: URL(filePath: "\(folder)/nginx.conf"))
         // Single processes, because workers would outlive a master that is killed.
         for _ in 0..<ProcessInfo.processInfo.activeProcessorCount {
-            _ = try stage.start("/usr/bin/prlimit", ["--nofile=16384", "/usr/sbin/nginx", "-p", folder, "-c", "nginx.conf"])
+            _ = try stage.start("/usr/bin/prlimit", ["--nofile=16384", "nginx", "-p", folder, "-c", "nginx.conf"])
         }
     }
 
@@ -41,6 +41,7 @@ struct WebServer {
         events { worker_connections 16000; }
         http {
             access_log off;
+            client_body_temp_path .; proxy_temp_path .; fastcgi_temp_path .; uwsgi_temp_path .; scgi_temp_path .;
             server {
                 listen \(Self.httpPort) reuseport backlog=4096;
                 listen \(Self.httpsPort) ssl reuseport backlog=4096;

@@ -27,7 +27,7 @@ final class ImportedTarget {
             """
         try Data(configuration.utf8).write(to: URL(filePath: "\(folder)/nginx.conf"))
         server = try NodeProcess(
-            executable: "/usr/sbin/nginx", arguments: ["-e", "stderr", "-p", folder, "-c", "nginx.conf"], logPath: "\(folder)/log")
+            executable: "/usr/bin/env", arguments: ["nginx", "-e", "stderr", "-p", folder, "-c", "nginx.conf"], logPath: "\(folder)/log")
         watchdog.watch(server.pid)
     }
 
