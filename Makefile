@@ -13,11 +13,18 @@ TEST_PACKAGES  := $(BUILD_PACKAGES) curl openssl iproute2 nftables python3 e2fsp
 TEST_PACKAGES  += dnsmasq-base tinyproxy-bin microsocks strace util-linux ca-certificates
 TEST_PACKAGES  += protobuf-compiler libfaketime zsh fish
 
+# Less work for the compiler: one job for each module instead of two, and no checks of its own intermediate code.
+LEAN_SWIFTC := -use-ld=lld -no-emit-module-separately-wmo -Xfrontend -sil-verify-none -Xfrontend -disable-llvm-verify
+
+# The fastest build of the program. SwiftPM's release mode compiles whole modules, with no index and nothing for tests. -Onone overrides -O.
+FASTEST := -c release --scratch-path .build-demo -debug-info-format none $(addprefix -Xswiftc ,-Onone $(LEAN_SWIFTC))
+FASTEST_PROGRAM := .build-demo/release/quorum-exporter
+
 # A debug build for less CPU time: whole modules, no debug information, and no index of C or system modules. SwiftPM needs the index of
 # Swift sources to find tests, and the threads to find the objects. Other flags would rebuild everything, so it has its own directory.
 QUICK = --scratch-path .build-quick -debug-info-format none --disable-index-store $(addprefix -Xswiftc ,$(QUICK_SWIFTC) $(WARNINGS)) \
 	-Xswiftc -index-store-path -Xswiftc "$$(swift build --scratch-path .build-quick --show-bin-path)/index/store"
-QUICK_SWIFTC := -use-ld=lld -whole-module-optimization -num-threads 2 -disable-batch-mode -index-ignore-system-modules
+QUICK_SWIFTC := $(LEAN_SWIFTC) -whole-module-optimization -num-threads 2 -disable-batch-mode -index-ignore-system-modules
 DEBUG := .build-quick/debug
 BUNDLE := $(DEBUG)/quorum-exporterPackageTests.xctest
 RUN_TESTS := $(BUNDLE) --testing-library swift-testing --filter
@@ -54,8 +61,8 @@ SOAK_OPTIONS ?=
 
 demo: $(if $(filter --prometheus,$(DEMO_OPTIONS)),servers)
 	@$(call require,$(BUILD_PACKAGES))
-	@$(call build,--product quorum-exporter $(QUICK))
-	@$(DEBUG)/quorum-exporter demo $(DEMO_OPTIONS)
+	@$(call build,--product quorum-exporter $(FASTEST))
+	@$(FASTEST_PROGRAM) demo $(DEMO_OPTIONS)
 
 test: test-tools lint test-bundle
 	@Tests/run $(BUNDLE) $(DEBUG)/quorum-simulator 5e5 $(PYTHON)
@@ -137,13 +144,14 @@ ifeq ($(FORMER_BINARY),)
 	@git rev-parse --verify --quiet $(FORMER)^0 >/dev/null || { echo "FORMER=$(FORMER) is no commit of this clone" >&2; exit 1; }
 	[ -d $(FORMER_FOLDER) ] || { rm -rf .build-former/new && mkdir -p .build-former/new && \
 		git archive $(FORMER) | tar -x -C .build-former/new && mv .build-former/new $(FORMER_FOLDER); }
-	@cd $(FORMER_FOLDER) && export QUORUM_COMMIT=$(shell git rev-parse --short=7 $(FORMER)) && $(call build,--product quorum-exporter $(QUICK))
+	@cd $(FORMER_FOLDER) && export QUORUM_COMMIT=$(shell git rev-parse --short=7 $(FORMER)) && \
+		$(call build,--product quorum-exporter $(FASTEST))
 else
 	@[ -f "$(FORMER_BINARY)" ] && [ -x "$(FORMER_BINARY)" ] || { echo "FORMER_BINARY=$(FORMER_BINARY) is no executable file" >&2; exit 1; }
 endif
 	@$(call build,--product quorum-exporter $(QUICK))
 	@$(call build,--product quorum-lab $(QUICK))
-	$(DEBUG)/quorum-lab upgrade "$(or $(FORMER_BINARY),$(FORMER_FOLDER)/$(DEBUG)/quorum-exporter)" $(DEBUG)/quorum-exporter
+	$(DEBUG)/quorum-lab upgrade "$(or $(FORMER_BINARY),$(FORMER_FOLDER)/$(FASTEST_PROGRAM))" $(DEBUG)/quorum-exporter
 
 BINARY ?=
 
@@ -286,13 +294,14 @@ soak: lab
 	@$(call require,iproute2 nftables)
 	$(LAB) soak .build-release/release/quorum-exporter --minutes $(SOAK_MINUTES) --seed $(SOAK_SEED) $(SOAK_OPTIONS)
 
-# Runs a QUICK `swift build` with these arguments. It prints warnings and errors, and on a terminal one line of progress.
+# Runs `swift build` with these arguments. It prints warnings, errors and progress: in place on a terminal, else at most every 5 s.
 define build
-{ echo "Building. The first build takes some minutes."; set -o pipefail; \
+{ echo "Building. The first build takes some minutes."; set -o pipefail; due=0; \
 swift build $(1) 2>&1 | while IFS= read -r line; do case $$line in \
-	\[[0-9]*/[0-9]*\]*) [ ! -t 1 ] || printf '%s\r' "$${line%% *}" ;; \
+	\[[0-9]*/[0-9]*\]*) if [ -t 1 ]; then printf '%.70s\e[K\r' "$$line"; \
+		elif ((SECONDS >= due)); then echo "$$line"; due=$$((SECONDS + 5)); fi ;; \
 	'' | remark:* | 'Building for'* | 'Planning build') ;; \
-	*) echo "$$line" ;; \
+	*) [ ! -t 1 ] || printf '\e[K'; echo "$$line" ;; \
 esac; done; }
 endef
 
