@@ -3,8 +3,9 @@
 SHELL := /bin/bash
 .DELETE_ON_ERROR:
 .PHONY: demo test test-bundle scenarios simulate mutants bench bench-watch soak lab build package container test-package lint
-.PHONY: servers test-tools docs test-notifications test-upgrade screenshots protobuf dashboard bench-dashboard bench-page test-outage test-prometheus3
+.PHONY: test-tools docs test-notifications test-upgrade screenshots protobuf dashboard bench-dashboard bench-page test-outage test-prometheus3
 .PHONY: kubernetes test-deploy test-c-ares check-release bench-slow-disks bench-sites bench-public-page test-leaks fuzz
+.PHONY: servers test-plain
 
 # What the build needs, and what the tests need beside it: Debian's packages.
 BUILD_PACKAGES := git zlib1g-dev libcrypt-dev libsqlite3-dev libc-ares-dev libre2-dev libssl-dev libnghttp2-dev libyaml-dev libboost-dev
@@ -69,7 +70,11 @@ test: test-tools lint test-bundle
 
 # Each runs even if an earlier one has failed.
 check-release:
-	$(MAKE) --keep-going simulate test-upgrade test-package test-deploy
+	$(MAKE) --keep-going test-plain simulate test-upgrade test-package test-deploy
+
+# SwiftPM as it is used without this file: no flags, and none of the variables above that change the build.
+test-plain: test-tools $(PYTHON_READY)
+	unset QUORUM_OPTIMISE QUORUM_COMMIT PYTHONPATH; swift build && swift test
 
 servers:
 	@Tests/Support/unpack-servers.sh .build-servers

@@ -273,8 +273,8 @@ let targets: [Target] = [
     .testTarget(
         name: "CommandParsingTests", dependencies: ["ClusterHarness", "CommandParsing"], path: "Tests/Support/CommandParsingTests"),
     .testTarget(name: "EmbeddedFilesTests", dependencies: ["EmbeddedFiles", "TestSupport"], path: "Tests/Support/EmbeddedFilesTests"),
-    .testTarget(name: "EventLoopsTests", dependencies: ["EventLoops"], path: "Tests/Support/EventLoopsTests"),
-    .testTarget(name: "LifecycleTests", dependencies: ["Lifecycle"], path: "Tests/Support/LifecycleTests"),
+    .testTarget(name: "EventLoopsTests", dependencies: ["EventLoops", "TestSupport"], path: "Tests/Support/EventLoopsTests"),
+    .testTarget(name: "LifecycleTests", dependencies: ["Lifecycle", "TestSupport"], path: "Tests/Support/LifecycleTests"),
     .testTarget(name: "LoggingTests", dependencies: ["Logging"], path: "Tests/Support/LoggingTests"),
     .testTarget(name: "ProtobufTests", dependencies: ["Protobuf"], path: "Tests/Support/ProtobufTests"),
     .testTarget(name: "RedactionTests", dependencies: ["Redaction"], path: "Tests/Support/RedactionTests"),

@@ -1,8 +1,9 @@
 import EventLoops
 import Glibc
+import TestSupport
 import Testing
 
-@Suite(.timeLimit(.minutes(3))) struct IOLoopTests {
+@Suite(.idlePool, .timeLimit(.minutes(3))) struct IOLoopTests {
     @Test func timersFireInOrderUnlessTheyAreCancelled() throws {
         let loop = try IOLoop()
         let start = loop.now + MonotonicClock.millisecond

@@ -1,7 +1,8 @@
 import EventLoops
+import TestSupport
 import Testing
 
-@Suite(.timeLimit(.minutes(3))) struct LoopExecutorTests {
+@Suite(.idlePool, .timeLimit(.minutes(3))) struct LoopExecutorTests {
     private actor Notes {
         let executor: LoopExecutor
         var numbers: [Int] = []

@@ -1,7 +1,8 @@
 import Lifecycle
+import TestSupport
 import Testing
 
-@Suite(.timeLimit(.minutes(2))) struct ServiceGroupTests {
+@Suite(.idlePool, .timeLimit(.minutes(2))) struct ServiceGroupTests {
     private enum Broken: Error { case first, second }
 
     private let stage: Stage = Stage()
