@@ -112,6 +112,28 @@ import WireFormat
         #expect(try report(afterSight: 0) == "target-honesty")
     }
 
+    @Test(arguments: [false, true]) func deafnessIsCountedForEachSetOfProbers(isPrivate: Bool) throws {
+        let ids: [TargetID] = (UInt32(1)...20).map { TargetID($0) }
+        let (silent, reached): ([TargetID], [TargetID]) = (Array(ids[..<10]), Array(ids[10...]))
+        var checker: TargetHonesty = TargetHonesty()
+        checker.started(0)
+        checker.watches(ids, timings: ids.map { _ in plain }, named: [(isPrivate ? silent : reached, 2)], from: 0, at: second(0))
+        func probeTwice(_ targets: some Sequence<TargetID>, isAnswered: Bool) {
+            for id in targets { for _ in 0..<2 { checker.ended(id, isAnswered: isAnswered, from: 0, at: second(1)) } }
+        }
+        func objection(toLosing lost: some Sequence<TargetID>) throws -> String? {
+            try placeObjection(of: checker, to: report(Forged.a, lost.map { TargetException(target: $0, stage: .lost) }, knownThrough: 20))
+        }
+        probeTwice(reached, isAnswered: true)
+        probeTwice(silent, isAnswered: false)
+        #expect(try objection(toLosing: silent) == (isPrivate ? nil : "target-honesty"), "only the widest set makes it unfit")
+        probeTwice([reached[0]], isAnswered: false)
+        probeTwice([one], isAnswered: true)
+        #expect(try objection(toLosing: ids[1...10]) == "target-honesty", "its failures are from the deaf time")
+        probeTwice(silent.dropFirst(), isAnswered: false)
+        #expect(try objection(toLosing: ids[1...10]) == nil, "the other set's failures still count")
+    }
+
     // MARK: What leaders decide
 
     /// A roster with two targets, and the second one is down.

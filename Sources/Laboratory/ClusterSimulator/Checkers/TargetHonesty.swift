@@ -5,12 +5,19 @@ import RaftCore
 struct TargetHonesty {
     /// By machine.
     private var places: [Int: [TargetID: Record]] = [:]
-    /// The places that have reached no server at all, neither an answer nor a refusal.
-    private var deaf: Set<Int> = []
+    /// By machine. Each target is in one of them.
+    private var groups: [Int: [Group]] = [:]
     /// By machine: when it has waited long enough for its first results, and may vote without the missing ones.
     var warmAt: [Int: MonotonicInstant] = [:]
-    /// By machine: its targets have different probers. Then it is deaf to each set apart, which is not counted here.
-    var hasSeveralSets: [Int: Bool] = [:]
+
+    /// The targets of one prober that have the same set of probers.
+    private struct Group {
+        let targets: [TargetID]
+        /// `Int.max` for all voters.
+        let probers: Int
+        /// The prober has reached none of them, neither with a response nor with a refusal.
+        var isDeaf: Bool = false
+    }
 
     /// A target as its probes from one place have found it.
     private struct Record {
@@ -49,10 +56,14 @@ struct TargetHonesty {
 
     mutating func started(_ slot: Int) {
         places[slot] = [:]
-        deaf.remove(slot)
+        groups[slot] = []
     }
 
-    mutating func watches(_ ids: [TargetID], timings: [TargetTiming], from slot: Int, at local: MonotonicInstant) {
+    /// - Parameter named: the targets of each set of named probers, and its size. All voters probe the others.
+    mutating func watches(
+        _ ids: [TargetID], timings: [TargetTiming], named: [(targets: [TargetID], probers: Int)] = [], from slot: Int,
+        at local: MonotonicInstant
+    ) {
         let former = places[slot] ?? [:]
         var records: [TargetID: Record] = [:]
         for (id, timing) in zip(ids, timings) {
@@ -60,7 +71,8 @@ struct TargetHonesty {
             records[id]?.timing = timing
         }
         places[slot] = records
-        deaf.remove(slot)
+        let common: [TargetID] = Set(ids).subtracting(named.flatMap(\.targets)).sorted()
+        groups[slot] = (named + [(common, .max)]).filter { !$0.targets.isEmpty }.map { Group(targets: $0.targets, probers: $0.probers) }
     }
 
     /// The process was frozen. Its place has to look again at each server for which that was longer than an interval and a timeout.
@@ -116,17 +128,22 @@ struct TargetHonesty {
         places[slot]?[target] = record
     }
 
-    /// A place that has reached none of ten servers or more cannot judge. Once it reaches a tenth of them again, it begins anew.
+    /// A prober that has reached none of a group of ten or more cannot judge it. Once it reaches a tenth again, it begins the group anew.
     private mutating func listen(_ slot: Int) {
-        guard let records = places[slot], records.count >= 10, hasSeveralSets[slot] != true, records.values.allSatisfy({ $0.results > 0 })
-        else {
-            deaf.remove(slot)
-            return
+        for (index, group) in (groups[slot] ?? []).enumerated() where group.targets.count >= 10 {
+            // Then it neither is nor becomes deaf, which is the usual case.
+            if !group.isDeaf, group.targets.contains(where: { places[slot]?[$0]?.isSeen == true }) { continue }
+            let records: [Record] = group.targets.compactMap { places[slot]?[$0] }
+            let seen: Int = records.count(where: \.isSeen)
+            if records.contains(where: { $0.results == 0 }) {
+                groups[slot]?[index].isDeaf = false
+            } else if seen == 0, records.allSatisfy({ $0.failures >= 2 }) {
+                groups[slot]?[index].isDeaf = true
+            } else if seen * 10 >= records.count {
+                groups[slot]?[index].isDeaf = false
+                for (id, record) in zip(group.targets, records) { places[slot]?[id]?.deafFailures = record.failures }
+            }
         }
-        let seen = records.values.count(where: \.isSeen)
-        if seen == 0, records.values.allSatisfy({ $0.failures >= 2 }) { deaf.insert(slot) }
-        guard seen * 10 >= records.count, deaf.remove(slot) != nil else { return }
-        for id in records.keys { places[slot]?[id]?.deafFailures = records[id]?.failures ?? 0 }
     }
 
     // MARK: Questions
@@ -158,7 +175,7 @@ struct TargetHonesty {
 
     mutating func said(_ report: TargetReport, from slot: Int, _ id: NodeID, at local: MonotonicInstant) throws(Violation) {
         guard report.observer == id else { throw Violation("target-honesty", "\(id) reports as place \(report.observer)") }
-        if report.isFit, deaf.contains(slot) { throw Violation("target-honesty", "\(id) is fit, and reaches no target") }
+        if report.isFit, isCutOff(slot) { throw Violation("target-honesty", "\(id) is fit, and reaches no target") }
         if !report.isFit { for id in (places[slot] ?? [:]).keys { places[slot]?[id]?.excusedAt = local } }
         guard report.isReady else {
             if report.exceptions.isEmpty { return }
@@ -171,6 +188,12 @@ struct TargetHonesty {
             let words = exception.map { "\($0.stage), silent for \($0.silenceTenths) tenths of a second" } ?? "reached"
             throw Violation("target-honesty", "\(id) calls \(target) \(words), \(lie)")
         }
+    }
+
+    /// Only the targets with the most probers count, because the others may be in a private network.
+    private func isCutOff(_ slot: Int) -> Bool {
+        let most: Int? = groups[slot]?.map(\.probers).max()
+        return groups[slot]?.contains { $0.isDeaf && $0.probers == most } ?? false
     }
 
     /// What is untrue of a statement; nil when nothing is.

@@ -61,8 +61,8 @@ extension Simulator {
             at: moment.monotonic,
             wall: moment.wall)
         checkers.targets.opinions.watches(ids, from: slot)
-        checkers.targets.honesty.watches(ids, timings: timings, from: slot, at: moment.monotonic)
-        checkers.targets.honesty.hasSeveralSets[slot] = share.parts.contains { $0.targets.count < ids.count }
+        checkers.targets.honesty.watches(
+            ids, timings: timings, named: share.parts.map { ($0.targets, $0.set.voters.count) }, from: slot, at: moment.monotonic)
         armPlace(slot)
     }
 
