@@ -1,4 +1,4 @@
-"""The manifests in packaging/kubernetes, for `make test-deploy`. The tests share one cluster, and run in order."""
+"""The manifests in packaging/kubernetes, for `make test-deploy`. It is one test, because each step needs those before it."""
 
 import json
 import os
@@ -54,13 +54,13 @@ def site(stack, network, binary):
     return Installation(stack, network, binary)
 
 
-def test_the_manifests_meet_the_restricted_security_standard(site):
+def the_manifests_meet_the_restricted_security_standard(site):
     labels = [f"pod-security.kubernetes.io/{mode}=restricted" for mode in ["enforce", "warn"]]
     site.plane.kubectl("label", "namespace", NAMESPACE, *labels, "--warnings-as-errors")
     site.apply()
 
 
-def test_all_pods_are_created_at_once_and_never_share_a_machine(site):
+def all_pods_are_created_at_once_and_never_share_a_machine(site):
     def check(machines):
         assert sorted(pod["spec"].get("nodeName", "") for pod in site.plane.get("pods")["items"]) == machines
 
@@ -74,7 +74,7 @@ def test_all_pods_are_created_at_once_and_never_share_a_machine(site):
     eventually(lambda: check(["m1", "m2", "m3"]))
 
 
-def test_the_pods_bootstrap_once_all_three_run(site):
+def the_pods_bootstrap_once_all_three_run(site):
     site.start(NAMES[:2])
     for pod in site.pods.values():
         eventually(lambda pod=pod: pod.probe("startup"))
@@ -86,7 +86,7 @@ def test_the_pods_bootstrap_once_all_three_run(site):
     site.wait_until_ready({"kubernetes.default.svc:443": "up"})
 
 
-def test_a_changed_config_map_pings_without_a_restart(site):
+def a_changed_config_map_pings_without_a_restart(site):
     (site.manifests / "blackbox.yml").write_text("modules: {echo: {prober: icmp}}")
     (site.manifests / "targets.yml").write_text(json.dumps([{"targets": [GATEWAY], "labels": {"module": "echo"}}]))
     site.apply()
@@ -96,13 +96,13 @@ def test_a_changed_config_map_pings_without_a_restart(site):
     site.wait_until_ready({GATEWAY: "up"})
 
 
-def test_only_one_pod_may_be_evicted(site):
+def only_one_pod_may_be_evicted(site):
     eventually(lambda: site.plane.evict(NAMES[0]))
     with pytest.raises(AssertionError, match="disruption budget"):
         site.plane.evict(NAMES[1])
 
 
-def test_the_cluster_returns_when_all_pods_get_new_addresses(site):
+def the_cluster_returns_when_all_pods_get_new_addresses(site):
     site.pods[NAMES[1]].execute("maintenance", "on", NAMES[1], "--for=1h", "--reason=before the restart")
     for pod in site.pods.values():
         pod.delete()
@@ -112,7 +112,7 @@ def test_the_cluster_returns_when_all_pods_get_new_addresses(site):
     assert "before the restart" in site.pods[NAMES[2]].execute("maintenance", "list")
 
 
-def test_a_pod_with_a_new_volume_rejoins_after_its_removal(site):
+def a_pod_with_a_new_volume_rejoins_after_its_removal(site):
     lost = site.pods[NAMES[2]]
     lost.delete()
     shutil.rmtree(lost.volumes["data"])
@@ -121,7 +121,7 @@ def test_a_pod_with_a_new_volume_rejoins_after_its_removal(site):
     site.wait_until_ready({GATEWAY: "up"})
 
 
-def test_an_update_never_stops_a_voter_that_the_quorum_needs(site):
+def an_update_never_stops_a_voter_that_the_quorum_needs(site):
     def stopping():
         return [pod["metadata"]["name"] for pod in site.plane.get("pods")["items"] if "deletionTimestamp" in pod["metadata"]]
 
@@ -151,7 +151,7 @@ def test_an_update_never_stops_a_voter_that_the_quorum_needs(site):
     assert last.wait(150) == 0
 
 
-def test_a_backup_leaves_a_pod_and_restores_a_cluster_that_lost_all_volumes(site):
+def a_backup_leaves_a_pod_and_restores_a_cluster_that_lost_all_volumes(site):
     site.pods[NAMES[2]].execute("maintenance", "on", GATEWAY, "--for=1h", "--reason=before the backup")
     # A follower's copy has the change a moment after the command has returned.
     site.wait_until_ready({GATEWAY: "maintenance"})
@@ -175,7 +175,7 @@ def schemaless_definition(kind):
                  "versions": [{"name": "v1", "served": True, "storage": True, "schema": schema}]}})
 
 
-def test_the_monitoring_option_selects_the_service_and_has_all_rules(site, tmp_path):
+def the_monitoring_option_selects_the_service_and_has_all_rules(site, tmp_path):
     if definitions := os.environ.get("OPERATOR_CRDS"):
         site.plane.kubectl("create", "--filename", os.path.abspath(definitions))
     else:
@@ -189,3 +189,16 @@ def test_the_monitoring_option_selects_the_service_and_has_all_rules(site, tmp_p
     (tmp_path / "quorum.rules.yml").write_text(json.dumps(site.plane.get("prometheusrule", "quorum-exporter")["spec"]))
     stored, original = (run("promtool", "check", "rules", "quorum.rules.yml", cwd=path) for path in [tmp_path, ROOT / "rules"])
     assert stored == original
+
+
+def test_a_cluster_from_its_installation_to_its_recovery(site, tmp_path):
+    the_manifests_meet_the_restricted_security_standard(site)
+    all_pods_are_created_at_once_and_never_share_a_machine(site)
+    the_pods_bootstrap_once_all_three_run(site)
+    a_changed_config_map_pings_without_a_restart(site)
+    only_one_pod_may_be_evicted(site)
+    the_cluster_returns_when_all_pods_get_new_addresses(site)
+    a_pod_with_a_new_volume_rejoins_after_its_removal(site)
+    an_update_never_stops_a_voter_that_the_quorum_needs(site)
+    a_backup_leaves_a_pod_and_restores_a_cluster_that_lost_all_volumes(site)
+    the_monitoring_option_selects_the_service_and_has_all_rules(site, tmp_path)

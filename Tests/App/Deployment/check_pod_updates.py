@@ -1,4 +1,4 @@
-"""`packaging/kubernetes/update` on a real control plane, for `make test-deploy`. No node runs: the tests decide which pods are ready."""
+"""`packaging/kubernetes/update` on a real control plane, for `make test-deploy`. No node runs: the test decides which pods are ready."""
 
 import json
 import os
@@ -78,19 +78,25 @@ def kubelet(stack, network):
     return kubelet
 
 
-def test_unready_pods_are_not_called_fine(kubelet):
+def unready_pods_are_not_called_fine(kubelet):
     status, _ = kubelet.update(patience=1)
     assert status == 1
 
 
-def test_pods_that_are_all_unready_are_replaced_together(kubelet):
+def pods_that_are_all_unready_are_replaced_together(kubelet):
     kubelet.wait_for_pods()
     kubelet.change("args", ["serve"])
     status, stopped = kubelet.update()
     assert status == 0 and sorted(name for name, _ in stopped) == NAMES
 
 
-def test_the_tag_latest_is_followed_one_pod_at_a_time(kubelet):
+def the_tag_latest_is_followed_one_pod_at_a_time(kubelet):
     assert kubelet.update() == (0, [(NAMES[0], 2)])
     kubelet.image = "sha256:new"
     assert kubelet.update() == (0, [(name, 2) for name in NAMES])
+
+
+def test_updates_from_wrong_flags_to_a_new_image(kubelet):
+    unready_pods_are_not_called_fine(kubelet)
+    pods_that_are_all_unready_are_replaced_together(kubelet)
+    the_tag_latest_is_followed_one_pod_at_a_time(kubelet)
