@@ -23,11 +23,13 @@ public struct SetupFile: Equatable, Sendable {
     func moved(into directory: String) -> SetupFile { SetupFile(directory + "/" + path, text, mode: mode) }
 }
 
-/// The files of `rules/` and `packaging/` that are compiled into the program.
+/// The files of `rules/`, `grafana/` and `packaging/` that are compiled into the program.
 enum Bundled {
     static var routes: String { EmbeddedFile("alertmanager.example.yml").text }
     static var template: String { EmbeddedFile("alertmanager.tmpl").text }
     static var rules: String { EmbeddedFile("quorum.rules.yml").text }
+    static var clusterDashboard: String { EmbeddedFile("quorum-cluster.json").text }
+    static var targetsDashboard: String { EmbeddedFile("quorum-targets.json").text }
     static var installer: String { EmbeddedFile("install-machine.sh").text }
 }
 

@@ -5,6 +5,8 @@ extension SetupPlan {
     func prometheusFiles(_ authorities: Authorities) throws(CertificateError) -> [SetupFile] {
         let files: [SetupFile] = [
             SetupFile("prometheus.yml", prometheusConfiguration, mode: 0o644), SetupFile("quorum.rules.yml", Bundled.rules, mode: 0o644),
+            SetupFile("quorum-cluster.json", Bundled.clusterDashboard, mode: 0o644),
+            SetupFile("quorum-targets.json", Bundled.targetsDashboard, mode: 0o644),
         ]
         guard runsAlertmanager else { return files }
         return files + SetupFile.pair("alertmanager-client", try authorities.client("prometheus"))

@@ -7,7 +7,7 @@ extension SetupPlan {
         var notes: [String] = [
             "\(directory)/ca has the keys that sign certificates. Keep all of \(directory) safe, and off the nodes once they run.",
             "The certificates are valid for ten years.",
-            "\(directory)/prometheus has a scrape job and rules, which are optional.",
+            "\(directory)/prometheus has a scrape job, rules and two dashboards to import into Grafana. Pages do not need them.",
         ]
         if heartbeat == nil {
             notes.append("Without --heartbeat, nobody is told when \(machines.count == 1 ? "the machine dies" : "all machines die").")

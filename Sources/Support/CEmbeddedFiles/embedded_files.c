@@ -9,6 +9,12 @@
 static const unsigned char runbooks_md[] = {
 #embed "../../../docs/runbooks.md"
 };
+static const unsigned char quorum_cluster_json[] = {
+#embed "../../../grafana/quorum-cluster.json"
+};
+static const unsigned char quorum_targets_json[] = {
+#embed "../../../grafana/quorum-targets.json"
+};
 static const unsigned char install_machine_sh[] = {
 #embed "../../../packaging/install-machine.sh"
 };
@@ -94,6 +100,8 @@ static const struct {
     size_t count;
 } files[] = {
     {"runbooks.md", runbooks_md, sizeof runbooks_md},
+    {"quorum-cluster.json", quorum_cluster_json, sizeof quorum_cluster_json},
+    {"quorum-targets.json", quorum_targets_json, sizeof quorum_targets_json},
     {"install-machine.sh", install_machine_sh, sizeof install_machine_sh},
     {"alertmanager.example.yml", alertmanager_example_yml, sizeof alertmanager_example_yml},
     {"alertmanager.tmpl", alertmanager_tmpl, sizeof alertmanager_tmpl},

@@ -66,6 +66,8 @@ def test_the_files_pass_their_checks_and_keep_their_secrets(binary, tmp_path, ma
     assert routes.count(SWITCH) == flags.count(SWITCH) and (not flags or routes.count(f'"{flags[1]}"') == 2)
     assert texts[setup / name / "etc/prometheus/alertmanager.tmpl"] == (ROOT / "rules/alertmanager.tmpl").read_text()
     assert texts[setup / "prometheus/quorum.rules.yml"] == (ROOT / "rules/quorum.rules.yml").read_text()
+    dashboards = {path.name: path.read_text() for path in ROOT.glob("grafana/*.json")}
+    assert {path.name: texts[path] for path in setup.glob("prometheus/*.json")} == dashboards and "dashboards" in said
     succeed(setup / "prometheus", "promtool", "check", "config", "prometheus.yml")
 
 

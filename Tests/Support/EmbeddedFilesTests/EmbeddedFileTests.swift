@@ -7,7 +7,7 @@ import Testing
     @Test func `each file has the bytes of its source`() throws {
         var paths: [String] = [
             "docs/runbooks.md", "packaging/install-machine.sh", "rules/alertmanager.example.yml", "rules/alertmanager.tmpl",
-            "rules/quorum.rules.yml",
+            "rules/quorum.rules.yml", "grafana/quorum-cluster.json", "grafana/quorum-targets.json",
         ]
         for folder in ["Sources/Web/PublicPage/Resources", "Sources/Web/StatusPage/Resources"] {
             paths += try FileManager.default.contentsOfDirectory(atPath: Repository.root.appending(path: folder).path)
