@@ -117,6 +117,7 @@ struct Demo {
                 logPath: "\(folder)/\(member.name).log")
         }
         say("Three nodes run on this machine. Their logs and data are in \(folder) until the demo exits.")
+        say("Scrape all three, because the leader changes: " + plan.members.map { "\($0.url)metrics" }.joined(separator: " "))
         if let servers {
             let kinds = servers.hasRacks ? "targets in ten racks" : "HTTP and TCP targets"
             say("They probe \(servers.listed.count) \(kinds). The list is \(folder)/servers.json.")

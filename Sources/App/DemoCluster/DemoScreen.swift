@@ -17,7 +17,8 @@ struct DemoScreen {
         let rows = zip(table, picture.nodes).map { line, node in
             "  " + colour.text(line, level: level(of: picture.state(of: node.member.name)?.state))
         }
-        return [headline(picture)] + findings(picture) + [""] + rows + [""] + serversLine(picture) + [leaderLine(picture)] + hints(picture)
+        let links: [String] = [leaderLine(picture)] + scrapeLine(picture)
+        return [headline(picture)] + findings(picture) + [""] + rows + [""] + serversLine(picture) + links + hints(picture)
     }
 
     /// The same on one line, for output that is not a terminal.
@@ -41,6 +42,10 @@ struct DemoScreen {
     private func leaderLine(_ picture: DemoPicture) -> String {
         guard let leader = picture.nodes.first(where: { $0.member.name == picture.leader }) else { return "No node leads." }
         return "Open the leader's page: \(leader.member.url)"
+    }
+
+    private func scrapeLine(_ picture: DemoPicture) -> [String] {
+        picture.nodes.filter { $0.member.name == picture.leader }.map { "Scrape its metrics:     \($0.member.url)metrics" }
     }
 
     private func serversLine(_ picture: DemoPicture) -> [String] {

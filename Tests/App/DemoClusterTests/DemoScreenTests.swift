@@ -27,7 +27,7 @@ import Testing
                 "  a  up  follows  pid 100  http://127.0.0.1:10310/",
                 "  b  up  leads    pid 101  http://127.0.0.1:10320/",
                 "  c  up  follows  pid 102  http://127.0.0.1:10330/", "",
-                "Open the leader's page: http://127.0.0.1:10320/",
+                "Open the leader's page: http://127.0.0.1:10320/", "Scrape its metrics:     http://127.0.0.1:10320/metrics",
                 "In another terminal, kill the leader and see who takes over:  kill -9 101", "Ctrl-C stops the demo.",
             ])
     }

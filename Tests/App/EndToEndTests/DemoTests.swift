@@ -74,6 +74,7 @@ extension EndToEnd {
             #expect(demo.log.contains(line), "\(demo.log)")
         }
         let story = demo.log
+        #expect(story.contains(#/Scrape all three.*:( http://127.0.0.1:\d+/metrics){3}/#), "\(story)")
         for (act, end) in [(/s: chaos: stops (\w) in/, "stopped"), (/s: chaos: kills (\w)/, "killed")] {
             for match in story.matches(of: act) {
                 #expect(story[match.range.upperBound...].contains("s: \(match.output.1) \(end)"), "\(story)")
