@@ -2,6 +2,9 @@
 
 #include "faulty_vfs.h"
 
+#if !__has_include(<sqlite3.h>)
+#error "A library is missing. On Debian and Ubuntu: apt install libsqlite3-dev"
+#endif
 #include <sqlite3.h>
 #include <string.h>
 

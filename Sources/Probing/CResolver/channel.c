@@ -2,6 +2,9 @@
 
 // The replacements of the deprecated functions are not in c-ares 1.18.
 #pragma clang diagnostic ignored "-Wdeprecated-declarations"
+#if !__has_include(<ares.h>)
+#error "A library is missing. On Debian and Ubuntu: apt install libc-ares-dev"
+#endif
 #include <ares.h>
 #include <arpa/nameser.h>
 #include <string.h>

@@ -1,5 +1,8 @@
 #include "cre2.h"
 
+#if !__has_include(<re2/re2.h>)
+#error "A library is missing. On Debian and Ubuntu: apt install libre2-dev"
+#endif
 #include <re2/re2.h>
 
 #include <vector>

@@ -2,6 +2,9 @@
 #define BOOST_DISABLE_ASSERTS
 #include "request_parser.h"
 
+#if !__has_include(<boost/beast/http/basic_parser.hpp>)
+#error "A library is missing. On Debian and Ubuntu: apt install libboost-dev"
+#endif
 #include <boost/beast/http/basic_parser.hpp>
 #include <cstdint>
 

@@ -2,6 +2,10 @@
 #ifndef QUORUM_OPENSSL_H
 #define QUORUM_OPENSSL_H
 
+#if !__has_include(<openssl/ssl.h>)
+#error "A library is missing. On Debian and Ubuntu: apt install libssl-dev"
+#endif
+
 #include <stddef.h>
 #include <stdint.h>
 
