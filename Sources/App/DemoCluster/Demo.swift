@@ -134,7 +134,7 @@ struct Demo {
             alertmanagerPort: alertmanagerPort)
         try table.start(
             name: "prometheus", executable: prometheus.executable, arguments: prometheus.arguments, logPath: "\(folder)/prometheus.log")
-        say("Prometheus: http://127.0.0.1:\(port)/alerts, \(prometheus.note)")
+        say("Prometheus: http://127.0.0.1:\(port)/, \(prometheus.note)")
         if let alertmanagerPort {
             say("Alertmanager: http://127.0.0.1:\(alertmanagerPort)/. The leader posts to it, and its notifications appear here.")
         }

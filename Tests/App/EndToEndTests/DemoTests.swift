@@ -70,7 +70,7 @@ extension EndToEnd {
             return answer?.text.contains(#","3"]"#) == true ? () : nil
         }
         #expect(try await demo.waitForEnd(within: .seconds(50)) == .exited(0), "\(demo.log)")
-        for line in ["all three agree; the leader's page is http://127.0.0.1:", "s: chaos: ", "http://127.0.0.1:\(port)/alerts"] {
+        for line in ["all three agree; the leader's page is http://127.0.0.1:", "s: chaos: ", "http://127.0.0.1:\(port)/,"] {
             #expect(demo.log.contains(line), "\(demo.log)")
         }
         let story = demo.log
