@@ -1,11 +1,11 @@
-# Copy to Grafana's provisioning/datasources folder. The dashboard takes whichever Prometheus data source is chosen in its first variable.
+# Only for a Grafana that has no data source for your Prometheus yet. Copy it to provisioning/datasources/quorum-exporter.yml.
 apiVersion: 1
 datasources:
-  - name: Prometheus
+  # Grafana overwrites a source of the same name, and does not start if two files each name a default.
+  - name: Prometheus (quorum-exporter)
     type: prometheus
     access: proxy
     url: http://127.0.0.1:9090
-    isDefault: true
     jsonData:
-      # As scrape_interval in prometheus.yml; $__rate_interval in the panels follows from it.
+      # As scrape_interval in prometheus.yml.
       timeInterval: 5s
