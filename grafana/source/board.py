@@ -7,16 +7,17 @@ from grafana_foundation_sdk.builders import dashboard
 from grafana_foundation_sdk.cog.encoder import JSONEncoder
 from grafana_foundation_sdk.models import dashboard as model
 
-from panels import DATASOURCE, Panel
-from promql import NODE, series
+import variables
+from panels import DATASOURCE, Panel, with_origin
+from promql import apart
 
 
 class Event(model.AnnotationQuery):
     """An annotation with the fields of the Prometheus data source, which the SDK lacks."""
 
     def __init__(self, name: str, colour: str, query: str, title: str) -> None:
-        super().__init__(name, DATASOURCE, icon_color=colour, expr=query)
-        self.title = title
+        super().__init__(name, DATASOURCE, icon_color=colour, expr=apart(query))
+        self.title = with_origin(title)
 
     def to_json(self) -> dict[str, object]:
         return {**super().to_json(), "step": "60s", "titleFormat": self.title}
@@ -28,7 +29,7 @@ def line(height: int, *panels: tuple[int, int, Panel]) -> list[Panel]:
 
 
 class Board(dashboard.Dashboard):
-    """A dashboard with the common links and the variables `datasource`, `cluster`, `job` and `page`."""
+    """A dashboard with the common links and variables."""
 
     def __init__(self, uid: str, title: str, description: str, *events: Event) -> None:
         super().__init__(title)
@@ -36,20 +37,17 @@ class Board(dashboard.Dashboard):
         self.time("now-1h", "now").timezone("").refresh("30s").tooltip(model.DashboardCursorSync.CROSSHAIR)
         self.build().annotations = model.AnnotationContainer(list(events))
         for name, icon, url in [
-            ("Status page", "external link", "${page}/"), ("Runbooks", "doc", "${page}/runbooks"), ("Alerts", "bolt", "/alerting/list"),
+            ("Status page", "external link", "${page:raw}/"), ("Runbooks", "doc", "${page:raw}/runbooks"),
+            ("Alerts", "bolt", "/alerting/list"),
         ]:
             self.link(dashboard.DashboardLink(name).type(model.DashboardLinkType.LINK).icon(icon).url(url).target_blank(True))
         others = dashboard.DashboardLink("Dashboards").type(model.DashboardLinkType.DASHBOARDS).tags(["quorum-exporter"])
         self.link(others.keep_time(True).include_vars(True))
-        source = dashboard.DatasourceVariable("datasource").id("datasource").label("Data source").type("prometheus")
-        source.build().refresh = model.VariableRefresh.ON_DASHBOARD_LOAD
-        started = f"{series('quorum_web_info')} * on ({NODE}) group_left () max by ({NODE}) ({series('process_start_time_seconds')})"
         self.variables([
-            source,
-            _choice("cluster", "quorum_build_info").all_value(".*"),
-            _choice("job", 'quorum_build_info{cluster=~"$cluster"}').all_value(".+"),
-            _variable("page", f"query_result(bottomk(1, max by (url) ({started})))")
-            .regex(r'/url="([^"]+?)\/?"/').hide(model.VariableHide.HIDE_VARIABLE),
+            variables.datasource(),
+            variables.choice("cluster", "quorum_build_info").all_value(".*"),
+            variables.choice("job", 'quorum_build_info{cluster=~"$cluster"}').all_value(".+"),
+            variables.page(), variables.origin_label(), variables.target_label(), variables.label_name(),
         ])
 
     def lines(self, *lines: list[Panel]) -> Self:
@@ -70,28 +68,3 @@ class Board(dashboard.Dashboard):
 
     def text(self) -> str:
         return json.dumps({"id": None, **self.build().to_json()}, cls=JSONEncoder, indent=2, sort_keys=True, ensure_ascii=False) + "\n"
-
-
-def text_box(name: str, title: str, default: str) -> dashboard.TextBoxVariable:
-    option = model.VariableOption(True, default, default)
-    return dashboard.TextBoxVariable(name).id(name).label(title).default_value(default).current(option).options([option])
-
-
-def result_choice(name: str, title: str, query: str, label: str) -> dashboard.QueryVariable:
-    """Offers the values that `label` has in the result of `query`."""
-    return _multiple(_variable(name, f"query_result({query})").label(title).regex(f'/{label}="([^"]+)"/'))
-
-
-def _variable(name: str, query: str) -> dashboard.QueryVariable:
-    return (
-        dashboard.QueryVariable(name).id(name).datasource(DATASOURCE).query({"query": query, "refId": f"Prometheus-{name}"})
-        .refresh(model.VariableRefresh.ON_TIME_RANGE_CHANGED).sort(model.VariableSort.ALPHABETICAL_ASC)
-    )
-
-
-def _choice(label: str, selector: str) -> dashboard.QueryVariable:
-    return _multiple(_variable(label, f"label_values({selector}, {label})").label(label.capitalize()))
-
-
-def _multiple(variable: dashboard.QueryVariable) -> dashboard.QueryVariable:
-    return variable.multi(True).include_all(True).current(model.VariableOption(True, ["All"], ["$__all"]))

@@ -1,9 +1,12 @@
 """Panels about the members of a cluster."""
 
-from panels import GREY, NAME, NAME_AND_VALUE, SINCE, UPTIME, Column, Panel, link, listing, mappings, thresholds, tile, timeline
+from panels import (
+    CLUSTER_COLUMN, GREY, NAME, SINCE, TEXT_WIDTH, TIME_WIDTH, UPTIME, Column, Panel, coloured, link, listing, mappings, thresholds, tile,
+    timeline, with_origin, wording,
+)
 from promql import (
-    CLUSTER, MEMBER, NO_DATA, RUNNING, STEPS, VIEW, WITHOUT_VIEW, coded, complete, first, labelled, latest, named, of_highest, series,
-    view, when,
+    CLUSTER, MEMBER, NO_DATA, NODE, RESPONDING, RUNNING, STEPS, VIEW, WITHOUT_VIEW, apart, coded, complete, copied, first, interrupted,
+    labelled, latest, named, of_highest, series, view, when,
 )
 
 NOT_TARGET = 'role!="target"'
@@ -12,7 +15,11 @@ STATES = {
     "down": ("▼ down", "red"), "suspect": ("◐ suspect", "orange"), "degraded": ("▲ degraded", "yellow"), "unknown": ("? unknown", GREY),
     "maintenance": ("■ maintenance", "blue"), "up": ("● up", "green"),
 }
-WORDS = {**dict(enumerate(STATES.values())), NO_DATA: ("◌ no data", "purple")}
+CODES = {state: code for code, state in enumerate(STATES)}
+NO_RESPONSE = -4
+WORDS = {**dict(enumerate(STATES.values())), NO_DATA: ("◌ no verdict", "purple")}
+# As in the alert QuorumMemberBehind.
+BEHIND_SECONDS = 60
 REASONS = {"refused": "connection refused", "silent": "timed out", "closed": "connections closed", "stopped": "shut down gracefully"}
 USAGE = {
     "unit": "percentunit", "min": 0, "max": 1, "custom.displayMode": "basic",
@@ -21,6 +28,10 @@ USAGE = {
 
 # By the node that has applied most, because a removed or partitioned node still lists former members.
 LISTED = of_highest(series("quorum_member_info"), series("quorum_raft_applied_index"))
+VOTERS = f"group by ({MEMBER}) " + of_highest(series("quorum_member_info", 'role="voter"'), series("quorum_raft_applied_index"))
+_GONE = f"last_over_time({series('quorum_member_info')}[$__range]) and on ({CLUSTER}) {WITHOUT_VIEW} unless on ({CLUSTER}) {RUNNING}"
+_ROWS = f"group by ({MEMBER}) ({LISTED} or {_GONE})"
+_SCRAPED = f"group by ({MEMBER}) ({latest('quorum_node_info')} and on ({NODE}) {RESPONDING})"
 
 
 def each(name: str, *matchers: str) -> str:
@@ -32,9 +43,19 @@ def in_state(state: str) -> str:
     return "(" + each("quorum_member_state", f'state="{state}"', NOT_TARGET) + " == 1)"
 
 
-def _state(members: str) -> str:
-    codes = of_highest(coded("quorum_member_state", "state", STATES, NOT_TARGET), VIEW)
-    return f"max by ({MEMBER}) {codes} or {NO_DATA} * group by ({MEMBER}) ({members})"
+def behind() -> str:
+    return f"({each('quorum_member_raft_lag_seconds')} > {BEHIND_SECONDS})"
+
+
+def worst_state(*matchers: str) -> str:
+    """The worst state in each step of a timeline. Only "down" outweighs a time without a view, which leaves the step empty."""
+    def worst(states: list[str]) -> str:
+        codes = {state: CODES[state] for state in states}
+        scraped = coded("quorum_member_state", "state", codes, *matchers, read="max_over_time({}[$__interval])")
+        return f"min by ({MEMBER}) ({scraped} or {of_highest(coded('quorum_member_state', 'state', codes, *matchers), VIEW)})"
+
+    lost, *others = STATES
+    return f"{worst([lost])} or {worst(others)} unless on ({CLUSTER}) {interrupted(VIEW, CLUSTER)}"
 
 
 def down() -> Panel:
@@ -42,50 +63,84 @@ def down() -> Panel:
     none = when(complete(f"{VIEW} unless on () {in_state('unknown')}"), 0)
     return tile(
         "Members down", "Members that a majority of the voters has lost. Good: none. The table 'Members' says why.",
-        {"{{member}}": first(in_state("down"), labelled(none, "none"), labelled(f"vector({NO_DATA})", "no data"))},
+        {with_origin("{{member}}"): first(apart(in_state("down")), labelled(none, "none"), labelled(f"vector({NO_DATA})", "no data"))},
         {0: "green", 1: "red"}, text=NAME,
-    )
-
-
-def up() -> Panel:
-    reached = first(complete(f"sum({each('quorum_member_up', NOT_TARGET)})"), f"vector({NO_DATA})")
-    return tile(
-        "Members up", "Members that a majority of the voters reaches, of all members. Good: both numbers are the same.",
-        {"up": reached, "of": f"count(group by ({MEMBER}) {LISTED})"}, {0: "blue"}, text=NAME_AND_VALUE,
     )
 
 
 def states() -> Panel:
     return timeline(
-        "Member states", "No data: no node served the view. A gap: Prometheus scraped no node.", _state(LISTED), WORDS,
+        "Member states", "The worst state in each step. No verdict: no node served the view. A gap: Prometheus scraped no node.",
+        f"{worst_state(NOT_TARGET)} or {NO_DATA} * group by ({MEMBER}) {LISTED}", WORDS,
     )
 
 
 def table() -> Panel:
-    gone = f"last_over_time({series('quorum_member_info')}[$__range]) and on ({CLUSTER}) {WITHOUT_VIEW} unless on ({CLUSTER}) {RUNNING}"
-    rows = f"({LISTED} or {gone})"
-    uptime = f"avg_over_time(({each('quorum_member_up', NOT_TARGET)} unless {in_state('maintenance')}){STEPS})"
+    verdicts = f"min by ({MEMBER}) {of_highest(coded('quorum_member_state', 'state', CODES, NOT_TARGET), VIEW)}"
+    state = f"{verdicts} or {NO_RESPONSE} * ({_ROWS} unless {_SCRAPED}) or {NO_DATA} * {_ROWS}"
+    words = {**WORDS, NO_RESPONSE: ("✕ no verdict", "orange")}
+    last_scrape = f"max by ({MEMBER}) (max_over_time(timestamp({series('quorum_node_info')}){STEPS}))"
+    since = (
+        f"{each('quorum_member_state_since_timestamp_seconds', NOT_TARGET)}"
+        f" or {last_scrape} and {_ROWS} unless {_SCRAPED} unless on ({CLUSTER}) {VIEW}"
+    )
     url = f"timestamp(group by ({MEMBER}, url) {named(latest('quorum_web_info'))})"
-    maintenance = f'label_replace({view("quorum_member_maintenance_info", NOT_TARGET)}, "maintenance", "$1", "reason", "(.*)")'
+    urls = f"topk by ({MEMBER}) (1, {url} or max_over_time({url}{STEPS})) and on ({MEMBER}) {_ROWS}"
+    return listing(
+        "Members",
+        "The state is a majority's verdict. Without one, 'Why' and 'Since' tell what Prometheus and the remaining nodes see, "
+        "which a faulty network can also cause. The name links to the member's status page.",
+        Column("State", state, width=140,
+               style={"mappings": mappings(words), "custom.displayMode": "color-background-solid", "custom.align": "left"}),
+        Column("Member", label="member", style=link("Open its page", "${__data.fields.url:raw}")), CLUSTER_COLUMN,
+        Column("Why", f"{_reasons()} and on ({MEMBER}) {_ROWS}", "reason", wording(REASONS), TEXT_WIDTH),
+        Column("Since", f"1000 * ({since})", style=SINCE, width=TIME_WIDTH),
+        Column("Role", f"topk by ({MEMBER}) (1, group by ({MEMBER}, role) {LISTED})", "role", width=90),
+        Column("Term", f"max by ({MEMBER}) {named(series('quorum_raft_term'))} and {_ROWS}", width=80),
+        Column("Lag", each("quorum_member_raft_lag_seconds"), width=110,
+               style={"unit": "s", **coloured({0: "text", 5: "orange", BEHIND_SECONDS: "red"})}),
+        Column("url", f"{urls} or on ({MEMBER}) {labelled(_ROWS, '$page', 'url')}", "url", {"custom.hidden": True}),
+        order=["State", "-Lag", "Member"],
+    )
+
+
+def machines() -> Panel:
+    uptime = f"avg_over_time(({each('quorum_member_up', NOT_TARGET)} unless {in_state('maintenance')}){STEPS})"
     free_disk = f"{view('quorum_member_filesystem_available_bytes')} / {series('quorum_member_filesystem_size_bytes')}"
     free_memory = f"{each('quorum_member_memory_available_bytes')} / {each('quorum_member_memory_total_bytes')}"
+    ends = f"1000 * {each('quorum_member_maintenance_end_timestamp_seconds', NOT_TARGET)}"
     return listing(
-        "Members", "Uptime leaves out maintenance and the time without a view. The name links to the member's status page.",
-        Column("Cluster", label="cluster"), Column("Job", label="job"),
-        Column("Member", label="member", style=link("Open its page", "${__data.fields.url}")),
-        Column("Role", f"group by ({MEMBER}, role) {LISTED}", "role"),
-        Column("State", _state(rows), style={"mappings": mappings(WORDS), "custom.displayMode": "color-background-solid"}),
-        Column("Why", f"group by ({MEMBER}, reason) {view('quorum_member_down_info', NOT_TARGET)}", "reason",
-               {"mappings": mappings({reason: (text, "text") for reason, text in REASONS.items()})}),
-        Column("Maintenance", f"group by ({MEMBER}, maintenance) ({maintenance})", "maintenance"),
-        Column("Until", f"1000 * {each('quorum_member_maintenance_end_timestamp_seconds', NOT_TARGET)}", style=SINCE),
-        Column("Since", f"1000 * {each('quorum_member_state_since_timestamp_seconds', NOT_TARGET)}", style=SINCE),
-        Column("Uptime", f"{uptime} and on ({MEMBER}) {rows}", style=UPTIME),
-        Column("Lag", each("quorum_member_raft_lag_seconds"), style={"unit": "s"}),
-        Column("CPU", each("quorum_member_cpu_usage_ratio"), style=USAGE),
-        Column("Memory used", f"1 - {free_memory}", style=USAGE),
-        Column("Disk used", f"max by ({MEMBER}) (1 - {free_disk})", style=USAGE),
-        Column("url", f"topk by ({MEMBER}) (1, {url} or max_over_time({url}{STEPS})) and on ({MEMBER}) {rows}", "url",
-               {"custom.hidden": True}),
-        sort="State",
+        "Machines", "Uptime leaves out maintenance and the time without a view.",
+        Column("Member", _ROWS, "member"), CLUSTER_COLUMN,
+        Column("Uptime", f"{uptime} and {_ROWS}", style=UPTIME, width=110),
+        Column("Maintenance ends", ends, style=SINCE, width=170),
+        Column("CPU", each("quorum_member_cpu_usage_ratio"), style=USAGE, width=180),
+        Column("Memory used", f"1 - {free_memory}", style=USAGE, width=180),
+        Column("Disk used", f"max by ({MEMBER}) (1 - {free_disk})", style=USAGE, width=180),
+        order=["Uptime", "-Disk used"],
     )
+
+
+def _reasons() -> str:
+    """For each member, the first text that applies, in the label `reason`."""
+    def chosen(texts: dict[str, str]) -> str:
+        return f" or on ({MEMBER}) ".join(labelled(query, text, "reason") for text, query in texts.items())
+
+    links = f"max by ({MEMBER}) ({copied(series('quorum_link_up'), 'peer', 'member')})"
+    of_view = chosen({
+        "its disk hangs, or its data was deleted": in_state("degraded"), "is more than a minute behind": behind(),
+        "some voters have lost it": in_state("suspect"), "has never reported": in_state("unknown"),
+    })
+    without_view = chosen({
+        "responds to Prometheus, has no leader": f"{_SCRAPED} and on ({MEMBER}) {named(series('quorum_raft_has_leader'))} == 0",
+        "responds to Prometheus": _SCRAPED,
+        "responds to peers, not to Prometheus": f"{links} == 1",
+        "is not scraped": f"{_ROWS} unless on ({CLUSTER}) {series('up')} == 0",
+        "no response to Prometheus or peers": links,
+        "no response to Prometheus": _ROWS,
+    })
+    reasons = f" or on ({MEMBER}) ".join([
+        view("quorum_member_maintenance_info", NOT_TARGET), view("quorum_member_down_info", NOT_TARGET), of_view,
+        f"({without_view}) unless on ({CLUSTER}) {VIEW}",
+    ])
+    return f"topk by ({MEMBER}) (1, group by ({MEMBER}, reason) ({reasons}))"

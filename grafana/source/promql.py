@@ -1,10 +1,18 @@
-"""PromQL that dashboards share. It reads no recording rule, so a dashboard works without the rules."""
+"""PromQL that dashboards share. It reads no recording rule, so a dashboard works without the rules.
 
-from collections.abc import Iterable
+A store may hold each series once per Prometheus replica. So every `sum` or `count` of the present follows a `max` or `group`.
+"""
+
+from collections.abc import Mapping
 
 CLUSTER = "cluster, job"
 NODE = "cluster, job, instance"
 MEMBER = "cluster, job, member"
+TARGET = 'role="target"'
+# For series whose other labels are not known in advance.
+REPLICAS = "replica, prometheus_replica"
+# The labels that `apart` adds.
+ORIGIN, BOTH = "quorum_origin", "quorum_cluster_and_job"
 
 STEP_SECONDS = 15
 STEPS = f"[$__range:{STEP_SECONDS}s]"
@@ -39,8 +47,35 @@ def named(query: str) -> str:
     return f"({query} * on ({NODE}) group_left (member) {latest('quorum_node_info')})"
 
 
+def apart(query: str) -> str:
+    """Names each series' cluster in the label `ORIGIN`, if several clusters are selected."""
+    joined = f'label_join({query}, "{BOTH}", "/", "cluster", "job")'
+    return f'label_replace({joined}, "{ORIGIN}", "$1", "$origin_label", "/?(.*)")'
+
+
 def rate(name: str, *matchers: str) -> str:
-    return f"rate({series(name, *matchers)}[$__rate_interval])"
+    """`$__rate_interval` follows a setting of the data source, and holds no two samples if Prometheus scrapes less often."""
+    counter = series(name, *matchers)
+    return f"(rate({counter}[$__rate_interval]) or rate({counter}[3m]) and {counter})"
+
+
+def peak(selector: str) -> str:
+    """The highest value in a step of a graph. A step between two scrapes has the present value."""
+    return f"(max_over_time({selector}[$__interval]) or {selector})"
+
+
+def view_peak(name: str, *matchers: str) -> str:
+    """`peak` for a metric of the view. Each view was the newest when it was scraped."""
+    return f"(max_over_time({series(name, *matchers)}[$__interval]) or {view(name, *matchers)})"
+
+
+def interrupted(selector: str, by: str) -> str:
+    """The clusters or nodes that ran when a step of a graph began, and lack `selector` for a part of it."""
+    step = f"[$__interval:{STEP_SECONDS}s]"
+    return (
+        f"(count_over_time((group by ({by}) ({selector})){step}) < scalar(count_over_time(vector(1){step}))"
+        f" and on ({by}) {RUNNING} offset $__interval)"
+    )
 
 
 def first(*queries: str) -> str:
@@ -57,10 +92,15 @@ def labelled(query: str, text: str, label: str = "member") -> str:
     return f'label_replace({query}, "{label}", "{text}", "", "")'
 
 
-def coded(name: str, label: str, values: Iterable[str], *matchers: str) -> str:
-    """Turns a metric with one series per state into the position of the present state in `values`."""
-    states = (series(name, f'{label}="{value}"', *matchers) for value in values)
-    return "(" + " or ".join(f"{code} * ({state} == 1)" for code, state in enumerate(states)) + ")"
+def copied(query: str, source: str, label: str, text: str = "$1") -> str:
+    """Sets `label` from the label `source`, on the series that have one."""
+    return f'label_replace({query}, "{label}", "{text}", "{source}", "(.+)")'
+
+
+def coded(name: str, label: str, codes: Mapping[str, int], *matchers: str, read: str = "{}") -> str:
+    """Turns a metric with one series per state into the codes of the states that hold. `read` surrounds each selector."""
+    states = {code: read.format(series(name, f'{label}="{value}"', *matchers)) for value, code in codes.items()}
+    return "(" + " or ".join(f"{code} * ({state} == 1)" for code, state in states.items()) + ")"
 
 
 def complete(query: str) -> str:
@@ -69,12 +109,19 @@ def complete(query: str) -> str:
 
 
 def missing_seconds(coverage: str) -> str:
-    """For each series of `coverage`, which is 1 while all data is there: the time in the range that it leaves uncovered."""
-    return f"{STEP_SECONDS} * (scalar(count_over_time(vector(1){STEPS})) - sum_over_time(({coverage}){STEPS}))"
+    """The time in the range, since a cluster's first scrape, that `coverage` leaves uncovered. It is 1 while all data is there."""
+    running = f"group by ({CLUSTER}) ({RUNNING})"
+    older = f"group by ({CLUSTER}) ({series('up')} offset $__range or last_over_time({RUNNING}[1d] offset $__range))"
+    steps = (
+        f"{older} * scalar(count_over_time(vector(1){STEPS}))"
+        f" or 1 + floor((time() - min_over_time((time() * {running}){STEPS})) / {STEP_SECONDS})"
+    )
+    return f"{STEP_SECONDS} * (({steps}) - sum_over_time(({coverage} or 0 * {running}){STEPS}))"
 
 
 VIEW = series("quorum_view_term")
 RUNNING = series("quorum_build_info")
+RESPONDING = f"({series('up')} == 1)"
 # The alert remembers a cluster that has been gone for longer than the range.
 _GONE = series("ALERTS", 'alertname="QuorumAllTargetsGone"')
 WITHOUT_VIEW = (

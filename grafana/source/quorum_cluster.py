@@ -1,34 +1,35 @@
-"""The layout of quorum-cluster.json. Its first screen answers "what is down?"."""
+"""The layout of quorum-cluster.json. Its first 20 grid rows, a laptop's screen, say how the cluster is.
+
+Former panels had the ids 1, 30, 32, 36 to 39 and 60. Old links may contain them, so no new panel gets one.
+"""
 
 import alerts
 import members
 import nodes
 import targets
-from board import Board, Event, line, text_box
-from promql import CLUSTER
+from board import Board, Event, line
+from promql import MEMBER, view_peak
 
 
 def build() -> Board:
-    new_term = f"max by ({CLUSTER}) ({nodes.TERM}) - max by ({CLUSTER}) ({nodes.TERM} offset 1m) > 0"
+    down = view_peak("quorum_member_state", 'state="down"', members.NOT_TARGET)
     return (
         Board(
-            "quorum-exporter", "Quorum cluster", "Targets and members as a majority of the nodes sees them, and how well the nodes agree.",
-            Event("New term", "purple", new_term, "New term in {{cluster}}"),
-            Event("Member down", "red", members.in_state("down"), "{{member}} down"),
+            "quorum-exporter", "Quorum cluster", "The members as a majority of the nodes sees them, and how well the nodes agree.",
+            Event("New term", "purple", nodes.new_term(), "New term"),
+            Event("Member down", "red", f"max by ({MEMBER}) {down} == 1", "Down: {{member}}"),
         )
-        .with_variable(text_box("label", "Target label", "rack"))
         .lines(
-            line(4, (31, 4, targets.down()), (30, 4, targets.up()), (2, 4, members.down()), (1, 4, members.up()),
-                 (4, 4, nodes.failure_tolerance()), (6, 4, alerts.count())),
-            line(8, (37, 12, targets.down_list()), (60, 7, targets.warnings()), (35, 5, targets.down_by_label())),
-            line(3, (32, 5, targets.uptime()), (38, 5, targets.gap()), (33, 4, targets.probers()), (3, 4, nodes.leader()),
-                 (5, 6, nodes.gap())),
-            line(7, (7, 12, members.states()), (9, 12, alerts.table())),
+            line(4, (2, 4, members.down()), (3, 5, nodes.leader()), (4, 4, nodes.failure_tolerance()), (6, 3, alerts.count()),
+                 (31, 3, targets.down()), (5, 5, nodes.gap())),
             line(8, (8, 24, members.table())),
+            line(8, (16, 8, nodes.terms()), (40, 8, nodes.elections()), (17, 8, nodes.lag())),
+            line(8, (9, 24, alerts.table())),
+            line(6, (7, 24, members.states())),
+            line(8, (61, 24, members.machines())),
         )
         .section(14, "Consensus", nodes.consensus())
-        .section(29, "Target history",
-                 line(8, (34, 12, targets.history()), (39, 6, targets.most_downtime()), (36, 6, targets.least_uptime())))
+        .section(29, "Probing", line(8, (33, 4, targets.probers()), (34, 10, targets.history()), (35, 10, targets.down_by_label())))
         .section(10, "Connections", nodes.connections())
         .collapsed(21, "The exporter itself", nodes.process())
     )

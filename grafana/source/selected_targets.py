@@ -1,36 +1,53 @@
 """Panels about the targets that the filters select."""
 
-from grafana_foundation_sdk.models.dashboard import DynamicConfigValue
-
-from members import STATES, WORDS
-from panels import GREY, SINCE, UPTIME, UPTIME_STEPS, Column, Panel, graph, link, listing, mappings, matrix, thresholds, tile, timeline
-from promql import CLUSTER, MEMBER, NO_TARGETS, NODE, VIEW, coded, complete, first, labelled, latest, of_highest, series, view, when
+from members import WORDS, worst_state
+from panels import (
+    CLUSTER_COLUMN, GREY, SINCE, TEXT_WIDTH, TIME_WIDTH, UPTIME, UPTIME_STEPS, Column, Panel, coloured, graph, link, listing, matrix,
+    properties, tile, timeline, wording,
+)
+from promql import (
+    CLUSTER, MEMBER, NO_TARGETS, NODE, REPLICAS, TARGET, VIEW, complete, copied, first, labelled, latest, of_highest, peak, series, view,
+    when,
+)
 from selection import GRAPHED, MOST_GRAPHED, in_state, maybe_unknown, selected
-from targets import REASONS, SOME_UNKNOWN, TARGET, warning_list
+from targets import NONE_LISTED, SOME_UNKNOWN, none_down
 
+REASONS = {
+    "refused": "connection refused", "silent": "timed out", "closed": "connection closed without a response",
+    "unreachable": "no route to the host", "name server silent": "DNS timed out", "certificate": "invalid certificate",
+    "no HTTP": "the response is not HTTP",
+}
+# Worst first.
+WARNINGS = {"partial": "lost by some probers", "unreliable": "unreliable", "slow": "slow", "certificate": "certificate expiring"}
 LATENCY = "quorum_target_latency_seconds"
 NAME = Column("Target", label="member", style=link("Open its page", "${page:raw}/?target=${__value.raw:percentencode}"))
 ONLY_GRAPHED = f"It covers the targets under 'In graphs': by default the worst {MOST_GRAPHED} of the selection."
 
 
 def _now(states: str) -> str:
-    return of_highest(in_state(states), VIEW)
+    return f"(group by ({MEMBER}) {of_highest(in_state(states), VIEW)})"
 
 
-ZERO = first(when(_now(".+"), 0), when(VIEW, NO_TARGETS))
+def _zero(state: str) -> str:
+    """What to show while no selected target is in `state`."""
+    others = selected("quorum_member_state", TARGET, f'state!="{state}"')
+    return first(when(of_highest(others, VIEW), 0), when(VIEW, NO_TARGETS))
+
+
 UNKNOWN = of_highest(maybe_unknown(), VIEW)
 
 
 def down() -> Panel:
     return tile(
         "Down", "Selected targets that are down, except those in maintenance. Good: 0.",
-        first(f"count{_now('down')}", when(UNKNOWN, SOME_UNKNOWN), complete(ZERO)),
+        first(f"count{_now('down')}", when(UNKNOWN, SOME_UNKNOWN), complete(_zero("down"))),
         {0: "green", 1: "red"}, {SOME_UNKNOWN: ("some unknown", "orange")},
     )
 
 
 def count(title: str, state: str, colour: str) -> Panel:
-    return tile(title, f"Selected targets that are {title.lower()}.", complete(first(f"count{_now(state)}", ZERO)), {0: GREY, 1: colour})
+    query = complete(first(f"count{_now(state)}", _zero(state)))
+    return tile(title, f"Selected targets that are {title.lower()}.", query, {0: GREY, 1: colour})
 
 
 def _scrapes(states: str, by: str = "") -> str:
@@ -41,7 +58,7 @@ def _scrapes(states: str, by: str = "") -> str:
 def uptime() -> Panel:
     return tile(
         "Uptime", "Of all selected targets in the time range, without maintenance and the time without data.",
-        f"1 - ({_scrapes('down')} or vector(0)) / {_scrapes('up|down')}", UPTIME_STEPS,
+        first(f"1 - ({_scrapes('down')} or vector(0)) / {_scrapes('up|down')}", NONE_LISTED), UPTIME_STEPS,
     ).unit("percentunit").decimals(3)
 
 
@@ -49,64 +66,93 @@ def uptimes() -> Panel:
     ratio = f"({_scrapes('up', MEMBER)} or 0 * {_scrapes('down', MEMBER)}) / {_scrapes('up|down', MEMBER)}"
     return listing(
         "Uptime by target", "The 200 lowest in the time range, without maintenance and the time without data.",
-        NAME, Column("Uptime", f"bottomk(200, {ratio})", style={**UPTIME, "decimals": 3}), sort="Uptime",
+        NAME, CLUSTER_COLUMN, Column("Uptime", f"bottomk(200, {ratio})", style=UPTIME, width=100), order=["Uptime", "Target"],
     )
 
 
 def down_list() -> Panel:
     since = f"max by ({MEMBER}) {view('quorum_member_state_since_timestamp_seconds', TARGET)}"
-    causes = f"group by ({MEMBER}, reason) ({view('quorum_member_down_info', TARGET)} and on ({MEMBER}) {_now('down')})"
-    all_known = when(complete(f"{VIEW} unless on () {UNKNOWN}"), 0)
-    rows = f"topk(200, 1000 * {causes} * on ({MEMBER}) group_left () {since})"
+    latest_down = f"topk(200, 1000 * {since} and {_now('down')})"
+    causes = f"{view('quorum_member_down_info', TARGET)} * on ({MEMBER}) group_left () {latest_down}"
+    rows = f"topk by ({MEMBER}) (1, max without (instance, role, address, {REPLICAS}) ({causes}))"
+    placeholder = none_down(f"count(group by ({MEMBER}) {UNKNOWN})")
+    explained = f'label_replace({placeholder}, "reason", "no view: see Quorum cluster", "member", "no data")'
     return listing(
-        "Down now", "The last 200 selected targets that went down. The name links to the target's page.", NAME,
-        Column("Why", label="reason", style={"mappings": mappings({reason: (text, "text") for reason, text in REASONS.items()})}),
-        Column("Since", first(rows, labelled(all_known, "none"), labelled("vector(0)", "no data")), style=SINCE),
-        sort="Since", descending=True,
+        "Down now", "The last 200 selected targets that went down, with their labels. The name links to the target's page.",
+        # The labels share the rest.
+        NAME._replace(width=TEXT_WIDTH + 20), CLUSTER_COLUMN, Column("Why", label="reason", style=wording(REASONS), width=280),
+        Column("Since", first(rows, explained), style=SINCE, width=TIME_WIDTH), order=["-Since", "Target"],
     )
 
 
 def warnings() -> Panel:
-    return warning_list(of_highest(selected("quorum_target_warning", TARGET), VIEW))
+    probers = copied(view("quorum_prober_warning"), "member", "member", "prober $1")
+    lost = copied(copied(view("quorum_targets_without_probers"), "titles", "member"), "missing", "kind", "no data: $1")
+    # A few, so that they do not push the warnings out of the table.
+    unknown = labelled(f"topk(20, {_now('unknown')})", "unknown", "kind")
+    warned = f"group by ({MEMBER}, kind) {of_highest(selected('quorum_target_warning', TARGET), VIEW)}"
+    ranks = " or ".join(labelled(f"vector({rank})", kind, "kind") for rank, kind in enumerate(WARNINGS, 4))
+    ranked = f"{probers} or 2 * {lost} ^ 0 or on ({MEMBER}) 3 * {unknown} or {warned} * on (kind) group_left () ({ranks}) or 99 * {warned}"
+    rows = first(
+        f"bottomk(200, min by ({MEMBER}, kind) ({ranked}))", labelled(when(complete(VIEW), 0), "none"), labelled("vector(0)", "no data"),
+    )
+    return listing(
+        "Warnings",
+        "Impaired probers, up to 20 unknown targets, and those that are lost by or short of probers, unreliable, slow, "
+        "or near their certificate's expiry.",
+        Column("Name", label="member"), CLUSTER_COLUMN,
+        Column("Warning", rows, "kind", wording({**WARNINGS, "not_ready": "not ready"})), order=["Warning", "Name"],
+    )
 
 
 def states() -> Panel:
-    state = of_highest(coded("quorum_member_state", "state", STATES, TARGET, GRAPHED), VIEW)
-    return timeline("State over time", f"A gap: no data. {ONLY_GRAPHED}", f"min by (member) {state}", WORDS)
+    return timeline("State over time", f"The worst state in each step. A gap: no data. {ONLY_GRAPHED}", worst_state(TARGET, GRAPHED), WORDS)
 
 
-def _with_prober(query: str) -> str:
-    names = f'label_replace({latest("quorum_node_info")}, "prober", "$1", "member", "(.*)")'
-    return f"({query} * on ({NODE}) group_left (prober) {names})"
+def _by_prober(query: str) -> str:
+    names = copied(latest("quorum_node_info"), "member", "prober")
+    return f"max by ({MEMBER}, prober) (({query}) * on ({NODE}) group_left (prober) {names})"
 
 
 def latency_by_prober() -> Panel:
+    def median(latencies: str) -> str:
+        return f"quantile by ({CLUSTER}, prober) (0.5, {_by_prober(latencies)})"
+
+    # The graphed targets are the dead and the slowest, so even their median would jump when the dead ones leave it.
+    failed = f"count_over_time({series('quorum_member_down_info', TARGET, GRAPHED)}[$__range] @ end())"
+    graphed = series(LATENCY, GRAPHED)
     return graph(
-        "Latency by prober", f"The average duration of each prober's successful probes. {ONLY_GRAPHED}",
-        {"{{prober}} {{cluster}}": f"avg by ({CLUSTER}, prober) {_with_prober(series(LATENCY, GRAPHED))}"}, "s",
+        "Latency by prober",
+        f"The median duration of each prober's successful probes. {ONLY_GRAPHED} "
+        "Those that were down in the time range count only if there are no others.",
+        {"{{prober}}": f"{median(f'{graphed} unless on ({MEMBER}) {failed}')} or {median(graphed)}"}, "s",
     )
 
 
 def latency_by_target() -> Panel:
     return graph(
-        "Latency by target", f"The median of the probers whose probe succeeded. {ONLY_GRAPHED}",
-        {"{{member}}": f"quantile by (member) (0.5, {series(LATENCY, GRAPHED)})"}, "s",
+        "Latency by target", f"The median of the probers, each with its slowest successful probe in a step. {ONLY_GRAPHED}",
+        {"{{member}}": f"quantile by ({MEMBER}) (0.5, max by ({NODE}, member) {peak(series(LATENCY, GRAPHED))})"}, "s",
     )
 
 
 def slowest() -> Panel:
-    rows = f"{_with_prober(selected(LATENCY))} and on (member) topk({MOST_GRAPHED}, max by (member) {selected(LATENCY)})"
+    # No member has a space in its name.
+    worst = "At worst"
+    rows = f"topk({MOST_GRAPHED}, max by ({MEMBER}) {selected(LATENCY)})"
+    cells = _by_prober(f"{selected(LATENCY)} and on ({MEMBER}) {rows}")
     return matrix(
         "Slowest now", f"The {MOST_GRAPHED} slowest selected targets, with a column for each prober. "
         "An empty cell: the probe failed, or the target names other probers.",
-        f"sort_desc(max by (member, prober) ({rows}))", "member", "prober", {},
-    ).override_by_field_type("number", [DynamicConfigValue("unit", "s"), DynamicConfigValue("custom.displayMode", "auto")])
+        cells, Column("Target", label="member", width=380), "prober", {"unit": "s"}, worst,
+    ).override_by_name(worst, properties({"custom.width": 100}))
 
 
 def certificates() -> Panel:
     expiry = of_highest(selected("quorum_member_certificate_expiry_timestamp_seconds", TARGET), VIEW)
-    style = {"decimals": 1, "thresholds": thresholds({7: "orange", 30: "blue"}, "red").build(), "custom.displayMode": "color-text"}
+    days = f"bottomk(200, (min by ({MEMBER}) {expiry} - time()) / 86400)"
     return listing(
-        "Certificates", "The 200 selected targets whose TLS chains expire first.",
-        NAME, Column("Days left", f"bottomk(200, (min by ({MEMBER}) {expiry} - time()) / 86400)", style=style), sort="Days left",
+        "Certificates", "The 200 selected targets whose TLS chains expire first.", NAME, CLUSTER_COLUMN,
+        Column("Days left", days, style={"decimals": 1, **coloured({7: "orange", 30: "blue"}, "red")}, width=100),
+        order=["Days left", "Target"],
     )

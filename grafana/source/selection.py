@@ -1,7 +1,6 @@
 """Which targets the filters of quorum-targets.json select."""
 
-from promql import MEMBER, series
-from targets import TARGET
+from promql import MEMBER, TARGET, series
 
 MOST_GRAPHED = 20
 NAMED = 'member=~".*($search).*"'
@@ -16,15 +15,15 @@ def _labelled(own: str, renamed: str, *matchers: str) -> tuple[str, str]:
     def seen(*more: str) -> str:
         return f"last_over_time({series('quorum_member_up', TARGET, *matchers, *more)}[$__range])"
 
-    return seen(own, 'exported_$label=""'), seen(renamed, 'exported_$label!=""')
+    return seen(own, 'exported_$label_name=""'), seen(renamed, 'exported_$label_name!=""')
 
 
 def values() -> str:
     """The values of the chosen label, in the label `value`."""
-    own, renamed = _labelled('$label!=""', 'exported_$label=~".+"')
+    own, renamed = _labelled('$label_name!=""', 'exported_$label_name=~".+"')
     return (
-        f'group by (value) (label_replace({own}, "value", "$1", "$label", "(.*)")'
-        f' or label_replace({renamed}, "value", "$1", "exported_$label", "(.*)"))'
+        f'group by (value) (label_replace({own}, "value", "$1", "$label_name", "(.*)")'
+        f' or label_replace({renamed}, "value", "$1", "exported_$label_name", "(.*)"))'
     )
 
 
@@ -34,7 +33,7 @@ def selected(name: str, *matchers: str, over: str = "") -> str:
         selector = series(name, NAMED, switch, *matchers)
         return f"{over}({selector}[$__range])" if over else selector
 
-    matching = " or ".join(_labelled('$label=~"$value"', 'exported_$label=~"$value"', NAMED, _FILTERED))
+    matching = " or ".join(_labelled('$label_name=~"$value"', 'exported_$label_name=~"$value"', NAMED, _FILTERED))
     return f"({read(_UNFILTERED)} or {read(_FILTERED)} and on ({MEMBER}) ({matching}))"
 
 
@@ -53,6 +52,7 @@ def worst() -> str:
     """The targets for the graphs: those with the most downtime, then those that are not up, then the slowest."""
     ranks = [
         f"2e6 + sum by (member) {in_state('down', 'count_over_time')}", f"1e6 * group by (member) {in_state('unknown|maintenance')}",
-        f"max by (member) {selected('quorum_target_latency_seconds')}", f"0 * group by (member) {in_state('.+', 'count_over_time')}",
+        f"max by (member) {selected('quorum_target_latency_seconds')}",
+        f"0 * group by (member) {in_state('up|unknown|maintenance', 'count_over_time')}",
     ]
     return f"topk({MOST_GRAPHED}, {' or '.join(ranks)})"

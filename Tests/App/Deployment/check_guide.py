@@ -26,8 +26,8 @@ NAMES = ["a", "b", "c", "monitor"]
 TARGETS = "/etc/quorum-exporter/targets.yml"
 NOTIFY = "hooks.example/pager"
 PAGE_SECONDS = 90
-# Columns of the table of members: why one is down, and its maintenance.
-SILENT_WHEN_HEALTHY = ["Members C", "Members D", "Members E"]
+# Columns of the tables of members: why one is down, and its maintenance.
+SILENT_WHEN_HEALTHY = ["Members B", "Machines C"]
 
 
 def blocks(document, heading):
@@ -123,7 +123,10 @@ def expect_refusal(machine, command, reason):
 def silent_panels(prometheus):
     """The dashboard's queries that have no result, by panel."""
     text = (ROOT / "grafana/quorum-cluster.json").read_text()
-    variables = {"$__rate_interval": "1m", "$__range_s": "600", "$__range": "10m", "$cluster": ".*", "$job": ".+", "$label": "rack"}
+    variables = {
+        "$__rate_interval": "1m", "$__interval_ms": "15000", "$__interval": "15s", "$__range_s": "600", "$__range": "10m",
+        "$cluster": ".*", "$job": ".+", "$label_name": "rack", "$origin_label": "unset", "$page": "http://a:10310",
+    }
     for variable, value in variables.items():
         text = text.replace(variable, value)
     panels = json.loads(text)["panels"]

@@ -1,9 +1,14 @@
 """The scrapes of a simulated cluster over time."""
 
+from collections.abc import Sequence
 from dataclasses import dataclass, field
 
 RACK_SIZE = 24
 STATES = ["up", "down", "suspect", "degraded", "unknown", "maintenance"]
+
+
+def one_percent(at):
+    return at / 100
 
 
 @dataclass
@@ -16,9 +21,12 @@ class Phase:
     unknown: range = range(0)
     maintenance: range = range(0)
     slow: range = range(0)
-    isolated: str = ""
-    members: str = "abc"  # One letter per instance.
-    dead: str = ""
+    target_name: str = "db{}"
+    isolated: Sequence[str] = ""
+    members: Sequence[str] = "abc"  # One name per instance.
+    dead: Sequence[str] = ""
+    behind: Sequence[str] = ""
+    unscraped: Sequence[str] = ""  # They run, but do not respond to Prometheus.
     leader: str = "a"
     term: int = 1
     states: dict = field(default_factory=dict)
@@ -26,19 +34,19 @@ class Phase:
     # Prometheus marks no series as stale across its own restart.
     after_restart: bool = False
     unwatched: int = 0
-    alert: str = ""
+    alerts: dict = field(default_factory=dict)  # Severities by name.
 
     def samples(self, cluster, since):
         """Values by label set. A value is a number, or a function of the time."""
         samples = {}
         for number, member in enumerate(self.members):
             attached = {"cluster": cluster, "job": "quorum", "instance": f"node{number}:10310", **self.node_labels}
-            for name, labels, value in [("up", {}, 0)] if member in self.dead else self._scrape(number, member, since):
+            for name, labels, value in [("up", {}, 0)] if member in [*self.dead, *self.unscraped] else self._scrape(number, member, since):
                 exported = {f"exported_{key}" if key in attached else key: text for key, text in labels.items()}
                 samples[tuple(sorted({"__name__": name, **exported, **attached}.items()))] = value
-        if self.alert:
-            alert = {"__name__": "ALERTS", "alertname": self.alert, "alertstate": "firing", "cluster": cluster, "job": "quorum"}
-            samples[tuple(alert.items())] = 1
+        for name, severity in self.alerts.items():
+            alert = {"__name__": "ALERTS", "alertname": name, "alertstate": "firing", "severity": severity}
+            samples[tuple(sorted({**alert, "cluster": cluster, "job": "quorum", **self.node_labels}.items()))] = 1
         return samples
 
     def _scrape(self, number, member, since):
@@ -47,9 +55,13 @@ class Phase:
             "up": 1, "quorum_build_info": 1, "quorum_node_ready": 1, "process_start_time_seconds": number, "quorum_raft_term": self.term,
             "quorum_raft_has_leader": bool(self.leader), "quorum_raft_is_leader": member == self.leader,
             "quorum_raft_applied_index": clock, "quorum_round_timestamp_seconds": clock, "process_resident_memory_bytes": 5e7,
-            "quorum_raft_elections_started_total": self.term if member == self.leader else 0,
+            "quorum_raft_elections_started_total": self.term if member == self.leader else 0, "process_cpu_seconds_total": one_percent,
         }.items():
             yield name, {}, value
+        yield "quorum_http_requests_total", {"handler": "other", "code": "404"}, float
+        for histogram in ["quorum_raft_commit_duration_seconds", "quorum_storage_sync_duration_seconds"]:
+            yield from ((f"{histogram}_bucket", {"le": bound}, float) for bound in ["0.01", "+Inf"])
+        yield from (("quorum_link_up", {"peer": other}, other not in self.dead) for other in self.members if other != member)
         yield "quorum_node_info", {"member": member}, 1
         yield "quorum_web_info", {"url": f"http://node{number}:10310"}, 1
         yield "quorum_raft_role", {"role": "leader" if member == self.leader else "follower" if self.leader else "precandidate"}, 1
@@ -59,7 +71,8 @@ class Phase:
             yield "quorum_place_fit", {}, len(self.down) + len(self.unknown) < self.targets
         for target in range(self.targets):
             if target not in self.down and target not in self.unknown:
-                yield "quorum_target_latency_seconds", {"member": f"db{target}"}, (number + 1) * (target % 50 + 1) / 1000
+                name = self.target_name.format(target)
+                yield "quorum_target_latency_seconds", {"member": name}, (number + 1) * (target % 50 + 1) / 1000
         if self.leader:
             yield "quorum_raft_leader_info", {"member": self.leader}, 1
         if member == self.leader:
@@ -68,14 +81,15 @@ class Phase:
 
     def _member_view(self, since):
         yield "quorum_view_term", {}, self.term
-        yield "quorum_raft_failure_tolerance", {}, 1 - len(self.dead)
+        yield "quorum_raft_failure_tolerance", {}, (len(self.members) - 1) // 2 - len(self.dead)
         yield "quorum_unwatched_seconds_total", {}, self.unwatched
         for member in self.members:
             own, alive = {"member": member}, member not in self.dead
             state = self.states.get(member, "up" if alive else "down")
             yield from (("quorum_member_state", own | {"state": one}, one == state) for one in STATES)
             yield "quorum_member_state_since_timestamp_seconds", own, since
-            yield "quorum_member_raft_lag_seconds", own, 0 if alive else 30
+            yield "quorum_member_raft_lag_seconds", own, 265 if member in self.behind else 0 if alive else 30
+            yield "quorum_heartbeat_failures_total", own, 0 if alive else float
             if state != "unknown":
                 yield "quorum_member_up", own, alive
             if state == "maintenance":
@@ -83,7 +97,7 @@ class Phase:
                 yield "quorum_member_maintenance_end_timestamp_seconds", own, since + 3600
             if alive:
                 yield "quorum_member_cpu_usage_ratio", own, 0.9
-                for other in self.members.replace(member, ""):
+                for other in sorted(set(self.members) - {member}):
                     yield "quorum_cluster_link_up", {"from": member, "to": other}, other not in self.dead
             else:
                 yield "quorum_member_down_info", own | {"reason": "refused"}, 1
@@ -93,7 +107,7 @@ class Phase:
         for number in range(self.targets):
             state = next((name for name in ["maintenance", "unknown", "down"] if number in getattr(self, name)), "up")
             counts[state] += 1
-            own, rack = {"member": f"db{number}", "role": "target"}, {"rack": f"r{number // RACK_SIZE}"}
+            own, rack = {"member": self.target_name.format(number), "role": "target"}, {"rack": f"r{number // RACK_SIZE}"}
             yield "quorum_member_state", own | {"state": state}, 1
             if state != "unknown":
                 yield "quorum_member_up", own | rack, number not in self.down

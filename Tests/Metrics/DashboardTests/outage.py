@@ -21,7 +21,8 @@ from pathlib import Path
 from network import enter_namespace
 from notifications import Alertmanager
 from programs import Cluster, Prometheus, eventually, serve
-from screen import NO_DATA, Screen
+from screen import DASHBOARD, NO_DATA, Screen
+from screen import TARGETS as TARGETS_DASHBOARD
 
 PORT = 8200
 # Two teams share each rack. The team ops has no route of its own.
@@ -122,11 +123,11 @@ class Outage:
         resolved = sorted(alert for _, alerts in self.groups for alert in alerts)
         self.expect("resolutions", lambda: same(self.alertmanager.resolved(), resolved), NOTIFICATION_SECONDS + VERDICT_SECONDS)
         self.stay(lambda: self.check_metrics(set()), resolved)
-        screen = self.screen()
-        assert 0 < screen["Uptime of all targets"].value < 0.9, screen["Uptime of all targets"]
+        screen, targets = self.screen(), self.screen(TARGETS_DASHBOARD)
+        assert 0 < targets["Uptime"].value < 0.9, targets["Uptime"]
         assert screen["Time without a view"]["cluster"].value > QUIET_SECONDS, screen["Time without a view"]
-        assert {row["Target"] for row in screen["Most downtime"]} <= RACK, screen["Most downtime"]
-        same(screen["Firing alerts"], [{"Alert": "QuorumUnwatched", "Severity": "warning", "Cluster": "demo"}])
+        same({row["Target"] for row in targets["Uptime by target"][:len(RACK)]}, RACK)
+        same(screen["Firing alerts"], [{"Alert": "QuorumUnwatched", "Severity": ("warning", "orange")}])
         same(self.alertmanager.tickets(), {"QuorumUnwatched"})
 
     def step(self, title):
@@ -159,8 +160,8 @@ class Outage:
             same(self.alertmanager.groups(), self.groups)
             same(self.alertmanager.resolved(), list(resolved))
 
-    def screen(self):
-        return Screen(self.prometheus, scrape_interval=5)
+    def screen(self, dashboard=DASHBOARD):
+        return Screen(self.prometheus, scrape_interval=5, dashboard=dashboard)
 
     def check_metrics(self, down):
         text = "".join(self.cluster.views().values())
@@ -170,13 +171,14 @@ class Outage:
              {name: "0" if name in down else "1" for name in [*TARGETS, *self.cluster.web]})
 
     def check_dashboard(self, down):
-        screen = self.screen()
+        screen, targets = self.screen(), self.screen(TARGETS_DASHBOARD)
         same(screen["Targets down"], (len(down), "red" if down else "green"))
-        same(screen["Targets up"], {"up": (len(TARGETS) - len(down), "blue"), "of": (len(TARGETS), "blue")})
+        same(targets["Up"].value, len(TARGETS) - len(down))
         same((screen["Members down"], screen["Failure tolerance"]), (("none", "green"), (1, "green")))
         same(screen["Probers ready"], (0, "red") if down == set(TARGETS) else (3, "green"))
-        same(screen.column("Worst by $label", "rack", "Down"), Counter(TARGETS[name]["rack"] for name in down) or {"none": "–"})
-        listed = screen.column("Targets that are down", "Target", "Why")
+        racks = Counter(TARGETS[name]["rack"] for name in down)
+        same(screen.column("Worst by $label_name", "Label value", "Down"), racks or {"none": "–"})
+        listed = targets.column("Down now", "Target", "Why")
         same(listed, dict.fromkeys(down & listed.keys(), "timed out") if down else {"none": None})
         same(len(listed), min(200, len(down)) or 1)
 

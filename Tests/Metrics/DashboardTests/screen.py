@@ -1,9 +1,10 @@
 """What Grafana shows for a dashboard's JSON: queries, transformations, reducers, mappings and colours.
 
 This is a model, written after Grafana's result_transformer.ts, merge.ts, groupingToMatrix.ts, fieldDisplay.ts, displayProcessor.ts and
-TimelineChart/utils.ts. Numbers are not formatted by their unit.
+TimelineChart/utils.ts. Numbers are not formatted by their unit. layout.py has the sizes.
 """
 
+import functools
 import itertools
 import json
 import math
@@ -20,8 +21,11 @@ NO_DATA = ("no data", GREY)
 DEFAULT_THRESHOLDS = {"steps": [{"color": "green"}, {"value": 80, "color": "red"}]}
 REDUCERS = {
     "last": lambda values: values[-1],
-    "lastNotNull": lambda values: next((value for value in reversed(values) if value is not None), None),
+    "max": lambda values: max(value for value in values if value is not None),
+    "sum": lambda values: sum(value for value in values if value is not None),
 }
+FIGURES = {"Last": "last", "Max": "max", "Total": "sum"}
+STEPS = [1, 2, 5, 10, 15, 20, 30, 60, 120, 300, 600, 900, 1800, 3600]
 
 
 class Cell(NamedTuple):
@@ -34,36 +38,59 @@ def panels_of(parent):
     return [one for panel in parent.get("panels", []) for one in [panel, *panels_of(panel)]]
 
 
+@functools.cache
+def load(dashboard):
+    return json.loads(dashboard.read_text())
+
+
 class Screen:
     """`screen[title]` is what that panel shows over the dashboard's default range, or the last `seconds`:
 
     - a tile: a cell, or cells by name if it shows names beside values;
     - a table: its rows, with a cell in each coloured column and a bare value in the others;
     - a timeline: the cells of each bar from left to right, with None for a gap;
-    - a graph: the legend's first figure for each line.
+    - a graph: the present value of each line.
+
+    `scrape_interval` is the data source's setting. `variables` are those of the URL.
     """
 
     def __init__(self, prometheus, end=None, seconds=None, scrape_interval=15, dashboard=DASHBOARD, **variables):
-        self.json = json.loads(dashboard.read_text())
+        self.json, self.results = load(dashboard), {}
         self.panels = {panel["title"]: panel for panel in panels_of(self.json) if panel["type"] != "row"}
         self.prometheus, self.end = prometheus, end or round(time.time(), 3)
         self.seconds = seconds or 3600 * int(re.fullmatch(r"now-(\d+)h", self.json["time"]["from"])[1])
-        self.step = max(scrape_interval, self.seconds // 1000)
-        self.variables = {one["name"]: one.get("allValue") or one["query"] for one in self.json["templating"]["list"]} | variables | {
+        self.step = max(scrape_interval, min(STEPS, key=lambda step: abs(step - self.seconds / 1000)))
+        self.definitions = {one["name"]: one for one in self.json["templating"]["list"]}
+        self.variables = {name: value for name, value in variables.items() if not self.definitions[name].get("skipUrlSync")} | {
+            "__interval": f"{self.step}s", "__interval_ms": str(1000 * self.step),
             "__range": f"{self.seconds}s", "__range_s": str(self.seconds),
             "__rate_interval": f"{max(4 * scrape_interval, self.step + scrape_interval)}s",
         }
-        for one in self.json["templating"]["list"]:
-            # Without a value of its own, "All" stands for every option.
-            if one.get("includeAll") and not one.get("allValue") and one["name"] not in variables:
-                self.variables[one["name"]] = "(" + "|".join(map(re.escape, self.options(one["name"]))).replace("\\", "\\\\") + ")"
+
+    def variable(self, name):
+        if name not in self.variables:
+            self.variables[name] = self._default(self.definitions[name])
+        return self.variables[name]
 
     def options(self, name):
         """What a variable with `query_result` offers."""
-        (variable,) = (one for one in self.json["templating"]["list"] if one["name"] == name)
+        variable = self.definitions[name]
         result = self.series({"expr": re.fullmatch(r"query_result\((.+)\)", variable["query"]["query"])[1], "instant": True})
-        lines = (",".join(f'{key}="{value}"' for key, value in labels.items()) for labels, _ in result)
-        return sorted(re.search(variable["regex"][1:-1], line)[1] for line in lines)
+        lines = ("{" + ",".join(f'{key}="{value}"' for key, value in labels.items()) + "}" for labels, _ in result)
+        pattern, flags = variable["regex"][1:].rsplit("/", 1)
+        return sorted({found for line in lines for found in re.findall(pattern, line)[:None if "g" in flags else 1]})
+
+    def annotations(self):
+        events = self.json["annotations"].get("list", [])
+        return [legend(event["titleFormat"], labels) for event in events for labels, values in self.series(event) if any(values)]
+
+    def legend(self, title, figure=None):
+        """A graph's legend from the top: the figure that sorts it, or another one."""
+        options, lines = self.panels[title]["options"]["legend"], self._lines(self.panels[title])
+        key = FIGURES[options["sortBy"]]
+        assert {key, figure or key} <= set(options["calcs"])
+        lines.sort(key=lambda line: rank(REDUCERS[key](line[1])), reverse=options["sortDesc"])
+        return unique((name, REDUCERS[figure or key](values)) for name, values in lines)
 
     def __getitem__(self, title):
         panel = self.panels[title]
@@ -87,15 +114,37 @@ class Screen:
 
     def series(self, target):
         """Labels and values. A range query has None at each step without a sample."""
-        query = re.sub(r"\$(\w+)", lambda match: self.variables.get(match[1], match[0]), target["expr"])
+        query = re.sub(r"\$([a-z_]+)", lambda match: self.variable(match[1]), target["expr"])
         if target.get("instant") and not target.get("range"):
-            return [(one["metric"], [float(one["value"][1])]) for one in self.prometheus.ask("query", query=query, time=self.end)]
+            return [(one["metric"], [float(one["value"][1])]) for one in self._ask("query", query=query, time=self.end)]
         times = range(int(self.end - self.seconds) // self.step * self.step, int(self.end) + 1, self.step)
-        result = self.prometheus.ask("query_range", query=query, start=times[0], end=times[-1], step=self.step)
+        result = self._ask("query_range", query=query, start=times[0], end=times[-1], step=self.step)
         return [(one["metric"], list(map({at: float(value) for at, value in one["values"]}.get, times))) for one in result]
 
+    def columns(self, panel):
+        """The options of a table's columns, from left to right."""
+        rows, order = self._rows(panel), panel["transformations"][-1]["options"]
+        places = {order["renameByName"][name]: place for name, place in order.get("indexByName", {}).items()}
+        examples = {name: value for row in rows for name, value in row.items()}
+        return {name: field(panel, name, examples[name]) for name in sorted(examples, key=lambda name: places.get(name, math.inf))}
+
+    def _ask(self, route, **parameters):
+        key = (route, *parameters.values())
+        if key not in self.results:
+            self.results[key] = self.prometheus.ask(route, **parameters)
+        return self.results[key]
+
+    def _default(self, variable):
+        if variable["type"] == "textbox" or variable.get("allValue"):
+            return variable.get("allValue") or variable["query"]
+        options, saved = self.options(variable["name"]), variable.get("current", {}).get("value")
+        if variable.get("includeAll"):
+            # Without a value of its own, "All" stands for every option.
+            return "(" + "|".join(map(re.escape, options)).replace("\\", "\\\\") + ")"
+        return saved if saved in options else next(iter(options), "")
+
     def _lines(self, panel):
-        return [(legend(target, labels), values) for target in panel["targets"] for labels, values in self.series(target)]
+        return [(legend(target["legendFormat"], labels), values) for target in panel["targets"] for labels, values in self.series(target)]
 
     def _tile(self, panel):
         options = panel["options"]
@@ -109,7 +158,8 @@ class Screen:
         return cells[0] if len(cells) == 1 else cells
 
     def _graph(self, panel):
-        return unique((name, REDUCERS[panel["options"]["legend"]["calcs"][0]](values)) for name, values in self._lines(panel))
+        assert set(panel["options"]["legend"]["calcs"]) <= REDUCERS.keys()
+        return unique((name, values[-1]) for name, values in self._lines(panel))
 
     def _timeline(self, panel):
         config = panel["fieldConfig"]["defaults"]
@@ -122,18 +172,19 @@ class Screen:
         return unique((name, [one for one, _ in itertools.groupby(map(cell, values))]) for name, values in self._lines(panel))
 
     def _table(self, panel):
+        columns = self.columns(panel)
+        return [{name: table_cell(row.get(name), config) for name, config in columns.items()} for row in self._rows(panel)]
+
+    def _rows(self, panel):
         frames = []
         for target in panel["targets"]:
             assert target["format"] == "table"
             name = "Value" if len(panel["targets"]) == 1 else f"Value #{target['refId']}"
             frames.append([{"Time": self.end, **labels, name: value} for labels, values in self.series(target) for value in values])
         for step in panel["transformations"]:
-            frames = {"merge": merge, "organize": organize, "groupingToMatrix": to_matrix}[step["id"]](frames, step["options"])
+            frames = TRANSFORMATIONS[step["id"]](frames, step["options"])
         (rows,) = frames
-        for order in panel["options"].get("sortBy", []):
-            rows.sort(key=lambda row, name=order["displayName"]: row.get(name, -math.inf), reverse=order["desc"])
-        columns = {name: field(panel, name, value) for row in rows for name, value in row.items()}
-        return [{name: table_cell(row.get(name), config) for name, config in columns.items()} for row in rows]
+        return rows
 
 
 def unique(pairs):
@@ -142,8 +193,8 @@ def unique(pairs):
     return dict(pairs)
 
 
-def legend(target, labels):
-    return re.sub(r"\{\{(\w+)\}\}", lambda match: labels.get(match[1], ""), target.get("legendFormat", "")).strip()
+def legend(pattern, labels):
+    return re.sub(r"\{\{(\w+)\}\}", lambda match: labels.get(match[1], ""), pattern).strip()
 
 
 def field(panel, name, example=0.0):
@@ -193,6 +244,15 @@ def merge(frames, _options):
     return [rows]
 
 
+def rank(value):
+    return value is not None, value or 0
+
+
+def sort(frames, options):
+    (rows,), (order,) = frames, options["sort"]
+    return [sorted(rows, key=lambda row: rank(row.get(order["field"])), reverse=order["desc"])]
+
+
 def organize(frames, options):
     (rows,), titles, excluded = frames, options["renameByName"], options["excludeByName"]
     return [[{titles.get(name, name): value for name, value in row.items() if not excluded.get(name)} for row in rows]]
@@ -200,7 +260,16 @@ def organize(frames, options):
 
 def to_matrix(frames, options):
     (cells,), down, across = frames, options["rowField"], options["columnField"]
-    rows = {}
+    rows, empty = {}, dict.fromkeys(cell[across] for cell in cells)
     for cell in cells:
-        rows.setdefault(cell[down], {f"{down}\\{across}": cell[down]})[cell[across]] = cell[options["valueField"]]
+        rows.setdefault(cell[down], {f"{down}\\{across}": cell[down], **empty})[cell[across]] = cell[options["valueField"]]
     return [list(rows.values())]
+
+
+def calculate(frames, options):
+    assert options["mode"] == "reduceRow"
+    (rows,), reduce = frames, REDUCERS[options["reduce"]["reducer"]]
+    return [[row | {options["alias"]: reduce([value for value in row.values() if isinstance(value, float)])} for row in rows]]
+
+
+TRANSFORMATIONS = {"merge": merge, "sortBy": sort, "organize": organize, "groupingToMatrix": to_matrix, "calculateField": calculate}

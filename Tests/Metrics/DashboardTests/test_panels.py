@@ -1,5 +1,6 @@
 """The value and the colour of the panels over the default range. Each history is a cluster in one real Prometheus."""
 
+import functools
 import re
 import time
 
@@ -9,7 +10,7 @@ from pytest import approx
 from backfill import FLAGS, backfill
 from history import Phase
 from programs import Prometheus, eventually, fetch
-from screen import GREY, NO_DATA, Screen
+from screen import GREY, NO_DATA, TARGETS, Screen
 
 BEFORE = Phase(65)
 HISTORIES = {
@@ -18,7 +19,7 @@ HISTORIES = {
     "all down": [BEFORE, Phase(6, down=range(48))],
     "quorum lost": [BEFORE, Phase(6, dead="ab", leader="")],
     "all nodes gone": [BEFORE, Phase(6, dead="abc", leader="")],
-    "long gone": [Phase(65, dead="abc", leader="", alert="QuorumAllTargetsGone")],
+    "long gone": [Phase(65, dead="abc", leader="", alerts={"QuorumAllTargetsGone": "critical"})],
     "no targets": [Phase(65, targets=0)],
     "all unknown": [BEFORE, Phase(6, unknown=range(48))],
     "some unknown": [BEFORE, Phase(6, unknown=range(12))],
@@ -34,7 +35,20 @@ HISTORIES = {
     "every state": [BEFORE, *(Phase(9 - at, states={"c": state}) for at, state in enumerate(["suspect", "degraded", "unknown"]))],
     "large": [Phase(6, targets=300, down=range(300), dead="c")],
 }
-UP, DOWN, NO_VIEW = ("● up", "green"), ("▼ down", "red"), ("◌ no data", "purple")
+# Each is for a few panels only.
+SPECIAL = {
+    "young": [Phase(6, 1)],
+    "young with a gap": [Phase(12, 1), Phase(8, dead="abc", leader=""), Phase(6, 1)],
+    "gap at the start": [Phase(75, 1), Phase(70, members=""), Phase(50, 1)],
+    "late targets": [Phase(12, 0), Phase(6, 1)],
+    "behind": [Phase(1, 0, behind="c")],
+    "leader unscraped": [Phase(1, 0, unscraped="a")],
+    "four of five": [Phase(1, 1, members="abcde", dead="e")],
+    "warned": [Phase(1, 0, alerts={"QuorumA": "info", "QuorumB": "warning"})],
+    "paged": [Phase(1, 0, alerts={"QuorumC": "critical"})],
+}
+NO_RESPONSE = ("✕ no verdict", "orange")
+UP, DOWN, NO_VIEW = ("● up", "green"), ("▼ down", "red"), ("◌ no verdict", "purple")
 NO_TARGETS = ("no targets", GREY)
 
 
@@ -42,14 +56,16 @@ def blue(**values):
     return {name: (value, "blue") for name, value in values.items()}
 
 
+# With these tiles of the other dashboard.
+OF_TARGETS = ["Up", "Uptime", "Time without target data"]
 HEALTHY = {
-    "Targets down": (0, "green"), "Targets up": blue(up=48, of=48), "Members down": ("none", "green"), "Members up": blue(up=3, of=3),
-    "Failure tolerance": (1, "green"), "Alerts": ("no rules", GREY), "Uptime of all targets": (1, "blue"), "Leader": blue(a=1),
+    "Targets down": (0, "green"), "Up": (48, "blue"), "Members down": ("none", "green"),
+    "Failure tolerance": (1, "green"), "Alerts": ("no rules", GREY), "Uptime": (1, "blue"), "Leader": blue(a=1),
     "Time without target data": (0, "blue"), "Probers ready": (3, "green"), "Time without a view": blue(cluster=0, Prometheus=0),
 }
-RACK_DOWN = {"Targets down": (24, "red"), "Targets up": blue(up=24, of=48), "Uptime of all targets": (0.95, "red")}
+RACK_DOWN = {"Targets down": (24, "red"), "Up": (24, "blue"), "Uptime": (0.95, "red")}
 WITHOUT_VIEW = {
-    "Targets down": NO_DATA, "Targets up": {"up": NO_DATA}, "Members down": NO_DATA, "Members up": {"up": NO_DATA},
+    "Targets down": NO_DATA, "Up": NO_DATA, "Members down": NO_DATA,
     "Failure tolerance": NO_DATA, "Time without target data": (360, "orange"), "Probers ready": NO_DATA, "Leader": {"": NO_DATA},
     "Time without a view": {"cluster": NO_DATA, "Prometheus": (360, "orange")},
 }
@@ -57,38 +73,28 @@ WITHOUT_VIEW = {
 TILES = {
     "healthy": {}, "renamed": {}, "renamed at a restart": {}, "moved": {},
     "rack down": RACK_DOWN, "nodes in a rack": RACK_DOWN,
-    "all down": {
-        "Targets down": (48, "red"), "Targets up": blue(up=0, of=48), "Uptime of all targets": (0.9, "red"), "Probers ready": (0, "red"),
-    },
-    "quorum lost": WITHOUT_VIEW | {
-        "Members up": {"up": NO_DATA, **blue(of=3)}, "Failure tolerance": ("quorum lost", "red"), "Leader": {"none": ("no leader", "red")},
-    },
+    "all down": {"Targets down": (48, "red"), "Up": (0, GREY), "Uptime": (0.9, "red"), "Probers ready": (0, "red")},
+    "quorum lost": WITHOUT_VIEW | {"Failure tolerance": ("quorum lost", "red"), "Leader": {"none": ("no leader", "red")}},
     "all nodes gone": WITHOUT_VIEW,
     "long gone": WITHOUT_VIEW | {
-        "Alerts": (1, "red"), "Uptime of all targets": NO_DATA, "Time without target data": NO_DATA,
+        "Alerts": (1, "red"), "Uptime": NO_DATA, "Time without target data": NO_DATA,
         "Time without a view": {"cluster": NO_DATA, "Prometheus": (3600, "orange")},
     },
-    "no targets": {
-        "Targets down": NO_TARGETS, "Targets up": {"up": NO_TARGETS}, "Uptime of all targets": NO_TARGETS,
-        "Time without target data": NO_TARGETS, "Probers ready": NO_TARGETS,
-    },
+    "no targets": dict.fromkeys(["Targets down", "Probers ready", *OF_TARGETS], NO_TARGETS),
     "all unknown": {
-        "Targets down": ("all unknown", "orange"), "Targets up": blue(up=0, of=48), "Time without target data": (360, "orange"),
+        "Targets down": ("all unknown", "orange"), "Up": (0, GREY), "Time without target data": (360, "orange"),
         "Probers ready": (0, "red"),
     },
-    "some unknown": {
-        "Targets down": ("some unknown", "orange"), "Targets up": blue(up=36, of=48), "Time without target data": (90, "orange"),
-    },
+    "some unknown": {"Targets down": ("some unknown", "orange"), "Up": (36, "blue"), "Time without target data": (90, "orange")},
     "leader dead": {
-        "Targets down": (1, "red"), "Targets up": blue(up=47, of=48), "Uptime of all targets": (approx(1 - 0.2 / 48), "orange"),
-        "Members down": ("a", "red"), "Members up": blue(up=2, of=3), "Failure tolerance": (0, "red"), "Probers ready": (2, "orange"),
-        "Leader": blue(b=2),
+        "Targets down": (1, "red"), "Up": (47, "blue"), "Uptime": (approx(1 - 0.2 / 48), "orange"),
+        "Members down": ("a", "red"), "Failure tolerance": (0, "red"), "Probers ready": (2, "orange"), "Leader": blue(b=2),
     },
-    "unknown minute": RACK_DOWN | {"Uptime of all targets": (approx(56 / 59), "red"), "Time without target data": (60, "orange")},
+    "unknown minute": RACK_DOWN | {"Uptime": (approx(56 / 59), "red"), "Time without target data": (60, "orange")},
     "gap": {
         "Time without target data": (300, "orange"), "Time without a view": {"cluster": (300, "orange"), "Prometheus": (300, "orange")},
     },
-    "every state": {"Members down": NO_DATA, "Members up": blue(up=2, of=3)},
+    "every state": {"Members down": NO_DATA},
 }
 
 
@@ -100,15 +106,19 @@ def show(stack, tmp_path_factory):
     end = int(time.time()) // 60 * 60
     for cluster, phases in HISTORIES.items():
         backfill(prometheus, cluster, phases, end, beyond=590)
+    for cluster, phases in SPECIAL.items():
+        backfill(prometheus, cluster, phases, end)
     (directory / "prometheus.yml").write_text("rule_files: [rules/*.rules.yml]")
     fetch(f"{prometheus.url}/-/reload", b"")
-    return lambda cluster, now=False, **more: Screen(prometheus, None if now else end, cluster=cluster, **more)
+    past = functools.cache(functools.partial(Screen, prometheus, end))
+    return lambda cluster, now=False, **more: Screen(prometheus, cluster=cluster) if now else past(cluster=cluster, **more)
 
 
 @pytest.mark.parametrize("cluster", TILES)
 def test_every_tile_has_the_right_value_and_colour(show, cluster):
     screen = show(cluster)
-    assert {title: screen[title] for title, panel in screen.panels.items() if panel["type"] == "stat"} == HEALTHY | TILES[cluster]
+    tiles = {title: screen[title] for title, panel in screen.panels.items() if panel["type"] == "stat"}
+    assert tiles | {title: show(cluster, dashboard=TARGETS)[title] for title in OF_TARGETS} == HEALTHY | TILES[cluster]
 
 
 @pytest.mark.parametrize("cluster", HISTORIES)
@@ -121,8 +131,8 @@ def test_no_panel_fails_or_shows_nan(show, cluster):
 def test_nothing_is_green_without_a_view(show, cluster):
     screen = show(cluster)
     assert screen.green() == set()
-    assert screen["Targets that are down"] == [{"Target": "no data", "Since": "–"}]
-    assert screen["Worst by $label"] == [{"rack": "no data", "Down": "–"}]
+    assert show(cluster, dashboard=TARGETS)["Down now"] == [{"Target": "no data", "Why": "no view: see Quorum cluster", "Since": "–"}]
+    assert screen["Worst by $label_name"] == [{"Label value": "no data", "Down": "–"}]
 
 
 def test_a_healthy_cluster_is_green(show):
@@ -131,8 +141,7 @@ def test_a_healthy_cluster_is_green(show):
         "Targets down", "Members down", "Failure tolerance", "Probers ready", "Member states", "Members", "Role of each node",
         "Who reaches whom",
     }
-    assert screen["Targets that are down"] == [{"Target": "none", "Since": "–"}]
-    assert screen["Most downtime"] == [{"Target": "none", "Downtime": "–"}]
+    assert show("healthy", dashboard=TARGETS)["Down now"] == [{"Target": "none", "Since": "–"}]
 
 
 @pytest.mark.parametrize("lost", ["quorum lost", "all nodes gone", "long gone"])
@@ -152,37 +161,79 @@ def test_no_graph_has_a_present_value_when_all_nodes_are_gone(show):
 @pytest.mark.parametrize(("cluster", "racks"), [("rack down", ["r0"]), ("all down", ["r0", "r1"]), ("nodes in a rack", ["r0"])])
 def test_the_tables_name_the_targets_that_are_down(show, cluster, racks):
     screen, names = show(cluster), [f"db{number}" for number in range(24 * len(racks))]
-    assert {row["Target"]: (row["Address"], row["Why"], row["Since"]) for row in screen["Targets that are down"]} == {
-        name: (f"{name}:5432", "timed out", 1000 * (screen.end - 360)) for name in names
+    targets = show(cluster, dashboard=TARGETS)
+    assert {row["Target"]: (row.get("exported_rack", row["rack"]), row["Why"], row["Since"]) for row in targets["Down now"]} == {
+        name: (racks[number // 24], "timed out", 1000 * (screen.end - 360)) for number, name in enumerate(names)
     }
-    assert screen.column("Worst by $label", "rack", "Down") == dict.fromkeys(racks, 24)
+    assert screen.column("Worst by $label_name", "Label value", "Down") == dict.fromkeys(racks, 24)
     assert screen["Targets that are not up"] == {"down": len(names), "unknown": 0, "maintenance": 0}
-    assert [row["Downtime"] for row in screen["Most downtime"]] == 20 * [0.1]
-    assert [row["Uptime"] for row in screen["Least uptime, last hour"]] == 20 * [(0.9, "red")]
+    assert [row["Uptime"] for row in targets["Uptime by target"]] == len(names) * [(0.9, "red")] + (48 - len(names)) * [(1, "blue")]
 
 
 def test_downtime_spans_leaders_and_leaves_out_the_time_without_data(show):
-    assert show("leader dead")["Most downtime"] == [{"Target": "db0", "Downtime": 0.2}]
-    assert show("leader dead")["Least uptime, last hour"][0] == {"Target": "db0", "Uptime": (0.8, "red")}
-    assert show("unknown minute")["Most downtime"][0]["Downtime"] == approx(6 / 59)
+    assert show("leader dead", dashboard=TARGETS)["Uptime by target"][0] == {"Target": "db0", "Uptime": (0.8, "red")}
+    assert show("unknown minute", dashboard=TARGETS)["Uptime by target"][0]["Uptime"].value == approx(53 / 59)
+
+
+@pytest.mark.parametrize(("cluster", "shown"), [
+    ("young", (0, "blue")), ("late targets", (0, "blue")), ("young with a gap", (120, "orange")), ("gap at the start", (600, "orange")),
+])
+def test_only_a_gap_after_the_first_scrape_is_a_fault(show, cluster, shown):
+    seconds, colour = shown
+    # Before Prometheus 3, a range includes the step at its start.
+    expected = (approx(seconds, abs=15 * (cluster == "gap at the start")), colour)
+    assert show(cluster)["Time without a view"]["Prometheus"] == show(cluster, dashboard=TARGETS)["Time without target data"] == expected
+
+
+def test_a_voter_that_is_behind_comes_first_and_adds_no_tolerance(show):
+    screen = show("behind")
+    assert [screen["Members"][0][column] for column in ["Member", "Why", "Lag"]] == ["c", "is more than a minute behind", (265, "red")]
+    assert list(screen.legend("Replication lag")) == ["c", "a", "b"]
+    assert screen["Failure tolerance"] == (0, "red")
+
+
+def test_probers_are_green_only_if_all_are_ready(show):
+    assert show("four of five")["Probers ready"] == (4, "orange")
+
+
+def test_without_a_view_the_members_say_what_is_known(show):
+    def rows(cluster):
+        return [(row["Member"], row["State"], row["Why"]) for row in show(cluster)["Members"]]
+
+    lost = [(name, NO_RESPONSE, "no response to Prometheus or peers") for name in "ab"]
+    assert rows("quorum lost") == [*lost, ("c", NO_VIEW, "responds to Prometheus, has no leader")]
+    assert rows("all nodes gone") == [(name, NO_RESPONSE, "no response to Prometheus") for name in "abc"]
+    assert rows("leader unscraped")[:2] == [
+        ("a", NO_RESPONSE, "responds to peers, not to Prometheus"), ("b", NO_VIEW, "responds to Prometheus"),
+    ]
+    screen = show("quorum lost")
+    assert screen["Members"][0]["Since"] == 1000 * (screen.end - 361)
+    assert screen["Who reaches whom"] == [{"Observer": "c", **dict.fromkeys("ab", ("not connected", "orange"))}]
+
+
+def test_critical_alerts_come_first_and_alone_are_red(show):
+    assert (show("warned")["Alerts"], show("warned|paged")["Alerts"]) == ((2, "orange"), (3, "red"))
+    assert [row["Severity"] for row in show("warned|paged")["Firing alerts"]] == [
+        ("critical", "red"), ("warning", "orange"), ("info", GREY),
+    ]
 
 
 def test_only_the_newest_view_counts(show):
     screen = show("two views")
-    assert screen["Targets up"] == blue(up=47, of=48)
+    assert (screen["Targets down"], show("two views", dashboard=TARGETS)["Up"]) == ((1, "red"), (47, "blue"))
     assert screen["Leader"] == blue(b=2)
-    assert screen["Term"] == {"two views": 2}
-    assert screen["Elections"]["b"] > screen["Elections"]["c"] == 0
+    assert screen["Term"] == dict.fromkeys("abc", 2)
+    assert screen.legend("Elections")["b"] > screen.legend("Elections")["c"] == 0
 
 
 def test_maintenance_is_not_down(show):
     screen = show("maintenance")
     assert (screen["Targets down"], screen["Members down"]) == ((4, "red"), ("none", "green"))
-    assert {row["Target"] for row in screen["Targets that are down"]} == {"db20", "db21", "db22", "db23"}
-    assert screen["Worst by $label"] == [{"rack": "r0", "Down": 4}]
-    row = screen["Members"][0]
+    assert {row["Target"] for row in show("maintenance", dashboard=TARGETS)["Down now"]} == {"db20", "db21", "db22", "db23"}
+    assert screen["Worst by $label_name"] == [{"Label value": "r0", "Down": 4}]
+    row = screen["Members"][0] | next(row for row in screen["Machines"] if row["Member"] == "c")
     assert (row["Member"], row["State"], row["Uptime"]) == ("c", ("■ maintenance", "blue"), (1, "blue"))
-    assert (row["Maintenance"], row["Until"]) == ("new disk", 1000 * (screen.end + 3240))
+    assert (row["Why"], row["Maintenance ends"]) == ("new disk", 1000 * (screen.end + 3240))
 
 
 def test_timelines_have_a_colour_per_state(show):
@@ -197,37 +248,41 @@ def test_timelines_have_a_colour_per_state(show):
 def test_a_dead_member_comes_first_with_its_reason(show):
     screen = show("leader dead")
     assert screen["Members"][0] == {
-        "Cluster": "leader dead", "Job": "quorum", "Member": "a", "Role": "voter", "State": DOWN, "Why": "connection refused",
-        "Since": 1000 * (screen.end - 360), "Uptime": (approx(0.9, abs=0.001), "red"), "Lag": 30, "CPU": ("–", GREY),
-        "url": "http://node0:10310",
+        "Member": "a", "Role": "voter", "State": DOWN, "Why": "connection refused", "Since": 1000 * (screen.end - 360), "Term": "–",
+        "Lag": (30, "orange"), "url": "http://node0:10310",
     }
-    assert screen["Members"][1]["CPU"] == (0.9, "orange")
+    assert screen["Machines"][0] == {"Member": "a", "Uptime": (approx(0.9, abs=0.001), "red"), "CPU": ("–", GREY)}
+    assert screen["Machines"][1]["CPU"] == (0.9, "orange")
     assert screen["Replication lag"] == {"a": 30, "b": 0, "c": 0}
-    assert show("healthy|leader dead").column("Who reaches whom", "from\\to", "a") == {
-        "a": ("", "transparent"), "b": ("✕ lost", "red"), "c": ("✕ lost", "red"),
+    assert show("healthy|leader dead").column("Who reaches whom", "Observer", "a") == {
+        "a healthy": ("", "transparent"), "b healthy": ("✓ reached", "green"), "c healthy": ("✓ reached", "green"),
+        "b leader dead": ("✕ lost", "red"), "c leader dead": ("✕ lost", "red"),
     }
 
 
-@pytest.mark.parametrize(("cluster", "members", "state"), [
-    ("renamed", "abd", UP), ("renamed at a restart", "abd", UP), ("moved", "acb", UP),
-    ("quorum lost", "abc", NO_VIEW), ("all nodes gone", "abc", NO_VIEW),
+def test_the_matrix_is_ordered_by_name(show):
+    rows = show("healthy")["Who reaches whom"]
+    assert list(rows[0]) == ["Observer", *(row["Observer"] for row in rows)] == ["Observer", "a", "b", "c"]
+
+
+@pytest.mark.parametrize(("cluster", "members", "states"), [
+    ("renamed", "abd", 3 * [UP]), ("renamed at a restart", "abd", 3 * [UP]), ("moved", "acb", 3 * [UP]),
+    ("quorum lost", "abc", [NO_RESPONSE, NO_RESPONSE, NO_VIEW]), ("all nodes gone", "abc", 3 * [NO_RESPONSE]),
 ])
-def test_each_member_has_one_row_with_its_latest_link(show, cluster, members, state):
+def test_each_member_has_one_row_with_its_latest_link(show, cluster, members, states):
     assert show(cluster).column("Members", "Member", "url") == {name: f"http://node{at}:10310" for at, name in enumerate(members)}
-    assert show(cluster).column("Members", "Member", "State") == dict.fromkeys(members, state)
+    assert show(cluster).column("Members", "Member", "State") == dict(zip(members, states, strict=True))
 
 
 def test_annotations_mark_elections_and_deaths(show):
-    screen = show("healthy|leader dead")
-    marked = {event["name"]: [labels for labels, _ in screen.series(event)] for event in screen.json["annotations"]["list"]}
-    cluster = {"cluster": "leader dead", "job": "quorum"}
-    assert marked == {"New term": [cluster], "Member down": [cluster | {"member": "a"}]}
+    assert show("healthy|leader dead").annotations() == ["New term leader dead", "Down: a leader dead"]
 
 
-def test_links_lead_to_a_node_that_runs(show):
-    screen = show("quorum lost")
-    query = screen.variables["page"]["query"].removeprefix("query_result")
-    assert [labels for labels, _ in screen.series({"expr": query, "instant": True})] == [{"url": "http://node2:10310"}]
+@pytest.mark.parametrize(("cluster", "host"), [
+    ("quorum lost", "node2"), ("all nodes gone", "node."), ("long gone", "node."), ("never scraped", "localhost"),
+])
+def test_links_lead_to_a_node_that_runs_and_never_into_grafana(show, cluster, host):
+    assert re.fullmatch(f"http://{host}:10310", show(cluster, page="http://bookmarked").variable("page"))
 
 
 def test_no_rules_is_not_the_same_as_no_alerts(show):

@@ -5,7 +5,7 @@ import socket
 from itertools import permutations
 
 from programs import Cluster, Prometheus, eventually
-from screen import GREY, NO_DATA, TARGETS, Screen
+from screen import GREY, TARGETS, Screen
 
 FASTER = {"scrape_interval: 5s": "scrape_interval: 1s", "scrape_timeout: 4s": "scrape_timeout: 1s"}
 UP = ("● up", "green")
@@ -23,7 +23,7 @@ def check_processes(screen, cluster):
     for title in ["Store size", "Memory", "Open files", "Scrape duration"]:
         assert positive(screen[title]) == set(cluster.running), title
     assert set(present(screen["CPU"])) == set(present(screen["Elections"])) == set(cluster.running)
-    assert positive(screen["Term"]) == {"demo"}
+    assert positive(screen["Term"]) == set(cluster.running)
     assert present(screen["Refused requests"]) == {"none": 0}
     assert present(screen["Errors between nodes"]).get("refused: none") == 0
     assert screen.column("Members", "Member", "Role") == dict.fromkeys("abc", "voter")
@@ -33,7 +33,6 @@ def check_view(screen, cluster):
     leader, alive = cluster.leader(), set(cluster.running)
     dead = set("abc") - alive
     states = dict.fromkeys(alive, UP) | dict.fromkeys(dead, ("▼ down", "red"))
-    assert screen["Members up"] == {"up": (len(alive), "blue"), "of": (3, "blue")}
     assert screen["Members down"] == ((*dead, "red") if dead else ("none", "green"))
     assert screen["Failure tolerance"] == ((0, "red") if dead else (1, "green"))
     assert screen["Targets down"] == screen["Probers ready"] == ("no targets", GREY)
@@ -45,9 +44,10 @@ def check_view(screen, cluster):
             assert row["Why"] == "connection refused"
             continue
         assert row["url"].rstrip("/") == f"http://{cluster.web[row['Member']]}"
+        row |= next(machine for machine in screen["Machines"] if machine["Member"] == row["Member"])
         for column in ["CPU", "Memory used", "Disk used"]:
             assert column in row and row[column].colour != GREY and 0 <= row[column].value <= 1
-    links = {(row["from\\to"], to): row.get(to) for row in screen["Who reaches whom"] for to in "abc"}
+    links = {(row["Observer"], to): row.get(to) for row in screen["Who reaches whom"] for to in "abc"}
     for observer, member in permutations("abc", 2):
         if observer in alive:
             assert links.get((observer, member)) == (("✕ lost", "red") if member in dead else ("✓ reached", "green"))
@@ -59,14 +59,16 @@ def check_view(screen, cluster):
     assert set(present(screen["Replication lag"])) >= alive - {leader}
     assert set() < set(present(screen["Heartbeats without a response"])) <= dead | {"none"}
     assert present(screen["Failed leadership checks"]) == {"none": 0}
-    assert dead or present(screen["Errors between nodes"]) == {"dropped: none →": 0, "refused: none": 0}
+    assert dead or present(screen["Errors between nodes"]) == {"dropped: none": 0, "refused: none": 0}
     check_processes(screen, cluster)
 
 
 def check_quorum_lost(screen, cluster):
     assert screen["Failure tolerance"] == ("quorum lost", "red")
     assert screen["Leader"] == {"none": ("no leader", "red")}
-    assert screen["Members up"] == {"up": NO_DATA, "of": (3, "blue")}
+    assert screen.column("Members", "Member", "Why") == {
+        name: "responds to Prometheus, has no leader" if name in cluster.running else "no response to Prometheus or peers" for name in "abc"
+    }
     assert [bar[-1] for bar in screen["Role of each node"].values() if bar[-1]] == [("pre-candidate", "orange")]
     assert screen.green() == set()
     check_processes(screen, cluster)
@@ -93,17 +95,18 @@ def test_the_targets_dashboard_filters_by_a_label_that_prometheus_renames(cleanu
         server.bind(("127.0.0.1", 0))
         if name != "db.2":
             server.listen(1024)
-        groups.append({"targets": ["{}:{}".format(*server.getsockname())], "labels": {"member": name, "job": job}})
+        groups.append({"targets": ["{}:{}".format(*server.getsockname())], "labels": {"member": name, "job": job, "team": "shop"}})
     (tmp_path / "targets.json").write_text(json.dumps(groups))
     cluster = start_cluster("--watch.file=tcp=targets.json", "--watch.interval=1s")
     prometheus = Prometheus(cleanup, tmp_path, cluster.prometheus_configuration(FASTER))
 
     def check():
         screen = Screen(prometheus, seconds=60, scrape_interval=1, dashboard=TARGETS, label="job", value="db")
+        assert screen.options("label") == ["job", "team"]
         assert screen.options("value") == ["db", "web"]
         assert screen.column("Down now", "Target", "Why") == {"db.2": "connection refused"}
         assert {name: bar[-1] for name, bar in screen["State over time"].items()} == {"db.1": UP, "db.2": ("▼ down", "red")}
         assert screen.column("Uptime by target", "Target", "Uptime") == {"db.1": (1, "blue"), "db.2": (0, "red")}
-        assert positive(screen["Latency by prober"]) == {"a demo", "b demo", "c demo"}
+        assert positive(screen["Latency by prober"]) == set("abc")
 
     eventually(check, pause=1)

@@ -8,7 +8,7 @@ from pytest import approx
 from backfill import FLAGS, backfill
 from history import Phase
 from programs import Prometheus
-from screen import DASHBOARD, GREY, NO_DATA, TARGETS, Screen
+from screen import GREY, NO_DATA, TARGETS, Screen
 
 BEFORE = Phase(65)
 HISTORIES = {
@@ -21,7 +21,8 @@ HISTORIES = {
     "never known": [Phase(65, unknown=range(48))],
     "maintenance": [BEFORE, Phase(30, down=range(1), maintenance=range(1)), Phase(10, down=range(1))],
     "nodes in a rack": [Phase(65, down=range(24), node_labels={"rack": "r1"})],
-    "unwell": [BEFORE, Phase(6, slow=range(23, 25), isolated="c")],
+    "fast ones down": [BEFORE, Phase(6, down=range(9))],
+    "unwell": [BEFORE, Phase(6, slow=range(23, 25), unknown=range(5, 6), isolated="c")],
     "no targets": [Phase(65, targets=0)],
 }
 UP, DOWN, NO_TARGETS, UNKNOWN = ("● up", "green"), ("▼ down", "red"), ("no targets", GREY), ("some unknown", "orange")
@@ -33,7 +34,7 @@ def show(stack, tmp_path_factory):
     end = int(time.time()) // 60 * 60
     for cluster, phases in HISTORIES.items():
         backfill(prometheus, cluster, phases, end)
-    return lambda cluster, dashboard=TARGETS, **filters: Screen(prometheus, end, dashboard=dashboard, cluster=cluster, **filters)
+    return lambda cluster, **filters: Screen(prometheus, end, dashboard=TARGETS, cluster=cluster, **filters)
 
 
 @pytest.mark.parametrize("cluster, filters, down, up, unknown, listed", [
@@ -45,10 +46,10 @@ def show(stack, tmp_path_factory):
     ("leader dead", {"value": "(r0|r1)"}, (1, "red"), 47, 0, "db0"),
     ("leader dead", {"value": "r1"}, (0, "green"), 24, 0, "none"),
     ("two views", {}, (0, "green"), 48, 0, "none"),
-    ("rack unknown", {"value": "r0"}, UNKNOWN, 0, 24, "no data"),
+    ("rack unknown", {"value": "r0"}, UNKNOWN, 0, 24, "0 down, 24 unknown"),
     ("rack unknown", {"value": "r1"}, (0, "green"), 24, 0, "none"),
-    ("never known", {}, UNKNOWN, 0, 48, "no data"),
-    ("never known|healthy", {"value": "r0"}, UNKNOWN, 24, 0, "no data"),
+    ("never known", {}, UNKNOWN, 0, 48, "0 down, 48 unknown"),
+    ("never known|healthy", {"value": "r0"}, UNKNOWN, 24, 0, "0 down, 48 unknown"),
     ("nodes in a rack", {"value": "r1"}, (0, "green"), 24, 0, "none"),
     ("healthy|quorum lost", {}, NO_DATA, "no data", "no data", "no data"),
 ])
@@ -66,6 +67,7 @@ def test_nothing_is_green_without_data(show, cluster):
 @pytest.mark.parametrize("cluster", ["healthy", "nodes in a rack", "quorum lost"])
 def test_the_choices_are_the_targets_own_values(show, cluster):
     assert show(cluster).options("value") == ["r0", "r1"]
+    assert show(cluster).options("label") == ["rack"]
 
 
 def test_the_graphs_have_the_target_that_was_down_and_the_slowest(show):
@@ -86,9 +88,20 @@ def test_a_target_has_one_bar_and_one_uptime_across_leaders(show, cluster, bar, 
 
 def test_latency_is_by_prober_and_ends_with_it(show):
     screen = show("leader dead", search="db9")
-    assert screen["Latency by prober"] == {"a leader dead": None, "b leader dead": 0.02, "c leader dead": 0.03}
+    assert screen["Latency by prober"] == {"a": None, "b": 0.02, "c": 0.03}
     assert screen["Latency by target"] == {"db9": approx(0.025)}
-    assert screen["Slowest now"] == [{"member\\prober": "db9", "b": 0.02, "c": 0.03}]
+    assert screen["Slowest now"] == [{"Target": "db9", "At worst": 0.03, "b": 0.02, "c": 0.03}]
+
+
+def test_a_probers_latency_stays_level_when_fast_targets_die(show):
+    screen = show("fast ones down")
+    assert {value for _, values in screen.series(screen.panels["Latency by prober"]["targets"][0])[:1] for value in values} == {0.043}
+
+
+def test_the_slowest_target_comes_first(show):
+    screen = show("healthy")
+    slowest = [f"db{number}" for number in range(47, 27, -1)]
+    assert list(screen.legend("Latency by target")) == [row["Target"] for row in screen["Slowest now"]] == slowest
 
 
 def test_certificates_that_expire_first_come_first(show):
@@ -99,8 +112,8 @@ def test_certificates_that_expire_first_come_first(show):
 
 
 @pytest.mark.parametrize("cluster, filters, names", [
-    ("unwell", {"dashboard": DASHBOARD}, ["db23", "db24", "prober c"]), ("unwell", {"value": "r1"}, ["db24", "prober c"]),
+    ("unwell", {}, ["prober c", "db5", "db23", "db24"]), ("unwell", {"value": "r1"}, ["prober c", "db24"]),
     ("healthy", {}, ["none"]), ("quorum lost", {}, ["no data"]),
 ])
-def test_warnings_are_listed(show, cluster, filters, names):
-    assert sorted(row["Name"] for row in show(cluster, **filters)["Warnings"]) == names
+def test_warnings_are_listed_worst_first(show, cluster, filters, names):
+    assert [row["Name"] for row in show(cluster, **filters)["Warnings"]] == names
