@@ -4,7 +4,9 @@ import argparse
 import sys
 import tempfile
 import time
+from collections import Counter
 from contextlib import ExitStack
+from functools import partial
 from pathlib import Path
 
 from backfill import FLAGS, backfill
@@ -21,7 +23,7 @@ def main():
     parser.add_argument("--hours", type=int, default=1, help="the time range")
     parser.add_argument("--interval", type=int, default=5, help="seconds between two scrapes")
     options = parser.parse_args()
-    targets, end, seconds = options.targets, int(time.time()) // 60 * 60, {}
+    targets, end, seconds, totals = options.targets, int(time.time()) // 60 * 60, {}, Counter()
     phases = [
         Phase(60 * options.hours, targets), Phase(30, targets, down=range(RACK_SIZE)),
         Phase(10, targets, down=range(targets), dead="a", leader="b", term=2),
@@ -35,14 +37,18 @@ def main():
             ("targets, most up", TARGETS, {}, end - 600, "Down", RACK_SIZE), ("one rack", TARGETS, {"value": "r0"}, end, "Down", RACK_SIZE),
         ]:
             screen = Screen(prometheus, at, 3600 * options.hours, options.interval, dashboard, **filters)
-            for title in [*screen.panels, *(["value", "target"] if dashboard == TARGETS else [])]:
+            parts = {f"${key}": partial(screen.options, key) for key, one in screen.definitions.items() if one.get("regex")}
+            parts |= {"annotations": screen.annotations} | {title: partial(screen.__getitem__, title) for title in screen.panels}
+            for title, part in parts.items():
                 began = time.monotonic()
-                screen[title] if title in screen.panels else screen.options(title)
+                part()
                 seconds[f"{name}: {title}"] = time.monotonic() - began
+                totals[name] += seconds[f"{name}: {title}"]
             assert screen[tile] == (down, "red")
     for title in sorted(seconds, key=seconds.get):
         print(f"{seconds[title]:6.2f} s  {title}")
-    print(f"{sum(seconds.values()):6.2f} s  all panels, one after the other")
+    for name, total in totals.items():
+        print(f"{total:6.2f} s  {name}: all queries, one after the other")
     if max(seconds.values()) > LIMIT_SECONDS:
         sys.exit(f"a panel took more than {LIMIT_SECONDS} s")
 
