@@ -79,13 +79,15 @@ def table() -> Panel:
     verdicts = f"min by ({MEMBER}) {of_highest(coded('quorum_member_state', 'state', CODES, NOT_TARGET), VIEW)}"
     state = f"{verdicts} or {NO_RESPONSE} * ({_ROWS} unless {_SCRAPED}) or {NO_DATA} * {_ROWS}"
     words = {**WORDS, NO_RESPONSE: ("✕ no verdict", "orange")}
-    last_scrape = f"max by ({MEMBER}) (max_over_time(timestamp({series('quorum_node_info')}){STEPS}))"
+    nodes = series("quorum_node_info")
+    last_scrape = _last_seen(nodes, MEMBER)
     since = (
         f"{each('quorum_member_state_since_timestamp_seconds', NOT_TARGET)}"
         f" or {last_scrape} and {_ROWS} unless {_SCRAPED} unless on ({CLUSTER}) {VIEW}"
     )
-    url = f"timestamp(group by ({MEMBER}, url) {named(latest('quorum_web_info'))})"
-    urls = f"topk by ({MEMBER}) (1, {url} or max_over_time({url}{STEPS})) and on ({MEMBER}) {_ROWS}"
+    present = f"group by ({MEMBER}, url) {named(latest('quorum_web_info'))}"
+    past = _last_seen(f"{nodes} * on ({NODE}) group_left (url) topk by ({NODE}) (1, {series('quorum_web_info')})", f"{MEMBER}, url")
+    urls = f"topk by ({MEMBER}) (1, {present} or on ({MEMBER}) {past}) and on ({MEMBER}) {_ROWS}"
     return listing(
         "Members",
         "The state is a majority's verdict. Without one, 'Why' and 'Since' tell what Prometheus and the remaining nodes see, "
@@ -119,6 +121,11 @@ def machines() -> Panel:
         Column("Disk used", f"max by ({MEMBER}) (1 - {free_disk})", style=USAGE, width=180),
         order=["Uptime", "-Disk used"],
     )
+
+
+def _last_seen(query: str, by: str) -> str:
+    """The last step at which the query had a result. With `timestamp`, Prometheus 2.42 takes minutes for a week."""
+    return f"max_over_time((time() * group by ({by}) ({query})){STEPS})"
 
 
 def _reasons() -> str:

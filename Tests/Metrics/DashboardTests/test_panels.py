@@ -207,7 +207,7 @@ def test_without_a_view_the_members_say_what_is_known(show):
         ("a", NO_RESPONSE, "responds to peers, not to Prometheus"), ("b", NO_VIEW, "responds to Prometheus"),
     ]
     screen = show("quorum lost")
-    assert screen["Members"][0]["Since"] == 1000 * (screen.end - 361)
+    assert screen["Members"][0]["Since"] == 1000 * (screen.end - 360)
     assert screen["Who reaches whom"] == [{"Observer": "c", **dict.fromkeys("ab", ("not connected", "orange"))}]
 
 
