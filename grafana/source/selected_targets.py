@@ -116,7 +116,7 @@ def _by_prober(query: str) -> str:
 
 def latency_by_prober() -> Panel:
     def median(latencies: str) -> str:
-        return f"quantile by ({CLUSTER}, prober) (0.5, {_by_prober(latencies)})"
+        return f"quantile by ({NODE}) (0.5, max by ({NODE}, member) ({latencies}))"
 
     # The graphed targets are the dead and the slowest, so even their median would jump when the dead ones leave it.
     failed = f"count_over_time({series('quorum_member_down_info', TARGET, GRAPHED)}[$__range] @ end())"
@@ -125,7 +125,7 @@ def latency_by_prober() -> Panel:
         "Latency by prober",
         f"The median duration of each prober's successful probes. {ONLY_GRAPHED} "
         "Those that were down in the time range count only if there are no others.",
-        {"{{prober}}": f"{median(f'{graphed} unless on ({MEMBER}) {failed}')} or {median(graphed)}"}, "s",
+        {"{{prober}}": _by_prober(f"{median(f'{graphed} unless on ({MEMBER}) {failed}')} or {median(graphed)}")}, "s",
     )
 
 
