@@ -6,8 +6,7 @@ from panels import (
     properties, tile, timeline, wording,
 )
 from promql import (
-    CLUSTER, MEMBER, NO_TARGETS, NODE, REPLICAS, TARGET, VIEW, complete, copied, first, labelled, latest, of_highest, peak, series, view,
-    when,
+    MEMBER, NO_TARGETS, NODE, REPLICAS, TARGET, VIEW, complete, copied, first, labelled, latest, of_highest, peak, series, view, when,
 )
 from selection import GRAPHED, MOST_GRAPHED, in_state, maybe_unknown, selected
 from targets import NONE_LISTED, SOME_UNKNOWN, none_down
