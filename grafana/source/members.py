@@ -91,7 +91,8 @@ def table() -> Panel:
     return listing(
         "Members",
         "The state is a majority's verdict. Without one, 'Why' and 'Since' tell what Prometheus and the remaining nodes see, "
-        "which a faulty network can also cause. The name links to the member's status page.",
+        "which a faulty network can also cause. A member that does not respond may have no 'Lag'. "
+        "The name links to the member's status page.",
         Column("State", state, width=140,
                style={"mappings": mappings(words), "custom.displayMode": "color-background-solid", "custom.align": "left"}),
         Column("Member", label="member", style=link("Open its page", "${__data.fields.url:raw}")), CLUSTER_COLUMN,
@@ -111,11 +112,13 @@ def machines() -> Panel:
     free_disk = f"{view('quorum_member_filesystem_available_bytes')} / {series('quorum_member_filesystem_size_bytes')}"
     free_memory = f"{each('quorum_member_memory_available_bytes')} / {each('quorum_member_memory_total_bytes')}"
     ends = f"1000 * {each('quorum_member_maintenance_end_timestamp_seconds', NOT_TARGET)}"
+    notes = f"topk by ({MEMBER}) (1, group by ({MEMBER}, reason) {view('quorum_member_maintenance_info', NOT_TARGET)})"
     return listing(
         "Machines", "Uptime leaves out maintenance and the time without a view.",
         Column("Member", _ROWS, "member"), CLUSTER_COLUMN,
         Column("Uptime", f"{uptime} and {_ROWS}", style=UPTIME, width=110),
         Column("Maintenance ends", ends, style=SINCE, width=170),
+        Column("Maintenance note", notes, "reason"),
         Column("CPU", each("quorum_member_cpu_usage_ratio"), style=USAGE, width=180),
         Column("Memory used", f"1 - {free_memory}", style=USAGE, width=180),
         Column("Disk used", f"max by ({MEMBER}) (1 - {free_disk})", style=USAGE, width=180),
@@ -147,7 +150,7 @@ def _reasons() -> str:
         "no response to Prometheus": _ROWS,
     })
     reasons = f" or on ({MEMBER}) ".join([
-        view("quorum_member_maintenance_info", NOT_TARGET), view("quorum_member_down_info", NOT_TARGET), of_view,
+        view("quorum_member_down_info", NOT_TARGET), view("quorum_member_maintenance_info", NOT_TARGET), of_view,
         f"({without_view}) unless on ({CLUSTER}) {VIEW}",
     ])
     return f"topk by ({MEMBER}) (1, group by ({MEMBER}, reason) ({reasons}))"

@@ -59,24 +59,35 @@ def new_term() -> str:
 
 
 def terms() -> Panel:
-    return _per_node("Term", "Rises with each election. Good: flat, and the same on all nodes.", TERM, "none", "last").decimals(0)
+    return graph(
+        "Term", "Rises with each election. Good: flat, and the same on all nodes.",
+        {"{{member}}": f"max by ({MEMBER}) {named(TERM)}"}, "none", "last", descending=False,
+    ).decimals(0)
 
 
 def elections() -> Panel:
-    # Differences between steps add up to the true count at any scrape interval, which `increase` does not.
-    count, start = series("quorum_raft_elections_started_total"), series("process_start_time_seconds")
+    """Differences between steps, because `increase` extrapolates. They miss what a node counted before a restart in the same step."""
+    def ends(name: str) -> tuple[str, str]:
+        """The last values before a step and in it. The node may be down at either end."""
+        selector = series(name)
+        return f"last_over_time({selector}[1h] offset $__interval)", f"({selector} or last_over_time({selector}[$__interval]))"
+
+    (old_count, count), (old_start, start) = ends("quorum_raft_elections_started_total"), ends("process_start_time_seconds")
     in_step = (
-        f"({count} and {start} != {start} offset $__interval or {count} - {count} offset $__interval >= 0"
+        f"({count} and {start} != {old_start} or {count} - {old_count} >= 0"
         f" or {count} and time() - {start} < 60 + $__interval_ms / 1000 or 0 * {count})"
     )
-    return _per_node(
-        "Elections", "Elections that each node started, without pre-votes. Good: 0.", in_step, "none", "sum",
+    names = f"({latest('quorum_node_info')} or on ({NODE}) topk by ({NODE}) (1, last_over_time({series('quorum_node_info')}[$__interval])))"
+    return graph(
+        "Elections", "Elections that each node started, without pre-votes. Good: 0.",
+        {"{{member}}": f"max by ({MEMBER}) ({in_step} * on ({NODE}) group_left (member) {names})"}, "none", "sum",
     ).decimals(0).axis_soft_max(1)
 
 
 def lag() -> Panel:
     return graph(
-        "Replication lag", "The age of the oldest log entry that a follower lacks. Good: below a second.",
+        "Replication lag",
+        "The age of the oldest log entry that a follower lacks. Good: below a second. One that does not respond may have no value.",
         {"{{member}}": f"max by ({MEMBER}) {view_peak('quorum_member_raft_lag_seconds')}"}, "s", "max",
     ).axis_soft_max(1)
 
@@ -141,8 +152,8 @@ def process() -> list[Panel]:
     )
 
 
-def _per_node(title: str, description: str, query: str, unit: str, figures: str = "last max") -> Graph:
-    return graph(title, description, {"{{member}}": f"max by ({MEMBER}) {named(query)}"}, unit, figures)
+def _per_node(title: str, description: str, query: str, unit: str) -> Graph:
+    return graph(title, description, {"{{member}}": f"max by ({MEMBER}) {named(query)}"}, unit)
 
 
 def _p99(title: str, description: str, histogram: str) -> Panel:

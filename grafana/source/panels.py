@@ -110,7 +110,9 @@ def timeline(title: str, description: str, query: str, words: Words) -> statetim
     )
 
 
-def graph(title: str, description: str, queries: Mapping[str, str], unit: str, figures: str = "last max") -> timeseries.Panel:
+def graph(
+    title: str, description: str, queries: Mapping[str, str], unit: str, figures: str = "last max", descending: bool = True,
+) -> timeseries.Panel:
     """Lines over time, from queries by legend.
 
     The legend is sorted by its first figure. It is at the side, because below it gets only a third of the height. It has `last`, because
@@ -120,7 +122,7 @@ def graph(title: str, description: str, queries: Mapping[str, str], unit: str, f
     return (
         _panel(timeseries.Panel(), title, description, [_lines(name, query) for name, query in queries.items()])
         .unit(unit).min(0).span_nulls(False).color_scheme(_colour(model.FieldColorModeId.PALETTE_CLASSIC))
-        .legend(legend.calcs(figures.split()).sort_by(_FIGURES[figures.split()[0]]).sort_desc(True))
+        .legend(legend.calcs(figures.split()).sort_by(_FIGURES[figures.split()[0]]).sort_desc(descending))
         .tooltip(options.VizTooltipOptions().mode(common.TooltipDisplayMode.MULTI).sort(common.SortOrder.DESCENDING))
     )
 

@@ -4,7 +4,7 @@ import selected_targets as selected
 import selection
 import targets
 from board import Board, line
-from variables import result_choice, text_box
+from variables import column_label, hidden_members, result_choice, text_box
 
 
 def build() -> Board:
@@ -13,6 +13,8 @@ def build() -> Board:
         .with_variable(result_choice("value", "Value", selection.values(), "value").all_value(".*"))
         .with_variable(text_box("search", "Name matches", ""))
         .with_variable(result_choice("target", "In graphs", selection.worst(), "member"))
+        .with_variable(hidden_members("steady", selection.steady()))
+        .with_variable(column_label())
         .lines(
             line(3, (1, 4, selected.down()), (2, 4, selected.count("Unknown", "unknown", "orange")),
                  (3, 4, selected.count("In maintenance", "maintenance", "blue")), (4, 3, selected.count("Up", "up", "blue")),

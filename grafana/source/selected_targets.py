@@ -8,7 +8,7 @@ from panels import (
 from promql import (
     MEMBER, NO_TARGETS, NODE, REPLICAS, TARGET, VIEW, complete, copied, first, labelled, latest, of_highest, peak, series, view, when,
 )
-from selection import GRAPHED, MOST_GRAPHED, in_state, maybe_unknown, selected
+from selection import GRAPHED, MOST_GRAPHED, STEADY, in_state, maybe_unknown, selected
 from targets import NONE_LISTED, SOME_UNKNOWN, none_down
 
 REASONS = {
@@ -72,12 +72,20 @@ def uptimes() -> Panel:
 def down_list() -> Panel:
     since = f"max by ({MEMBER}) {view('quorum_member_state_since_timestamp_seconds', TARGET)}"
     latest_down = f"topk(200, 1000 * {since} and {_now('down')})"
-    causes = f"{view('quorum_member_down_info', TARGET)} * on ({MEMBER}) group_left () {latest_down}"
-    rows = f"topk by ({MEMBER}) (1, max without (instance, role, address, {REPLICAS}) ({causes}))"
-    placeholder = none_down(f"count(group by ({MEMBER}) {UNKNOWN})")
-    explained = f'label_replace({placeholder}, "reason", "no view: see Quorum cluster", "member", "no data")'
+    info = view("quorum_member_down_info", TARGET)
+    is_name = copied(f"group by ({MEMBER}) {info}", "member", "address")
+    addressed = f"{info} unless on ({MEMBER}, address) {is_name} or on ({MEMBER}) max without (address) {info}"
+    causes = f"({addressed}) * on ({MEMBER}) group_left () {latest_down}"
+    scraped = f"topk by ({MEMBER}) (1, max without (instance, role, {REPLICAS}) ({causes}))"
+    rows = labelled(copied(scraped, "exported_$column_label", "$column_label"), "", "exported_$column_label")
+    # Under "Target", the text would be a link.
+    placeholder = copied(none_down(f"count(group by ({MEMBER}) {UNKNOWN})"), "member", "reason")
+    explained = labelled(f'label_replace({placeholder}, "reason", "no view: see Quorum cluster", "member", "no data")', "")
     return listing(
-        "Down now", "The last 200 selected targets that went down, with their labels. The name links to the target's page.",
+        "Down now",
+        "The last 200 selected targets that went down, with their labels. The name links to the target's page. "
+        "Labels that Prometheus adds to the leader appear too. If both have a label, the target's is under exported_NAME, "
+        "or replaces the leader's if it is the 'Target label'.",
         # The labels share the rest.
         NAME._replace(width=TEXT_WIDTH + 20), CLUSTER_COLUMN, Column("Why", label="reason", style=wording(REASONS), width=280),
         Column("Since", first(rows, explained), style=SINCE, width=TIME_WIDTH), order=["-Since", "Target"],
@@ -98,7 +106,7 @@ def warnings() -> Panel:
     return listing(
         "Warnings",
         "Impaired probers, up to 20 unknown targets, and those that are lost by or short of probers, unreliable, slow, "
-        "or near their certificate's expiry.",
+        "or near their certificate's expiry. The filters do not apply to probers, or to targets without probers.",
         Column("Name", label="member"), CLUSTER_COLUMN,
         Column("Warning", rows, "kind", wording({**WARNINGS, "not_ready": "not ready"})), order=["Warning", "Name"],
     )
@@ -118,13 +126,12 @@ def latency_by_prober() -> Panel:
         return f"quantile by ({NODE}) (0.5, max by ({NODE}, member) ({latencies}))"
 
     # The graphed targets are the dead and the slowest, so even their median would jump when the dead ones leave it.
-    failed = f"count_over_time({series('quorum_member_down_info', TARGET, GRAPHED)}[$__range] @ end())"
-    graphed = series(LATENCY, GRAPHED)
+    steady, graphed = series(LATENCY, STEADY), series(LATENCY, GRAPHED)
     return graph(
         "Latency by prober",
-        f"The median duration of each prober's successful probes. {ONLY_GRAPHED} "
-        "Those that were down in the time range count only if there are no others.",
-        {"{{prober}}": _by_prober(f"{median(f'{graphed} unless on ({MEMBER}) {failed}')} or {median(graphed)}")}, "s",
+        f"The median duration of each prober's successful probes of the {MOST_GRAPHED} slowest selected targets "
+        "that were not down in the time range. Without any, it covers those under 'In graphs'.",
+        {"{{prober}}": _by_prober(f"{median(steady)} or {median(graphed)}")}, "s",
     )
 
 

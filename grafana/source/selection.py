@@ -6,6 +6,7 @@ MOST_GRAPHED = 20
 NAMED = 'member=~".*($search).*"'
 # The graphs select by name, because a join would read every target at every step.
 GRAPHED = 'member=~"$target"'
+STEADY = 'member=~"$steady"'
 # No series has the label `unset`. So the first matches all series while the value is "All", and the second at any other time.
 _UNFILTERED, _FILTERED = 'unset=~"$value"', 'unset!~"$value"'
 
@@ -56,3 +57,9 @@ def worst() -> str:
         f"0 * group by (member) {in_state('up|unknown|maintenance', 'count_over_time')}",
     ]
     return f"topk({MOST_GRAPHED}, {' or '.join(ranks)})"
+
+
+def steady() -> str:
+    """The slowest targets without downtime. In a large outage, `worst` has none of them."""
+    failed = f"count_over_time({series('quorum_member_down_info', TARGET, NAMED)}[$__range])"
+    return f"topk({MOST_GRAPHED}, max by (member) {selected('quorum_target_latency_seconds')} unless on (member) {failed})"

@@ -51,6 +51,17 @@ def label_name() -> dashboard.QueryVariable:
     return _derived("label_name", f'label_replace({asked}, "name", "$1", "asked", "([a-zA-Z_][a-zA-Z0-9_]*)")')
 
 
+def column_label() -> dashboard.QueryVariable:
+    """`label_name`, unless tables need that label to tell clusters apart."""
+    chosen = labelled("vector(1)", "$label_name", "name")
+    return _derived("column_label", f'label_replace({chosen}, "name", "unset", "name", "cluster|job")')
+
+
+def hidden_members(name: str, query: str) -> dashboard.QueryVariable:
+    """All members in the result of `query`."""
+    return _multiple(_derived(name, query).regex('/member="([^"]+)"/'))
+
+
 def text_box(name: str, title: str, default: str) -> dashboard.TextBoxVariable:
     option = model.VariableOption(True, default, default)
     return dashboard.TextBoxVariable(name).id(name).label(title).default_value(default).current(option).options([option])

@@ -88,7 +88,6 @@ class Phase:
             state = self.states.get(member, "up" if alive else "down")
             yield from (("quorum_member_state", own | {"state": one}, one == state) for one in STATES)
             yield "quorum_member_state_since_timestamp_seconds", own, since
-            yield "quorum_member_raft_lag_seconds", own, 265 if member in self.behind else 0 if alive else 30
             yield "quorum_heartbeat_failures_total", own, 0 if alive else float
             if state != "unknown":
                 yield "quorum_member_up", own, alive
@@ -96,6 +95,7 @@ class Phase:
                 yield "quorum_member_maintenance_info", own | {"reason": "new disk"}, 1
                 yield "quorum_member_maintenance_end_timestamp_seconds", own, since + 3600
             if alive:
+                yield "quorum_member_raft_lag_seconds", own, 265 if member in self.behind else 0
                 yield "quorum_member_cpu_usage_ratio", own, 0.9
                 for other in sorted(set(self.members) - {member}):
                     yield "quorum_cluster_link_up", {"from": member, "to": other}, other not in self.dead

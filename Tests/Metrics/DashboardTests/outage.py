@@ -179,7 +179,7 @@ class Outage:
         racks = Counter(TARGETS[name]["rack"] for name in down)
         same(screen.column("Worst by $label_name", "Label value", "Down"), racks or {"none": "–"})
         listed = targets.column("Down now", "Target", "Why")
-        same(listed, dict.fromkeys(down & listed.keys(), "timed out") if down else {"none": None})
+        same(listed, dict.fromkeys(down & listed.keys(), "timed out") if down else {None: "none"})
         same(len(listed), min(200, len(down)) or 1)
 
     def check_dashboard_without_view(self):

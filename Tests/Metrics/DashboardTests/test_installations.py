@@ -23,9 +23,11 @@ HISTORIES = {
     )],
     # Each event begins and ends between two steps of ten minutes.
     "brief": [
-        Phase(85, 4), Phase(57, 4, dead="ab", leader=""), Phase(54.5, 4, term=2), Phase(27, 4, term=2, dead="c", down=range(1)),
+        Phase(85, 4), Phase(57, 4, dead="ab", leader=""), Phase(54.5, 4, term=2), Phase(27, 4, term=2, dead="c", behind="b", down=range(1)),
         Phase(26, 4, term=2),
     ],
+    "won and died": [Phase(25, 0), Phase(17, 0, leader="b"), Phase(14, 0, dead="b")],
+    "won unscraped": [Phase(25, 0), Phase(12, 0, unscraped="b"), Phase(6, 0, leader="b")],
 }
 both = pytest.mark.parametrize("dashboard", [DASHBOARD, TARGETS], ids=lambda path: path.stem)
 
@@ -100,10 +102,15 @@ def test_a_step_of_a_week_shows_its_worst_state(show):
     assert screen["Member states"]["c"] == [None, UP, NO_VIEW, UP, DOWN, UP]
     follower = ("follower", "blue")
     assert screen["Role of each node"]["c"] == [None, follower, ("pre-candidate", "orange"), follower, None, follower]
-    assert screen.legend("Replication lag")["c"] == 30
+    assert screen.legend("Replication lag")["b"] == 265
     assert screen.legend("Elections")["a"] == screen.legend("Targets that are not up", "max")["down"] == 1
     assert screen.annotations() == ["New term", "Down: c"]
     assert show("brief", TARGETS, WEEK, search="db0")["State over time"] == {"db0": [None, UP, None, UP, DOWN, UP]}
+
+
+@pytest.mark.parametrize("cluster, seconds", [("won and died", WEEK), ("won unscraped", WEEK), ("won unscraped", 900)])
+def test_an_election_counts_next_to_a_gap_in_the_scrapes(show, cluster, seconds):
+    assert show(cluster, seconds=seconds).legend("Elections")["b"] == 1
 
 
 @pytest.mark.parametrize("label", ["", "data-center"])

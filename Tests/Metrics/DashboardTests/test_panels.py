@@ -131,7 +131,7 @@ def test_no_panel_fails_or_shows_nan(show, cluster):
 def test_nothing_is_green_without_a_view(show, cluster):
     screen = show(cluster)
     assert screen.green() == set()
-    assert show(cluster, dashboard=TARGETS)["Down now"] == [{"Target": "no data", "Why": "no view: see Quorum cluster", "Since": "–"}]
+    assert show(cluster, dashboard=TARGETS)["Down now"] == [{"Why": "no view: see Quorum cluster", "Since": "–"}]
     assert screen["Worst by $label_name"] == [{"Label value": "no data", "Down": "–"}]
 
 
@@ -141,7 +141,7 @@ def test_a_healthy_cluster_is_green(show):
         "Targets down", "Members down", "Failure tolerance", "Probers ready", "Member states", "Members", "Role of each node",
         "Who reaches whom",
     }
-    assert show("healthy", dashboard=TARGETS)["Down now"] == [{"Target": "none", "Since": "–"}]
+    assert show("healthy", dashboard=TARGETS)["Down now"] == [{"Why": "none", "Since": "–"}]
 
 
 @pytest.mark.parametrize("lost", ["quorum lost", "all nodes gone", "long gone"])
@@ -162,9 +162,10 @@ def test_no_graph_has_a_present_value_when_all_nodes_are_gone(show):
 def test_the_tables_name_the_targets_that_are_down(show, cluster, racks):
     screen, names = show(cluster), [f"db{number}" for number in range(24 * len(racks))]
     targets = show(cluster, dashboard=TARGETS)
-    assert {row["Target"]: (row.get("exported_rack", row["rack"]), row["Why"], row["Since"]) for row in targets["Down now"]} == {
+    assert {row["Target"]: (row["rack"], row["Why"], row["Since"]) for row in targets["Down now"]} == {
         name: (racks[number // 24], "timed out", 1000 * (screen.end - 360)) for number, name in enumerate(names)
     }
+    assert set(targets["Down now"][0]) == {"Target", "Why", "Since", "address", "rack"}
     assert screen.column("Worst by $label_name", "Label value", "Down") == dict.fromkeys(racks, 24)
     assert screen["Targets that are not up"] == {"down": len(names), "unknown": 0, "maintenance": 0}
     assert [row["Uptime"] for row in targets["Uptime by target"]] == len(names) * [(0.9, "red")] + (48 - len(names)) * [(1, "blue")]
@@ -233,7 +234,7 @@ def test_maintenance_is_not_down(show):
     assert screen["Worst by $label_name"] == [{"Label value": "r0", "Down": 4}]
     row = screen["Members"][0] | next(row for row in screen["Machines"] if row["Member"] == "c")
     assert (row["Member"], row["State"], row["Uptime"]) == ("c", ("■ maintenance", "blue"), (1, "blue"))
-    assert (row["Why"], row["Maintenance ends"]) == ("new disk", 1000 * (screen.end + 3240))
+    assert (row["Why"], row["Maintenance note"], row["Maintenance ends"]) == ("connection refused", "new disk", 1000 * (screen.end + 3240))
 
 
 def test_timelines_have_a_colour_per_state(show):
@@ -249,11 +250,12 @@ def test_a_dead_member_comes_first_with_its_reason(show):
     screen = show("leader dead")
     assert screen["Members"][0] == {
         "Member": "a", "Role": "voter", "State": DOWN, "Why": "connection refused", "Since": 1000 * (screen.end - 360), "Term": "–",
-        "Lag": (30, "orange"), "url": "http://node0:10310",
+        "Lag": ("–", GREY), "url": "http://node0:10310",
     }
     assert screen["Machines"][0] == {"Member": "a", "Uptime": (approx(0.9, abs=0.001), "red"), "CPU": ("–", GREY)}
     assert screen["Machines"][1]["CPU"] == (0.9, "orange")
-    assert screen["Replication lag"] == {"a": 30, "b": 0, "c": 0}
+    assert screen["Replication lag"] == {"a": None, "b": 0, "c": 0}
+    assert next(iter(screen.legend("Term"))) == "a"
     assert show("healthy|leader dead").column("Who reaches whom", "Observer", "a") == {
         "a healthy": ("", "transparent"), "b healthy": ("✓ reached", "green"), "c healthy": ("✓ reached", "green"),
         "b leader dead": ("✕ lost", "red"), "c leader dead": ("✕ lost", "red"),

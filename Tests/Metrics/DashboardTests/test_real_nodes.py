@@ -105,6 +105,7 @@ def test_the_targets_dashboard_filters_by_a_label_that_prometheus_renames(cleanu
         assert screen.options("label") == ["job", "team"]
         assert screen.options("value") == ["db", "web"]
         assert screen.column("Down now", "Target", "Why") == {"db.2": "connection refused"}
+        assert screen.column("Down now", "address", "exported_job") == {groups[1]["targets"][0]: "db"}
         assert {name: bar[-1] for name, bar in screen["State over time"].items()} == {"db.1": UP, "db.2": ("▼ down", "red")}
         assert screen.column("Uptime by target", "Target", "Uptime") == {"db.1": (1, "blue"), "db.2": (0, "red")}
         assert positive(screen["Latency by prober"]) == set("abc")

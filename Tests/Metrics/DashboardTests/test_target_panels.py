@@ -22,6 +22,9 @@ HISTORIES = {
     "maintenance": [BEFORE, Phase(30, down=range(1), maintenance=range(1)), Phase(10, down=range(1))],
     "nodes in a rack": [Phase(65, down=range(24), node_labels={"rack": "r1"})],
     "fast ones down": [BEFORE, Phase(6, down=range(9))],
+    "rack down": [BEFORE, Phase(6, down=range(24))],
+    "rack partly back": [BEFORE, Phase(12, down=range(24)), Phase(6, down=range(9))],
+    "unnamed": [Phase(1, 1, down=range(1), target_name="db{}:5432")],
     "unwell": [BEFORE, Phase(6, slow=range(23, 25), unknown=range(5, 6), isolated="c")],
     "no targets": [Phase(65, targets=0)],
 }
@@ -51,12 +54,17 @@ def show(stack, tmp_path_factory):
     ("never known", {}, UNKNOWN, 0, 48, "0 down, 48 unknown"),
     ("never known|healthy", {"value": "r0"}, UNKNOWN, 24, 0, "0 down, 48 unknown"),
     ("nodes in a rack", {"value": "r1"}, (0, "green"), 24, 0, "none"),
-    ("healthy|quorum lost", {}, NO_DATA, "no data", "no data", "no data"),
+    ("healthy|quorum lost", {}, NO_DATA, "no data", "no data", "no view: see Quorum cluster"),
 ])
 def test_the_present_follows_the_filters(show, cluster, filters, down, up, unknown, listed):
     screen = show(cluster, **filters)
     assert (screen["Down"], screen["Up"].value, screen["Unknown"].value) == (down, up, unknown)
-    assert [row["Target"] for row in screen["Down now"]] == [listed]
+    assert [row.get("Target", row["Why"]) for row in screen["Down now"]] == [listed]
+
+
+def test_an_address_is_shown_unless_it_is_the_name(show):
+    assert show("leader dead").column("Down now", "Target", "address") == {"db0": "db0:5432"}
+    assert show("unnamed").column("Down now", "Target", "address") == {"db0:5432": None}
 
 
 @pytest.mark.parametrize("cluster", ["quorum lost", "all nodes gone", "never known", "no targets", "not scraped"])
@@ -93,9 +101,11 @@ def test_latency_is_by_prober_and_ends_with_it(show):
     assert screen["Slowest now"] == [{"Target": "db9", "At worst": 0.03, "b": 0.02, "c": 0.03}]
 
 
-def test_a_probers_latency_stays_level_when_fast_targets_die(show):
-    screen = show("fast ones down")
-    assert {value for _, values in screen.series(screen.panels["Latency by prober"]["targets"][0])[:1] for value in values} == {0.043}
+@pytest.mark.parametrize("cluster", ["fast ones down", "rack down", "rack partly back"])
+def test_a_probers_latency_stays_level_when_fast_targets_die(show, cluster):
+    screen = show(cluster)
+    _, values = screen.series(screen.panels["Latency by prober"]["targets"][0])[0]
+    assert list(set(values)) == [approx(0.0385)]
 
 
 def test_the_slowest_target_comes_first(show):
