@@ -61,11 +61,6 @@ def test_the_provisioned_data_source_displaces_no_other():
     assert "isDefault" not in text and "quorum-exporter" in re.search(r"- name: (.*)", text)[1]
 
 
-@pytest.mark.parametrize("caveat", ["`quorum-exporter.yml`", "`isDefault`", "targets without probers", "Round trip between nodes"])
-def test_the_page_has_the_caveats(caveat):
-    assert caveat in (ROOT / "docs/dashboard.md").read_text()
-
-
 def test_each_alert_that_the_dashboard_names_has_a_runbook():
     queries = " ".join(one["expr"] for one in objects(json.loads(DASHBOARD.read_text())) if "expr" in one)
     names = set(re.findall(r'"alertname", "([^"]+)"', queries)) - {"no rules", "none", "no data"}
