@@ -206,7 +206,8 @@ import Testing
 
     @Test func `without a terminal, nothing is repeated while nothing changes`() async throws {
         let lines = try await output(node: "exec sleep 600")
-        #expect(lines.count == 3 && lines[0].hasPrefix("Three nodes run on this machine. Their logs and data are in "), "\(lines)")
+        #expect(lines.count == 4 && lines[0].hasPrefix("Three nodes run on this machine. Their logs and data are in "), "\(lines)")
+        #expect(lines.count { $0.hasPrefix("Scrape all three") } == 1, "\(lines)")
         let shown = /\d\.\d s: a unknown \(pid \d+\), b unknown \(pid \d+\), c unknown \(pid \d+\)\. No node leads\./
         #expect(lines.count { $0.wholeMatch(of: shown) != nil } == 1, "\(lines)")
         #expect(lines.last == "Stopping the nodes.")
