@@ -5,7 +5,7 @@ SHELL := /bin/bash
 .PHONY: demo test test-bundle scenarios simulate mutants bench bench-watch soak lab build package container test-package lint
 .PHONY: test-tools docs test-notifications test-upgrade screenshots protobuf dashboard bench-dashboard bench-page test-outage test-prometheus3
 .PHONY: kubernetes test-deploy test-c-ares check-release bench-slow-disks bench-sites bench-public-page test-leaks fuzz
-.PHONY: servers test-plain
+.PHONY: servers test-plain test-some
 
 # What the build needs, and what the tests need beside it: Debian's packages.
 BUILD_PACKAGES := git zlib1g-dev libcrypt-dev libsqlite3-dev libc-ares-dev libre2-dev libssl-dev libnghttp2-dev libyaml-dev libboost-dev
@@ -85,6 +85,15 @@ test-tools: servers
 test-bundle:
 	@$(call require,$(BUILD_PACKAGES))
 	@$(call build,--build-tests $(QUICK) --explicit-target-dependency-import-check error)
+
+TESTS ?=
+FILTER ?= .
+
+# Builds only these test targets and what they import.
+test-some: servers
+	@[ -n "$(TESTS)" ] || { echo 'Name the test targets, as in: make test-some TESTS="AlertingTests ExpositionTests"' >&2; exit 1; }
+	@export QUORUM_TESTS="$(TESTS)"; $(call build,--product quorum-exporterPackageTests $(QUICK))
+	$(RUN_TESTS) '$(FILTER)'
 
 # Writes what every node does in each scenario anew; what changed is a diff to be read.
 scenarios: test-bundle

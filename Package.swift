@@ -356,6 +356,9 @@ for target in targets {
     target.dependencies = reached.sorted().map { .byName(name: $0) }
 }
 
+/// SwiftPM links all tests into one bundle, so `make test-some` leaves out the other test targets.
+let chosenTests: [String]? = Context.environment["QUORUM_TESTS"]?.split(separator: " ").map(String.init)
+
 let package: Package = Package(
-    name: "quorum-exporter", products: [.executable(name: "quorum-exporter", targets: ["quorum-exporter"])], targets: targets,
-    cxxLanguageStandard: .cxx17)
+    name: "quorum-exporter", products: [.executable(name: "quorum-exporter", targets: ["quorum-exporter"])],
+    targets: targets.filter { !$0.isTest || chosenTests?.contains($0.name) ?? true }, cxxLanguageStandard: .cxx17)
