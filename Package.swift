@@ -18,7 +18,9 @@ let targets: [Target] = [
     .target(name: "ClusterRecovery", dependencies: ["ClusterHealth", "RaftCore", "WireFormat"], path: "Sources/Consensus/ClusterRecovery"),
     .target(
         name: "ClusterTransport",
-        dependencies: ["Certificates", "EventLoops", "Logging", "NodeReplica", "RaftCore", "Streams", "TLS", "WireFormat"],
+        dependencies: [
+            "Certificates", "ClusterHealth", "EventLoops", "Logging", "NodeReplica", "RaftCore", "Streams", "TLS", "WireFormat",
+        ],
         path: "Sources/Consensus/ClusterTransport", swiftSettings: hot),
     .target(
         name: "LogStorage", dependencies: ["RaftCore", "SQLite", "WireFormat"], path: "Sources/Consensus/LogStorage", swiftSettings: hot),

@@ -243,6 +243,17 @@ groups:
           or
           (job:quorum_raft_term:max and job:quorum_job:recent)
 
+      # --- Terms of the last 15 minutes that began without a handover. Leaders before 0.4.0 count no handovers.
+      - record: job:quorum_view_handovers:max
+        expr: max by (cluster, job) (quorum_view_handovers_total)
+      - record: job:quorum_raft_elections:unplanned15m
+        expr: |
+          job:quorum_raft_term:max - min_over_time(job:quorum_raft_term:max[15m])
+          - (
+            max_over_time(job:quorum_view_handovers:max[15m]) - min_over_time(job:quorum_view_handovers:max[15m])
+            or 0 * job:quorum_raft_term:max
+          )
+
       # --- Voters, those that were up in the last view of the past two minutes, and how many more may fail.
       - record: job:quorum_voters:count
         expr: count by (cluster, job) (member:quorum_member_info:newest{role="voter"})
@@ -505,7 +516,7 @@ groups:
       - alert: QuorumLeaderFlapping
         # A restart of every voter changes the leader at most once for each voter.
         expr: |
-          job:quorum_raft_term:max - min_over_time(job:quorum_raft_term:max[15m])
+          job:quorum_raft_elections:unplanned15m
           > on (cluster, job) clamp_min(job:quorum_voters:count, 3)
         for: 2m
         labels:
@@ -513,7 +524,7 @@ groups:
         annotations:
           summary: The leader of cluster {{ or $labels.cluster $labels.job }} keeps changing
           description: |-
-            {{ $value }} elections in 15 minutes, more than restarts explain.
+            {{ $value }} elections in 15 minutes that were no handovers, more than restarts explain.
             Look for an overloaded leader, slow disks, or a network that loses packets.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumleaderflapping{{ end }}'
 

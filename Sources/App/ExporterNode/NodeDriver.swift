@@ -27,6 +27,9 @@ actor NodeDriver {
     var polls: [UInt64: MeasurementPoll] = [:]
     private var timer: IOLoop.Timer?
     private let snapshotQueue = DispatchQueue(label: "snapshot")
+    /// Apart from the snapshots, because the view waits for jobs.
+    private let jobQueue: DispatchQueue = DispatchQueue(label: "jobs")
+    private var sleep: SleepWatch = SleepWatch()
     private(set) var askers = Askers()
     private let published: Mutex<ReplicaSnapshot>
     /// Why the node could not go on; nil while it runs, and after a shutdown.
@@ -113,6 +116,7 @@ actor NodeDriver {
     nonisolated func received(_ report: TargetReport) { assumeIsolated { $0.perform(.targetsObserved(report)) } }
 
     func perform(_ input: NodeInput) {
+        if let duration = sleep.takeNew() { perform(.slept(duration)) }
         guard !askers.isClosed else { return askers.answerAll() }
         let moment = SystemClock.moment()
         node.begin(input, at: moment)
@@ -134,6 +138,7 @@ actor NodeDriver {
             switch effect {
             case .write(let batch): write(batch)
             case .encodeSnapshot(let request): encode(request)
+            case .run(let job): run(job)
             case .setDeadline(let deadline): setTimer(deadline)
             case .greetWith(let hello): transport?.greet(with: hello)
             case .connect(let peers): transport?.setPeers(peers)
@@ -186,6 +191,17 @@ actor NodeDriver {
             let snapshot = request.encoded()
             self.executor.execute {
                 self.assumeIsolated { $0.perform(.snapshotEncoded(snapshot)) }
+            }
+        }
+    }
+
+    private func run(_ job: Job) {
+        jobQueue.async {
+            let outcome: Job.Outcome = job.run()
+            self.executor.execute {
+                self.assumeIsolated { $0.perform(.finished(outcome)) }
+                // The job has the last copy of the former targets, and freeing them takes long too.
+                self.jobQueue.async { withExtendedLifetime(job) {} }
             }
         }
     }

@@ -132,9 +132,11 @@ final class Connection {
         do {
             while !isFinished, let frame = try decoder.next() {
                 unframedBytes = 0
-                onEvent?(ConnectionEvent(decoding: frame))
+                let isLong: Bool = direction == .inbound && ListCoder.isLong(frame)
+                onEvent?(isLong ? .longRequest(frame) : ConnectionEvent(decoding: frame))
             }
-            if unframedBytes >= Connection.leastProgressBytes { onEvent?(.progress) }
+            guard unframedBytes >= Connection.leastProgressBytes else { return }
+            onEvent?(.progress(try decoder.nextLength().map { PartialFrame(received: unframedBytes, length: $0) }))
         } catch {
             onEvent?(.violation(Refusal(error)))
         }

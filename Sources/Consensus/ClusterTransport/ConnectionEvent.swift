@@ -2,12 +2,14 @@ import NodeReplica
 import WireFormat
 
 /// What happens on a connection. After `violation` and `ended`, its owner must finish it.
-enum ConnectionEvent {
+enum ConnectionEvent: Sendable {
     case frame(Frame, byteCount: Int)
     /// A frame that a later version may have added; frames are independent of each other.
     case unknownFrame
     /// More of a large frame has arrived.
-    case progress
+    case progress(PartialFrame?)
+    /// An operator's request that would take long to decode.
+    case longRequest([UInt8])
     /// It takes frames again.
     case writable
     /// Bytes that are no frame of this protocol, or a failed TLS handshake.

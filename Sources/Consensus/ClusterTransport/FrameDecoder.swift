@@ -47,7 +47,8 @@ package struct FrameDecoder {
         guard pending.isEmpty else { throw .truncated(bytes: pending.count) }
     }
 
-    private func nextLength() throws(Failure) -> Int? {
+    /// The length of the frame that is arriving; nil before its prefix is there.
+    func nextLength() throws(Failure) -> Int? {
         guard pending.count >= FrameDecoder.prefixBytes else { return nil }
         let length = pending.prefix(FrameDecoder.prefixBytes).reduce(0) { $0 << 8 | Int($1) }
         guard length <= limit else { throw length >> 16 == 0x1603 ? .tlsRecord : .oversized(length: length, limit: limit) }

@@ -13,7 +13,7 @@ extension PeerLink {
         case .unknownFrame:
             if connection.hello == nil { cutOff(connection, .noHello) }
         case .violation(let refusal): cutOff(connection, refusal)
-        case .progress: return
+        case .progress, .longRequest: return
         case .writable: drain()
         case .ended(let problem): end(connection, problem: problem)
         }

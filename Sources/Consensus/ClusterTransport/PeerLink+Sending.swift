@@ -9,20 +9,26 @@ import WireFormat
 extension PeerLink {
     /// Queues a frame, or drops it when there is nothing to queue it for. Never waits.
     func send(_ frame: Frame) {
+        guard ListCoder.isLong(frame) else { return send(FrameCoding.encode(frame), isExpendable: frame.isExpendable) }
+        let encode: @Sendable () -> [UInt8] = { FrameCoding.encode(frame) }
+        core.lists.run(encode) { [self] in send($0, isExpendable: false) }
+    }
+
+    private func send(_ encode: @autoclosure () -> [UInt8], isExpendable: Bool) {
         switch state {
         case .idle, .waiting:
             counters.droppedFrames += 1
             return
         case .dialling, .greeting, .open: break
         }
-        let bytes = FrameCoding.encode(frame)
+        let bytes = encode()
         guard bytes.count <= core.configuration.limits.frameBytes else {
             counters.droppedFrames += 1
             core.logger.error("a frame above the limit is dropped", metadata: metadata(["bytes": "\(bytes.count)"]))
             return
         }
         let buffer = FrameDecoder.framed(bytes)
-        counters.droppedFrames += UInt64(queue.append(OutboundQueue.Item(buffer: buffer, expendable: frame.isExpendable)))
+        counters.droppedFrames += UInt64(queue.append(OutboundQueue.Item(buffer: buffer, expendable: isExpendable)))
         drain()
     }
 

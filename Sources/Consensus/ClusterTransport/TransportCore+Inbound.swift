@@ -45,10 +45,14 @@ extension TransportCore {
         case .unknownFrame:
             connection.lastReceived = .now
             if connection.hello == nil { cutOff(connection, .noHello) }
-        case .progress:
+        case .longRequest(let bytes):
+            connection.lastReceived = .now
+            let decode: @Sendable () -> ConnectionEvent = { ConnectionEvent(decoding: bytes) }
+            lists.run(decode) { [self] decoded in if !connection.isFinished { happened(decoded, on: connection) } }
+        case .progress(let part):
             guard connection.hello != nil, .now - connection.lastReceived >= configuration.timing.ping / 2 else { return }
             connection.lastReceived = .now
-            emit(.progress(connection.id))
+            emit(.progress(connection.id, part))
         case .violation(let refusal): cutOff(connection, refusal)
         case .writable: return
         case .ended: end(connection)
@@ -82,6 +86,7 @@ extension TransportCore {
         case .pong(let pong): emit(.contact(connection.id, roundTrip: link?.answered(pong)))
         case .raft, .joinRequest, .joinReply, .operatorRequest, .operatorReply, .measurementRequest, .measurementReply:
             emit(.frame(frame, on: connection.id))
+        case .padding: return
         case .rejection: end(connection)
         case .hello: cutOff(connection, Refusal(cause: .garbage, text: "a second hello"))
         }

@@ -14,6 +14,7 @@ final class TransportCore {
     var tls: TLSContexts?
     let logger: Logger
     let names: NameBook
+    let lists: ListCoder
     /// What this node says of itself on the next connections.
     var hello: Hello
     private var listener: Listener?
@@ -45,6 +46,7 @@ final class TransportCore {
         self.logger = logger
         self.onEvent = onEvent
         names = NameBook(executor: executor, lookUp: configuration.lookUp)
+        lists = ListCoder(executor: executor)
         for cause in RejectionCause.allCases { rejections[cause] = 0 }
     }
 

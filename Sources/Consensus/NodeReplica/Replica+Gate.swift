@@ -34,8 +34,8 @@ extension Replica {
         case .heartbeat(let heartbeat):
             heartbeats.sent(
                 round: heartbeat.round, to: outbound.to, at: now, interval: configuration.raft.heartbeatInterval, counters: &counters)
-            let health = HealthAttachment(digest: digests.agreed, history: historyMessage(for: outbound.to))
-            effects.append(.send(outbound.message, health: health == HealthAttachment() ? nil : health, to: outbound.to))
+            let health = HealthAttachment(digest: digests.agreed, history: historyMessage(for: outbound.to), tolerance: tolerance)
+            effects.append(.send(outbound.message, health: health, to: outbound.to))
         case .heartbeatReply:
             var health = attachment(for: outbound)
             health.history = historyMessage(for: outbound.to)

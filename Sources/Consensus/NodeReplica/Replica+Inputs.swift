@@ -9,10 +9,20 @@ extension Replica {
             note(health, of: sender)
         }
         raft.receive(message, from: sender, now: now)
+        if case .heartbeat = message.body, message.term == raft.currentTerm { told(health?.tolerance) }
         if let digest = health?.digest { take(digest, of: message, from: sender) }
         if let news = health?.history, message.term == raft.currentTerm, raft.isLeader ? isMember(sender) : raft.currentLeader == sender {
             history.received(news, from: sender, view, at: appliedIndex, now: now)
         }
+    }
+
+    private mutating func told(_ tolerance: FailureTolerance?) {
+        if tolerance != toldTolerance { (toldTolerance, isStale) = (tolerance, true) }
+    }
+
+    /// As the leader sees it, whether that is this node or another. Nil without one, and under an earlier version.
+    var tolerance: FailureTolerance? {
+        raft.failureTolerance.map { FailureTolerance(ofQuorum: $0, ofTargets: rosterPlanner?.tolerance) } ?? toldTolerance
     }
 
     private mutating func note(_ health: HealthAttachment?, of member: NodeID) {

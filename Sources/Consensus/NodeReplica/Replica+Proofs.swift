@@ -119,6 +119,7 @@ extension Replica {
             peers: links.peerLinks, caughtUp: raft.hasCaughtUp(appliedThrough: appliedIndex),
             patienceThousandths: observer.patienceThousandths, counters: counters, snapshotTakenAt: snapshotTakenAt,
             lastRoundAt: lastRound?.at)
+        snapshot.tolerance = tolerance
         if raft.isLeader { snapshot.serveLimit = pace.serveLimit(usual: configuration.serveLimit) }
         if let rosterPlanner, !view.roster.rows.isEmpty { snapshot.targetReports = rosterPlanner.reports(at: now) }
         return snapshot

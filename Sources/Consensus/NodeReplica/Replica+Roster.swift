@@ -4,39 +4,12 @@ import WireFormat
 
 // Watched servers. Each voter probes them and reports to the leader, which puts verdicts and changes of the list into its rounds.
 
-/// Wishes to change the roster that have not gone into a round yet, in the order in which they came.
-struct RosterWishes: Equatable, Sendable {
-    private var waiting: [Wish] = []
-    /// The last round went to a wish, so that verdicts come first in the next one.
-    var hadTurn = false
-
-    struct Wish: Equatable, Sendable {
-        let ticket: UInt64
-        let command: RosterCommand
-        /// Of `RosterCommand.end`, once it has its turn.
-        var ending: MaintenanceEnding?
-    }
-
-    /// Lists are long, so that few may wait.
-    static let maximum = 16
-
-    var first: Wish? { waiting.first }
-
-    /// - Returns: false when too many wait already.
-    mutating func add(_ wish: Wish) -> Bool {
-        guard waiting.count < RosterWishes.maximum else { return false }
-        waiting.append(wish)
-        return true
-    }
-
-    mutating func removeFirst() { waiting.removeFirst() }
-
-    mutating func abandon(_ ticket: UInt64) { waiting.removeAll { $0.ticket == ticket } }
-
-    mutating func takeAll() -> [UInt64] {
-        defer { waiting = [] }
-        return waiting.map(\.ticket)
-    }
+/// The part of a round about targets.
+struct PlannedRoster {
+    let part: RosterRound
+    /// Set for the wish that it fulfils.
+    var encoded: HealthRoundCoding.EncodedRoster?
+    var wish: RosterWishes.Wish?
 }
 
 extension Replica {
@@ -66,39 +39,40 @@ extension Replica {
         return targetReport
     }
 
-    /// The part of the next round about watched servers, and the wish that it fulfils; nil when there is none.
-    mutating func planRoster(at time: ClusterTime) -> (part: RosterRound, wish: RosterWishes.Wish?)? {
+    /// The part of the next round about watched servers; nil when there is none.
+    mutating func planRoster(at time: ClusterTime) -> PlannedRoster? {
         let verdictsFirst = wishes.hadTurn
         wishes.hadTurn = false
-        if verdictsFirst, let verdicts = planVerdicts(at: time) { return (verdicts, nil) }
-        while var wish = wishes.first {
-            switch change(for: &wish, at: time) {
-            case .success(let change?):
-                wishes.hadTurn = true
-                return (round(with: change, level: wish.command.requiredLevel), wish)
-            case .success(nil):
-                if let member = wish.ending?.member {
-                    changeMembership(.maintain(member, nil), ticket: wish.ticket, ended: wish.ending?.summary)
+        if verdictsFirst, let verdicts = planVerdicts(at: time) { return PlannedRoster(part: verdicts) }
+        while var wish = wishes.first, let draft = draft(of: wish.command, at: time) {
+            switch draft {
+            case .change(let part, let encoded, let ending):
+                (wishes.hadTurn, wish.ending) = (true, ending)
+                return PlannedRoster(part: part, encoded: encoded, wish: wish)
+            case .unchanged(let ending):
+                if let member = ending?.member {
+                    changeMembership(.maintain(member, nil), ticket: wish.ticket, ended: ending?.summary)
                 } else {
                     effects.append(.answerRequest(ticket: wish.ticket, .unchanged))
                 }
-            case .failure(let refusal): effects.append(.answerRequest(ticket: wish.ticket, .rosterRefused(refusal)))
+            case .refused(let refusal): effects.append(.answerRequest(ticket: wish.ticket, .rosterRefused(refusal)))
             }
             wishes.removeFirst()
             guard mayPlan else { return nil }
         }
-        if !verdictsFirst, let verdicts = planVerdicts(at: time) { return (verdicts, nil) }
+        if !verdictsFirst, let verdicts = planVerdicts(at: time) { return PlannedRoster(part: verdicts) }
         if view.roster.hasWaitingProbers, view.member(below: FeatureLevel.probers) == nil {
-            return (round(with: RosterChange(), level: FeatureLevel.probers), nil)
+            return PlannedRoster(part: view.roster.round(with: RosterChange(), level: FeatureLevel.probers))
         }
-        return sourcePlanner?.plan(view.roster, at: now, wallTime: moment.wall).map { (round(with: $0, level: FeatureLevel.modules), nil) }
+        let stale: RosterChange? = sourcePlanner?.plan(view.roster, at: now, wallTime: moment.wall)
+        return stale.map { PlannedRoster(part: view.roster.round(with: $0, level: FeatureLevel.modules)) }
     }
 
     /// The part of the next round that begins or ends planned maintenance. That of a member is proposed at once, as a configuration.
     mutating func planMaintenance(at time: ClusterTime) -> RosterRound? {
         let (instant, view, wall): (MonotonicInstant, ClusterHealthView, WallTime) = (now, view, moment.wall)
         switch maintenancePlanner?.plan(view, time: time, wall: wall) {
-        case .roster(let change): return round(with: change, level: FeatureLevel.plans)
+        case .roster(let change): return view.roster.round(with: change, level: FeatureLevel.plans)
         case .membership(let change):
             do {
                 _ = try raft.proposeMembership(change, now: instant)
@@ -115,55 +89,29 @@ extension Replica {
         return rosterPlanner?.plan(view, time: time, at: instant)
     }
 
-    private func round(with change: RosterChange, level: UInt32) -> RosterRound {
-        var round = RosterRound(change: change)
-        round.requiredLevel = max(level, view.roster.requiredLevel)
-        return round
-    }
-
-    private mutating func change(for wish: inout RosterWishes.Wish, at time: ClusterTime) -> Result<RosterChange?, RosterRefusal> {
-        let (view, instant, command) = (view, now, wish.command)
-        if let refusal = view.levelRefusal(of: command) { return .failure(refusal) }
-        if case .poll(let report) = command, sourcePlanner?.admits(report, view: view, at: instant) != true { return .success(nil) }
-        if case .windows(_, let node) = command, node ?? id != view.windowsOwner(leader: id) { return .success(nil) }
-        return Result { () throws(RosterRefusal) in
-            if case .end(let subject, let onlyPlans) = command {
-                wish.ending = try MaintenanceEnding(of: subject, onlyPlans: onlyPlans, in: view.roster, members: raft.membership, at: time)
-            }
-            guard var change = try view.roster.change(for: command, members: raft.membership, at: time, wallTime: moment.wall) else {
-                return nil
-            }
-            view.handOnMaintenance(in: &change, at: time)
-            return change
-        }
+    /// What the first wish comes to; nil while a job finds that out. Rounds with verdicts go on meanwhile.
+    private mutating func draft(of command: RosterCommand, at time: ClusterTime) -> RosterDraft? {
+        let (view, instant) = (view, now)
+        if let refusal = view.levelRefusal(of: command) { return .refused(refusal) }
+        if let finished = wishes.takeDraft() { return finished }
+        guard !wishes.isDrafting else { return nil }
+        if case .poll(let report) = command, sourcePlanner?.admits(report, view: view, at: instant) != true { return .unchanged(nil) }
+        if case .windows(_, let node) = command, node ?? id != view.windowsOwner(leader: id) { return .unchanged(nil) }
+        let request: RosterDraft.Request = RosterDraft.Request(
+            command: command, view: view, members: raft.membership, time: time, wall: moment.wall)
+        guard isLong(command.list) else { return RosterDraft(request) }
+        wishes.beginDrafting()
+        effects.append(.run(Job(.draft(request))))
+        return nil
     }
 
     /// The round with a part about the roster could not be proposed.
     mutating func rosterNotProposed(_ refusal: ProposalRefusal, _ wish: RosterWishes.Wish?) {
-        if refusal == .tooLarge, let wish { return refuse(wish, .tooLarge) }
         let instant = now
         rosterPlanner?.rosterChanged(at: instant)
-    }
-
-    /// Takes out the first wish, because no round can fulfil it.
-    mutating func refuse(_ wish: RosterWishes.Wish, _ refusal: RosterRefusal) {
-        let instant = now
-        rosterPlanner?.rosterChanged(at: instant)
+        guard refusal == .tooLarge, let wish else { return }
         wishes.removeFirst()
-        effects.append(.answerRequest(ticket: wish.ticket, .rosterRefused(refusal)))
-    }
-
-    /// Why no member could read a round; nil when all can.
-    ///
-    /// A node's own list has not passed through the wire format yet. An entry that cannot be read would end every member, so the leader
-    /// reads it before it proposes it.
-    func flaw(in command: [UInt8]) -> String? {
-        do {
-            _ = try HealthRoundCoding.decode(command)
-            return nil
-        } catch {
-            return "\(error)"
-        }
+        effects.append(.answerRequest(ticket: wish.ticket, .rosterRefused(.tooLarge)))
     }
 }
 

@@ -12,7 +12,8 @@ extension Replica {
             stopLeading()
             answerRequestsOnStepDown(reason)
         case .membershipChanged(let membership): membershipChanged(membership)
-        case .departed, .leaderChanged: mayDropPeers = true
+        case .departed: mayDropPeers = true
+        case .leaderChanged: (mayDropPeers, toldTolerance) = (true, nil)
         case .removed: effects.append(.removed)
         case .storageStalled: stampAgain()
         case .becameFollower, .startedPreVote, .startedElection, .preVoteRefused, .logTruncated, .malformedMessage, .logCompacted,
@@ -86,7 +87,7 @@ extension Replica {
         planner?.note(observer.report(observer: id), at: instant)
         let time = clock.time(at: instant, wall: moment.wall)
         // First of all, so that no view has a target down that a plan should have covered.
-        let roster = planMaintenance(at: time).map { (part: $0, wish: nil) } ?? (mayPlan ? planRoster(at: time) : nil)
+        let roster = planMaintenance(at: time).map { PlannedRoster(part: $0) } ?? (mayPlan ? planRoster(at: time) : nil)
         guard mayPlan else { return }
         guard var round = planner?.plan(view: view, clusterTime: time, at: instant, wall: moment.wall, isPressed: roster != nil) else {
             return
@@ -97,8 +98,8 @@ extension Replica {
         round.floors = view.floors
         for (voter, floor) in raft.floors { round.floors[voter] = floor.raised(by: round.floors[voter]) }
         if view.uptime == nil, view.clusterTime == nil { round.uptime = UptimeHistory() }
-        let command = HealthRoundCoding.encode(round)
-        if let wish = roster?.wish, let flaw = flaw(in: command) { return refuse(wish, .unreadable(flaw)) }
+        round.handovers = view.handovers + (raft.leadsByHandover && lastRound?.term != raft.currentTerm ? 1 : 0)
+        let command = HealthRoundCoding.encode(round, roster: roster?.encoded)
         do {
             let index = try raft.propose(command, now: instant)
             clock.proposed(round.clusterTime, at: instant)
@@ -115,12 +116,13 @@ extension Replica {
 
     /// The time without a view that ends now; nil when it is no longer than a change of leader takes.
     ///
-    /// A process that has seen a few rounds knows their age by its monotonic clock. After a start only the wall clocks tell, that of the last
-    /// round's leader and this node's own.
+    /// A process that has seen a few rounds knows their age by its monotonic clock, and by the sleep that the kernel reports. After a start
+    /// only the wall clocks tell, that of the last round's leader and this node's own.
     private func timeWithoutView() -> Unwatched? {
         guard let lastRound = view.wallTime else { return nil }
         let known: LastView? = lastView?.isReliable == true ? lastView : nil
-        let age = known.map { (now - $0.at).wholeNanoseconds / 1_000_000 } ?? moment.wall.milliseconds &- lastRound.milliseconds
+        let elapsed: Duration? = known.map { now - $0.at + slept(since: $0.at) }
+        let age = elapsed.map { $0.wholeNanoseconds / 1_000_000 } ?? moment.wall.milliseconds &- lastRound.milliseconds
         let usual = max(configuration.unwatchedAfter, pace.formerServeLimit(usual: configuration.serveLimit))
         guard age > usual.wholeNanoseconds / 1_000_000 else { return nil }
         // A leader that died right after its first round may have told of a part already. Its clock may have been ahead.
@@ -129,61 +131,8 @@ extension Replica {
         return Unwatched(from: WallTime(milliseconds: began), to: moment.wall)
     }
 
-    mutating func apply(_ entry: LogEntry) {
-        invariant(entry.index == appliedIndex.next, "entry \(entry.index) applied behind \(appliedIndex)")
-        switch entry.content {
-        case .noop: break
-        case .membership(let membership):
-            view.apply(membership)
-            maintenancePlanner?.viewChanged()
-            removed.applied(membership)
-            mayDropPeers = true
-        case .command(let bytes): apply(bytes, of: entry)
-        }
-        appliedIndex = entry.index
-        appliedTerm = entry.term
-        isStale = true
-        if let fetched = history.applied(entry, at: now), view.offer(fetched) { wantsSnapshot = true }
-        digestView(at: entry.index)
-        for (ticket, outcome) in requests.takeDecided(by: LogPosition(index: entry.index, term: entry.term)) {
-            effects.append(.answerRequest(ticket: ticket, outcome))
-        }
-    }
+    /// The machine has slept. Sleeps without a view between them add up.
+    mutating func woke(after duration: Duration) { sleep = (now, duration + (lastView.map { slept(since: $0.at) } ?? .zero)) }
 
-    private mutating func apply(_ bytes: [UInt8], of entry: LogEntry) {
-        let round: HealthRound
-        do {
-            round = try HealthRoundCoding.decode(bytes)
-        } catch {
-            effects.append(.diverged("entry \(entry.index) holds a round this version cannot read: \(error)"))
-            return
-        }
-        let outcome = view.apply(round)
-        if let divergence = outcome.divergence { effects.append(.diverged("entry \(entry.index): \(divergence)")) }
-        // What is applied again after a start is no news.
-        let isNews = raft.hasCaughtUp(appliedThrough: appliedIndex)
-        if isNews, let gap = round.unwatched { effects.append(.unwatched(gap)) }
-        if isNews { effects += outcome.transitions.map { .transition($0) } + outcome.events.map { .rosterEvent($0) } }
-        let instant = now
-        if round.roster != nil { rosterPlanner?.rosterChanged(at: instant) }
-        if round.roster?.change != nil { maintenancePlanner?.viewChanged() }
-        // Another's round may have the same cluster time as this node's last one.
-        if ownRound != LogPosition(index: entry.index, term: entry.term) { clock.applied(view.clusterTime ?? round.clusterTime, at: now) }
-        let isOwn = roundInFlight?.index == entry.index && entry.term == raft.currentTerm && raft.isLeader
-        if let inFlight = roundInFlight, isOwn {
-            counters.commitDuration.record(now - inFlight.at)
-            pace.committed(after: now - inFlight.at)
-            lastRound = (entry.term, inFlight.at)
-            roundInFlight = nil
-        } else {
-            lastRound = (entry.term, now)
-        }
-        // A round of an earlier term may be of any age, so only its distance from a known one dates it.
-        if isNews, entry.term == raft.currentTerm || lastView != nil {
-            lastView =
-                isOwn
-                ? LastView(round.clusterTime, round.wallTime, proposedAt: lastRound?.at ?? now)
-                : LastView(round.clusterTime, round.wallTime, arrival: now, after: lastView)
-        }
-    }
+    private func slept(since instant: MonotonicInstant) -> Duration { sleep.flatMap { $0.endedAt > instant ? $0.length : nil } ?? .zero }
 }

@@ -1,11 +1,12 @@
 import ClusterHealth
 import RaftCore
-import WireFormat
 
 extension Replica {
     /// Asks for a snapshot to be encoded when one is due; never for two at once.
     mutating func requestSnapshotIfDue() {
-        guard !isEncodingSnapshot, wantsSnapshot || raft.isSnapshotDue, let mark = raft.snapshotMark(at: appliedIndex) else { return }
+        guard !isEncodingSnapshot, !isApplying, wantsSnapshot || raft.isSnapshotDue, let mark = raft.snapshotMark(at: appliedIndex) else {
+            return
+        }
         (isEncodingSnapshot, wantsSnapshot) = (true, false)
         effects.append(
             .encodeSnapshot(
@@ -17,17 +18,10 @@ extension Replica {
         if raft.compact(snapshot, now: now) { snapshotTakenAt = moment.wall }
     }
 
-    /// Puts a leader's snapshot in the place of the view.
-    mutating func restore(_ snapshot: Snapshot) {
+    /// A leader's snapshot has taken the place of the view.
+    mutating func restored(_ snapshot: Snapshot, keptHistory: Bool) {
         invariant(snapshot.position.index > appliedIndex, "snapshot \(snapshot.position) restored over \(appliedIndex)")
-        let former = view
-        do {
-            view = try SnapshotCoding.decode(snapshot.bytes)
-        } catch {
-            effects.append(.diverged("snapshot \(snapshot.position) holds a state this version cannot read: \(error)"))
-            return
-        }
-        if view.keepOlderHistory(of: former) { wantsSnapshot = true }
+        if keptHistory { wantsSnapshot = true }
         history.restored()
         if let membership = view.membership { removed.applied(membership) }
         appliedIndex = snapshot.position.index
@@ -38,6 +32,5 @@ extension Replica {
         if let time = view.clusterTime, let wall = view.wallTime, lastView != nil {
             lastView = LastView(time, wall, arrival: now, after: lastView)
         }
-        isStale = true
     }
 }

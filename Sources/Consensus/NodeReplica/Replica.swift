@@ -35,6 +35,10 @@ public struct Replica: Sendable {
     var lastRound: (term: Term, at: MonotonicInstant)?
     /// When a view last existed as far as this process knows: a round was applied while its own leader led.
     var lastView: LastView?
+    /// The machine's last sleep, which the monotonic clock leaves out.
+    var sleep: (endedAt: MonotonicInstant, length: Duration)?
+    /// What the leader's last heartbeat said.
+    var toldTolerance: FailureTolerance?
     var proofs = ProofTable()
     var requests = RequestTable()
     var digests = DigestTable()
@@ -53,6 +57,9 @@ public struct Replica: Sendable {
     /// Whom committed changes have removed, as far as this node has applied them.
     public internal(set) var removed = RemovedMembers()
 
+    /// What is committed and not applied yet. While `isApplying`, a job works on the first.
+    var unapplied: ArraySlice<Committed> = []
+    var isApplying: Bool = false
     var appliedIndex = LogIndex.zero
     var appliedTerm = Term.zero
     /// This machine's latest sample, as measured and as it is told.
@@ -132,6 +139,9 @@ public struct Replica: Sendable {
             requests.abandon(ticket)
             wishes.abandon(ticket)
         case .snapshotEncoded(let snapshot): encoded(snapshot)
+        case .finished(let outcome): finished(outcome)
+        case .slept(let duration): woke(after: duration)
+        case .leaderAbandoned: raft.abandonLeader(now: now)
         case .heldBack: raft.holdBack()
         case .released: raft.release(now: now)
         case .stopping: stop()
@@ -186,8 +196,9 @@ public struct Replica: Sendable {
             for outbound in ready.messages { send(outbound) }
             dropPeers()
             if let write = ready.write { gate.add(write) }
-            if let snapshot = ready.snapshot { restore(snapshot) }
-            for entry in ready.committed { apply(entry) }
+            if let snapshot = ready.snapshot { unapplied.append(.snapshot(snapshot)) }
+            for entry in ready.committed { unapplied.append(.entry(entry)) }
+            applyCommitted()
             for answer in ready.proofs { proofs.answered(answer) }
             effects += ready.probes.map { .probe($0) }
             let stepped = passGate()

@@ -9,6 +9,8 @@ public struct ReplicaConfiguration: Equatable, Sendable {
     public let verdict: VerdictSettings
     /// Of watched servers.
     public let roster: RosterTiming
+    /// Work on up to so many targets takes a few milliseconds, and is done without a `Job`. Only the simulator lowers it.
+    public var inlineTargets: Int = 500
 
     public init(
         raft: RaftConfiguration, observer: ObserverConfiguration, rounds: RoundPlanner.Configuration, verdict: VerdictSettings,

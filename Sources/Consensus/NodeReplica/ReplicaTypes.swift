@@ -52,6 +52,12 @@ public enum ReplicaInput: Sendable {
     case requestAbandoned(ticket: UInt64)
     /// The snapshot that `ReplicaEffect.encodeSnapshot` asked for.
     case snapshotEncoded(Snapshot)
+    /// What `ReplicaEffect.run` asked for.
+    case finished(Job.Outcome)
+    /// The machine has slept for so long.
+    case slept(Duration)
+    /// The leader's link is much slower than those between the other voters.
+    case leaderAbandoned
     /// The node does not know yet whether its store is complete: it neither votes nor campaigns.
     case heldBack
     /// The node may vote and campaign.
@@ -92,6 +98,8 @@ public enum ReplicaEffect: Equatable, Sendable {
     case answerRequest(ticket: UInt64, RequestOutcome)
     /// Encode this elsewhere, then answer with `ReplicaInput.snapshotEncoded`. Never more than one is outstanding.
     case encodeSnapshot(SnapshotRequest)
+    /// Run this elsewhere, then answer with `ReplicaInput.finished`.
+    case run(Job)
     /// This node was removed from the cluster: the process must stop and say so.
     case removed
     /// Views differ, and nobody knows which one is right: worth an error line.
@@ -155,6 +163,8 @@ public struct ReplicaSnapshot: Equatable, Sendable {
     public var lastRoundAt: MonotonicInstant?
     /// On a leader, how old the last round may be for its view to be served. It is longer while commits are slow.
     public var serveLimit: Duration?
+    /// As the leader sees it. Nil without a leader, and under one of an earlier version.
+    public var tolerance: FailureTolerance?
     /// On the leader: what each place says of the watched servers.
     public var targetReports: [TargetReport] = []
 

@@ -221,7 +221,7 @@ extension RaftNode {
 
     /// Takes note of whom this node follows.
     mutating func follow(leader newLeader: NodeID?) {
-        if newLeader == nil { leaderContact = nil }
+        if newLeader == nil { leaderContact = nil } else { abandonedLeader = nil }
         guard newLeader != leader else { return }
         leader = newLeader
         if newLeader != nil { counters.leaderChanges += 1 }
@@ -233,7 +233,9 @@ extension RaftNode {
         lastLedTerm = term
         leaderCrashed = false
         output.facts.append(.becameLeader(term: term))
-        role = .leader(LeaderState(since: now, firstIndex: log.lastIndex.next, progress: NodeMap(), nextHeartbeat: now))
+        var state = LeaderState(since: now, firstIndex: log.lastIndex.next, progress: NodeMap(), nextHeartbeat: now)
+        if case .candidate(let campaign) = role { state.isByHandover = campaign.transfer }
+        role = .leader(state)
         follow(leader: id)
         trackMembers()
         let uncommitted = uncommittedBytes()

@@ -18,8 +18,7 @@ extension RaftNode {
             throw .tooManyVoters
         }
         if changed.voters != membership.voters {
-            let reachable = changed.voters.filter { $0 == id || isOfUse($0, state) }.count
-            guard reachable >= Quorum.majority(of: changed.voters.count) else { throw .quorumAtRisk }
+            guard countKeepingUp(changed.voters, state) >= Quorum.majority(of: changed.voters.count) else { throw .quorumAtRisk }
         }
         return changed
     }

@@ -21,7 +21,20 @@ extension RaftNode {
             leaderContact = self.now + transferGrace
             electionDeadline = deadlineForSilence() + transferGrace
             send(.heartbeatReply(HeartbeatReply(round: 0)), to: peer)
+        } else if let abandonedLeader, abandonedLeader == (peer, term) {
+            // It stays until a majority has abandoned it, and needs this node for its quorum until then.
+            send(.heartbeatReply(HeartbeatReply(round: 0)), to: peer)
         }
+        checkInvariants()
+    }
+
+    /// Stops waiting for the leader's large message, because the other voters are connected much better: campaigns, and votes for them.
+    public mutating func abandonLeader(now: MonotonicInstant) {
+        advance(to: now)
+        guard let leader, !role.isLeader, mayCampaign else { return }
+        campaignInTurn(slot: configuration.heartbeatInterval)
+        follow(leader: nil)
+        abandonedLeader = (leader, term)
         checkInvariants()
     }
 

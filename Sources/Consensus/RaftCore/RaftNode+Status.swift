@@ -18,13 +18,6 @@ extension RaftNode {
         }
     }
 
-    /// Voters beyond a majority that the quorum can rely on; 0 when too few are left to commit.
-    private var failureTolerance: Int? {
-        guard let state = role.leading else { return nil }
-        let reachable = voters.filter { $0 == id || isOfUse($0, state) }.count
-        return max(0, reachable - Quorum.majority(of: voters.count))
-    }
-
     private var proposalsPending: Int {
         guard let state = role.leading else { return 0 }
         return Int(log.lastIndex.rawValue - max(commitIndex, min(state.firstIndex, log.lastIndex)).rawValue)

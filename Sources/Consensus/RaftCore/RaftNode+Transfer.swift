@@ -12,6 +12,9 @@ extension RaftNode {
     /// Whether leadership is being handed over.
     public var isTransferring: Bool { role.leading?.transfer != nil }
 
+    /// Whether this node leads because its predecessor handed over.
+    public var leadsByHandover: Bool { role.leading?.isByHandover ?? false }
+
     mutating func beginTransfer(to wanted: NodeID?) throws(TransferRefusal) {
         guard let state = role.leading else { throw .notLeader }
         guard state.transfer == nil else { throw .alreadyTransferring }
@@ -40,7 +43,7 @@ extension RaftNode {
             .max { (state.progress[$0]?.match ?? .zero) < (state.progress[$1]?.match ?? .zero) }
     }
 
-    /// Whether a peer is in contact and may hold what it has acknowledged: the quorum can rely on it.
+    /// Whether a peer is in contact and may hold what it has acknowledged. It may still be far behind.
     func isOfUse(_ peer: NodeID, _ state: LeaderState) -> Bool {
         isInContact(peer, state) && state.progress[peer]?.storeWentBack == false
     }

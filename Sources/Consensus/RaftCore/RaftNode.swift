@@ -56,6 +56,8 @@ public struct RaftNode: Sendable {
     var leaderContact: MonotonicInstant?
     /// The leader's process is known to be gone; any message of its cancels that.
     var leaderCrashed = false
+    /// A leader whose message this node no longer waits for.
+    var abandonedLeader: (id: NodeID, term: Term)?
     var electionDeadline: MonotonicInstant
     /// The election timeout, stretched when voters are far away.
     var silenceLimit: Duration

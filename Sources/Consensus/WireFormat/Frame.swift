@@ -21,6 +21,8 @@ public enum Frame: Equatable, Sendable {
     /// Asks a member for its latest probe of a target. Earlier versions skip it.
     case measurementRequest(sequence: UInt64, TargetID)
     case measurementReply(sequence: UInt64, TargetMeasurement)
+    /// So many bytes, which only measure how fast the link is. Earlier versions skip it.
+    case padding(Int)
 }
 
 /// Who speaks: the first frame of each side of a connection.

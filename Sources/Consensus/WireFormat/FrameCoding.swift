@@ -28,6 +28,7 @@ public enum FrameCoding {
             wire.measurementRequest.sequence = sequence
             wire.measurementRequest.target = target.rawValue
         case .measurementReply(let sequence, let measurement): wire.measurementReply = wireMeasurement(measurement, sequence: sequence)
+        case .padding(let count): wire.padding = [UInt8](repeating: 0, count: count)
         }
         return serialized(wire)
     }
@@ -53,9 +54,15 @@ public enum FrameCoding {
         case .operatorReply(let reply): return .operatorReply(try readOperatorReply(reply))
         case .measurementRequest(let request): return .measurementRequest(sequence: request.sequence, TargetID(request.target))
         case .measurementReply(let reply): return .measurementReply(sequence: reply.sequence, try readMeasurement(reply))
+        case .padding(let zeros): return .padding(zeros.count)
         case nil: throw .unknownKind(what: "frame")
         }
     }
+
+    /// Whether these are the bytes of an operator's request, told without decoding them.
+    public static func isOperatorRequest(_ bytes: [UInt8]) -> Bool { bytes.first == operatorRequestTag }
+
+    private static let operatorRequestTag: UInt8 = 8 << 3 | 2
 
     private static func wireHello(_ hello: Hello) -> WireHello {
         var wire = WireHello()

@@ -35,12 +35,17 @@ public struct AlertRules: Sendable {
         entries = (entries + unknown).sorted { $0.alert.precedes($1.alert) }
     }
 
-    /// - Parameter titles: at the positions of the targets.
+    /// - Parameters:
+    ///   - titles: at the positions of the targets.
+    ///   - tolerance: Raft's. The view does not show a voter that is up and does not keep up.
     /// - Complexity: O(targets + alerts × log alerts)
-    public mutating func evaluate(_ view: ClusterHealthView, titles: [String], probes: @escaping OwnProbes.Lookup = { _, _ in nil }) {
+    public mutating func evaluate(
+        _ view: ClusterHealthView, titles: [String], tolerance: Int? = nil, probes: @escaping OwnProbes.Lookup = { _, _ in nil }
+    ) {
         guard let time = view.clusterTime else { return entries = [] }
         let (overview, former): (RosterOverview, [Alert]) = (RosterOverview(view.roster, at: time), firing)
-        var all: [Entry] = members(view, at: time) + targets(overview, titles, history: view.uptime?.targets, at: time)
+        var all: [Entry] =
+            members(view, tolerance: tolerance, at: time) + targets(overview, titles, history: view.uptime?.targets, at: time)
         all += warnings.evaluate(view, overview, titles: titles, probes: probes, former: former).map { Entry(alert: $0) }
         entries = all.sorted { $0.alert.precedes($1.alert) }
         annotator.observe(view, overview, titles: titles, firing: firing)
@@ -68,9 +73,9 @@ public struct AlertRules: Sendable {
         entry(about: Alert.Subject(name: name.rawValue, member: member))
     }
 
-    private func members(_ view: ClusterHealthView, at time: ClusterTime) -> [Entry] {
+    private func members(_ view: ClusterHealthView, tolerance known: Int?, at time: ClusterTime) -> [Entry] {
         let voters: [MemberRow] = view.rows.map(\.value).filter { $0.role == .voter }
-        let tolerance: Int = max(0, voters.count { $0.isUp != false } - (voters.count / 2 + 1))
+        let tolerance: Int = min(known ?? .max, max(0, voters.count { $0.isUp != false } - (voters.count / 2 + 1)))
         return view.rows.compactMap { _, row in
             let held: Entry? = entry(.nodeDown, row.name)
             guard row.state == .down else { return row.state == .unknown ? held : nil }

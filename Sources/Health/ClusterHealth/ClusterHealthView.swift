@@ -20,6 +20,8 @@ public struct ClusterHealthView: Equatable, Sendable {
     public internal(set) var unwatchedMilliseconds: UInt64
     /// The floors of the members' stores. They never fall.
     public internal(set) var floors: NodeMap<StoreFloor> = NodeMap()
+    /// As `HealthRound.handovers`.
+    public internal(set) var handovers: UInt64 = 0
     /// The servers that the members watch.
     public internal(set) var roster = Roster()
     /// Nil before the first round.
@@ -46,7 +48,7 @@ public struct ClusterHealthView: Equatable, Sendable {
     public init(
         membership: Membership?, rows: NodeMap<MemberRow>, clusterTime: ClusterTime?, wallTime: WallTime?, transitions: [Transition],
         links: NodeMap<ObserverReport> = NodeMap(), unwatched: [Unwatched] = [], unwatchedMilliseconds: UInt64 = 0,
-        floors: NodeMap<StoreFloor> = NodeMap(), roster: Roster = Roster(), uptime: UptimeHistory? = nil
+        floors: NodeMap<StoreFloor> = NodeMap(), roster: Roster = Roster(), uptime: UptimeHistory? = nil, handovers: UInt64 = 0
     ) {
         self.rows = rows
         self.clusterTime = clusterTime
@@ -58,6 +60,7 @@ public struct ClusterHealthView: Equatable, Sendable {
         self.floors = floors
         self.roster = roster
         self.uptime = uptime
+        self.handovers = handovers
         if let membership {
             apply(membership)
         } else {

@@ -11,16 +11,19 @@ public struct HealthAttachment: Equatable, Sendable {
     /// In a reply: the sender's report about watched servers, when it is newer than the one last attached.
     public var targets: TargetReport?
     public var history: HistoryMessage?
+    /// In a heartbeat.
+    public var tolerance: FailureTolerance?
 
     public init(
         sample: HealthSample? = nil, report: ObserverReport? = nil, digest: ViewDigest? = nil, targets: TargetReport? = nil,
-        history: HistoryMessage? = nil
+        history: HistoryMessage? = nil, tolerance: FailureTolerance? = nil
     ) {
         self.sample = sample
         self.report = report
         self.digest = digest
         self.targets = targets
         self.history = history
+        self.tolerance = tolerance
     }
 }
 

@@ -98,7 +98,7 @@ struct RunPlan: Sendable {
         transport = TransportPlan(asFastAs: RunPlan.hasFastTransport(seed) ? heartbeat : nil)
         calmEvery = RunPlan.hasFastTransport(seed) ? 2 : 4
         network = NetworkPlan(
-            isStream: random.number(below: 2) == 0 || scenario == .narrowLinks,
+            isStream: random.number(below: 2) == 0 || scenario?.narrowsLinks == true,
             latency: random.logarithmic(from: 20_000, to: heartbeat / 10),
             jitter: random.logarithmic(from: 1_000, to: heartbeat / 5), lossRate: UInt64(random.logarithmic(from: 1_000, to: 300_000)),
             duplicateRate: UInt64(random.logarithmic(from: 1_000, to: 300_000)),
@@ -171,7 +171,7 @@ struct RunPlan: Sendable {
     /// What every replica of the run is configured with.
     func replicaConfiguration() throws -> ReplicaConfiguration {
         let tick = Duration.nanoseconds(timing.heartbeat)
-        return ReplicaConfiguration(
+        var configuration = ReplicaConfiguration(
             raft: try RaftConfiguration(
                 heartbeatInterval: .nanoseconds(timing.heartbeat), electionTimeout: .nanoseconds(timing.electionTimeout),
                 limits: limits),
@@ -183,6 +183,9 @@ struct RunPlan: Sendable {
                 reportFreshness: .nanoseconds(timing.heartbeat * 15)),
             verdict: VerdictSettings(upAfterMilliseconds: UInt32(timing.heartbeat * 20 / RunPlan.millisecond)),
             roster: try TargetPlan(self).timing)
+        // A view that was changed by hand would be replaced by the outcome of a job.
+        if seed % 7 < 3, !isCalm { configuration.inlineTargets = 0 }
+        return configuration
     }
 
     /// In every fourth run, connections are found and given up as fast as the heartbeats are.
@@ -190,6 +193,12 @@ struct RunPlan: Sendable {
 
     /// The promise after faults heal: three maximum election timeouts plus two seconds.
     var livenessBound: Int64 { 3 * 2 * timing.electionTimeout + transport.reunion }
+
+    /// The promise for the time without a view while the leader's links are narrow: ten seconds. A second is ten heartbeats here.
+    var narrowLeaderBound: Int64 { 100 * timing.heartbeat }
+
+    /// The promise for a voter whose disk hangs: it counts toward the failure tolerance for 15 election timeouts at most.
+    var toleranceBound: Int64 { 15 * timing.electionTimeout }
 
     /// What the promise does not cover when a disk fails for good: it goes unnoticed until the next write, a round later at most, and a
     /// leader whose disk stalls then leads on until that write has taken two election timeouts, by which it has handed over or stood

@@ -21,6 +21,10 @@ enum Scenario: CaseIterable, Sendable {
     case privateNetworks
     /// A list takes longer than `down-after` to cross a link. It is sent once, and costs no election. Nothing follows.
     case narrowLinks
+    /// The same on the leader's links alone. The others go on without it. Nothing follows.
+    case narrowLeader
+    /// Disks hang or are slow. Then as many voters die as the leader says may fail, and the view returns.
+    case tolerance
 
     /// A prime, so that each scenario meets all settings that follow from a seed's remainders.
     private static let period: UInt64 = 23
@@ -35,7 +39,8 @@ enum Scenario: CaseIterable, Sendable {
     var losesBootstrap: Bool { self == .lostBootstrap || self == .lostBootstrapWithJoin }
     var killsRack: Bool { self == .rack || self == .slowRack }
     var losesUplinks: Bool { self == .lostUplinks || self == .privateNetworks }
-    var needsTargets: Bool { killsRack || losesUplinks || self == .narrowLinks }
+    var needsTargets: Bool { killsRack || losesUplinks || narrowsLinks }
+    var narrowsLinks: Bool { self == .narrowLinks || self == .narrowLeader }
     /// A real store cannot be copied, and cannot be made to lose a certain write.
     var needsModelledStores: Bool { losesBootstrap || self == .oldStore }
 }

@@ -20,6 +20,7 @@ enum SimulatedEvent {
     case thaw(slot: Int, boot: UInt32)
     case stopWaited(slot: Int, boot: UInt32)
     case encoded(slot: Int, boot: UInt32, SnapshotRequest)
+    case finished(slot: Int, boot: UInt32, Job)
     case fault(position: Int)
     case faultEnds(number: Int)
     case scrape
@@ -54,7 +55,7 @@ struct Delivery {
         case ping(sentLocal: Int64)
         case pong(echoedLocal: Int64)
         /// A part of a frame that takes longer than a heartbeat.
-        case progress
+        case progress(PartialFrame)
 
         /// About how many bytes it has on the wire.
         var size: Int {

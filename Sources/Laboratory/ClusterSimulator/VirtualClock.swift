@@ -42,6 +42,9 @@ struct VirtualClock {
         isSuspended = true
     }
 
+    /// For how long it has been suspended; nil when it is not.
+    func sleep(until instant: Int64) -> Duration? { isSuspended ? .nanoseconds(instant - anchorTrue) : nil }
+
     mutating func resume(at instant: Int64) {
         moveAnchor(to: instant)
         isSuspended = false

@@ -49,14 +49,14 @@ extension Catalog {
             .perMember { $0.tracking.lastContact[$0.id] }),
         .gauge(
             "quorum_member_raft_match_index", help: "Highest log index known to be durable on the node",
-            .perMember { $0.current(\.progress)?.matchIndex.rawValue }),
+            .perMember { $0.progress?.matchIndex.rawValue }),
         .gauge(
             "quorum_member_raft_lag_entries", help: "Log entries of the leader that are not yet replicated to the node",
-            .perMember { $0.current(\.progress)?.lagEntries }),
+            .perMember { $0.progress?.lagEntries }),
         .gauge(
             "quorum_member_raft_lag_seconds",
             help: "Age of the oldest log entry that is not yet replicated to the node, 0 when it has caught up",
-            .perMember { $0.current(\.progress)?.lag }),
+            .perMember { $0.progress?.lag }),
         .gauge(
             "quorum_heartbeat_rtt_seconds", help: "Round-trip time of the latest heartbeat from the leader",
             .perMember { $0.current(\.heartbeatRoundTrip) }),
@@ -80,6 +80,11 @@ extension NamedMember {
     /// Nil for the leader, and for a member that is down, because an old value would pass for the present.
     fileprivate func current<Value>(_ values: (ViewFacts.LeaderTracking) -> NodeMap<Value>) -> Value? {
         id == tracking.leader || row.isUp == false ? nil : values(tracking)[id]
+    }
+
+    /// Nil for the leader, and for a member that was down before it stored anything of this leader's, because its log is unknown.
+    fileprivate var progress: RaftStatus.PeerProgress? {
+        tracking.progress[id].flatMap { id == tracking.leader || (row.isUp == false && $0.matchIndex == .zero) ? nil : $0 }
     }
 
     /// A leader sends itself no heartbeats. The counters of every other member start at 0.

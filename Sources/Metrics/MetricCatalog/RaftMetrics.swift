@@ -39,7 +39,8 @@ extension Catalog {
             "quorum_raft_leader_stepdowns_total", help: "Times this node stepped down as leader, by reason",
             .by("reason") { zip(StepDownReason.allCases, $0.status.counters.stepDowns).map { ([$0.label], $1) } }),
         .gauge(
-            "quorum_raft_failure_tolerance", help: "Voters that can still fail without loss of quorum, as the leader sees it; leader only",
+            "quorum_raft_failure_tolerance",
+            help: "Voters that can still fail without loss of quorum, among those that keep up; leader only",
             .value { $0.status.failureTolerance }),
         .counter("quorum_raft_proposals_total", help: "Proposals made to this node", .value { $0.status.counters.proposals }),
         .counter(

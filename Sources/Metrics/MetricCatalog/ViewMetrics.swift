@@ -8,6 +8,9 @@ extension Catalog {
         .gauge("quorum_view_term", help: "Term of the last log entry applied to the view", .value { $0.facts.term.rawValue }),
         .gauge("quorum_view_index", help: "Index of the last log entry applied to the view", .value { $0.facts.index.rawValue }),
         .counter(
+            "quorum_view_handovers_total", help: "Terms that began with a handover of leadership; replicated, so it survives restarts",
+            .value { $0.facts.view.handovers }),
+        .counter(
             "quorum_unwatched_seconds_total",
             help: "Time without a view since bootstrap, excluding ordinary leader changes; replicated, so it survives them",
             .value { MetricValue.seconds(milliseconds: Int64(clamping: $0.facts.view.unwatchedMilliseconds)) }),

@@ -213,16 +213,16 @@ private struct Headline {
         return "\(count) more \(count == 1 ? "voter" : "voters") may fail" + (dependence.map { ", but \($0)." } ?? ".")
     }
 
-    private var dependence: String? { status.targets?.namedProbers?.dependence }
+    private var dependence: String? { status.dependence }
 
-    /// How many voters may fail before the cluster or a target with named probers suffers.
-    private var harmless: Int { min(spare, status.targets?.namedProbers?.failureTolerance ?? .max) }
+    /// How many voters may fail before the cluster or a target suffers.
+    private var harmless: Int { min(spare, status.targets?.namedProbers?.failureTolerance ?? .max, status.tolerance?.targets ?? .max) }
 
-    /// How many voters may still fail, as voters and as probers. Every node counts by the view; the leader also knows which voters are in contact right now.
+    /// How many voters may still fail, as voters and as probers. Only the leader knows which of them keep up.
     private var spare: Int {
         let able = voters.count { $0.isUp ?? true && !Trouble.isBehind($0, viewIndex: view.index) }
         let probing: Int = voters.count { $0.isUp ?? true && $0.proberTrouble == nil }
         let counted = max(0, min(able - (voters.count / 2 + 1), probing - 2))
-        return min(counted, status.failureTolerance ?? counted)
+        return min(counted, status.tolerance?.quorum ?? status.failureTolerance ?? counted)
     }
 }

@@ -39,13 +39,6 @@ public struct NamedProbersDocument: Codable, Equatable, Sendable {
 
     public init() {}
 
-    /// Such as `3 targets depend on one node: a or b`; nil when none does.
-    var dependence: String? {
-        guard dependent > 0 else { return nil }
-        let subject: String = dependent == 1 ? "1 target depends" : "\(Words.number(dependent)) targets depend"
-        return "\(subject) on one node: \(Words.list(indispensable, joinedBy: "or"))"
-    }
-
     var findings: [FindingDocument] { [lossFinding, nameFinding, waitingFinding].compactMap { $0 } }
 
     private var lossFinding: FindingDocument? {

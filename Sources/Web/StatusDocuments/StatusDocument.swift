@@ -21,6 +21,8 @@ public struct StatusDocument: Codable, Equatable, Sendable {
     public var lastLogIndex: UInt64
     /// Voters that may still be lost before the quorum is; on the leader only.
     public var failureTolerance: Int?
+    /// On every node; absent without a leader, and under one of an earlier version.
+    public var tolerance: ToleranceDocument?
     /// When the last health round applied here was proposed, by its leader's clock.
     public var roundAt: Timestamp?
     /// Whether the node has caught up since it started; what `/-/ready` says.
@@ -56,6 +58,7 @@ public struct StatusDocument: Codable, Equatable, Sendable {
     /// The keys as written.
     enum CodingKeys: String, CodingKey {
         case headline, node, cluster, version, role, term, leader, peers, members, targets, alerting, silences
+        case tolerance
         case startedAt = "started_at"
         case commitIndex = "commit_index"
         case appliedIndex = "applied_index"

@@ -61,7 +61,9 @@ struct AlertService: Service {
         let titles: [String] = documents.titleCache.titles(of: snapshot.view.roster).all
         let probes: OwnProbes.Lookup = watcher.ownProbes
         let successor: NodeID? = board.with { delivery, now in
-            delivery.lead(check, at: now) { $0.evaluate(snapshot.view, titles: titles, probes: probes) }
+            delivery.lead(check, at: now) {
+                $0.evaluate(snapshot.view, titles: titles, tolerance: snapshot.status.failureTolerance, probes: probes)
+            }
             return delivery.successor(of: snapshot.status.id, in: snapshot.view, at: now)
         }
         guard let successor else { return }

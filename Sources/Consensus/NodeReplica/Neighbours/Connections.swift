@@ -68,11 +68,21 @@ public enum NetworkEvent: Equatable, Sendable {
     /// replies arrive.
     case contact(ConnectionID, roundTrip: Duration?)
     /// More of a large frame has arrived on an accepted connection. At most about once per heartbeat.
-    case progress(ConnectionID)
+    ///
+    /// The second value is nil while the frame's length is unknown.
+    case progress(ConnectionID, PartialFrame?)
     /// A dial failed, or its connection ended before the hellos were exchanged.
     ///
     /// `isRefused`: the machine answered that no process listens there.
     case dialFailed(PeerEndpoint, problem: String, isRefused: Bool)
     /// The other side of a dialled connection will not talk, and says why.
     case refusedByPeer(PeerEndpoint, Rejection)
+}
+
+/// A frame that is arriving, in bytes.
+public struct PartialFrame: Equatable, Sendable {
+    public let received: Int
+    public let length: Int
+
+    public init(received: Int, length: Int) { (self.received, self.length) = (received, length) }
 }

@@ -17,6 +17,8 @@ struct Commands: Equatable, Sendable {
     static let forwardedBudget = Duration.seconds(10)
     /// How long to wait for an answer that may still be on its way once the leader has changed or its connection broke.
     static let doubtfulBudget = Duration.milliseconds(500)
+    /// The transport encodes a long list on another thread, and pings overtake it meanwhile.
+    static let longestEncoding: Duration = .seconds(5)
     /// A waiting node must answer within this time.
     static let lookupBudget = Duration.seconds(3)
 

@@ -127,7 +127,10 @@ extension Node {
 
     /// The time for a forwarded command is up.
     mutating func giveUp(_ sequence: UInt64) {
-        if commands.extend(sequence, hasArrived: { [replica] in replica.hasDelivered(to: $0.leader, sentAt: $0.sentAt) }) {
+        let hasArrived: (Commands.Forwarded) -> Bool = { [replica] in
+            replica.hasDelivered(to: $0.leader, sentAt: $0.sentAt + Commands.longestEncoding)
+        }
+        if commands.extend(sequence, hasArrived: hasArrived) {
             return timers.set(.commandForwarded(sequence), at: now + Commands.forwardedBudget)
         }
         guard let waiting = commands.takeForwarded(sequence) else { return }

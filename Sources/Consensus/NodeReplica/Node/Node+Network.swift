@@ -17,13 +17,15 @@ extension Node {
         case .closed(let connection): closed(connection)
         case .frame(let frame, let connection):
             guard let sender = neighbours[connection]?.id else { return }
+            if leaderLink?.connection == connection { leaderLink = nil }
             received(frame, from: sender)
         case .contact(let connection, let roundTrip):
             if let peer = neighbours[connection]?.id { hand(.contact(peer, roundTrip: roundTrip)) }
-        case .progress(let connection):
+        case .progress(let connection, let part):
             // A leader of 0.2.0 would answer the news by sending everything again.
             guard let hello = neighbours[connection]?.greeting.hello, hello.featureLevel >= FeatureLevel.decisions else { return }
             hand(.receiving(from: hello.incarnation))
+            if let part { watchLeadersLink(part, from: hello.incarnation, on: connection) }
         case .dialFailed(let peer, _, let isRefused):
             if isRefused, let id = peer.id { hand(.dialRefused(id)) }
         case .refusedByPeer(let peer, let rejection): refused(by: peer, rejection)
@@ -86,7 +88,7 @@ extension Node {
         case .operatorReply(let reply): received(reply, from: sender)
         case .joinRequest(let request): received(request, from: sender)
         case .joinReply(let reply): received(reply, from: sender)
-        case .hello, .rejection, .ping, .pong, .measurementRequest, .measurementReply: break
+        case .hello, .rejection, .ping, .pong, .measurementRequest, .measurementReply, .padding: break
         }
     }
 

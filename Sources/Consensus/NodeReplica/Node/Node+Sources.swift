@@ -43,14 +43,19 @@ extension Node {
             else { continue }
             ownSources[position].waiting = nil
             ownSources[position].inFlight = poll
-            let report = SourceReport(poll, by: own.id, roster: published.view.roster, members: published.view.membership)
-            ownSources[position].failure = report.failure
-            if let flaw = report.flaw {
-                pollAnswered(position, .refused(OperatorWords.reason(.unreadable(flaw))))
-            } else {
-                begin(.changeRoster(.poll(report)), for: .ownSource(position), within: OwnList.budget)
+            let job: Job = Job(.compare(position: position, poll, by: own.id, published.view))
+            guard case .listed(let list) = poll.result, replica.isLong(list) else {
+                if case .compared(_, let report, let flaw) = job.run().value { send(report, flaw: flaw, ofSourceAt: position) }
+                continue
             }
+            emit(.run(job))
         }
+    }
+
+    mutating func send(_ report: SourceReport, flaw: String?, ofSourceAt position: Int) {
+        ownSources[position].failure = report.failure
+        if let flaw { return pollAnswered(position, .refused(OperatorWords.reason(.unreadable(flaw)))) }
+        begin(.changeRoster(.poll(report)), for: .ownSource(position), within: OwnList.budget)
     }
 
     mutating func pollAnswered(_ position: Int, _ outcome: OperatorOutcome) {

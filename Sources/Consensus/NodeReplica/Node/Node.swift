@@ -25,6 +25,7 @@ public struct Node: Sendable {
     var restart: Restart
     var ownList = OwnList()
     var ownSources: [OwnSource] = []
+    var leaderLink: LeaderLink?
     /// The targets last asked for.
     var watchOrder = WatchOrder(roster: Roster(), turn: 0, places: 1)
     /// The newest state that readers have.
@@ -108,6 +109,13 @@ public struct Node: Sendable {
         case .deadline: deadlineReached()
         case .written(let number, let duration): hand(.written(number, duration: duration))
         case .snapshotEncoded(let snapshot): hand(.snapshotEncoded(snapshot))
+        case .finished(let outcome):
+            if case .compared(let position, let report, let flaw) = outcome.value {
+                send(report, flaw: flaw, ofSourceAt: position)
+            } else {
+                hand(.finished(outcome))
+            }
+        case .slept(let duration): hand(.slept(duration))
         case .sample(let sample): hand(.sample(sample))
         case .targetsObserved(let report): hand(.targetsObserved(report))
         case .ownList(let list):
@@ -219,6 +227,7 @@ public struct Node: Sendable {
         case .transferRefused(let refusal): cannotHandOver(refusal)
         case .answerRequest(let ticket, let outcome): finish(ticket, outcome)
         case .encodeSnapshot(let request): emit(.encodeSnapshot(request))
+        case .run(let job): emit(.run(job))
         case .removed: emit(.end(.removed))
         case .divergenceSuspected(let reason): emit(.divergenceSuspected(reason))
         case .diverged(let reason): emit(.end(.diverged(reason)))

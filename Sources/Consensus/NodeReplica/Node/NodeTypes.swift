@@ -64,6 +64,10 @@ public enum NodeInput: Sendable {
     case written(WriteNumber, duration: Duration)
     /// The snapshot that `NodeEffect.encodeSnapshot` asked for.
     case snapshotEncoded(Snapshot)
+    /// What `NodeEffect.run` asked for.
+    case finished(Job.Outcome)
+    /// The machine has slept for so long, and the monotonic clock with it. Handed in before any other event after the sleep.
+    case slept(Duration)
     /// The latest measurements of this machine.
     case sample(HealthSample)
     /// The newest report of this node's prober about the watched servers.
@@ -92,6 +96,8 @@ public enum NodeEffect: Equatable, Sendable {
     case write(StorageBatch)
     /// Encode this elsewhere, then answer with `NodeInput.snapshotEncoded`. Never more than one is outstanding.
     case encodeSnapshot(SnapshotRequest)
+    /// Run this elsewhere, then answer with `NodeInput.finished`. A few may be outstanding, and may finish in any order.
+    case run(Job)
     /// Replace the timer: hand in `.deadline` then.
     case setDeadline(MonotonicInstant)
 

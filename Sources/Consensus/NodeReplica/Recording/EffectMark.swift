@@ -12,7 +12,7 @@ public struct EffectMark: Equatable, Sendable {
     public enum Kind: UInt8, Equatable, Sendable, CaseIterable {
         case write = 1
         case send, setDeadline, answerProof, publish, probe, connect, log, transition, stopAnnounced, transferRefused, answerRequest
-        case encodeSnapshot, removed, divergenceSuspected, diverged, unwatched, rosterEvent
+        case encodeSnapshot, removed, divergenceSuspected, diverged, unwatched, rosterEvent, run
 
         public init(_ effect: ReplicaEffect) {
             switch effect {
@@ -29,6 +29,7 @@ public struct EffectMark: Equatable, Sendable {
             case .transferRefused: self = .transferRefused
             case .answerRequest: self = .answerRequest
             case .encodeSnapshot: self = .encodeSnapshot
+            case .run: self = .run
             case .removed: self = .removed
             case .divergenceSuspected: self = .divergenceSuspected
             case .diverged: self = .diverged
@@ -71,6 +72,7 @@ struct EffectMarker: Sendable {
             sum.add(request.membershipIndex.rawValue)
             sum.add(request.membership)
             sum.add(viewSum(request.view, at: request.position))
+        case .run(let job): sum.add(UInt64(job.kind.rawValue))
         case .answerProof(_, .failed), .log, .transition, .stopAnnounced, .transferRefused, .answerRequest, .removed, .divergenceSuspected,
             .diverged, .unwatched, .rosterEvent:
             // These are small or seldom: summed as they are worded.

@@ -9,11 +9,15 @@ public enum RecordedInput: Sendable {
     case input(ReplicaInput)
     /// `ReplicaInput.snapshotEncoded`, of which only the checksum is kept: the replica asked for it, so a replay can encode it again.
     case snapshotEncoded(checksum: UInt64)
+    /// `ReplicaInput.finished`. A replay runs the job again.
+    case finished(Job.Kind)
 
     /// As it is recorded.
     public init(_ input: ReplicaInput) {
         if case .snapshotEncoded(let snapshot) = input {
             self = .snapshotEncoded(checksum: snapshot.checksum)
+        } else if case .finished(let outcome) = input {
+            self = .finished(outcome.kind)
         } else {
             self = .input(input)
         }
@@ -37,7 +41,7 @@ public enum RecordedInput: Sendable {
         case start = 1
         case received, contact, linkOpened, linkClosed, dialRefused, sample, written, deadline, proofRequested, proofAbandoned, bootstrap
         case changeMembership, join, transferLeadership, requestAbandoned, snapshotEncoded, stopping, heldBack, released
-        case targetsObserved, changeRoster, receiving
+        case targetsObserved, changeRoster, receiving, finished, slept, leaderAbandoned
     }
 
     func write(to bytes: inout RecordingBytes) {
@@ -46,6 +50,9 @@ public enum RecordedInput: Sendable {
         case .snapshotEncoded(let checksum):
             bytes.add(byte: Kind.snapshotEncoded.rawValue)
             bytes.add(fixed: checksum)
+        case .finished(let job):
+            bytes.add(byte: Kind.finished.rawValue)
+            bytes.add(byte: job.rawValue)
         case .input(let input): RecordedInput.write(input, to: &bytes)
         }
     }
@@ -97,6 +104,11 @@ public enum RecordedInput: Sendable {
             bytes.add(target != nil)
             if let target { bytes.add(target) }
         case .snapshotEncoded(let snapshot): RecordedInput.snapshotEncoded(checksum: snapshot.checksum).write(to: &bytes)
+        case .finished(let outcome): RecordedInput.finished(outcome.kind).write(to: &bytes)
+        case .slept(let duration):
+            bytes.add(byte: Kind.slept.rawValue)
+            bytes.add(duration)
+        case .leaderAbandoned: bytes.add(byte: Kind.leaderAbandoned.rawValue)
         case .targetsObserved(let report):
             bytes.add(byte: Kind.targetsObserved.rawValue)
             bytes.add(AttachmentCoding.encode(HealthAttachment(targets: report)))
@@ -127,6 +139,11 @@ public enum RecordedInput: Sendable {
         switch kind {
         case .start: self = .start
         case .snapshotEncoded: self = .snapshotEncoded(checksum: try cursor.fixed("snapshot"))
+        case .finished:
+            guard let job = Job.Kind(rawValue: try cursor.byte("job")) else { throw .malformed("job") }
+            self = .finished(job)
+        case .slept: self = .input(.slept(try cursor.duration("sleep")))
+        case .leaderAbandoned: self = .input(.leaderAbandoned)
         case .received: self = .input(try RecordedInput.received(&cursor))
         case .contact:
             let peer = try cursor.node("contact")
@@ -206,15 +223,5 @@ public enum RecordedInput: Sendable {
         let frame = try recorded { () throws(WireFormatError) in try FrameCoding.decode(bytes) }
         guard case .operatorRequest(let request) = frame else { throw .malformed("command") }
         return request.command
-    }
-}
-
-extension RosterCommand {
-    fileprivate var list: TargetList? {
-        switch self {
-        case .file(let list, _, _), .apply(let list, _): list
-        case .poll(let report): report.listed
-        case .offer, .maintain, .dropSource, .plan, .cancel, .windows, .end, .notice: nil
-        }
     }
 }

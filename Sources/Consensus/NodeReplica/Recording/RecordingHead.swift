@@ -44,6 +44,7 @@ public struct RecordingHead: Equatable, Sendable {
         // They come last, so that recordings without them stay readable.
         bytes.add(configuration.roster.timeout ?? .zero)
         bytes.add(configuration.roster.second)
+        bytes.add(signed: Int64(configuration.inlineTargets))
     }
 
     init(from cursor: inout RecordingCursor) throws(RecordingProblem) {
@@ -58,6 +59,7 @@ public struct RecordingHead: Equatable, Sendable {
         let timeout = cursor.remaining > 0 ? try cursor.duration("probe timeout") : .zero
         let second = cursor.remaining > 0 ? try cursor.duration("second") : .seconds(1)
         configuration = try configuration.with(probeTimeout: timeout > .zero ? timeout : nil, second: second)
+        if cursor.remaining > 0 { configuration.inlineTargets = Int(try cursor.signed("inline targets")) }
     }
 }
 

@@ -12,6 +12,7 @@ public struct RecordingReplay: Sendable {
     private var effects: [ReplicaEffect]?
     private var waiting: [ReplayStep] = []
     private var requested: SnapshotRequest?
+    private var jobs: [Job] = []
     private var inputs = 0
     private var isOver = false
 
@@ -70,7 +71,13 @@ public struct RecordingReplay: Sendable {
                 waiting.append(.difference(.snapshot(number: inputs, recorded: checksum, replayed: snapshot.checksum)))
             }
             effects = replica.handle(.snapshotEncoded(snapshot), at: moment)
+        case .finished(let kind):
+            guard let position = jobs.firstIndex(where: { $0.kind == kind }) else {
+                throw RecordingError(offset: reader.offset, problem: .malformed("job nobody wants"))
+            }
+            effects = replica.handle(.finished(jobs.remove(at: position).run()), at: moment)
         }
+        for case .run(let job) in effects { jobs.append(job) }
         for case .encodeSnapshot(let request) in effects { requested = request }
         self.effects = effects
         return .effects(number: inputs, effects)

@@ -79,6 +79,7 @@ struct WireFrame: ProtobufMessage {
     var operatorReply: WireOperatorReply { get { if case .operatorReply(let value)? = body { value } else { WireOperatorReply() } } set { body = .operatorReply(newValue) } }
     var measurementRequest: WireMeasurementRequest { get { if case .measurementRequest(let value)? = body { value } else { WireMeasurementRequest() } } set { body = .measurementRequest(newValue) } }
     var measurementReply: WireMeasurementReply { get { if case .measurementReply(let value)? = body { value } else { WireMeasurementReply() } } set { body = .measurementReply(newValue) } }
+    var padding: [UInt8] { get { if case .padding(let value)? = body { value } else { [] } } set { body = .padding(newValue) } }
     var unknownFields: [UInt8] = []
     var body: OneOfBody?
     indirect enum OneOfBody {
@@ -93,6 +94,7 @@ struct WireFrame: ProtobufMessage {
         case operatorReply(WireOperatorReply)
         case measurementRequest(WireMeasurementRequest)
         case measurementReply(WireMeasurementReply)
+        case padding([UInt8])
     }
     init() {}
     mutating func read(tag: UInt32, from reader: inout ProtobufReader) throws(MalformedProtobuf) -> Bool {
@@ -108,6 +110,7 @@ struct WireFrame: ProtobufMessage {
             case 74: let earlier = operatorReply; body = nil; operatorReply = try reader.message(consume earlier)
             case 322: let earlier = measurementRequest; body = nil; measurementRequest = try reader.message(consume earlier)
             case 330: let earlier = measurementReply; body = nil; measurementReply = try reader.message(consume earlier)
+            case 338: padding = try reader.bytes()
             default: return false
         }
         return true
@@ -124,6 +127,7 @@ struct WireFrame: ProtobufMessage {
         if case .operatorReply(let value)? = body { writer.tag(74); writer.message(value) }
         if case .measurementRequest(let value)? = body { writer.tag(322); writer.message(value) }
         if case .measurementReply(let value)? = body { writer.tag(330); writer.message(value) }
+        if case .padding(let value)? = body { writer.tag(338); writer.bytes(value) }
     }
 }
 
@@ -1816,6 +1820,7 @@ struct WireHealthRound: ProtobufMessage {
     var roster: WireRosterRound { get { _roster ?? WireRosterRound() } set { _roster = newValue } }
     var hasRoster: Bool { _roster != nil }
     var uptime: [UInt8] = []
+    var handovers: UInt64 = 0
     var unknownFields: [UInt8] = []
 
     struct MemberSample: ProtobufMessage {
@@ -1877,6 +1882,7 @@ struct WireHealthRound: ProtobufMessage {
             case 74: floors.append(try reader.message())
             case 82: roster = try reader.message(_roster.take())
             case 322: uptime = try reader.bytes()
+            case 328: handovers = try reader.uint64()
             default: return false
         }
         return true
@@ -1893,6 +1899,7 @@ struct WireHealthRound: ProtobufMessage {
         for value in floors { writer.tag(74); writer.message(value) }
         if let value = _roster { writer.tag(82); writer.message(value) }
         if !uptime.isEmpty { writer.tag(322); writer.bytes(uptime) }
+        if handovers != 0 { writer.tag(328); writer.uint64(handovers) }
     }
 }
 
@@ -2489,6 +2496,9 @@ struct WireHealthAttachment: ProtobufMessage {
     private var _history: WireHistoryMessage?
     var history: WireHistoryMessage { get { _history ?? WireHistoryMessage() } set { _history = newValue } }
     var hasHistory: Bool { _history != nil }
+    private var _tolerance: WireFailureTolerance?
+    var tolerance: WireFailureTolerance { get { _tolerance ?? WireFailureTolerance() } set { _tolerance = newValue } }
+    var hasTolerance: Bool { _tolerance != nil }
     var unknownFields: [UInt8] = []
     init() {}
     mutating func read(tag: UInt32, from reader: inout ProtobufReader) throws(MalformedProtobuf) -> Bool {
@@ -2498,6 +2508,7 @@ struct WireHealthAttachment: ProtobufMessage {
             case 26: digest = try reader.message(_digest.take())
             case 34: targets = try reader.message(_targets.take())
             case 330: history = try reader.message(_history.take())
+            case 338: tolerance = try reader.message(_tolerance.take())
             default: return false
         }
         return true
@@ -2508,6 +2519,35 @@ struct WireHealthAttachment: ProtobufMessage {
         if let value = _digest { writer.tag(26); writer.message(value) }
         if let value = _targets { writer.tag(34); writer.message(value) }
         if let value = _history { writer.tag(330); writer.message(value) }
+        if let value = _tolerance { writer.tag(338); writer.message(value) }
+    }
+}
+
+struct WireFailureTolerance: ProtobufMessage {
+    var ofQuorum: UInt32 = 0
+    private var _ofTargets: UInt32?
+    var ofTargets: UInt32 { get { _ofTargets ?? 0 } set { _ofTargets = newValue } }
+    var hasOfTargets: Bool { _ofTargets != nil }
+    var dependentTargets: UInt32 = 0
+    var indispensable: [UInt64] = []
+    var unknownFields: [UInt8] = []
+    init() {}
+    mutating func read(tag: UInt32, from reader: inout ProtobufReader) throws(MalformedProtobuf) -> Bool {
+        switch tag {
+            case 8: ofQuorum = try reader.uint32()
+            case 16: ofTargets = try reader.uint32()
+            case 24: dependentTargets = try reader.uint32()
+            case 33: indispensable.append(try reader.fixed64())
+            case 34: try reader.packed(&indispensable) { reader throws(MalformedProtobuf) in try reader.fixed64() }
+            default: return false
+        }
+        return true
+    }
+    func write(to writer: inout ProtobufWriter) {
+        if ofQuorum != 0 { writer.tag(8); writer.uint32(ofQuorum) }
+        if let value = _ofTargets { writer.tag(16); writer.uint32(value) }
+        if dependentTargets != 0 { writer.tag(24); writer.uint32(dependentTargets) }
+        if !indispensable.isEmpty { writer.tag(34); writer.packed(indispensable) { $0.fixed64($1) } }
     }
 }
 
@@ -2627,6 +2667,7 @@ struct WireViewSnapshot: ProtobufMessage {
     var hasRoster: Bool { _roster != nil }
     var uptime: [UInt8] = []
     var departedUptime: [UInt8] = []
+    var handovers: UInt64 = 0
     var unknownFields: [UInt8] = []
 
     struct Row: ProtobufMessage {
@@ -2734,6 +2775,7 @@ struct WireViewSnapshot: ProtobufMessage {
             case 82: roster = try reader.message(_roster.take())
             case 322: uptime = try reader.bytes()
             case 330: departedUptime = try reader.bytes()
+            case 336: handovers = try reader.uint64()
             default: return false
         }
         return true
@@ -2751,6 +2793,7 @@ struct WireViewSnapshot: ProtobufMessage {
         if let value = _roster { writer.tag(82); writer.message(value) }
         if !uptime.isEmpty { writer.tag(322); writer.bytes(uptime) }
         if !departedUptime.isEmpty { writer.tag(330); writer.bytes(departedUptime) }
+        if handovers != 0 { writer.tag(336); writer.uint64(handovers) }
     }
 }
 

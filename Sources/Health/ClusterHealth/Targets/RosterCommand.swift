@@ -24,6 +24,15 @@ public enum RosterCommand: Equatable, Sendable {
     case windows([MaintenancePlan], of: NodeID? = nil)
     /// An operator adds or ends a notice.
     case notice(Notices.Command)
+
+    /// The targets that it carries.
+    public var list: TargetList? {
+        switch self {
+        case .file(let list, _, _), .apply(let list, _): list
+        case .poll(let report): report.listed
+        case .offer, .maintain, .dropSource, .plan, .cancel, .windows, .end, .notice: nil
+        }
+    }
 }
 
 /// Why a command changes nothing.

@@ -17,6 +17,9 @@ public struct RosterPlanner: Equatable, Sendable {
     /// Something may have to be decided from then on.
     private var lookAgain: MonotonicInstant
 
+    /// By the latest reports.
+    public private(set) var tolerance: TargetTolerance?
+
     /// What is remembered of one set of probers.
     private struct Bench: Equatable, Sendable {
         let set: ProberSet
@@ -59,7 +62,7 @@ public struct RosterPlanner: Equatable, Sendable {
     public mutating func plan(_ view: ClusterHealthView, time: ClusterTime, at now: MonotonicInstant) -> RosterRound? {
         let (roster, voters): (Roster, [NodeID]) = (view.roster, view.membership?.voters ?? [])
         guard now >= lookAgain else { return nil }
-        lookAgain = .never
+        (lookAgain, tolerance) = (.never, nil)
         guard !roster.rows.isEmpty else { return nil }
         let fresh = reports.filter { now < $0.value.at + timing.reportFreshness }
         // A report that ends its freshness may change what the others mean.
@@ -124,6 +127,7 @@ public struct RosterPlanner: Equatable, Sendable {
         }
         guard blind.count < juries.count else { return RosterRound(isBlind: roster.isBlind ? nil : true) }
         let finding = RosterRule.judge(roster, juries: able, timing: timing)
+        tolerance = finding.tolerance
         if let wait = finding.waitTenths { lookAgain = min(lookAgain, now + .milliseconds(100 * Int64(wait))) }
         var round = RosterRound(isBlind: roster.isBlind ? false : nil, verdicts: finding.verdicts)
         let unprobed: [TargetID] = blind.flatMap { $0.positions.compactMap { roster.rows[$0].hasNoData ? nil : roster.rows[$0].id } }

@@ -48,6 +48,23 @@ enum RosterRule {
         var dataRegained: [TargetID] = []
         /// How long those that are lost may wait for others, in tenths of a second; nil when none waits.
         var waitTenths: UInt32?
+        var tolerance: TargetTolerance?
+
+        /// Counts a target for which these probers have had no result for long.
+        fileprivate mutating func count(withoutResult: UInt8, in jury: Jury) {
+            let (voting, lacking): (Int, Int) = (jury.places.count, withoutResult.nonzeroBitCount)
+            let survived: Int = (0...voting).count { failed in voting - failed - lacking >= jury.set.needed(voting: voting - failed) }
+            guard survived > 0 else { return }
+            var all: TargetTolerance = tolerance.take() ?? TargetTolerance(probers: .max)
+            all.probers = min(all.probers, survived - 1)
+            if survived == 1 {
+                all.dependent += 1
+                for place in jury.places where place.bit & withoutResult == 0 && !all.indispensable.contains(place.report.observer) {
+                    all.indispensable = (all.indispensable + [place.report.observer]).sorted()
+                }
+            }
+            tolerance = all
+        }
     }
 
     /// Judges the targets of some sets. Those of different sets may die together too.
@@ -80,12 +97,13 @@ enum RosterRule {
         for position in jury.positions {
             let row = roster.rows[position]
             let evidence = TargetEvidence(of: row.id, at: position, places, &cursors, noResult: noResult)
+            if evidence.withoutResult != 0 { finding.count(withoutResult: evidence.withoutResult, in: jury) }
             // Its source no longer lists it, so it was probably switched off on purpose.
             if row.isMissing, row.isUp != false, evidence.reaching.nonzeroBitCount < needed { continue }
             if row.hasNoData {
                 let confirming = row.isUp == true ? evidence.reaching : evidence.lost
                 if confirming.nonzeroBitCount >= needed { finding.dataRegained.append(row.id) }
-            } else if row.isUp != nil, places.count - evidence.withoutResult < needed {
+            } else if row.isUp != nil, places.count - evidence.withoutResult.nonzeroBitCount < needed {
                 finding.dataLost.append(row.id)
             }
             if evidence.lost.nonzeroBitCount >= needed {
@@ -142,8 +160,8 @@ private struct TargetEvidence {
     private(set) var reaching: UInt8 = 0
     private(set) var lost: UInt8 = 0
     private(set) var failing: UInt8 = 0
-    /// How many probers have had no result for long.
-    private(set) var withoutResult = 0
+    /// The probers that have had no result for long.
+    private(set) var withoutResult: UInt8 = 0
     /// Of the places that have lost it, in tenths of a second.
     private var silences: [UInt32] = []
     private(set) var problem = TargetProblem.silent
@@ -161,13 +179,13 @@ private struct TargetEvidence {
         guard reaching.nonzeroBitCount < places.count else { return }
         for (number, place) in places.enumerated() where target <= place.report.knownThrough {
             guard let exception = place.report.exception(for: target, from: &cursors[number]) else { continue }
-            if exception.stage == .unprobed, exception.silenceTenths >= noResult { withoutResult += 1 }
+            if exception.stage == .unprobed, exception.silenceTenths >= noResult { withoutResult |= place.bit }
             guard let classes = place.classes else { continue }
             let limits = classes.limits[classes.ofRow[position]]
             interval = max(interval, limits.interval)
             (together, togetherWhenSlow) = (max(together, limits.together), max(togetherWhenSlow, limits.togetherWhenSlow))
             let isDisputed = !exception.problem.isAnswer && (reaching != 0 || place.awaitsAnother)
-            let disputed = limits.disputed + (max(place.witnessCycle, limits.cycle) - limits.cycle)
+            let disputed: UInt32 = limits.disputed(witnessCycle: place.witnessCycle)
             isSlow = isSlow || exception.isSlow
             switch exception.stage {
             case .unprobed, .wavering: break

@@ -1,3 +1,5 @@
+import RaftCore
+
 /// The targets of a roster, sorted into classes with the same timing, and how long the leader waits in each, for one prober.
 struct TimingClasses {
     /// Ascending by `Limits.cycle`.
@@ -10,28 +12,45 @@ struct TimingClasses {
         /// A prober that has lost its uplink has missed each target of the class after this time.
         let cycle: UInt32
         let interval: UInt32
-        /// After this silence a prober would know of its isolation, if all targets were of this class.
-        let disputed: UInt32
+        /// In nanoseconds, because rounding errors would add up over many intervals.
+        private let exact: (interval: Int64, connectTimeout: Int64)
         /// After this silence a lost target no longer waits for others: when its probes fail quickly, and when they take long.
         let together: UInt32
         let togetherWhenSlow: UInt32
         /// How long a prober may need to reach the target again after its uplink has returned.
         let recovery: UInt32
 
+        private static let margin: Duration = .milliseconds(300)
+
         init(_ timing: TargetTiming, second: Duration) {
-            let margin = Duration.milliseconds(300)
+            let margin: Duration = Limits.margin
             cycle = (timing.interval + timing.connectTimeout).tenths
             interval = timing.interval.tenths
-            disputed = (timing.interval * 2 + timing.confirmation + timing.connectTimeout + margin).tenths
+            exact = (timing.interval.wholeNanoseconds, timing.connectTimeout.wholeNanoseconds)
             together =
                 (timing.interval + timing.pace + timing.confirmation + min(timing.connectTimeout, timing.confirmation) + margin).tenths
             togetherWhenSlow = (timing.interval + timing.pace + timing.timeout * 2 + margin).tenths
             recovery = (timing.interval + max(timing.interval, timing.connectTimeout) + second).tenths
         }
 
-        static func < (lhs: Limits, rhs: Limits) -> Bool {
-            (lhs.cycle, lhs.interval, lhs.disputed, lhs.together, lhs.togetherWhenSlow, lhs.recovery)
-                < (rhs.cycle, rhs.interval, rhs.disputed, rhs.together, rhs.togetherWhenSlow, rhs.recovery)
+        /// The longest silence that a lost uplink can cause without the prober noticing its isolation.
+        ///
+        /// Such an outage lasts up to a cycle. A probe that begins at its end times out, and the next one waits for its slot.
+        ///
+        /// - Parameter witnessCycle: of the prober, if its other targets are slower to show an isolation.
+        func disputed(witnessCycle: UInt32) -> UInt32 {
+            let outage: Int64 = witnessCycle > cycle ? (Int64(witnessCycle) + 1) * 100_000_000 : exact.interval + exact.connectTimeout
+            let slots: Int64 = (outage + exact.connectTimeout) / exact.interval + 1
+            // The last response was an interval before the first failure.
+            return (Duration.nanoseconds((1 + slots) * exact.interval) + Limits.margin).tenths
+        }
+
+        static func == (lhs: Limits, rhs: Limits) -> Bool { lhs.order == rhs.order }
+
+        static func < (lhs: Limits, rhs: Limits) -> Bool { lhs.order < rhs.order }
+
+        private var order: (UInt32, Int64, Int64, UInt32, UInt32, UInt32) {
+            (cycle, exact.interval, exact.connectTimeout, together, togetherWhenSlow, recovery)
         }
     }
 

@@ -23,6 +23,8 @@ struct ChangeGuards {
         var isWriting = false
         /// Nodes whose disks are gone or went back. The leader may have noticed that, or not.
         var lost: [NodeID] = []
+        /// The age of the oldest entry that each voter has not acknowledged. None for one that has acknowledged nothing of this term.
+        var lags: NodeMap<Duration> = NodeMap()
     }
 
     // MARK: Taken
@@ -51,9 +53,10 @@ struct ChangeGuards {
         let count = ChangeGuards.changes(from: former, to: next)
         guard count <= 1 else { throw fail("that differs from the one before in \(count) ways") }
         guard next.voters != former.voters else { return }
-        let heard = contacts(among: next.voters, of: leader, rounds)
+        let working: [NodeID] = next.voters.filter { leader.lags[$0] ?? .zero < electionTimeout * 15 }
+        let heard = contacts(among: working, of: leader, rounds)
         guard heard >= Quorum.majority(of: next.voters.count) else {
-            throw fail("of which it hears \(heard) voters of \(next.voters.count)")
+            throw fail("in which \(heard) voters of \(next.voters.count) respond and keep up")
         }
     }
 
@@ -121,7 +124,9 @@ struct ChangeGuards {
         case .quorumAtRisk:
             var voters = leader.membership.voters.filter { $0 != target }
             if case .promote(let node) = change { voters.append(node) }
-            let sure = contacts(among: voters.filter { !leader.lost.contains($0) }, of: leader, rounds)
+            // Disks that take a few election timeouts are no reason.
+            let working: [NodeID] = voters.filter { voter in leader.lags[voter].map { $0 < electionTimeout * 7 } ?? false }
+            let sure = contacts(among: working.filter { !leader.lost.contains($0) }, of: leader, rounds)
             return sure < Quorum.majority(of: voters.count)
         case .overloaded: return leader.standing.last > leader.standing.commit || leader.isWriting
         case .notInMaintenance: return member?.maintenance == nil

@@ -60,7 +60,7 @@ extension Checkers {
         guard let membership = node.membership else { return }
         let leader = ChangeGuards.Leader(
             id: id, standing: standing, membership: membership, local: local, isTransferring: node.inspection.isTransferring,
-            isWriting: isWriting, lost: ledger.configurations.lost)
+            isWriting: isWriting, lost: ledger.configurations.lost, lags: lags(of: id, standing, node, local: local))
         for case .answerRequest(let ticket, let outcome) in effects {
             switch (input, outcome) {
             case (.changeMembership(let change, ticket), .membershipRefused(let reason)):
@@ -73,6 +73,18 @@ extension Checkers {
             default: break
             }
         }
+    }
+
+    /// As `ChangeGuards.Leader.lags`, with the leader's own disk.
+    func lags(of id: NodeID, _ standing: Machine.Standing, _ node: SimulatedNode, local: MonotonicInstant) -> NodeMap<Duration> {
+        var lags: NodeMap<Duration> = NodeMap()
+        for member in node.membership?.members ?? [] {
+            guard let stored = member.id == id ? standing.durable : node.inspectedMatch(of: member.id),
+                scrapes.proposedLocally(stored, standing.term) != nil
+            else { continue }
+            lags[member.id] = scrapes.proposedLocally(stored.next, standing.term).map { local - $0 } ?? .zero
+        }
+        return lags
     }
 
     /// A leader has seen to what was due.

@@ -158,7 +158,9 @@ struct Checkers {
             let former = ledger.configurations.governing(in: replica, through: entry.index.previous) ?? ledger.configurations.committed
             var standing = after
             standing.last = entry.index.previous
-            let leader = ChangeGuards.Leader(id: id, standing: standing, membership: former, local: local)
+            var leader = ChangeGuards.Leader(id: id, standing: standing, membership: former, local: local)
+            leader.lags = lags(of: id, standing, replica, local: local)
+            leader.lags[id] = nil
             try requests.written(membership, after: former, by: id)
             try guards.written(membership, at: entry.index, by: leader, ledger, rounds)
         }

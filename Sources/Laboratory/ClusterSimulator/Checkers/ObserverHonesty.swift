@@ -37,7 +37,8 @@ struct ObserverHonesty {
             contact(peer, id, local)
         case .dialRefused(let peer): observers[id]?.heard[peer, default: Heard()].refused = true
         case .linkClosed, .sample, .written, .deadline, .proofRequested, .proofAbandoned, .bootstrap, .changeMembership, .join,
-            .transferLeadership, .requestAbandoned, .targetsObserved, .changeRoster, .snapshotEncoded, .heldBack, .released, .stopping:
+            .transferLeadership, .requestAbandoned, .targetsObserved, .changeRoster, .snapshotEncoded, .heldBack, .released, .stopping,
+            .finished, .slept, .leaderAbandoned:
             break
         }
     }

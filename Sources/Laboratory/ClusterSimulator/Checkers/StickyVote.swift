@@ -3,6 +3,7 @@ import RaftCore
 
 /// A node that has heard its leader within an election timeout votes for nobody else, unless the leader hands over, or the node has seen
 /// for itself that the leader's process is gone: all its connections with it ended and a dial was refused, or another process answered.
+/// The drills with narrow links check when a node may abandon its leader.
 /// Source: Raft, thesis §4.2.3.
 struct StickyVote {
     private let electionTimeout: Duration
@@ -62,6 +63,7 @@ struct StickyVote {
             if direction == .inbound, tie.inbound == boot { tie.inbound = nil }
             tie.look()
             senses.ties[peer] = tie
+        case .leaderAbandoned: senses.leader = nil
         case .dialRefused(let peer):
             guard var tie = senses.ties[peer], tie.lastBoot != nil, tie.outbound == nil else { break }
             tie.isRefused = true

@@ -8,7 +8,8 @@ extension Simulator {
         heap.push(.scrape, at: now + random.around(plan.timing.scrapeInterval))
         let running = machines.indices.filter { machines[$0].isRunning }
         guard !running.isEmpty else { return }
-        let asked = checkers.liveness.isWaiting ? running : [random.element(of: running)]
+        let timesViews: Bool = [.narrowLeader, .tolerance].contains(drill?.scenario)
+        let asked = checkers.liveness.isWaiting || timesViews ? running : [random.element(of: running)]
         for slot in asked where machines[slot].isRunning {
             lastTicket += 1
             checkers.scrapes.asked(ticket: lastTicket, checkers.ledger)
@@ -27,6 +28,7 @@ extension Simulator {
         var isProven = false
         if case .proven = outcome { isProven = true }
         if machines[slot].standing.isLeader { countInDrill(isServed: isProven) }
+        try timeViewsBesideNarrowLeader(isServed: isProven)
         try checkers.rounds.answered(
             machines[slot].identity.id, ticket: ticket, isProven: isProven, term: machines[slot].standing.term,
             voters: machines[slot].node?.membership?.voters ?? [], at: report.events)
@@ -35,6 +37,7 @@ extension Simulator {
             machines[slot].identity.id, ticket: ticket, outcome, local: machines[slot].clock.moment(at: now).monotonic,
             limit: configuration.serveLimit, canonical: canonical, leader: { elections.leader(of: $0) }, checkers.ledger)
         try checkers.history.answered(machines[slot].identity.id, ticket: ticket, outcome, at: now, checkers.ledger.configurations)
+        if let served, case .proven(let snapshot) = outcome { noteTolerance(snapshot, roundProposedAt: served.roundProposedAt) }
         guard let served, checkers.liveness.isWaiting else { return }
         checkers.liveness.scraped(served)
     }

@@ -24,6 +24,8 @@ enum Drill: Equatable {
     /// A named prober dies: after so many nanoseconds, the targets that it leaves with too few are unknown.
     case proberLost(wait: Int64)
     case narrowLinks(NarrowLinkDrill)
+    case narrowLeader(NarrowLeaderDrill)
+    case tolerance(ToleranceDrill)
 
     /// The one whose assertion it makes.
     var scenario: Scenario? {
@@ -32,6 +34,8 @@ enum Drill: Equatable {
         case .oldStore: .oldStore
         case .proberLost: .privateNetworks
         case .narrowLinks: .narrowLinks
+        case .narrowLeader: .narrowLeader
+        case .tolerance: .tolerance
         case .end, .transfer, .putAside, .remove, .demote, .join, .stall: nil
         }
     }
@@ -44,6 +48,8 @@ enum Drill: Equatable {
         case .slowDisks(let drill): 12 * drill.slowness
         case .proberLost(let wait): wait
         case .narrowLinks(let drill): 2 * drill.crossing
+        case .narrowLeader(let drill): drill.duration
+        case .tolerance(let drill): drill.duration
         case .end, .transfer, .putAside, .remove, .demote, .stall, .oldStore: 0
         }
     }
@@ -51,7 +57,7 @@ enum Drill: Equatable {
     /// The command that must be carried out.
     var ticket: UInt64? {
         switch self {
-        case .end, .join, .stall, .slowDisks, .oldStore, .proberLost, .narrowLinks: nil
+        case .end, .join, .stall, .slowDisks, .oldStore, .proberLost, .narrowLinks, .narrowLeader, .tolerance: nil
         case .transfer(_, let ticket), .putAside(let ticket), .remove(_, let ticket), .demote(_, let ticket): ticket
         }
     }
@@ -76,6 +82,8 @@ extension Simulator {
         if pendingScenario == .slowDisks { return try slowDownDisks(of: running, voting: voting, leading: leading, governing) }
         if pendingScenario == .privateNetworks { return try loseProber() == leading ? nil : leader }
         if pendingScenario == .narrowLinks { return try narrowLinks(askingAt: asked, leading: leading) }
+        if pendingScenario == .narrowLeader { return try narrowLeader(leading, askingAt: random.element(of: [leading, leading, asked])) }
+        if pendingScenario == .tolerance { return sickenDisks(of: voting, governing) }
         switch random.number(below: 14) {
         case _ where pendingScenario == .oldStore:
             drill = .oldStore(slot: victim)
@@ -110,6 +118,7 @@ extension Simulator {
             drill = .stall(id)
             machines[victim].diskStalledUntil = Simulator.forGood
             begin(ActiveFault(kind: .diskStall, slots: [victim]), for: Simulator.forGood)
+        case 11 where !targets.plan.isOn: return sickenDisks(of: voting, governing)
         case 12...: return try slowDownDisks(of: running, voting: voting, leading: leading, governing)
         default: return try endOne(victim, leading)
         }
@@ -179,6 +188,8 @@ extension Simulator {
         case .slowDisks(let drill): try check(drill)
         case .proberLost: try checkLostProber()
         case .narrowLinks(let drill): try check(drill)
+        case .narrowLeader(let drill): try check(drill)
+        case .tolerance(let drill): try check(drill)
         case .oldStore(let slot):
             guard machines[slot].state == .lost else { throw fail("\(machines[slot].name) runs on an older copy of its store") }
         case .stall(let id):

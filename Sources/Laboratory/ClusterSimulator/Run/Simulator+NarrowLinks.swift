@@ -11,18 +11,58 @@ struct NarrowLinkDrill: Equatable {
     let term: Term
 }
 
+/// Only the leader's links become narrow, and an operator applies a long list. The view pauses for no longer than promised.
+struct NarrowLeaderDrill: Equatable {
+    let leader: Int
+    /// In nanoseconds.
+    let duration: Int64
+    var servedAt: Int64
+}
+
 extension Simulator {
     /// - Returns: the leader, who must stay.
     mutating func narrowLinks(askingAt asked: Int, leading: Int) throws(Violation) -> NodeID {
-        let shown: [Target] = targets.shown.targets.filter(\.source.isEmpty)
-        guard !shown.isEmpty else { throw unmet("there is no list") }
-        let list: TargetList = TargetList(shown.map { padded($0, labels: min(60, 100 / shown.count)) })
+        let list: TargetList = try longList()
         let crossing: Int64 = random.number(from: plan.timing.downAfter * 5 / 4, to: plan.timing.downAfter * 2)
         for at in links.indices { (links[at].byteTime, links[at].bytesOfLargeFrames) = (crossing / Int64(list.size), 0) }
         drill = .narrowLinks(NarrowLinkDrill(list: list, crossing: crossing, term: machines[leading].standing.term))
         targets.lists.append(list)
         try applyList(targets.lists.count - 1, at: asked)
         return machines[leading].identity.id
+    }
+
+    /// - Returns: nil, because the leader makes way.
+    mutating func narrowLeader(_ leading: Int, askingAt asked: Int) throws(Violation) -> NodeID? {
+        let list: TargetList = try longList()
+        let crossing: Int64 = random.number(from: plan.narrowLeaderBound * 3 / 2, to: plan.narrowLeaderBound * 3)
+        for other in machines.indices {
+            for at in [position(leading, other), position(other, leading)] { links[at].byteTime = crossing / Int64(list.size) }
+        }
+        // A follower must send the list to the leader first.
+        drill = .narrowLeader(NarrowLeaderDrill(leader: leading, duration: (asked == leading ? 1 : 2) * crossing, servedAt: now))
+        targets.lists.append(list)
+        try applyList(targets.lists.count - 1, at: asked)
+        return nil
+    }
+
+    /// A node has answered a scrape.
+    mutating func timeViewsBesideNarrowLeader(isServed: Bool) throws(Violation) {
+        guard case .narrowLeader(var state) = drill else { return }
+        guard now - state.servedAt <= plan.narrowLeaderBound else {
+            throw fail("there was no view for \((now - state.servedAt) / RunPlan.millisecond) ms, and only one node's links are narrow")
+        }
+        if isServed { state.servedAt = now }
+        drill = .narrowLeader(state)
+    }
+
+    func check(_ drill: NarrowLeaderDrill) throws(Violation) {
+        guard leadingSlot != drill.leader else { throw unmet("the leader on narrow links has sent no list") }
+    }
+
+    private func longList() throws(Violation) -> TargetList {
+        let shown: [Target] = targets.shown.targets.filter(\.source.isEmpty)
+        guard !shown.isEmpty else { throw unmet("there is no list") }
+        return TargetList(shown.map { padded($0, labels: min(60, 100 / shown.count)) })
     }
 
     /// The values differ, because the wire format stores equal ones once.

@@ -297,7 +297,7 @@ extension Simulator {
         if size > Link.largeBytes { links[at].bytesOfLargeFrames += size }
         for left in stride(from: first + plan.timing.heartbeat, to: links[at].busyUntil, by: Int(plan.timing.heartbeat)) {
             var part: Delivery = delivery
-            part.content = .progress
+            part.content = .progress(PartialFrame(received: Int((left - first) / links[at].byteTime), length: size))
             deliver(part, on: at, at: left + delay)
         }
         deliver(delivery, on: at, at: links[at].busyUntil + delay)
@@ -350,7 +350,7 @@ extension Simulator {
                 throw Violation("wire-format", "a frame of \(delivery.sender) cannot be read: \(error)")
             }
             try arrived(frame, on: connection, delivery)
-        case .progress: try feed(.network(.progress(connection)), to: delivery.to)
+        case .progress(let part): try feed(.network(.progress(connection, part)), to: delivery.to)
         case .ping(let sent):
             if machines[delivery.to].isRunning { transmit(.pong(echoedLocal: sent), from: delivery.to, to: delivery.from) }
             try feed(.network(.contact(connection, roundTrip: nil)), to: delivery.to)

@@ -86,11 +86,12 @@ extension Simulator {
             beginPhase(.calm(isSettled: true))
             undisturbedLeader = leader
         case .calm(isSettled: true):
+            guard try !stopsTolerated() else { return }
             try checkDrill()
             if drill?.scenario == pendingScenario { pendingScenario = nil }
             drill = nil
             for machine in machines { try checkers.detector.ended(machine.slot, machine.name, now) }
-            guard plan.scenario != .narrowLinks || pendingScenario != nil else { return isOver = true }
+            guard plan.scenario?.narrowsLinks != true || pendingScenario != nil else { return isOver = true }
             try healEverything()
             beginPhase(.healing)
         }

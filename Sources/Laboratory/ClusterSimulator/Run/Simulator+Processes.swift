@@ -238,6 +238,8 @@ extension Simulator {
         case .encodeSnapshot(let request):
             let wait = random.around(plan.timing.heartbeat)
             heap.push(.encoded(slot: slot, boot: machines[slot].boot, request), at: now + wait)
+        case .run(let job):
+            heap.push(.finished(slot: slot, boot: machines[slot].boot, job), at: now + random.number(from: 0, to: plan.timing.heartbeat))
         case .divergenceSuspected(let reason):
             // With one view changed by hand, nodes may differ before a majority has told which one is right.
             if planted == nil { try checkers.peerCorrectness.diverged(identity.id, reason) }
@@ -352,10 +354,11 @@ extension Simulator {
         guard machines[slot].boot == boot, machines[slot].state == .frozen, !machines[slot].isAway else { return }
         machines[slot].state = .running
         machines[slot].thawedAt = now
+        let sleep: Duration? = machines[slot].clock.sleep(until: now)
         machines[slot].clock.resume(at: now)
         checkers.honesty.thawed(machines[slot].identity.id, after: local(slot) - machines[slot].frozenSince)
         tell(slot, "runs on")
-        let backlog = machines[slot].backlog
+        let backlog: [NodeInput] = (sleep.map { [.slept($0)] } ?? []) + machines[slot].backlog
         machines[slot].backlog = []
         // A disk may have been lost while a request to join waited here.
         for input in backlog where mayArrive(input, at: slot) { try feed(input, to: slot) }

@@ -185,6 +185,7 @@ struct Simulator {
         case .stopWaited(let slot, let boot): try stopWaited(slot, boot)
         case .encoded(let slot, let boot, let request):
             if machines[slot].boot == boot { try feed(.snapshotEncoded(request.encoded()), to: slot) }
+        case .finished(let slot, let boot, let job): if machines[slot].boot == boot { try feed(.finished(job.run()), to: slot) }
         case .fault(let position): try faultDue(position)
         case .faultEnds(let number): try endFault(number)
         case .scrape: try scrape()

@@ -15,7 +15,7 @@ struct StoryNews {
     /// Whether an effect is more than the daily work.
     static func isWorthTelling(_ effect: NodeEffect) -> Bool {
         switch effect {
-        case .write, .setDeadline, .greetWith, .probe, .accept, .trust, .close, .send, .publish: false
+        case .write, .setDeadline, .greetWith, .probe, .accept, .trust, .close, .send, .publish, .run: false
         default: true
         }
     }

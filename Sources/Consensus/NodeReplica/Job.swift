@@ -1,0 +1,75 @@
+import ClusterHealth
+import RaftCore
+import WireFormat
+
+/// Work that grows with the target list. It reads only its own copy of the state, so it can run away from the thread of the heartbeats.
+///
+///     case .run(let job): queue.async { hand(.finished(job.run())) }
+public struct Job: Equatable, Sendable {
+    let work: Work
+
+    enum Work: Equatable, Sendable {
+        case apply(Committed, to: ClusterHealthView)
+        case draft(RosterDraft.Request)
+        case compare(position: Int, SourcePoll, by: NodeID, ClusterHealthView)
+    }
+
+    /// A replica has at most one job of each kind outstanding. Numbers of the recording's format.
+    public enum Kind: UInt8, Sendable {
+        case apply = 1
+        case draft, compare
+    }
+
+    public struct Outcome: Sendable {
+        public let kind: Kind
+        let value: Value
+    }
+
+    enum Value: Sendable {
+        case applied(Committed.Result, ClusterHealthView)
+        case drafted(RosterDraft)
+        /// `flaw`: why the leader could not read the report.
+        case compared(position: Int, SourceReport, flaw: String?)
+    }
+
+    init(_ work: Work) { self.work = work }
+
+    public var kind: Kind {
+        switch work {
+        case .apply: .apply
+        case .draft: .draft
+        case .compare: .compare
+        }
+    }
+
+    /// Takes up to a second of CPU time.
+    public func run() -> Outcome {
+        switch work {
+        case .apply(let committed, var view):
+            let result: Committed.Result = committed.apply(to: &view)
+            return Outcome(kind: kind, value: .applied(result, view))
+        case .draft(let request): return Outcome(kind: kind, value: .drafted(RosterDraft(request)))
+        case .compare(let position, let poll, let node, let view):
+            let report: SourceReport = SourceReport(poll, by: node, roster: view.roster, members: view.membership)
+            return Outcome(kind: kind, value: .compared(position: position, report, flaw: report.flaw))
+        }
+    }
+}
+
+extension Replica {
+    mutating func finished(_ outcome: Job.Outcome) {
+        switch outcome.value {
+        case .applied(let result, let newView): applied(result, newView)
+        case .drafted(let draft): wishes.drafted(draft)
+        case .compared: break
+        }
+    }
+
+    /// Whether work on the active targets and those of a list is worth a job.
+    func isLong(_ list: TargetList?) -> Bool {
+        view.roster.rows.count + (list?.targets.count ?? 0) > configuration.inlineTargets || list?.size ?? 0 > Replica.inlineBytes
+    }
+
+    /// Of a list, an entry or a snapshot that is handled without a job.
+    static let inlineBytes: Int = 64 << 10
+}

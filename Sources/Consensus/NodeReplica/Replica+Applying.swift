@@ -1,0 +1,87 @@
+import ClusterHealth
+import RaftCore
+
+// What is committed changes the view, in order. A step that takes long is a job, and the later ones wait for it.
+
+extension Replica {
+    mutating func applyCommitted() {
+        while !isApplying, let next = unapplied.first {
+            let limit: Int = configuration.inlineTargets
+            isApplying = next.size > Replica.inlineBytes || (isLong(nil) && next.changesTargets(beyond: limit))
+            if isApplying { return effects.append(.run(Job(.apply(next, to: view)))) }
+            note(next.apply(to: &view))
+        }
+    }
+
+    /// The job has finished.
+    mutating func applied(_ result: Committed.Result, _ newView: ClusterHealthView) {
+        invariant(isApplying, "a job has applied what nobody waits for")
+        (view, isApplying) = (newView, false)
+        note(result)
+    }
+
+    private mutating func note(_ result: Committed.Result) {
+        guard let committed = unapplied.popFirst() else { return }
+        // An empty slice would keep the entries alive.
+        if unapplied.isEmpty { unapplied = [] }
+        isStale = true
+        if case .unreadable(let reason) = result { effects.append(.diverged(reason)) }
+        switch committed {
+        case .entry(let entry): note(result, of: entry)
+        case .snapshot(let snapshot): if case .restored(let keptHistory) = result { restored(snapshot, keptHistory: keptHistory) }
+        }
+    }
+
+    private mutating func note(_ result: Committed.Result, of entry: LogEntry) {
+        invariant(entry.index == appliedIndex.next, "entry \(entry.index) applied behind \(appliedIndex)")
+        switch result {
+        case .noop, .restored, .unreadable: break
+        case .membership(let membership):
+            targetsOrMembersChanged()
+            removed.applied(membership)
+            mayDropPeers = true
+        case .round(let round, let outcome): note(round, outcome, of: entry)
+        }
+        appliedIndex = entry.index
+        appliedTerm = entry.term
+        if let fetched = history.applied(entry, at: now), view.offer(fetched) { wantsSnapshot = true }
+        digestView(at: entry.index)
+        for (ticket, outcome) in requests.takeDecided(by: LogPosition(index: entry.index, term: entry.term)) {
+            effects.append(.answerRequest(ticket: ticket, outcome))
+        }
+    }
+
+    private mutating func targetsOrMembersChanged() {
+        maintenancePlanner?.viewChanged()
+        wishes.discardDraft()
+    }
+
+    private mutating func note(_ round: HealthRound, _ outcome: ClusterHealthView.ApplyOutcome, of entry: LogEntry) {
+        if let divergence = outcome.divergence { effects.append(.diverged("entry \(entry.index): \(divergence)")) }
+        // What is applied again after a start is no news.
+        let isNews = raft.hasCaughtUp(appliedThrough: appliedIndex)
+        if isNews, let gap = round.unwatched { effects.append(.unwatched(gap)) }
+        if isNews { effects += outcome.transitions.map { .transition($0) } + outcome.events.map { .rosterEvent($0) } }
+        let instant = now
+        if round.roster != nil { rosterPlanner?.rosterChanged(at: instant) }
+        if round.roster?.change != nil { targetsOrMembersChanged() }
+        // Another's round may have the same cluster time as this node's last one.
+        if ownRound != LogPosition(index: entry.index, term: entry.term) { clock.applied(view.clusterTime ?? round.clusterTime, at: now) }
+        let isOwn = roundInFlight?.index == entry.index && entry.term == raft.currentTerm && raft.isLeader
+        if let inFlight = roundInFlight, isOwn {
+            counters.commitDuration.record(now - inFlight.at)
+            pace.committed(after: now - inFlight.at)
+            lastRound = (entry.term, inFlight.at)
+            roundInFlight = nil
+        } else {
+            lastRound = (entry.term, now)
+        }
+        // A round of an earlier term may be of any age, so only its distance from a known one dates it.
+        if isNews, entry.term == raft.currentTerm || lastView != nil {
+            lastView =
+                isOwn
+                ? LastView(round.clusterTime, round.wallTime, proposedAt: lastRound?.at ?? now)
+                : LastView(round.clusterTime, round.wallTime, arrival: now, after: lastView)
+        }
+    }
+}

@@ -1,0 +1,24 @@
+// Which voters a leader can count on when others fail. Heartbeats need no disk, so a response alone says too little.
+
+extension RaftNode {
+    /// The longest lag of a voter that keeps up, in election timeouts. A majority of disks that slow still gives a view.
+    private static let mostTimeoutsOfLag: Int = 10
+
+    /// Voters beyond a majority that keep up; 0 when too few are left to commit. Nil unless this node leads.
+    public var failureTolerance: Int? {
+        role.leading.map { max(0, countKeepingUp(voters, $0) - Quorum.majority(of: voters.count)) }
+    }
+
+    /// A new leader counts a peer only once it has stored an entry of this term, because its lag is unknown until then.
+    func countKeepingUp(_ nodes: [NodeID], _ state: LeaderState) -> Int {
+        nodes.count { node in
+            guard node != id else { return isRecent(writesInFlight.first?.since) }
+            guard let progress = state.progress[node], isOfUse(node, state) else { return false }
+            return progress.match >= state.firstIndex && isRecent(progress.behindSince)
+        }
+    }
+
+    private func isRecent(_ waitingSince: MonotonicInstant?) -> Bool {
+        waitingSince.map { now < $0 + configuration.electionTimeout * RaftNode.mostTimeoutsOfLag } ?? true
+    }
+}

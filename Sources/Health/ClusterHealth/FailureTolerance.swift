@@ -1,0 +1,25 @@
+public import RaftCore
+
+/// How many voters may fail, as only the leader can know it. Its heartbeats tell the followers; the log does not hold it.
+public struct FailureTolerance: Equatable, Sendable {
+    /// Before the quorum is lost.
+    public var ofQuorum: Int
+    /// Nil while all probers have results for all their targets.
+    public var ofTargets: TargetTolerance?
+
+    public init(ofQuorum: Int, ofTargets: TargetTolerance? = nil) { (self.ofQuorum, self.ofTargets) = (ofQuorum, ofTargets) }
+}
+
+/// About the targets that have a verdict although some prober has no result for them, for example because it lacks their module.
+public struct TargetTolerance: Equatable, Sendable {
+    /// How many probers may fail before one of them is unknown.
+    public var probers: Int
+    /// How many of them the failure of a single prober makes unknown.
+    public var dependent: Int
+    /// Those probers, ascending.
+    public var indispensable: [NodeID]
+
+    public init(probers: Int, dependent: Int = 0, indispensable: [NodeID] = []) {
+        (self.probers, self.dependent, self.indispensable) = (probers, dependent, indispensable)
+    }
+}

@@ -1,0 +1,29 @@
+/// How many voters may fail, as the leader has last told this node.
+public struct ToleranceDocument: Codable, Equatable, Sendable {
+    /// Before the quorum is lost.
+    public var quorum: Int
+    /// Before a target is unknown for which some prober has no results; absent without such targets.
+    public var targets: Int?
+    /// How many of those the failure of a single node makes unknown.
+    public var dependent: Int
+    /// Those nodes, ascending.
+    public var indispensable: [String]
+
+    public init(quorum: Int, targets: Int? = nil, dependent: Int = 0, indispensable: [String] = []) {
+        (self.quorum, self.targets, self.dependent, self.indispensable) = (quorum, targets, dependent, indispensable)
+    }
+}
+
+extension StatusDocument {
+    /// Such as `3 targets depend on one node: a or b`; nil when none does. Both causes may concern the same targets.
+    var dependence: String? {
+        let counts: [Int] = [targets?.namedProbers?.dependent ?? 0, tolerance?.dependent ?? 0].filter { $0 > 0 }
+        guard let most = counts.max() else { return nil }
+        let all: [String] = ((targets?.namedProbers?.indispensable ?? []) + (tolerance?.indispensable ?? [])).sorted()
+        let nodes: [String] = all.indices.filter { $0 == 0 || all[$0] != all[$0 - 1] }.map { all[$0] }
+        let subject: String =
+            (counts.count > 1 ? "at least " : "") + (most == 1 ? "1 target depends" : "\(Words.number(most)) targets depend")
+        let cause: String = tolerance?.dependent ?? 0 > 0 ? ", because another prober has no results" : ""
+        return "\(subject) on one node: \(Words.list(nodes, joinedBy: "or"))\(cause)"
+    }
+}
