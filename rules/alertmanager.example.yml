@@ -1,5 +1,5 @@
 # An Alertmanager configuration to copy from: each problem is one notification, and none waits behind one of another kind.
-# Fill in the receivers.
+# Fill in the receivers. With peers, start each Alertmanager with --cluster.peer-timeout=5s.
 
 # A title and a text for receivers that have their own layout, such as chat and mail.
 templates:
@@ -41,7 +41,7 @@ route:
     # QuorumNodeDown has said it already, or the voter is in maintenance.
     - matchers: [alertname="QuorumAtRisk"]
       receiver: nobody
-    # Somebody has to look now.
+    # Somebody has to look now. Alertmanager retries QuorumPagesFailing here at each group_interval, which tests the pager.
     - matchers: [severity="critical"]
       receiver: pager
       # With every name in here, a lost quorum or a second dead member is a notification of its own. In a group with an older problem it
@@ -69,6 +69,8 @@ receivers:
   - name: pager
     # webhook_configs:
     #   - url: http://127.0.0.1:8080/pager
+    #     max_alerts: 50
+    #     http_config: {follow_redirects: false}
     # slack_configs:
     #   - api_url: https://…
     #     channel: "#on-call"
@@ -76,15 +78,24 @@ receivers:
     #     title: '{{ template "quorum.title" . }}'
     #     title_link: '{{ template "quorum.link" . }}'
     #     text: '{{ template "quorum.text" . }}'
+    #     fallback: '{{ template "quorum.title" . }}'
+    #     mrkdwn_in: [pretext]
+    #     http_config: {follow_redirects: false}
   # For warnings. It takes the same settings, such as another channel.
   - name: tickets
   - name: watchdog
+  # Alertmanager counts failures by integration, so give this one an integration that people do not use. If they have a webhook:
+  #   discord_configs: [{webhook_url: "https://switch.example/quorum", send_resolved: false}]
   - name: heartbeat
     # webhook_configs: [{url: "https://switch.example/quorum", send_resolved: false}]
   - name: nobody
 
-# The rules keep quiet about mere consequences. These cover warnings that began before their cause was known.
 inhibit_rules:
+  # While no page arrives, the dead man's switch has to say so.
+  - source_matchers: [alertname="QuorumPagesFailing"]
+    target_matchers: [alertname="QuorumLeaderAlive"]
+    equal: [quorum_cluster_id]
+  # The rules keep quiet about mere consequences. These cover warnings that began before their cause was known.
   - source_matchers: [alertname=~"QuorumNoLeader|QuorumViewStale|QuorumNoView|QuorumAllTargetsGone|QuorumMixedClusters"]
     target_matchers: [alertname=~"Quorum.+", alertname!~"QuorumServerDown|QuorumMostServersDown", severity="warning"]
     equal: [cluster, job]

@@ -5,6 +5,7 @@
 
 import contextlib
 import http.server
+import itertools
 import json
 import re
 import ssl
@@ -67,6 +68,11 @@ def words(message):
     return [line for line in message.splitlines() if line and not line.startswith(("Details: ", "All of them: ", "What to do: "))]
 
 
+def any_order(patterns, separator):
+    """The newest comes first, and targets that die together can be a second apart."""
+    return "(" + "|".join(map(separator.join, itertools.permutations(patterns))) + ")"
+
+
 class Website(http.server.ThreadingHTTPServer):
     """Responds with `status`, and not at all while `power` is cleared."""
 
@@ -116,7 +122,8 @@ def test_a_deploy_a_rack_and_a_failing_website_overlap(cleanup, tmp_path, start_
     # The deploy has stopped three of the switch's nine targets.
     for name in ["api-1", "api-2", "api-3"]:
         services[name].kill()
-    chat.expect("3 targets are down: api-1, api-2, api-3", *(f"{refused(f'api-{number}')}, since {TIME}" for number in [1, 2, 3]),
+    names = ["api-1", "api-2", "api-3"]
+    chat.expect("3 targets are down: " + any_order(names, ", "), any_order([f"{refused(name)}, since {TIME}" for name in names], "\n"),
                 "Start the service.", "Shared labels: switch sw1")
 
     shop.status = 503
@@ -126,9 +133,10 @@ def test_a_deploy_a_rack_and_a_failing_website_overlap(cleanup, tmp_path, start_
     for name in ["api-1", "api-2"]:
         services[name].start()
     timed_out = "Check the machine and the network, including a shared uplink of the probers."
-    of_rack = [", ".join(RACK), "Cause: the probe timed out", f"(Down since|The first is down since {TIME}, the last since) {TIME}",
+    of_rack = [any_order(RACK, ", "), "Cause: the probe timed out",
+               f"(Down since|The first is down since {TIME}, the last since) {TIME}",
                timed_out, "More than half of the 5 targets in rack r7 are down."]
-    chat.expect("5 targets are down, 4 of them in rack r7", f"{refused('api-3')}, since {TIME}", "Start the service.", *of_rack[:-1],
+    chat.expect("5 targets are down, 4 of them in rack r7", *of_rack[:-1], f"{refused('api-3')}, since {TIME}", "Start the service.",
                 of_rack[-1] + r"(\napi-\d recovered .*)*")
     chat.expect(f"db-1 at http://{rack.address}/db-1 is down: the probe timed out", f"Down since {TIME}", timed_out,
                 of_rack[-1], "Labels: rack r7, team db", receiver="db-pager")

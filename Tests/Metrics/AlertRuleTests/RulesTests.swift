@@ -21,7 +21,7 @@ struct RulesTests {
             #expect(alert.fields["runbook_url"]?.contains(link) == true, "\(alert.name)")
         }
         let headings = try Repository.text("docs/runbooks.md").matches(of: #/\n## (Quorum[A-Za-z]+)\n/#).map { String($0.1) }
-        #expect(headings.sorted() == (alerts.map(\.name) + [Alert.Name.heartbeat.rawValue]).sorted())
+        #expect(headings.sorted() == (alerts.map(\.name) + [Alert.Name.heartbeat.rawValue, "QuorumPagesFailing"]).sorted())
     }
 
     @Test func noAlertReadsTheViewOfAnInstance() throws {
