@@ -5,7 +5,7 @@ SHELL := /bin/bash
 .PHONY: demo test test-bundle scenarios simulate mutants bench bench-watch soak lab build package container test-package lint
 .PHONY: test-tools docs test-notifications test-upgrade screenshots protobuf dashboard bench-dashboard bench-page test-outage test-prometheus3
 .PHONY: kubernetes test-deploy test-c-ares check-release bench-slow-disks bench-sites bench-public-page test-leaks fuzz
-.PHONY: servers test-plain test-some
+.PHONY: servers test-plain test-some test-receivers
 
 # What the build needs, and what the tests need beside it: Debian's packages.
 BUILD_PACKAGES := git zlib1g-dev libcrypt-dev libsqlite3-dev libc-ares-dev libre2-dev libssl-dev libnghttp2-dev libyaml-dev libboost-dev
@@ -125,6 +125,14 @@ simulate:
 test-prometheus3: .build-prometheus3/usr/bin/promtool test-bundle
 	@$(call require,python3)
 	PATH="$(abspath $(<D)):$$PATH" $(RUN_TESTS) '^AlertRuleTests\.|/ServerNotifications/'
+
+CHECK_RECEIVERS = $(PYTHON) -B -m pytest -q --binary=$(DEBUG)/quorum-exporter \
+	Tests/App/Acceptance/{test_receivers,test_notify_flag,check_peers}.py
+
+# Most of its time goes to the waits of seven peers.
+test-receivers: servers test-bundle .build-prometheus3/usr/bin/promtool $(PYTHON_READY)
+	$(CHECK_RECEIVERS)
+	PATH="$(abspath .build-prometheus3/usr/bin):$$PATH" $(CHECK_RECEIVERS)
 
 .build-prometheus3/usr/bin/promtool:
 	Tests/Support/unpack-debian-packages.sh .build-prometheus3 sid prometheus promtool prometheus-alertmanager

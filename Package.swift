@@ -239,6 +239,7 @@ let targets: [Target] = [
         dependencies: [
             "Certificates", "CommandFixtures", "CommandParsing", "OperatorCommands", "ProbeHTTP", "ProbeRuntime", "StatusDocuments",
         ], path: "Tests/App/OperatorCommandsTests"),
+    .testTarget(name: "SetupFilesTests", dependencies: ["SetupFiles", "TestSupport"], path: "Tests/App/SetupFilesTests"),
 
     // Support
     .target(name: "Addresses", path: "Sources/Support/Addresses"),

@@ -21,12 +21,18 @@ public struct InitCommand: ParsableCommand {
             valueName: "machine"))
     var machines: [String]
 
-    @Option(help: ArgumentHelp("Slack's incoming webhook, or a receiver of Alertmanager's webhook format.", valueName: "url"))
-    var notify: String?
+    @Option(
+        help: ArgumentHelp(
+            "Who is notified; repeat it for several. The URL of Slack, Discord, Teams, ntfy or a webhook, "
+                + "'smtp://USER:PASSWORD@HOST:587?from=ADDRESS&to=ADDRESS', "
+                + "'https://api.telegram.org/botTOKEN/sendMessage?chat_id=NUMBER' or 'pagerduty:KEY'.", valueName: "url"))
+    var notify: [String] = []
 
     @Option(
-        help: ArgumentHelp("'slack' or 'webhook'. Default: 'slack' for Slack's own URLs, otherwise 'webhook'.", valueName: "format"))
-    var notifyFormat: String?
+        help: ArgumentHelp(
+            "For a URL whose host does not tell: slack, discord, teams, ntfy, telegram, pagerduty or webhook, which is the default. "
+                + "It can also precede its URL, as in ntfy+https://HOST/TOPIC.", valueName: "format"))
+    var notifyFormat: [String] = []
 
     @Option(help: ArgumentHelp("A dead man's switch, which gets a request every minute while the cluster works.", valueName: "url"))
     var heartbeat: String?
@@ -52,11 +58,10 @@ public struct InitCommand: ParsableCommand {
     }
 
     private func plan() throws -> SetupPlan {
-        let format: SetupPlan.Format? = notifyFormat.flatMap { SetupPlan.Format(rawValue: $0) }
-        guard format != nil || notifyFormat == nil else { throw ValidationError("--notify-format is unknown; allowed: slack or webhook") }
         do throws(SetupError) {
             return try SetupPlan(
-                machines: machines, cluster: cluster, notify: notify, format: format, heartbeat: heartbeat, alertmanagers: alertmanager)
+                machines: machines, cluster: cluster, notify: notify, formats: notifyFormat, heartbeat: heartbeat,
+                alertmanagers: alertmanager)
         } catch {
             throw ValidationError(error.description)
         }

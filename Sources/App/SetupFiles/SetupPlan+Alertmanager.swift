@@ -30,6 +30,7 @@ extension SetupPlan {
             flags.append("--cluster.listen-address=")
         } else {
             flags += ["--cluster.listen-address=0.0.0.0:\(Port.gossip.rawValue)", "--cluster.tls-config=\(tls)/gossip.yml"]
+            flags += AlertmanagerRoutes.peerFlags
             flags += machines.filter { $0 != machine }.map { "--cluster.peer=" + $0.address(.gossip) }
         }
         return """

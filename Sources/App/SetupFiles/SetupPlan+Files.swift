@@ -6,7 +6,6 @@ extension SetupPlan {
     /// - Parameter now: seconds since 1970.
     public func files(now: Int64) throws -> [SetupFile] {
         let authorities: Authorities = try Authorities(cluster: cluster, now: now)
-        let routes: AlertmanagerRoutes = try AlertmanagerRoutes(example: Bundled.routes, plan: self)
         var files: [SetupFile] = SetupFile.pair("ca/cluster/authority", authorities.cluster.issued)
         for machine in machines {
             var own: [SetupFile] = try nodeFiles(machine, authorities)

@@ -36,10 +36,11 @@ extension SetupPlan {
 
     private func steps(in directory: String) -> [String] {
         var steps: [String] = []
-        if notify == nil {
+        if notify.isEmpty {
             let file: String = runsAlertmanager ? "*/etc/prometheus/alertmanager.yml" : "alertmanager/routes.yml"
             steps.append("Nobody is notified yet, because there is no --notify. Fill in the receivers in \(directory)/\(file).")
         }
+        if routes.requirement > .base { steps.append(routes.requirement.reason) }
         if !runsAlertmanager {
             steps.append("Merge \(directory)/alertmanager/routes.yml into the configuration of each Alertmanager, and reload it.")
         }

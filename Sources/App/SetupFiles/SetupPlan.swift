@@ -3,31 +3,26 @@ import ExporterConfiguration
 
 /// What `quorum-exporter init` was asked for, checked.
 ///
-///     let plan = try SetupPlan(machines: ["a.example", "b.example", "c.example"], cluster: "production", notify: url)
+///     let plan = try SetupPlan(machines: ["a.example", "b.example", "c.example"], cluster: "production", notify: [url])
 ///     let files = try plan.files(now: now)
 ///     print(plan.nextSteps(in: "setup"))
 public struct SetupPlan: Sendable {
     let machines: [Machine]
     let cluster: String
-    let notify: ReceiverURL?
-    let notifiesSlack: Bool
+    let notify: [Receiver]
     let heartbeat: ReceiverURL?
+    let routes: AlertmanagerRoutes
     /// Those that the user runs already. Without any, each machine gets its own.
     let existingAlertmanagers: [WebURL]
-
-    /// What the receiver behind `--notify` understands.
-    public enum Format: String, CaseIterable, Sendable {
-        case slack, webhook
-    }
 
     /// As many as a node takes.
     private static let maximumAlertmanagers: Int = 8
 
     /// - Parameters:
     ///   - machines: each `HOST` or `NAME=HOST`.
-    ///   - format: by default `slack` for Slack's hosts, and otherwise `webhook`.
+    ///   - formats: of the receivers whose URLs tell none.
     public init(
-        machines: [String], cluster: String, notify: String? = nil, format: Format? = nil, heartbeat: String? = nil,
+        machines: [String], cluster: String, notify: [String] = [], formats: [String] = [], heartbeat: String? = nil,
         alertmanagers: [String] = []
     ) throws(SetupError) {
         self.machines = try Machine.all(machines)
@@ -35,13 +30,9 @@ public struct SetupPlan: Sendable {
             throw SetupError("--cluster.name \(cluster.quoted) is not a name; allowed: 1 to 63 of the characters A-Z a-z 0-9 . _ -")
         }
         self.cluster = cluster
-        if let notify { self.notify = try ReceiverURL(notify, flag: "--notify") } else { self.notify = nil }
+        self.notify = try Receiver.all(notify, formats: formats)
         if let heartbeat { self.heartbeat = try ReceiverURL(heartbeat, flag: "--heartbeat") } else { self.heartbeat = nil }
-        guard format == nil || notify != nil else { throw SetupError("--notify-format has no effect without --notify") }
-        guard heartbeat == nil || heartbeat != notify else {
-            throw SetupError("--heartbeat is the same as --notify; it gets a request every minute, so give it a dead man's switch")
-        }
-        notifiesSlack = format == .slack || (format == nil && self.notify?.isSlack == true)
+        routes = try AlertmanagerRoutes(pages: self.notify, heartbeat: self.heartbeat)
         existingAlertmanagers = try SetupPlan.parse(alertmanagers: alertmanagers)
     }
 

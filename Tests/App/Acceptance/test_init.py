@@ -11,6 +11,7 @@ import subprocess
 import pytest
 from alertmanagers import HURRIED, Webhook
 from programs import ROOT, eventually, start
+from receivers import Services
 
 SLACK = "https://hooks.slack.com/services/T0/B0/s3cret"
 AWKWARD = "https://me:s3cret@hooks.example:8443/a'b/%20:*&!|,[x]?k=$v#f"
@@ -62,7 +63,7 @@ def test_the_files_pass_their_checks_and_keep_their_secrets(binary, tmp_path, ma
     assert all(line.endswith("lists no targets") for line in checked.splitlines() if line.startswith("warning:"))
     assert "1 templates" in succeed(setup / name, "amtool", "check-config", ROUTES)
     routes = re.sub(r"(?m)^ *#.*\n", "", texts[setup / name / ROUTES])
-    assert routes.count("slack_configs") == routes.count("quorum.title") == (2 if {SLACK, "--notify-format=slack"} & {*flags} else 0)
+    assert routes.count("slack_configs") == routes.count("quorum.text") == (2 if {SLACK, "--notify-format=slack"} & {*flags} else 0)
     assert routes.count(SWITCH) == flags.count(SWITCH) and (not flags or routes.count(f'"{flags[1]}"') == 2)
     assert texts[setup / name / "etc/prometheus/alertmanager.tmpl"] == (ROOT / "rules/alertmanager.tmpl").read_text()
     assert texts[setup / "prometheus/quorum.rules.yml"] == (ROOT / "rules/quorum.rules.yml").read_text()
@@ -123,9 +124,9 @@ def test_nothing_is_overwritten(binary, tmp_path):
 
 
 def test_three_machines_page_and_admit_only_their_own(binary, network, cleanup, tmp_path):
-    webhook, setup = Webhook(cleanup), tmp_path / "setup"
+    webhook, services, setup = Webhook(cleanup), Services(cleanup), tmp_path / "setup"
     hosts = {name: f"127.0.0.{number}" for number, name in enumerate("abc", 11)}
-    succeed(tmp_path, binary, "init", *map("=".join, hosts.items()), "--notify", webhook.url, "--heartbeat", webhook.url + "switch")
+    succeed(tmp_path, binary, "init", *map("=".join, hosts.items()), "--notify", webhook.url, "--heartbeat", services.url + "/switch")
     (setup / "a/etc/quorum-exporter/targets.yml").write_text("- {targets: ['http://127.0.0.1:9/'], labels: {member: dead}}")
     for name, host in hosts.items():
         machine = setup / name
@@ -139,7 +140,10 @@ def test_three_machines_page_and_admit_only_their_own(binary, network, cleanup, 
         start(cleanup, machine, "node", *network.launcher, binary, "serve", configuration, f"--web.listen-address={host}:10310",
               f"--cluster.listen-address={host}:10311", f"--admin.socket=../{name}.socket", "--alert.for=0s", "--watch.interval=1s")
     webhook.wait_for("firing", "QuorumServerDown", "dead")
-    webhook.wait_for("firing", "QuorumLeaderAlive")
+
+    def is_fed():
+        assert "QuorumLeaderAlive" in str(services.messages["switch"])
+    eventually(is_fed)
 
     def command(*words):
         return eventually(lambda: succeed(setup, binary, *words, "--admin.socket=a.socket"))

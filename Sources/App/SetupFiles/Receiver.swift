@@ -1,0 +1,121 @@
+/// One destination of notifications, as an item of a list such as Alertmanager's `slack_configs`.
+///
+///     let chat = try Receiver("https://hooks.slack.com/services/T0/B0/secret")
+///     let own = try Receiver("ntfy+https://ntfy.example/pages")
+struct Receiver: Equatable, Sendable {
+    /// The text from which `init` makes the same receiver again. Nil for one in Alertmanager's own words.
+    let text: String?
+    /// Alertmanager's name, as in `NAME_configs` and in the label of its counters.
+    let integration: String
+    let requirement: AlertmanagerRequirement
+    /// Lines of a YAML mapping.
+    private let settings: [String]
+
+    /// What a receiver understands.
+    enum Format: String, CaseIterable, Sendable {
+        case slack, webhook, mail, discord, telegram, pagerduty, ntfy, teams
+    }
+
+    /// - Parameters:
+    ///   - format: by default the one that a prefix such as `slack+` names, or else the one that the scheme or the host tells.
+    ///   - flag: what messages call the text.
+    init(_ text: String, format: Format? = nil, flag: String = "--notify") throws(SetupError) {
+        let (prefix, rest): (Format?, String) = Format.split(text)
+        guard format == nil || prefix == nil || format == prefix else { throw SetupError("\(flag) is given two different formats") }
+        let told: Format? = Format(toldBy: rest)
+        guard let chosen = format ?? prefix ?? told ?? (rest.hasPrefix("http") ? .webhook : nil) else {
+            throw SetupError("\(flag) is not a URL; allowed: https://…, http://…, smtp://…, smtps://… or pagerduty:KEY")
+        }
+        let service: ServiceSettings = try ServiceSettings(rest, format: chosen, flag: flag)
+        self.text = chosen == told ?? .webhook ? rest : "\(chosen.rawValue)+\(rest)"
+        (integration, requirement, settings) = (service.integration, service.requirement, service.lines)
+    }
+
+    /// A receiver in Alertmanager's own words. `amtool check-config` judges them.
+    ///
+    /// - Parameter settings: a YAML mapping on one line, such as `{api_key: "…"}`.
+    init(integration: String, settings: String, flag: String) throws(SetupError) {
+        guard !integration.isEmpty, integration.unicodeScalars.allSatisfy({ ("a"..."z").contains($0) || ("0"..."9").contains($0) }) else {
+            throw SetupError("\(flag) names no integration of Alertmanager; allowed: a name such as opsgenie")
+        }
+        guard settings.hasPrefix("{"), settings.hasSuffix("}"), !settings.contains(where: \.isNewline) else {
+            throw SetupError("\(flag) has no settings of a receiver; allowed: a mapping")
+        }
+        (text, self.integration, requirement, self.settings) = (nil, integration, .base, [settings])
+    }
+
+    /// The values of the repeated `--notify` and `--notify-format`.
+    ///
+    /// With a format for each text, they pair in order. Fewer formats are for the URLs that tell none: one for all, or one for each.
+    static func all(_ texts: [String], formats names: [String]) throws(SetupError) -> [Receiver] {
+        let formats: [Format] = names.compactMap { Format(rawValue: $0) }
+        guard formats.count == names.count else {
+            throw SetupError("--notify-format is unknown; allowed: \(Format.allCases.map(\.rawValue).joined(separator: ", "))")
+        }
+        guard formats.isEmpty || !texts.isEmpty else { throw SetupError("--notify-format has no effect without --notify") }
+        let open: [Int] = texts.indices.filter {
+            formats.count == texts.count || (Format.split(texts[$0]).prefix ?? Format(toldBy: texts[$0])) == nil
+        }
+        guard formats.isEmpty || formats.count == open.count || (formats.count == 1 && !open.isEmpty) else {
+            throw SetupError("it is unclear which --notify each --notify-format is for. Put the format before its URL: slack+https://…")
+        }
+        var receivers: [Receiver] = []
+        for (position, text) in texts.enumerated() {
+            let format: Format? = formats.isEmpty ? nil : open.firstIndex(of: position).map { formats[min($0, formats.count - 1)] }
+            receivers.append(try Receiver(text, format: format, flag: texts.count == 1 ? "--notify" : "--notify number \(position + 1)"))
+        }
+        return receivers
+    }
+
+    func posts(to url: ReceiverURL) -> Bool { text.map { Format.split($0).rest == url.text } ?? false }
+
+    /// The item of its list, without indentation.
+    func lines(isUrgent: Bool) -> [String] {
+        // PagerDuty can derive an incident's urgency from it.
+        let severity: [String] = integration == "pagerduty" && text != nil ? ["severity: \(isUrgent ? "critical" : "warning")"] : []
+        return (settings + severity).enumerated().map { ($0.offset == 0 ? "- " : "  ") + $0.element }
+    }
+}
+
+extension Receiver.Format {
+    /// Nil for a URL that may be anybody's.
+    fileprivate init?(toldBy text: String) {
+        if text.hasPrefix("smtp://") || text.hasPrefix("smtps://") {
+            self = .mail
+        } else if text.hasPrefix(ServiceSettings.pagerDutyPrefix) {
+            self = .pagerduty
+        } else {
+            do throws(SetupError) {
+                self.init(toldBy: try ReceiverURL(text, flag: ""))
+            } catch {
+                // The receiver's own check says what is wrong with it.
+                return nil
+            }
+        }
+    }
+
+    private init?(toldBy url: ReceiverURL) {
+        func isIn(_ domains: String...) -> Bool { domains.contains { url.host == $0 || url.host.hasSuffix("." + $0) } }
+        if isIn("hooks.slack.com", "hooks.slack-gov.com") {
+            self = .slack
+        } else if isIn("discord.com", "discordapp.com") {
+            self = url.path.last == "slack" ? .slack : .discord
+        } else if isIn("api.telegram.org") {
+            self = .telegram
+        } else if isIn("events.pagerduty.com", "events.eu.pagerduty.com") {
+            self = .pagerduty
+        } else if isIn("ntfy.sh"), !url.parameterNames.contains(where: ServiceSettings.ntfyTemplateNames.contains) {
+            self = .ntfy
+        } else if isIn("logic.azure.com", "api.powerplatform.com", "webhook.office.com") {
+            self = .teams
+        } else {
+            return nil
+        }
+    }
+
+    /// Takes `slack+` off `slack+https://chat.example/`.
+    fileprivate static func split(_ text: String) -> (prefix: Receiver.Format?, rest: String) {
+        guard let format = allCases.first(where: { text.hasPrefix($0.rawValue + "+") }) else { return (nil, text) }
+        return (format, String(text.dropFirst(format.rawValue.count + 1)))
+    }
+}

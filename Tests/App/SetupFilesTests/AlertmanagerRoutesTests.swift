@@ -1,0 +1,73 @@
+import Foundation
+import TestSupport
+import Testing
+
+@testable import SetupFiles
+
+@Suite struct AlertmanagerRoutesTests {
+    private static let page: [String] = ["alertname=QuorumServerDown", "severity=critical"]
+
+    /// The receiver that Alertmanager's own code finds for each set of labels.
+    private func receivers(in configuration: String, of alerts: [[String]]) throws -> [String] {
+        try withTemporaryFolder { folder in
+            try configuration.write(to: folder.appending(path: "routes.yml"), atomically: true, encoding: .utf8)
+            return try alerts.map { labels in
+                let (process, pipe): (Process, Pipe) = (Process(), Pipe())
+                process.executableURL = URL(filePath: try #require(Programs.path(of: "amtool")))
+                process.arguments = ["config", "routes", "test", "--config.file=\(folder.path)/routes.yml"] + labels
+                (process.standardOutput, process.standardError) = (pipe, pipe)
+                try process.run()
+                let output: String = String(decoding: try pipe.fileHandleForReading.readToEnd() ?? Data(), as: UTF8.self)
+                process.waitUntilExit()
+                return output.trimmingCharacters(in: .newlines)
+            }
+        }
+    }
+
+    @Test(.needs("amtool")) func anOwnerGetsThePagesOfItsTargetsOnBothRoutes() throws {
+        let own: Receiver = try Receiver(integration: "opsgenie", settings: #"{api_key: "key"}"#, flag: "own")
+        let routes: AlertmanagerRoutes = try AlertmanagerRoutes(
+            pages: [try Receiver("pagerduty:key")],
+            owners: [
+                try OwnerRoute(name: "no", matchers: ["team = db", #"env!="test""#], receivers: [own]),
+                try OwnerRoute(name: "007", matchers: [#"rack=~r\d+"#], receivers: []),
+                try OwnerRoute(name: "no", matchers: [#"note="a, receiver: ü's""#], receivers: [own]),
+            ])
+        let alerts: [[String]] = [
+            ["team=db"], ["team=db", "reason=certificate"], ["team=db", "env=test"], ["rack=r7"], [#"note="a, receiver: ü's""#],
+        ].map { Self.page + $0 }
+        #expect(try receivers(in: routes.whole, of: alerts) == ["no", "no", "pager", "007", "no"])
+        let merged: String = routes.toMerge.replacing("\nroute:\n", with: "\nroute:\n  receiver: quorum-nobody\n")
+        #expect(try receivers(in: merged, of: Array(alerts.suffix(3))) == ["quorum-pager", "quorum-007", "quorum-no"])
+    }
+
+    @Test(arguments: ["team", "team=", "=db", "a=b,c=d", #"team="db"#, "team=d\nb", "team==db", "1=2"])
+    func aBadMatcherIsRefused(text: String) {
+        #expect(throws: SetupError.self) { try OwnerRoute(name: "db", matchers: [text], receivers: []) }
+    }
+
+    @Test func twoReceiversCannotShareAName() throws {
+        let one: OwnerRoute = try OwnerRoute(name: "db", matchers: ["a=b"], receivers: [try Receiver("pagerduty:key")])
+        for name in ["db", "pager", "heartbeat"] {
+            let other: OwnerRoute = try OwnerRoute(name: name, matchers: ["c=d"], receivers: [])
+            #expect(throws: SetupError.self) { try AlertmanagerRoutes(pages: [], owners: [one, other]) }
+        }
+    }
+
+    @Test func anOwnersReceiverCountsForTheHeartbeatAndForTheVersion() throws {
+        let receivers: [Receiver] = [try Receiver("https://hooks.example/"), try Receiver("teams+https://flow.example/")]
+        let routes: AlertmanagerRoutes = try AlertmanagerRoutes(
+            pages: [try Receiver("pagerduty:key")], owners: [try OwnerRoute(name: "db", matchers: ["team=db"], receivers: receivers)],
+            heartbeat: try ReceiverURL("https://switch.example/", flag: "heartbeat"))
+        #expect(routes.requirement.version == "0.28")
+        #expect(routes.whole.contains(#"discord_configs: [{webhook_url: "https://switch.example/""#))
+    }
+
+    @Test(arguments: [Receiver.Format.slack, .webhook, .discord, .ntfy, .teams])
+    func theTextOfAReceiverKeepsItsFormat(format: Receiver.Format) throws {
+        for url in ["https://hooks.slack.com/a", "https://ntfy.sh/a", "http://chat.example/a"] {
+            let receiver: Receiver = try Receiver(url, format: format)
+            #expect(try Receiver(try #require(receiver.text)) == receiver)
+        }
+    }
+}
