@@ -134,7 +134,7 @@ let targets: [Target] = [
             "TargetProbes", "TestSupport",
         ], path: "Tests/Probing/TargetProbesTests"),
     .testTarget(
-        name: "WatchListTests", dependencies: ["Addresses", "ClusterHealth", "DocumentFiles", "WatchList"],
+        name: "WatchListTests", dependencies: ["Addresses", "ClusterHealth", "DocumentFiles", "RaftCore", "WatchList"],
         path: "Tests/Probing/WatchListTests"),
 
     // Metrics

@@ -130,7 +130,7 @@ groups:
       - record: instance:quorum_node_metric:last
         expr: |
           label_replace(
-            {__name__=~"quorum_(node_ready|place_fit|config_last_reload_successful|target_list_(differs|refused))"},
+            {__name__=~"quorum_(node_ready|place_fit|config_last_reload_successful|target_list_(differs|refused|held))"},
             "metric", "$1", "__name__", "(.*)")
           * on (cluster, job, instance) group_left (member) quorum_node_info
           or
@@ -910,6 +910,19 @@ groups:
             `quorum-exporter status` on that node names the file and the line.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumwatchlistrefused{{ end }}'
 
+      - alert: QuorumWatchListHeld
+        expr: |
+          max without (metric) (instance:quorum_node_metric:last{metric="quorum_target_list_held"}) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Node {{ $labels.member }} of cluster {{ or $labels.cluster $labels.job }} holds back its target list
+          description: |-
+            Its file is no edit of the active list. On that node, `quorum-exporter watch export --output FILE` gets the active list back,
+            and `quorum-exporter watch apply FILE` replaces it.
+          runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumwatchlistheld{{ end }}'
+
       - alert: QuorumTargetSourceStale
         expr: |
           source:quorum_target_source_stale:last == 1
@@ -926,6 +939,7 @@ groups:
         expr: |
           max without (metric) (instance:quorum_node_metric:last{metric="quorum_target_list_differs"}) == 1
           unless max without (metric) (instance:quorum_node_metric:last{metric="quorum_target_list_refused"}) == 1
+          unless max without (metric) (instance:quorum_node_metric:last{metric="quorum_target_list_held"}) == 1
         for: 1h
         labels:
           severity: warning

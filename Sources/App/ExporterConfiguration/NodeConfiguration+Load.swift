@@ -49,9 +49,11 @@ extension NodeConfiguration {
         var reader = SettingsReader(settings: outer, mistakes: commandLine.mistakes)
         guard let path = reader.value(of: OptionTable.configFile) else { return reader }
         do throws(FileProblem) {
-            let file = YAMLSource(path: path.value, bytes: try files.read(path.value), options: OptionTable.all)
+            let bytes: [UInt8] = try files.read(path.value)
+            let file = YAMLSource(path: path.value, bytes: bytes, options: OptionTable.all)
             let settings = file.settings.merging(outer) { $1 }
             reader = SettingsReader(settings: settings, mistakes: reader.mistakes + file.mistakes)
+            reader.isFileGenerated = bytes.starts(with: Setup.heading.utf8)
             for (option, consequence) in protections where settings[option.key] == nil {
                 reader.warnings += file.warning(ifEmpty: [option.key], so: consequence)
             }
@@ -75,6 +77,7 @@ extension NodeConfiguration {
         let watch = Watch.read(&reader)
         let prometheus = Prometheus.read(&reader)
         let alerts: Alerts? = Alerts.read(&reader)
+        setup = Setup.read(&reader)
         moduleFile = reader.value(of: OptionTable.probeConfigFile)?.value
         maintenanceFile = reader.value(of: OptionTable.maintenanceFile)?.value
         let log = Log.read(&reader)
@@ -184,9 +187,11 @@ extension NodeConfiguration.Watch {
         let timeout = reader.value(of: OptionTable.watchTimeout)
         let exportsLatency = reader.value(of: OptionTable.watchLatencyMetrics)?.value ?? true
         let thresholds: WarningThresholds = WarningThresholds.read(&reader)
+        let protectsList: Bool = reader.value(of: OptionTable.watchProtect)?.value ?? false
         guard let interval = reader.value(of: OptionTable.watchInterval) else { return nil }
         return NodeConfiguration.Watch(
-            files: files, interval: interval.value, timeout: timeout?.value, exportsLatency: exportsLatency, thresholds: thresholds)
+            files: files, interval: interval.value, timeout: timeout?.value, exportsLatency: exportsLatency, thresholds: thresholds,
+            protectsList: protectsList)
     }
 
     static func readFiles(_ reader: inout SettingsReader) -> [String] {

@@ -33,6 +33,11 @@ extension NodeConfiguration {
                 let bytes: [UInt8] = try files.read(path.value)
                 guard bytes.count <= maximumBytes else { throw FileProblem("is too large") }
                 guard let type = type(of: bytes) else { throw FileProblem("is no such image") }
+                if type == "svg+xml", let root = rootElement(of: bytes), !declaresNamespace(root) {
+                    reader.warnings.append(
+                        "\(path.place): browsers will not show \(MistakeText.quoted(path.value)), because its <svg> element lacks "
+                            + #"xmlns="http://www.w3.org/2000/svg""#)
+                }
                 return Logo(contentType: "image/" + type, bytes: bytes)
             } catch {
                 let allowed: String = "a PNG, JPEG, WebP or SVG file of at most \(maximumBytes >> 10) KiB"
@@ -45,13 +50,23 @@ extension NodeConfiguration {
             if bytes.starts(with: [0x89, 0x50, 0x4E, 0x47]) { return "png" }
             if bytes.starts(with: [0xFF, 0xD8, 0xFF]) { return "jpeg" }
             if bytes.starts(with: "RIFF".utf8), bytes.dropFirst(8).starts(with: "WEBP".utf8) { return "webp" }
-            // The first element, after the XML declaration, comments and the document type.
+            return rootElement(of: bytes)?.starts(with: "svg".utf8) == true ? "svg+xml" : nil
+        }
+
+        /// An SVG element inside a page needs none, so one that was copied from there has none.
+        private static func declaresNamespace(_ element: ArraySlice<UInt8>) -> Bool {
+            let attributes: [UInt8] = element.filter { $0 > 0x20 }
+            return ["xmlns=", "xmlns:svg="].contains { attributes.firstRange(of: $0.utf8) != nil }
+        }
+
+        /// What follows the `<` of the first element, after the XML declaration, comments and the document type.
+        private static func rootElement(of bytes: [UInt8]) -> ArraySlice<UInt8>? {
             var isInComment: Bool = false
             for tag in bytes.split(separator: UInt8(ascii: "<"), omittingEmptySubsequences: false).dropFirst() {
                 if isInComment || tag.starts(with: "!--".utf8) {
                     isInComment = tag.firstRange(of: "-->".utf8) == nil
                 } else if !tag.starts(with: "?".utf8), !tag.starts(with: "!".utf8) {
-                    return tag.starts(with: "svg".utf8) ? "svg+xml" : nil
+                    return tag
                 }
             }
             return nil

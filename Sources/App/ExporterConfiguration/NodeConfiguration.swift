@@ -15,6 +15,7 @@ public struct NodeConfiguration: Equatable, Sendable {
     public let watch: Watch
     public let prometheus: Prometheus
     public let alerts: Alerts
+    public let setup: Setup
     /// The path of the file with probe modules; nil when only the built-in probes are used.
     public let moduleFile: String?
     /// The path of the file with recurring maintenance windows.
@@ -131,6 +132,8 @@ public struct NodeConfiguration: Equatable, Sendable {
         /// Whether `/metrics` has a series for each target's latency.
         public var exportsLatency = true
         public var thresholds: WarningThresholds = WarningThresholds()
+        /// Whether a changed file is held back while it is no edit of the active list.
+        public var protectsList: Bool = false
     }
 
     /// Logging.

@@ -14,12 +14,12 @@ public enum OptionTable {
             clusterTLSAuthority.description, clusterAllowPlaintext.description, storagePath.description,
             raftHeartbeatInterval.description, raftElectionTimeout.description, raftSnapshotEntries.description, healthInterval.description,
             healthDownAfter.description, healthUpAfter.description, healthResourceMetrics.description, watchFile.description,
-            watchInterval.description, watchTimeout.description, watchLatencyMetrics.description,
+            watchProtect.description, watchInterval.description, watchTimeout.description, watchLatencyMetrics.description,
         ] + warnings.map(\.option.description) + [
             prometheus.description,
             prometheusJob.description,
             prometheusConfigFile.description, prometheusInterval.description, probeConfigFile.description, maintenanceFile.description,
-        ] + alerts + [
+        ] + alerts + setup + [
             logLevel.description, logFormat.description,
             debugRecord.description, configFile.description,
         ]
@@ -128,6 +128,10 @@ public enum OptionTable {
         help: "File or pattern, such as `racks/*.json`, with the targets to probe, in the format of Prometheus's file_sd_configs. It is "
             + "read again when it changes. `MODULE=PATTERN` gives the files a default module.",
         parse: ValueParsers.path)
+    static let watchProtect: ConfigurationOption<Bool> = ConfigurationOption(
+        "watch.protect", "", .boolean, default: "false",
+        help: "Holds back a changed `--watch.file` that is no edit of the active list, so that a stale copy deletes no targets.",
+        parse: ValueParsers.boolean)
     static let watchInterval = ConfigurationOption(
         "watch.interval", "DURATION", default: "5s", help: "Time between two probes of a target.",
         parse: ValueParsers.duration(.milliseconds(200), .seconds(3_600)))

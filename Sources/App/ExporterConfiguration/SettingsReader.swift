@@ -2,6 +2,8 @@
 struct SettingsReader {
     private(set) var mistakes: [String]
     var warnings: [String] = []
+    /// Whether `init` has written the configuration file.
+    var isFileGenerated: Bool = false
     private let settings: [String: [Located<String>]]
 
     /// - Parameters:

@@ -1,14 +1,23 @@
+import ClusterHealth
 import ClusterRecovery
 import MetricsServer
 import NodeReplica
 import RaftCore
+import WireFormat
 
 extension AdminRoutes {
     /// The applied view is one value, so the copy is consistent and has only committed changes. It needs no quorum.
     func backup(_ request: WebRequest) async throws -> WebResponse {
-        let snapshot = driver.snapshot
-        // After a start, the view lacks the log's entries until a leader says that they are committed.
-        guard snapshot.caughtUp, let own = snapshot.status.membership?.member(snapshot.status.id) else {
+        let (published, unapplied): (ReplicaSnapshot, [LogEntry]) = await driver.snapshotAndUnappliedEntries
+        var snapshot: ReplicaSnapshot = published
+        // After a start, the view lacks the log's entries until a leader says that they are committed. Without one, `watch export` asks
+        // for what the store ends with.
+        let takesStored: Bool = !snapshot.caughtUp && snapshot.status.leader == nil && request.queryValue("stored") == "true"
+        for entry in takesStored ? unapplied : [] {
+            try snapshot.view.apply(entry)
+            snapshot.appliedIndex = entry.index
+        }
+        guard snapshot.caughtUp || takesStored, let own = snapshot.status.membership?.member(snapshot.status.id) else {
             let text =
                 "this node has not caught up with a leader since its start. If the quorum is lost for good, stop it and use 'recover'"
             return try refused(refusal(503, "no_round", text))
@@ -17,4 +26,8 @@ extension AdminRoutes {
         let state = SavedState(clusterName: clusterName, memberName: own.name, position: position, view: snapshot.view)
         return WebResponse(contentType: "application/octet-stream", body: BackupFile.encode(state))
     }
+}
+
+extension NodeDriver {
+    fileprivate var snapshotAndUnappliedEntries: (ReplicaSnapshot, [LogEntry]) { (node.published, node.unappliedEntries) }
 }

@@ -21,7 +21,9 @@ extension AdminRoutes {
         [
             Route(.post, "/api/v1/targets", handler: watch),
             Route(.delete, "/api/v1/targets/sources", handler: dropSource),
-            Route(.get, "/api/v1/targets/settings") { _ in try json(ListSettingsDocument(hasModuleFile: modules.current.digest != nil)) },
+            Route(.get, "/api/v1/targets/settings") { _ in
+                try json(ListSettingsDocument(hasModuleFile: modules.current.digest != nil, files: ownList?.paths))
+            },
         ]
     }
 

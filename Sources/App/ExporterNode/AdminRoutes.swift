@@ -25,6 +25,7 @@ struct AdminRoutes: Sendable {
     var alerts: AlertService?
     var silences: SilenceService?
     var servesPublicPage: Bool = false
+    var ownList: OwnListFiles?
 
     /// The most a request waits, whatever its client would.
     static let maximumBudget = Duration.seconds(60)

@@ -56,7 +56,9 @@ extension Exporter {
             ] + checksOfEachStart, configuration)
         let planned: [String] = windows?.summary(targets: configuration.prometheus.servers.isEmpty ? watched.targets : nil) ?? []
         let strangers: [String] = strangeProbers(of: watched.targets ?? [], configuration.cluster, store)
-        let warnings = strangers + configuration.warnings + [configuration.web.certificateWarning].compactMap(\.self)
+        let warnings: [String] =
+            strangers + configuration.warnings + [configuration.web.certificateWarning].compactMap(\.self)
+            + WatchedCertificates(configuration).errors
         let alerts: String = configuration.alerts.summary.map { "\nit \($0)" } ?? ""
         return start(configuration.cluster, store) + watched.summary + alerts
             + (planned + warnings.map { "warning: \($0)" }).map { "\n\($0)" }.joined()

@@ -74,6 +74,7 @@ extension Documents {
             var item: TargetEventDocument = TargetEventDocument(
                 event: event.kind.label, count: Int(event.count), names: event.names, labels: document(event.labels),
                 reason: event.problem?.label, at: timestamp(event.wallTime))
+            if event.removed > 0 { item.removed = Int(event.removed) }
             let titled: [String] = event.names.map(titles.title(of:))
             if titled != event.names { item.titles = titled }
             return item

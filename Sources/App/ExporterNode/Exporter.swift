@@ -90,9 +90,10 @@ public enum Exporter {
         let replica = try head.replica()
         let recorder = try configuration.recordingPath.map { try FlightRecorder(path: $0, head: head, logger: logger) }
         let hello = hello(configuration, own: own, clusterID: recovered.clusterID, boot: BootID(random.next()))
-        let settings = NodeSettings(
+        var settings: NodeSettings = NodeSettings(
             own: own, hello: hello, start: startingPoint.start(cluster), firstPeers: startingPoint.peers(cluster),
             newClusterID: ClusterID(high: random.next(), low: random.next()), provesNames: cluster.tls != nil)
+        settings.protectsList = configuration.watch.protectsList
         let driver = NodeDriver(
             executor: executor, node: Node(settings: settings, replica: replica), store: store, recorder: recorder, logger: logger)
         let transport = try ClusterTransport(
@@ -256,12 +257,16 @@ public enum Exporter {
     ) throws -> ServiceGroup {
         let logger = log.makeLogger()
         let telemetry = NodeTelemetry()
-        let ownList = OwnListFiles(patterns: configuration.watch.files, hasModuleFile: configuration.moduleFile != nil)
+        let ownList = OwnListFiles(
+            patterns: configuration.watch.files, hasModuleFile: configuration.moduleFile != nil,
+            isProtected: configuration.watch.protectsList)
         let windows: ActiveWindows = ActiveWindows(path: configuration.maintenanceFile, logger: logger)
         try windows.reload()
         let board = ProbeBoard()
         let isStopping = StopFlag()
         let security = try configuration.web.file.map { try WebSecurity($0) }
+        let setup: SetupWatch = SetupWatch(
+            configuration, driver: driver, ownList: ownList, transport: transport, security: security, logger: logger)
         let documents = Documents(
             own: own, clusterName: configuration.cluster.name, startedAt: startedAt, staleAfter: configuration.health.downAfter,
             startPatience: max(.seconds(10), configuration.raft.electionTimeout * 4),
@@ -273,7 +278,7 @@ public enum Exporter {
             telemetry: telemetry, probes: board, log: log.output, reloader: reload.reloader, member: own.name, isStopping: isStopping,
             watcher: watcher, ownList: ownList, divergedAt: DivergenceMark.found(in: configuration.storagePath, logger: logger)?.at,
             modules: modules, windows: windows, servesProbeRoute: configuration.web.allowsProbe, deliveries: alerts?.board,
-            sendsWarnings: alerts?.settings.sendsWarnings)
+            sendsWarnings: alerts?.settings.sendsWarnings, setup: setup)
         let routes = WebRoutes(
             driver: driver, facts: facts, renderer: ScrapeRenderer(), documents: documents, telemetry: telemetry,
             telemetryPath: configuration.web.telemetryPath, proofBudget: configuration.raft.electionTimeout,
@@ -320,7 +325,7 @@ public enum Exporter {
                     driver: driver, clusterName: configuration.cluster.name, listensForMembers: listensForMembers,
                     provesNames: configuration.cluster.tls != nil, thresholds: try ThresholdCheck(configuration.watch),
                     modules: modules, polledSources: configuration.prometheus.servers, alerts: alerts, silences: silences,
-                    servesPublicPage: configuration.web.publicAddress != nil
+                    servesPublicPage: configuration.web.publicAddress != nil, ownList: ownList
                 ).routes
                 + [reload.reloader.route(isAllowed: true)], limits: AdminRoutes.limits, logger: logger,
             onListening: {
@@ -330,10 +335,11 @@ public enum Exporter {
         let sampling = SamplingService(
             driver: driver, runner: ProbeRunner(folder: configuration.storagePath), board: board,
             storage: StorageWatch(store, logger: logger), interval: configuration.health.interval,
-            measuresResources: configuration.health.reportsResources, modules: modules, windows: windows, deliveries: alerts?.board)
+            measuresResources: configuration.health.reportsResources, modules: modules, windows: windows, deliveries: alerts?.board,
+            setup: setup)
         var all: [any Service] = [
             DriverService(driver: driver, store: store, recorder: recorder), TransportService(transport: transport),
-            WatcherService(watcher: watcher), WaitingService(driver: driver, logger: logger), sampling, web, admin, reload,
+            WatcherService(watcher: watcher), WaitingService(driver: driver, logger: logger), sampling, web, admin, reload, setup,
         ]
         if !configuration.watch.files.isEmpty {
             all.append(OwnListService(driver: driver, files: ownList, logger: logger))

@@ -189,6 +189,7 @@ extension NodeDriver {
         case .up: logger.info("\(event.subject) up\(event.details)")
         case .blind: logger.error("the state of all targets is unknown: too few probers are ready")
         case .sighted: logger.info("enough probers are ready again")
+        case .list where event.removed > 0: logger.info("a list of \(event.count) targets is active, and has removed \(event.removed)")
         case .list: logger.info("a list of \(event.count) targets is active")
         }
     }

@@ -37,6 +37,7 @@ struct NodeFactsSource: Sendable {
     var deliveries: DeliveryBoard?
     /// `--alert.warnings`; nil without an Alertmanager.
     var sendsWarnings: Bool?
+    var setup: SetupWatch?
 
     /// Whether the node has caught up with the cluster and goes on: what `/-/ready` answers, and every document and metric that says so.
     func isReady(_ snapshot: ReplicaSnapshot) -> Bool { snapshot.caughtUp && !isStopping.isSet }

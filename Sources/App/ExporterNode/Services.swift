@@ -66,6 +66,7 @@ struct SamplingService: Service {
     var modules = ActiveModules()
     var windows: ActiveWindows = ActiveWindows()
     var deliveries: DeliveryBoard?
+    var setup: SetupWatch?
 
     func run() async throws {
         await cancelWhenGracefulShutdown {
@@ -86,6 +87,7 @@ struct SamplingService: Service {
         sample.modulesDigest = modules.current.digest
         sample.windowsDigest = windows.content?.sharedDigest
         deliveries?.describe(in: &sample)
+        if let setup { sample.setup = await setup.report() }
         guard measuresResources else { return sample }
         let round = await runner.measure()
         board.post(round)

@@ -51,6 +51,7 @@ struct WebRoutes: Sendable {
         var node = await facts.facts(snapshot, servesView: view != nil)
         node.targetSources = await driver.sources(polled: polledSources).map(\.facts)
         node.targetListRefused = await driver.errors(of: facts.ownList).map { !$0.isEmpty }
+        if facts.ownList.isProtected { node.targetListHeld = await driver.holdsList(of: facts.ownList) }
         if exportsLatency { node.targetLatencies = facts.watcher.latencies(of: snapshot.view.roster) }
         return try await scrape(node: node, view: view, request)
     }
@@ -163,6 +164,8 @@ struct WebRoutes: Sendable {
         let sources = await driver.sources(polled: polledSources)
         if !sources.isEmpty { document.targetSources = sources }
         if let errors = await driver.errors(of: facts.ownList), !errors.isEmpty { document.targetListErrors = errors }
+        document.targetListHeld = await driver.heldDocument(of: facts.ownList)
+        document.setup = facts.setup?.document(snapshot, deliveries: facts.deliveries)
         facts.modules.describe(in: &document, view: snapshot.view)
         facts.windows.describe(in: &document, view: snapshot.view)
         document.alerting = facts.deliveries?.document

@@ -28,6 +28,15 @@ struct NodeOptions: ParsableArguments {
         NodeOptions.socketPath(adminSocket: adminSocket, storagePath: storagePath, environment)
     }
 
+    /// The node's storage path; nil when only a socket is named.
+    func storage(_ environment: [String: String] = ProcessInfo.processInfo.environment) -> String? {
+        if let storagePath { return storagePath }
+        guard adminSocket == nil else { return nil }
+        if let storage = environment["QUORUM_STORAGE_PATH"], !storage.isEmpty { return storage }
+        guard environment["QUORUM_ADMIN_SOCKET", default: ""].isEmpty else { return nil }
+        return String(socketPath(environment).dropLast("admin.sock".count))
+    }
+
     /// The storage path of the service that the Debian package installs.
     static let serviceStorage = "/var/lib/quorum-exporter"
 

@@ -26,13 +26,23 @@ package enum PrivateFiles {
         for file in files { try write(Array(file.text.utf8), to: file.path, mode: file.mode) }
     }
 
-    static func write(_ bytes: [UInt8], to path: String, mode: mode_t) throws(CommandFailure) {
+    /// Replaces the content of a file in one step. It keeps its owner and mode, and a link to it stays. A new file is private.
+    static func replace(_ path: String, by bytes: [UInt8]) throws(CommandFailure) {
+        var former: stat = stat()
+        guard unsafe stat(path, &former) == 0 else { return try write(bytes, to: path, mode: 0o600) }
+        guard former.st_mode & S_IFMT == S_IFREG else { throw CommandFailure(description: "\(path): is not a regular file") }
+        try write(bytes, to: URL(filePath: path).resolvingSymlinksInPath().path, mode: 0o600, like: former)
+    }
+
+    /// - Parameter former: a file whose owner and mode the new one gets.
+    static func write(_ bytes: [UInt8], to path: String, mode: mode_t, like former: stat? = nil) throws(CommandFailure) {
         let new = path + ".new"
         try makeFolder(of: path)
         _ = unsafe unlink(new)
         let descriptor = unsafe open(new, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode)
         guard descriptor >= 0 else { throw failure(new) }
-        let isWritten = SystemCalls.write(bytes, to: descriptor) && fsync(descriptor) == 0
+        let isOwned: Bool = former.map { fchown(descriptor, $0.st_uid, $0.st_gid) == 0 && fchmod(descriptor, $0.st_mode & 0o777) == 0 } ?? true
+        let isWritten = isOwned && SystemCalls.write(bytes, to: descriptor) && fsync(descriptor) == 0
         let problem = isWritten ? nil : failure(new)
         close(descriptor)
         if let problem {

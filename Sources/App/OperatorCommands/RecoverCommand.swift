@@ -1,7 +1,6 @@
 import ClusterHealth
 import ClusterRecovery
 public import CommandParsing
-import FoundationEssentials
 import Glibc
 import LogStorage
 import RaftCore
@@ -51,11 +50,11 @@ public struct RecoverCommand: ParsableCommand {
     }
 
     private func recover() throws {
-        let restored = try backup.map { try BackupFile.decode($0 == "-" ? Self.readStandardInput() : Self.read($0)) }
+        let restored = try backup.map { try SavedState(backup: $0) }
         let noStore = CommandFailure(description: "\(storagePath): there is no store. --from FILE recovers from a backup")
         guard unsafe restored != nil || access(storagePath, F_OK) == 0 || errno != ENOENT else { throw noStore }
         let store = try StoppedStore(path: storagePath)
-        guard let state = try restored ?? Self.state(in: store) else { throw noStore }
+        guard let state = try restored ?? SavedState(in: store) else { throw noStore }
         let old = restored == nil ? nil : Self.replaced(in: store)
         let (name, members) = (memberName ?? old?.member ?? state.memberName, state.view.membership?.members ?? [])
         let others = Words.list(members.map(\.name).filter { $0 != name }.sorted()).printable
@@ -84,10 +83,6 @@ public struct RecoverCommand: ParsableCommand {
         }
     }
 
-    private static func state(in store: StoppedStore) throws -> SavedState? {
-        try store.read().map { try SavedState(clusterName: $0.cluster, memberName: $0.member, stored: $0.state) }
-    }
-
     /// Describes the store that a backup replaces, because the store may be newer. Nil when there is none.
     private static func replaced(in store: StoppedStore) -> (member: String?, text: String)? {
         // A store without data still names its member.
@@ -100,29 +95,5 @@ public struct RecoverCommand: ParsableCommand {
         } catch {
             return (member, "an unusable store (\(error))")
         }
-    }
-
-    private static func readStandardInput() throws -> [UInt8] {
-        var (bytes, block): ([UInt8], [UInt8]) = ([], [UInt8](repeating: 0, count: 1 << 16))
-        while bytes.count <= BackupFile.maximumBytes {
-            let count: Int = unsafe Glibc.read(STDIN_FILENO, &block, block.count)
-            if count == 0 { return bytes }
-            guard count > 0 || errno == EINTR else {
-                throw CommandFailure(description: "standard input cannot be read: \(SystemCalls.reason())")
-            }
-            bytes += block.prefix(max(count, 0))
-        }
-        throw CommandFailure(description: "standard input is too large for a backup")
-    }
-
-    private static func read(_ path: String) throws -> [UInt8] {
-        var file = stat()
-        guard unsafe stat(path, &file) == 0, unsafe access(path, R_OK) == 0 else {
-            throw CommandFailure(description: "\(path): cannot be read: \(SystemCalls.reason())")
-        }
-        guard file.st_mode & S_IFMT == S_IFREG, file.st_size <= BackupFile.maximumBytes else {
-            throw CommandFailure(description: "\(path): is not a regular file, or too large for a backup")
-        }
-        return Array(try Data(contentsOf: URL(filePath: path)))
     }
 }

@@ -15,6 +15,9 @@ extension SavedState {
         ]
     }
 
+    /// Of the node that had the copy.
+    var memberID: NodeID? { view.membership?.members.first { $0.name == memberName }?.id }
+
     var age: String {
         guard let time = view.wallTime?.milliseconds else { return "from before the first round" }
         let seconds = (Double(SystemCalls.wallMilliseconds()) - Double(time)) / 1_000

@@ -11,7 +11,8 @@ public struct WatchCommand: ParsableCommand {
     public static let configuration = CommandConfiguration(
         commandName: "watch", abstract: "Lists the targets that the members probe, and changes the list.",
         discussion: "A target needs nothing installed: the members probe it and agree on its state. Run this on any node.",
-        subcommands: [List.self, Show.self, Uptime.self, Apply.self, DropSource.self], defaultSubcommand: List.self)
+        subcommands: [List.self, Show.self, Uptime.self, Export.self, Apply.self, DropSource.self],
+        defaultSubcommand: List.self)
 
     public init() {}
 }
@@ -134,7 +135,7 @@ extension WatchCommand {
         return (TargetListDocument(servers.list), servers.warnings + servers.guesses)
     }
 
-    private static func warn(_ line: String) {
+    static func warn(_ line: String) {
         let bytes = Array("warning: \(line.printable)\n".utf8)
         _ = unsafe bytes.withUnsafeBytes { unsafe write(STDERR_FILENO, $0.baseAddress, $0.count) }
     }

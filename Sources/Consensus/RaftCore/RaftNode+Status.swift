@@ -60,6 +60,9 @@ extension RaftNode {
     /// The index of its log's last entry.
     public var lastLogIndex: LogIndex { log.lastIndex }
 
+    /// An entry in memory, committed or not.
+    public func entry(at index: LogIndex) -> LogEntry? { log.entry(at: index) }
+
     /// The governing configuration; nil before the cluster's first entry arrived.
     public var membership: Membership? { memberships.current }
 

@@ -16,7 +16,7 @@ extension HealthSample {
         guard let other else { return true }
         return version != other.version || featureLevel != other.featureLevel || stopping != other.stopping
             || degradedReasons != other.degradedReasons || modulesDigest != other.modulesDigest || windowsDigest != other.windowsDigest
-            || reachesAlertmanager != other.reachesAlertmanager || hasHandedOver != other.hasHandedOver
+            || reachesAlertmanager != other.reachesAlertmanager || hasHandedOver != other.hasHandedOver || setup != other.setup
             || resources.movedMeaningfully(from: other.resources) || RaftCounters.differ(raft, other.raft)
             || distance(measuredAt.milliseconds, other.measuredAt.milliseconds) >= UInt64(HealthSample.maximumAgeMilliseconds)
     }

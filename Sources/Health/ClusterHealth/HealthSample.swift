@@ -22,6 +22,7 @@ public struct HealthSample: Equatable, Sendable {
     public var reachesAlertmanager: Bool = false
     /// Whether the member has recently given up its leadership because it reached no Alertmanager.
     public var hasHandedOver: Bool = false
+    public var setup: MemberSetup = MemberSetup()
     /// Fields of a later version, encoded: they are kept as they came, here and in each part.
     public var extra: [UInt8] = []
 
@@ -76,7 +77,7 @@ public struct HealthSample: Equatable, Sendable {
 
     /// About how many bytes it has when it is encoded, never less than its texts and extras have together.
     public var size: Int {
-        let texts = degradedReasons.reduce(version.utf8.count) { $0 + $1.utf8.count }
+        let texts = (degradedReasons + [setup.filesVersion, setup.certificate]).reduce(version.utf8.count) { $0 + $1.utf8.count }
         let parts = extra.count + resources.extra.count + (raft?.extra.count ?? 0)
         return resources.filesystems.reduce(128 + texts + parts) { $0 + 32 + $1.mountpoint.utf8.count + $1.extra.count }
     }

@@ -51,6 +51,8 @@ public struct NodeFacts: Sendable {
     public var webCertificateExpiry: WallTime?
     /// Whether this node's own list of targets differs from the list in force; nil for a node without a list of its own.
     public var targetListDiffers: Bool?
+    /// Nil without `--watch.protect`.
+    public var targetListHeld: Bool?
     public var targetSources: [SourceFacts] = []
     /// Whether this node's own list of targets is refused because of an error; nil for a node without a list of its own.
     public var targetListRefused: Bool?

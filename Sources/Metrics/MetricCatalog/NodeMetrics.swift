@@ -86,6 +86,9 @@ extension Catalog {
             "quorum_target_list_refused", help: "Whether this node's own target list is refused because of an error",
             .value { $0.targetListRefused }),
         .gauge(
+            "quorum_target_list_held", help: "Whether this node's own target list is held because it is no edit of the active list",
+            .value { $0.targetListHeld }),
+        .gauge(
             "quorum_target_latency_seconds", help: "Duration of this node's latest probe of the target; absent when it failed or is stale",
             Series(labels: ["member"]) { $0.targetLatencies.map(\.sample) }),
         .counter(

@@ -21,7 +21,7 @@ struct GroupProbe {
     private var intervalMilliseconds: UInt32 = 0
     private var timeoutMilliseconds: UInt32 = 0
 
-    private static let timingLabels = ["__watch_interval__", "__watch_timeout__"]
+    static let timingLabels = ["__watch_interval__", "__watch_timeout__"]
 
     var usesModuleFile: Bool { module != nil && builtIn == nil }
 
@@ -59,7 +59,7 @@ struct GroupProbe {
         }
         if let label = texts["module"] {
             // The same with and without a module file, so that adding one changes no series.
-            if BuiltInModule(named: label.text)?.keepsLabel == false { texts["module"] = nil }
+            if (BuiltInModule(named: label.text) ?? BuiltInModule(prefixed: label.text))?.keepsLabel == false { texts["module"] = nil }
             if select(label, context, &notes) { return }
             notes.warn(
                 label.place, "module \(label.text.quoted) is no known probe, so it is an ordinary label; probes are: \(BuiltInModule.names)"
@@ -72,6 +72,10 @@ struct GroupProbe {
 
     /// - Returns: whether the label can name a module.
     private mutating func select(_ label: LabelText, _ context: ListContext, _ notes: inout FileNotes) -> Bool {
+        if let known = BuiltInModule(prefixed: label.text) {
+            (builtIn, module) = (known, known.name)
+            return true
+        }
         if !context.hasModuleFile {
             guard let known = BuiltInModule(named: label.text) else { return false }
             if !known.isExact { notes.warn(label.place, "the module \(label.text.quoted) is probed like \(known.name)") }

@@ -99,15 +99,14 @@ struct GroupReader {
     }
 
     private mutating func readTarget(_ text: String, at place: TextPlace, _ settings: GroupSettings) {
-        var target: Target
+        let target: Target
         do throws(AddressError) {
-            target = try settings.probe.target(text)
+            target = try settings.target(text)
         } catch {
             notes.refuse(
                 place, "\(text.quoted) \(error.found); allowed: \(error.allowed)" + (Self.hasFields(text) ? ". \(Self.relabelling)" : ""))
             return
         }
-        (target.name, target.labels) = (settings.member ?? text, settings.labels)
         if Redaction.text(target.name) != target.name {
             notes.warn(place, "\(text.quoted) would show a secret in the metrics; name it with the label member")
         }

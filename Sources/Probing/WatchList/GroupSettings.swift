@@ -1,3 +1,4 @@
+import Addresses
 import ClusterHealth
 import DocumentFiles
 import Redaction
@@ -12,10 +13,21 @@ struct GroupSettings {
 
     /// - Parameter entries: the labels as written.
     init(_ entries: [ListEntry], _ context: ListContext, notes: inout FileNotes) {
-        var texts = Self.texts(entries, &notes)
+        self.init(texts: Self.texts(entries, &notes), context, notes: &notes)
+    }
+
+    init(texts written: [String: LabelText], _ context: ListContext, notes: inout FileNotes) {
+        var texts: [String: LabelText] = written
         probe = GroupProbe(&texts, context, notes: &notes)
         member = texts.removeValue(forKey: "member")?.text
         readLabels(texts, &notes)
+    }
+
+    /// The target for an entry under `targets`.
+    func target(_ text: String) throws(AddressError) -> Target {
+        var target: Target = try probe.target(text)
+        (target.name, target.labels) = (member ?? text, labels)
+        return target
     }
 
     /// Labels by name. An empty one is as good as none, as in Prometheus.

@@ -28,11 +28,15 @@ extension ParsableCommand {
 }
 
 extension CommandPath {
+    private var namesBelow: [String] { displayedChildren.flatMap { [$0.command.name] + $0.namesBelow } }
+
     fileprivate func unknownCommand(_ word: String, before rest: ArraySlice<String>) -> CommandExit {
         let known: [String] = displayedChildren.map { $0.command.name }
         let synonym: String? = program.configuration.synonyms[word]?.first { known.contains($0) || $0.hasPrefix("--") }
         let longer: [String] = known.filter { $0.hasPrefix(word) }
-        let meant: String? = synonym ?? (longer.count == 1 ? longer.first : NearestName.of(word, among: known))
+        // A word that is nearer to a command of another group, as `list` is in `alerts list`, is no typo of one here.
+        let nearest: String? = NearestName.of(word, among: known + CommandPath(program: program).namesBelow.filter { !known.contains($0) })
+        let meant: String? = synonym ?? (longer.count == 1 ? longer.first : known.first { $0 == nearest })
         let question: String = meant.map { "; did you mean '\(([text, $0] + rest).joined(separator: " "))'?" } ?? ""
         return .usage("'\(word)' is not a command of '\(text)'\(question)", advice: ["Commands: \(known.joined(separator: ", "))"])
     }

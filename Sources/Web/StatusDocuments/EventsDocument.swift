@@ -31,9 +31,11 @@ public struct TargetEventDocument: Codable, Equatable, Sendable {
     /// Why the first one is down.
     public var reason: String?
     public var at: Timestamp
+    /// How many targets a list has removed; absent when none.
+    public var removed: Int?
 
     /// The keys as written.
-    enum CodingKeys: String, CodingKey { case event, count, names, titles, labels, reason, at }
+    enum CodingKeys: String, CodingKey { case event, count, names, titles, labels, reason, at, removed }
 
     public init(
         event: String, count: Int, names: [String] = [], labels: LabelsDocument = LabelsDocument([]), reason: String? = nil, at: Timestamp

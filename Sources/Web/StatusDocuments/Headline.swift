@@ -10,6 +10,8 @@ extension HeadlineDocument {
             .with(alerting: status.alerting, of: status.node.member)
             .with(sources: status.targetSources ?? [])
             .with(listErrors: status.targetListErrors ?? [], of: status.node.member)
+            .with(heldList: status.targetListHeld, of: status.node.member)
+            .with(setup: status.setup)
             .withModules(of: status)
             .withWindows(of: status)
             .withWholeDetail(targets: headline.targets)

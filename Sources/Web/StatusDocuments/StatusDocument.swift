@@ -39,6 +39,10 @@ public struct StatusDocument: Codable, Equatable, Sendable {
     public var targetSources: [TargetSourceDocument]?
     /// Why this node's own target list is refused, each error with its file and line; absent when it is not.
     public var targetListErrors: [String]?
+    /// Present while `--watch.protect` holds this node's own target list.
+    public var targetListHeld: HeldListDocument?
+    /// How the machines differ, and what expires; absent when there is nothing to say.
+    public var setup: SetupDocument?
     /// Why this node's module file is refused, each error with its file and line; absent when it is not.
     public var moduleFileErrors: [String]?
     /// The voters whose probe modules differ from this node's; absent when there is none.
@@ -67,6 +71,8 @@ public struct StatusDocument: Codable, Equatable, Sendable {
         case targetSources = "target_sources"
         case waitingFor = "waiting_for"
         case targetListErrors = "target_list_errors"
+        case targetListHeld = "target_list_held"
+        case setup
         case moduleFileErrors = "module_file_errors"
         case modulesDifferFrom = "modules_differ_from"
         case maintenanceFileErrors = "maintenance_file_errors"

@@ -40,10 +40,15 @@ public struct ListedTargetDocument: Codable, Equatable, Sendable {
 /// What a client must know to read target files as the node does.
 public struct ListSettingsDocument: Codable, Equatable, Sendable {
     public var hasModuleFile: Bool
+    /// The absolute paths of the node's own target files. Absent before version 0.4.0.
+    public var files: [String]?
 
-    enum CodingKeys: String, CodingKey { case hasModuleFile = "module_file" }
+    enum CodingKeys: String, CodingKey {
+        case files
+        case hasModuleFile = "module_file"
+    }
 
-    public init(hasModuleFile: Bool) { self.hasModuleFile = hasModuleFile }
+    public init(hasModuleFile: Bool, files: [String]? = nil) { (self.hasModuleFile, self.files) = (hasModuleFile, files) }
 }
 
 /// The difference that a new list makes.

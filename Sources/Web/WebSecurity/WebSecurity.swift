@@ -37,6 +37,8 @@ public final class WebSecurity: Sendable {
     /// When clients stop accepting the port's certificate, in seconds since 1970; nil without TLS.
     public var certificateExpirySeconds: Int64? { settings.withLock { $0.tls?.certificateExpirySeconds } }
 
+    public var hasPassword: Bool { settings.withLock { !$0.file.users.isEmpty } }
+
     /// Further headers of every answer.
     public var headers: [(name: String, value: String)] {
         settings.withLock { $0.file.headers }.map { (name: $0.name, value: $0.value) }

@@ -113,3 +113,9 @@ def test_the_kubernetes_recovery_deletes_volumes_only_after_the_restore(tmp_path
     (tmp_path / "quorum.backup").touch()
     calls = subprocess.run(["sh", "-c", kubectl + textwrap.dedent(steps)], cwd=tmp_path, capture_output=True, text=True).stdout
     assert re.findall("attach|delete pvc|replicas 3", calls) == ["attach", *["delete pvc", "replicas 3"] * is_restored]
+
+
+@pytest.mark.parametrize(("word", "is_meant"), [("list", False), ("lst", False), ("tets", True)])
+def test_only_a_typo_of_it_suggests_the_command_that_pages(binary, word, is_meant):
+    result = subprocess.run([binary, "alerts", word], capture_output=True, text=True)
+    assert result.returncode == 2 and ("did you mean 'quorum-exporter alerts test'" in result.stderr) == is_meant, result.stderr

@@ -26,6 +26,16 @@ import Testing
         #expect(try load(["--web.public-name=a", "--web.public-listen-address=:1"]).warnings == [])
     }
 
+    @Test(arguments: [
+        ("<svg viewBox='0 0 1 1'><g xmlns='x'/></svg>", 1), ("<svg xmlns:xlink='http://www.w3.org/1999/xlink'/>", 1),
+        ("<?xml version='1.0'?><svg\n  xmlns = 'http://www.w3.org/2000/svg'/>", 0), ("<svg:svg xmlns:svg='http://www.w3.org/2000/svg'/>", 0),
+    ])
+    func `an SVG logo that browsers would not show gets a warning`(logo: String, count: Int) throws {
+        let disk: ConfigurationFiles = ConfigurationFiles(read: { _ in Array(logo.utf8) }, folderProblem: { _ in nil })
+        let warnings: [String] = try load(["--web.public-logo=logo.svg", "--web.public-listen-address=:1"], files: disk).warnings
+        #expect(warnings.count == count && warnings.allSatisfy { $0.contains("lacks xmlns=") })
+    }
+
     @Test func `a link stays as it is written`() throws {
         #expect(try load(["--web.public-link=https://example.org/help/?a=b#c"]).web.publicLook.link == "https://example.org/help/?a=b#c")
     }

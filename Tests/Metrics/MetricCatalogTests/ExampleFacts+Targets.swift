@@ -25,6 +25,7 @@ extension ExampleFacts {
         facts.targetSources = [SourceFacts(name: "http://prometheus:9090", isStale: true, listed: 3, missing: 1, skipped: 0)]
         facts.targetListDiffers = true
         facts.targetListRefused = true
+        facts.targetListHeld = false
         facts.targetLatencies = [TargetLatency(target: "db1:5432", duration: .nanoseconds(1_234_567))]
         facts.proberHealth = ProberHealthFacts(isModuleFileRefused: true, modulesDiffer: false, isResolverFailing: true, overloaded: 3)
         (facts.proberHealth.isMaintenanceFileRefused, facts.proberHealth.maintenanceFilesDiffer) = (false, true)

@@ -31,7 +31,9 @@ import Testing
         ("/run/a.sock", "__param_module: m", true, "/run/a.sock /run/a.sock m", "gets it as written"),
         ("https://bücher.test:8/ü", "__param_module: m", true, "https://bücher.test:8/ü https://xn--bcher-kva.test:8/ü m", nil),
         ("ws://me:p/w@a", "module: m", true, "", "\"ws://xxxxx@a\" has a user name"),
-        ("a", "module: 'builtin:ssh_banner'", true, "", "no usable module"),
+        ("a", "module: 'builtin:ssh_banner'", true, "a a:22 builtin:ssh_banner", nil),
+        ("a", "module: 'builtin:ssh_banner'", false, "a a:22 builtin:ssh_banner", nil),
+        ("a", "module: 'builtin:ssh'", true, "", "no usable module"),
     ]
 
     @Test(arguments: groups)

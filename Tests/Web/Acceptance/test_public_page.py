@@ -101,7 +101,7 @@ def site(stack, tmp_path_factory, binary):
     wait_for(url, {"Shop": "up", "Search": "down", "Mail": "maintenance", MARKUP: "up", "Sign-in": "up"})
     added = cluster.succeed("notice", "add", "Orders were\ndelayed: /?token=hush", "--for", "1s", name="hushnode")
     assert "is masked" in added and "no such page" not in added and "go back to version 0.2.0" in added
-    assert "public" in cluster.succeed("notice", "add", NOTICE, "--target", "hush1", name="hushnode")
+    assert "public" in cluster.succeed("notice", "add", NOTICE, "--target", "hush1", "--for", "2h", name="hushnode")
     wait_for_notices(url, [(NOTICE, True), ("Orders were delayed: /?token=xxxxx", False)])
 
     def is_degraded():
@@ -167,6 +167,7 @@ def test_the_page(site, browser, name, size, theme):
     browser.wait("[$('owner').innerText, $('owner').href, $('logo').naturalWidth > 0]",
                  ["Acme <i>& Sons", "https://acme.example/?from=status", True])
     assert re.fullmatch(rf"Search: {NOTICE}\s+.*\d:\d\d.*UTC", browser.value(text("#notices")))
+    assert "until" not in browser.value(text("#notices small")), "readers take an end for a promise"
     browser.wait(text("#past"), re.compile("Search was down.*Orders were delayed.*for 1 s", re.S))
     browser.value("document.querySelector('summary').click()")
     browser.wait(text("main"), re.compile("Maintenance until.*0.00 % uptime.*not yet resolved.*100 % uptime", re.S))

@@ -1,8 +1,10 @@
 import ClusterHealth
+import Foundation
 import Lifecycle
 import Logging
 import NodeReplica
 import RaftCore
+import StatusDocuments
 import Synchronization
 import WatchList
 
@@ -42,10 +44,25 @@ extension NodeDriver {
     func errors(of files: OwnListFiles) -> [String]? {
         files.errors(refusal: node.ownListRefusal, members: snapshot.status.membership?.members.map(\.name) ?? [])
     }
+
+    /// Nil while that is not known: until the node has caught up and has read its files.
+    func holdsList(of files: OwnListFiles) -> Bool? {
+        guard files.isProtected else { return false }
+        return snapshot.caughtUp && node.hasOwnList ? node.heldList != nil : nil
+    }
+
+    private var heldList: TargetList? { node.heldList }
+
+    nonisolated func heldDocument(of files: OwnListFiles) async -> HeldListDocument? {
+        guard files.isProtected, let list = await heldList else { return nil }
+        return HeldListDocument(files: files.paths, wouldRemove: snapshot.view.roster.countMissing(in: list))
+    }
 }
 
 /// The files with this node's own list.
 final class OwnListFiles: Sendable {
+    /// Whether there are files, and `--watch.protect`.
+    let isProtected: Bool
     private let patterns: [String]
     private let files: Mutex<WatchedFiles>
     private let state = Mutex(State())
@@ -55,6 +72,8 @@ final class OwnListFiles: Sendable {
         var digest: ListDigest?
         /// Of the last good list, as in `WatchedServers`.
         var locations: [String: String] = [:]
+        /// Absolute, as of the last reading.
+        var paths: [String] = []
         /// What the last reading has found.
         var errors: [String] = []
         /// The result of the last reading, until somebody takes it.
@@ -62,10 +81,13 @@ final class OwnListFiles: Sendable {
     }
 
     /// - Parameter patterns: paths of files, in which `*` stands for any part of a name.
-    init(patterns: [String], hasModuleFile: Bool = false) {
+    init(patterns: [String], hasModuleFile: Bool = false, isProtected: Bool = false) {
         self.patterns = patterns
+        self.isProtected = isProtected && !patterns.isEmpty
         files = Mutex(WatchedFiles(patterns: patterns, hasModuleFile: hasModuleFile))
     }
+
+    var paths: [String] { state.withLock(\.paths) }
 
     /// Whether the files have another content than the list in force, or a mistake. Nil before the first reading.
     ///
@@ -91,8 +113,9 @@ final class OwnListFiles: Sendable {
     /// Reads the files when they have changed. Waits for the disk.
     func poll() {
         guard let result = files.withLock({ $0.poll() }) else { return }
+        let paths: [String] = WatchFiles(patterns: patterns).paths().map { URL(filePath: $0).standardizedFileURL.path }
         state.withLock { state in
-            state.newest = result
+            (state.newest, state.paths) = (result, paths)
             switch result {
             case .success(let servers): (state.digest, state.locations, state.errors) = (servers.list.digest, servers.locations, [])
             case .failure(let mistakes): state.errors = mistakes.lines

@@ -1,4 +1,4 @@
-import ClusterHealth
+public import ClusterHealth
 import RaftCore
 import WireFormat
 
@@ -9,6 +9,10 @@ import WireFormat
 struct OwnList: Equatable, Sendable {
     /// Nil without files.
     private(set) var content: TargetList?
+    /// `--watch.protect`. The node holds a stale content itself, so that holds under any leader, and the cluster never records it.
+    var isProtected: Bool = false
+    /// The log has said that this content is held.
+    var isHoldLogged: Bool = false
     /// A command about it is under way.
     var isBeingSent = false
     /// The content that was sent last, and the last one of which a leader has said that it knows it.
@@ -37,6 +41,7 @@ struct OwnList: Equatable, Sendable {
     /// The files have another content.
     mutating func received(_ list: TargetList) {
         content = list
+        isHoldLogged = false
         confirmed = nil
         awaitsLeadersFiles = false
         refusal = nil
@@ -62,8 +67,20 @@ extension Node {
     /// Why the cluster refuses this node's list; nil when it does not.
     public var ownListRefusal: String? {
         // A refusal may arrive after the files have gone back to a content that the cluster knows.
-        isOwnListKnown ? nil : ownList.refusal
+        isOwnListKnown || heldList != nil ? nil : ownList.refusal
     }
+
+    public var hasOwnList: Bool { ownList.content != nil }
+
+    /// This node's list while `--watch.protect` holds it back.
+    public var heldList: TargetList? {
+        guard ownList.isProtected, published.caughtUp, let content = ownList.content else { return nil }
+        return published.view.roster.isStale(content.digest, of: own.id) ? content : nil
+    }
+
+    /// A follower that returns from a partition knows its leader before it knows the active list. The leader's heartbeats name an entry
+    /// that a majority has lately applied.
+    private var isBehindMajority: Bool { replica.digests.agreed.map { $0.index > published.appliedIndex } ?? false }
 
     /// Whether telling the leader of this node's list would change nothing.
     private var isOwnListKnown: Bool {
@@ -83,8 +100,10 @@ extension Node {
     /// Tells the leader about this node's list, unless the cluster knows its content already.
     mutating func tellOwnList(isNeeded: Bool = false) {
         guard let content = ownList.content, !ownList.isBeingSent, published.caughtUp, let leader = published.status.leader,
-            !isOwnListKnown, published.view.membership?.member(own.id) != nil
+            !isOwnListKnown, published.view.membership?.member(own.id) != nil, !(ownList.isProtected && isBehindMajority)
         else { return }
+        guard heldList == nil else { return logHold() }
+        ownList.isHoldLogged = false
         (ownList.isBeingSent, ownList.sent) = (true, content.digest)
         ownList.awaitsUpgrade = published.view.member(below: content.requiredLevel) != nil
         // A list that awaits an upgrade is refused before it leaves this node.
@@ -92,6 +111,16 @@ extension Node {
             !isNeeded && !ownList.awaitsUpgrade && leader != own.id && published.view.member(leader, hasLevel: FeatureLevel.decisions)
         let command: RosterCommand = offers ? .offer(content.digest, of: own.id) : .file(content, of: own.id, name: own.name)
         begin(.changeRoster(command), for: .ownList, within: OwnList.budget)
+    }
+
+    private mutating func logHold() {
+        guard !ownList.isHoldLogged else { return }
+        ownList.isHoldLogged = true
+        emit(
+            .tell(
+                .warning,
+                "this node's target list is held, because it is no edit of the active list; 'quorum-exporter watch export --output FILE' "
+                    + "replaces the file, and 'quorum-exporter watch apply FILE' replaces the active list"))
     }
 
     mutating func ownListAnswered(_ outcome: OperatorOutcome) {

@@ -48,6 +48,7 @@ public struct Node: Sendable {
         neighbours = Neighbours(hello: settings.hello, firstPeers: settings.firstPeers, maximumGuests: settings.maximumGuests)
         admission = Admission(settings)
         restart = Restart(replica)
+        ownList.isProtected = settings.protectsList
         _ = neighbours.tell(replica.knownFloors)
         _ = neighbours.introduce(
             clusterID: admission.foundsAlone ? admission.newClusterID : nil, asksToJoin: admission.joining != nil, voters: replica.voters)

@@ -17,6 +17,8 @@ public struct NodeSettings: Equatable, Sendable {
     public var provesNames: Bool
     /// Connections from nodes that are no members. Members always have room.
     public var maximumGuests = 256
+    /// Whether the node holds back its own list while that is stale.
+    public var protectsList: Bool = false
 
     /// The first step of a node, which depends on its store and its flags.
     public enum Start: Equatable, Sendable {

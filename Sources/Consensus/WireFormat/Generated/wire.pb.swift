@@ -2213,6 +2213,7 @@ struct WireRoster: ProtobufMessage {
         var clusterTimeMilliseconds: UInt64 = 0
         var wallTimeMilliseconds: Int64 = 0
         var reason: String = ""
+        var removed: UInt32 = 0
         var unknownFields: [UInt8] = []
         init() {}
         mutating func read(tag: UInt32, from reader: inout ProtobufReader) throws(MalformedProtobuf) -> Bool {
@@ -2225,6 +2226,7 @@ struct WireRoster: ProtobufMessage {
                 case 48: clusterTimeMilliseconds = try reader.uint64()
                 case 56: wallTimeMilliseconds = try reader.sint64()
                 case 66: reason = try reader.string()
+                case 80: removed = try reader.uint32()
                 default: return false
             }
             return true
@@ -2238,6 +2240,7 @@ struct WireRoster: ProtobufMessage {
             if clusterTimeMilliseconds != 0 { writer.tag(48); writer.uint64(clusterTimeMilliseconds) }
             if wallTimeMilliseconds != 0 { writer.tag(56); writer.sint64(wallTimeMilliseconds) }
             if !reason.isEmpty { writer.tag(66); writer.string(reason) }
+            if removed != 0 { writer.tag(80); writer.uint32(removed) }
         }
     }
     init() {}
@@ -2774,6 +2777,17 @@ struct WireHealthSample: ProtobufMessage {
     var hasWindowsDigest: Bool { _windowsDigest != nil }
     var reachesAlertmanager: Bool = false
     var handedOver: Bool = false
+    var filesVersion: String = ""
+    private var _webPassword: Bool?
+    var webPassword: Bool { get { _webPassword ?? false } set { _webPassword = newValue } }
+    var hasWebPassword: Bool { _webPassword != nil }
+    private var _listHeld: Bool?
+    var listHeld: Bool { get { _listHeld ?? false } set { _listHeld = newValue } }
+    var hasListHeld: Bool { _listHeld != nil }
+    var certificate: String = ""
+    private var _certificateExpiryMilliseconds: Int64?
+    var certificateExpiryMilliseconds: Int64 { get { _certificateExpiryMilliseconds ?? 0 } set { _certificateExpiryMilliseconds = newValue } }
+    var hasCertificateExpiryMilliseconds: Bool { _certificateExpiryMilliseconds != nil }
     var unknownFields: [UInt8] = []
 
     struct Resources: ProtobufMessage {
@@ -2877,6 +2891,11 @@ struct WireHealthSample: ProtobufMessage {
             case 73: windowsDigest = try reader.fixed64()
             case 80: reachesAlertmanager = try reader.bool()
             case 88: handedOver = try reader.bool()
+            case 98: filesVersion = try reader.string()
+            case 104: webPassword = try reader.bool()
+            case 112: listHeld = try reader.bool()
+            case 122: certificate = try reader.string()
+            case 128: certificateExpiryMilliseconds = try reader.sint64()
             default: return false
         }
         return true
@@ -2893,6 +2912,11 @@ struct WireHealthSample: ProtobufMessage {
         if let value = _windowsDigest { writer.tag(73); writer.fixed64(value) }
         if reachesAlertmanager != false { writer.tag(80); writer.bool(reachesAlertmanager) }
         if handedOver != false { writer.tag(88); writer.bool(handedOver) }
+        if !filesVersion.isEmpty { writer.tag(98); writer.string(filesVersion) }
+        if let value = _webPassword { writer.tag(104); writer.bool(value) }
+        if let value = _listHeld { writer.tag(112); writer.bool(value) }
+        if !certificate.isEmpty { writer.tag(122); writer.string(certificate) }
+        if let value = _certificateExpiryMilliseconds { writer.tag(128); writer.sint64(value) }
     }
 }
 

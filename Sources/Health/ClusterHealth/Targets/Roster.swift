@@ -252,7 +252,9 @@ public struct Roster: Equatable, Sendable {
         guard let list = change.list else { return [] }
         self.list = list
         checksum.add(list.digest.checksum)
-        return [RosterEvent(kind: .list, count: UInt32(rows.count { !$0.isImported }), clusterTime: time, wallTime: wallTime)]
+        var event: RosterEvent = RosterEvent(kind: .list, count: UInt32(rows.count { !$0.isImported }), clusterTime: time, wallTime: wallTime)
+        event.removed = UInt32(clamping: former.count - change.added.count { former.position(of: $0.name, by: \.name) != nil })
+        return [event]
     }
 
     private mutating func applySources(of change: RosterChange, _ checksum: inout WordChecksum) {

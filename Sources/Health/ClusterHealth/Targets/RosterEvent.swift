@@ -10,6 +10,8 @@ public struct RosterEvent: Equatable, Sendable {
     public var labels: [Target.Label]
     /// The reason of the first one; nil when they are not down.
     public var problem: TargetProblem?
+    /// Of a list: how many names of the former one it lacks. No digest includes it, because earlier versions drop it.
+    public var removed: UInt32 = 0
     public var clusterTime: ClusterTime
     public var wallTime: WallTime
 

@@ -105,7 +105,8 @@ function drawOwner({ name, link, logo }) {
 
 function noticeBox({ text, title, start, end, active }) {
   return el("div", { className: "notice" }, el("p", {}, title && el("b", {}, `${title}: `), text),
-    el("small", {}, moment(start), end && (active ? `, until ${moment(end)}` : `, for ${duration(start, end)}`)));
+    // Readers would take the end of an active notice for a promise.
+    el("small", {}, moment(start), end && (active ? "" : `, for ${duration(start, end)}`)));
 }
 
 /** Each day with an ended notice, by the reader's calendar: its outages, and under them its notices. */

@@ -16,7 +16,7 @@ function eventText(names, { from, to, reason }) {
 }
 
 /** A rack that died is one line. */
-function targetEventText({ event, count, names, titles = names, labels, reason }) {
+function targetEventText({ event, count, names, titles = names, labels, reason, removed }) {
   const who = count <= 3 ? titles.join(", ") : `${number(count)} targets`;
   const where = count > 1 && count <= 3 ? "" : shownLabels({ labels }).slice(0, 3).map(([name, value]) => `${name} ${value}`).join(", ");
   const place = count > 1 && where ? ` (${where})` : "";
@@ -26,7 +26,8 @@ function targetEventText({ event, count, names, titles = names, labels, reason }
     case "down": return `${who}${place} went down${count > 1 ? ", the first one" : ""}: ${reasonText(reason)}`;
     case "blind": return "Too few probers were ready";
     case "sighted": return "Enough probers are ready again";
-    case "list": return `A list of ${number(count)} ${count === 1 ? "target" : "targets"} became active`;
+    case "list": return `A list of ${number(count)} ${count === 1 ? "target" : "targets"} became active`
+      + (removed ? `, and removed ${number(removed)}` : "");
     default: return `${who}${place}: ${event}`;
   }
 }

@@ -169,6 +169,12 @@ extension Timeline {
             $0.fires(Alert("QuorumWatchListRefused", node: "c"))
             $0.firing(at: 480, Alert("QuorumWatchListRefused", node: "c"))
         },
+        Timeline("list-held", "A node holds its list for ten minutes, another one for two.", minutes: 12, watching) {
+            $0.at(60) { $0.change { $0.further["quorum_target_list_held"] = $0.name == "a" ? 0 : 1 } }
+            $0.at(180) { $0.change({ $0.name == "b" }) { $0.further["quorum_target_list_held"] = 0 } }
+            $0.fires(Alert("QuorumWatchListHeld", node: "c"))
+            $0.firing(at: 480, Alert("QuorumWatchListHeld", node: "c"))
+        },
         Timeline("all-servers-restart", "All servers are away for twenty seconds.", watching) {
             $0.at(300) { $0.servers.set(.down, Array($0.servers.states.keys)) }
             $0.at(320) { $0.servers.set(.up, Array($0.servers.states.keys)) }

@@ -1,0 +1,35 @@
+extension NodeConfiguration {
+    /// What `init` says about the files that it has generated.
+    public struct Setup: Equatable, Sendable {
+        /// The release that wrote them. Nil when they are the user's own.
+        public let version: String?
+        /// The paths of further certificates whose expiry the node watches.
+        public let certificates: [String]
+
+        /// How a generated configuration file begins. Those of version 0.3 have no other mark.
+        static let heading: String = "# Written by `quorum-exporter init`"
+
+        static func read(_ reader: inout SettingsReader) -> Setup {
+            Setup(
+                version: reader.value(of: OptionTable.setupVersion)?.value ?? (reader.isFileGenerated ? "0.3" : nil),
+                certificates: reader.values(of: OptionTable.setupCertificate)?.map(\.value) ?? [])
+        }
+    }
+}
+
+extension OptionTable {
+    static let setup: [OptionDescription] = [setupVersion.description, setupCertificate.description]
+
+    fileprivate static let setupVersion: ConfigurationOption<String> = ConfigurationOption(
+        "setup.version", "VERSION", help: "Version whose `init` wrote this machine's files. `status` names outdated ones.",
+        parse: { (text: String) throws(ValueProblem) -> String in
+            guard text.wholeMatch(of: /[0-9]{1,4}(\.[0-9]{1,4}){1,2}/.matchingSemantics(.unicodeScalar)) != nil else {
+                throw ValueProblem(found: "is not a version", allowed: "two or three numbers, such as 0.4.0")
+            }
+            return text
+        })
+    fileprivate static let setupCertificate: ConfigurationOption<String> = ConfigurationOption(
+        "setup.certificate", "FILE", .repeatable,
+        help: "Further certificate (PEM), such as Alertmanager's, of which the node warns 30 days before it expires.",
+        parse: ValueParsers.path)
+}

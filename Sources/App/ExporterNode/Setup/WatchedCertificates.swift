@@ -1,0 +1,36 @@
+import Certificates
+import ExporterConfiguration
+import ProbeOptions
+
+/// The certificates that no part of the node loads for itself: those for the Alertmanagers, and those of `--setup.certificate`.
+struct WatchedCertificates: Sendable {
+    /// Each with its name in messages, and its expiry in seconds since 1970.
+    private(set) var expiries: [(name: String, seconds: Int64)] = []
+    private(set) var errors: [String] = []
+
+    /// Waits for the disk.
+    init(_ configuration: NodeConfiguration) {
+        // The alerts report an error of this file.
+        if case .success(let client) = Result(catching: { try configuration.alerts.client() }) {
+            if let chain = client.tls.certificate { _ = add(chain, "the client certificate for Alertmanager") }
+            if let authorities = client.tls.ca { _ = add(authorities, "the CA of Alertmanager") }
+        }
+        for path in configuration.setup.certificates {
+            do throws(FileProblem) {
+                let text: String = String(decoding: try ConfigurationFiles.system.read(path), as: UTF8.self)
+                guard add(text, "the certificate \(path.split(separator: "/").last ?? "")") else { throw FileProblem("has no certificate") }
+            } catch {
+                errors.append("--setup.certificate: \(path) \(error.text)")
+            }
+        }
+    }
+
+    /// A chain lasts as long as its shortest certificate, and a bundle of CAs as long as its longest.
+    private mutating func add(_ pem: String, _ name: String) -> Bool {
+        guard case .success(let all) = Result(catching: { try CertificateDescription.all(in: pem) }) else { return false }
+        let ends: [Int64] = all.map(\.notAfterSeconds)
+        guard let end = all.allSatisfy(\.isAuthority) ? ends.max() : ends.min() else { return false }
+        expiries.append((name, end))
+        return true
+    }
+}

@@ -1,0 +1,30 @@
+import ClusterHealth
+import ClusterRecovery
+package import ExporterConfiguration
+import StatusDocuments
+import WatchList
+
+/// The part of `check-config` that needs the cluster's data.
+package enum HeldListCheck {
+    /// Says that the node holds its target files as they are now, or will. Nil when it does not, or knows no cluster.
+    package static func warning(_ configuration: NodeConfiguration) -> String? {
+        guard configuration.watch.protectsList, !configuration.watch.files.isEmpty else { return nil }
+        do {
+            let socket: String = configuration.adminSocketPath
+            let node: AskedNode = AskedNode(name: socket, endpoint: try HTTPEndpoint.socket(path: socket), path: "", isSocket: true)
+            guard let state = try SavedState(of: node, within: 10) ?? SavedState(storagePath: configuration.storagePath),
+                let own = state.memberID
+            else { return nil }
+            let files: WatchFiles = WatchFiles(patterns: configuration.watch.files, hasModuleFile: configuration.moduleFile != nil)
+            let list: TargetList = try files.read().list
+            guard state.view.roster.isStale(list.digest, of: own) else { return nil }
+            let held: HeldListDocument = HeldListDocument(files: files.paths(), wouldRemove: state.view.roster.countMissing(in: list))
+            return "the target list is held. " + held.explanation
+        } catch is RecoveryError {
+            // The store of a node that has not joined yet has no data.
+            return nil
+        } catch {
+            return "the target list was not compared with the active one: \(error)"
+        }
+    }
+}

@@ -1,0 +1,59 @@
+import ClusterRecovery
+import FoundationEssentials
+import Glibc
+import LogStorage
+
+// The three places from which a command gets the cluster's data.
+extension SavedState {
+    /// - Parameter path: `-` is standard input.
+    init(backup path: String) throws { self = try BackupFile.decode(path == "-" ? Self.readStandardInput() : Self.read(path)) }
+
+    /// Nil when there is no store.
+    init?(in store: StoppedStore) throws {
+        guard let found = try store.read() else { return nil }
+        try self.init(clusterName: found.cluster, memberName: found.member, stored: found.state)
+    }
+
+    /// The copy of a running node, which needs no quorum. Nil when no node listens.
+    init?(of node: AskedNode, within seconds: Double) throws {
+        var request: HTTPRequest = node.request("/api/v1/backup?stored=true")
+        request.responseLimit = BackupFile.maximumBytes
+        let outcome: HTTPOutcome = HTTPFetch.all([request], within: seconds)[0]
+        if case .failed(let reason) = outcome, [ENOENT, ECONNREFUSED].map({ SystemCalls.reason($0) }).contains(reason) { return nil }
+        if case .answered(503, _) = outcome {
+            throw CommandFailure(description: "this node knows no target list yet, because it has not caught up with its cluster")
+        }
+        self = try BackupFile.decode(try Administration.body(outcome, of: node))
+    }
+
+    /// The store of a node that does not run. Nil when there is none.
+    init?(storagePath: String) throws {
+        // Opening would create the directory.
+        guard unsafe access(storagePath, F_OK) == 0 else { return nil }
+        try self.init(in: try StoppedStore(path: storagePath))
+    }
+
+    private static func readStandardInput() throws -> [UInt8] {
+        var (bytes, block): ([UInt8], [UInt8]) = ([], [UInt8](repeating: 0, count: 1 << 16))
+        while bytes.count <= BackupFile.maximumBytes {
+            let count: Int = unsafe Glibc.read(STDIN_FILENO, &block, block.count)
+            if count == 0 { return bytes }
+            guard count > 0 || errno == EINTR else {
+                throw CommandFailure(description: "standard input cannot be read: \(SystemCalls.reason())")
+            }
+            bytes += block.prefix(max(count, 0))
+        }
+        throw CommandFailure(description: "standard input is too large for a backup")
+    }
+
+    private static func read(_ path: String) throws -> [UInt8] {
+        var file = stat()
+        guard unsafe stat(path, &file) == 0, unsafe access(path, R_OK) == 0 else {
+            throw CommandFailure(description: "\(path): cannot be read: \(SystemCalls.reason())")
+        }
+        guard file.st_mode & S_IFMT == S_IFREG, file.st_size <= BackupFile.maximumBytes else {
+            throw CommandFailure(description: "\(path): is not a regular file, or too large for a backup")
+        }
+        return Array(try Data(contentsOf: URL(filePath: path)))
+    }
+}

@@ -1,0 +1,85 @@
+import ClusterHealth
+import ClusterRecovery
+import CommandParsing
+import Foundation
+import Glibc
+import RaftCore
+import StatusDocuments
+import WatchList
+
+extension WatchCommand {
+    /// `watch export`.
+    struct Export: ParsableCommand {
+        static let configuration: CommandConfiguration = CommandConfiguration(
+            abstract: "Prints the active target list as a target file.",
+            discussion: """
+                It needs no quorum, and reads the store if the node does not run. Targets from Prometheus are left out. The list can \
+                hold tokens, so the web port does not serve it. Exits with 1 when there is no list.
+                """)
+
+        @Option(help: ArgumentHelp("Replaces this file instead of printing, and keeps its owner and mode.", valueName: "file"))
+        var output: String?
+        @Option(help: ArgumentHelp("Takes the list from a backup; - is standard input.", valueName: "file")) var backup: String?
+        @Flag(name: "json", help: "Writes JSON, as for an --output that ends in .json.") var isJSON: Bool = false
+        @OptionGroup var options: NodeOptions
+        @OptionGroup var limit: TimeLimit
+
+        func validate() throws {
+            if backup != nil, options.isGiven { throw ValidationError("--backup and a node are two sources of the list; give one") }
+            if output == "" { throw ValidationError("--output is empty") }
+        }
+
+        func run() throws {
+            let (state, settings): (SavedState, ListSettingsDocument?) = try source()
+            guard state.view.roster.list != nil else {
+                throw CommandFailure(description: "\(backup == nil ? "this node" : "this backup") knows no target list")
+            }
+            let targets: [Target] = state.view.roster.listedTargets
+            let export: ListExport = ListExport(targets, besideModuleFile: settings?.hasModuleFile ?? true)
+            if let name = export.inexact.first {
+                WatchCommand.warn("a file cannot describe \(export.inexact.count) of the targets exactly, such as \(name)")
+            }
+            let text: String = isJSON || output?.lowercased().hasSuffix(".json") == true ? export.json : export.yaml
+            guard let output, output != "-" else {
+                if SystemCalls.write(text, to: STDOUT_FILENO) { return }
+                throw CommandFailure(description: "standard output cannot be written: \(SystemCalls.reason())")
+            }
+            try PrivateFiles.replace(output, by: Array(text.utf8))
+            print("\(output.printable) has \(Words.number(targets.count)) target\(targets.count == 1 ? "" : "s")")
+            func resolved(_ path: String) -> String { URL(filePath: path).resolvingSymlinksInPath().path }
+            if settings?.files?.map(resolved) == [resolved(output)] { try awaitAcceptance(after: state) }
+        }
+
+        /// Only a running node says whether it has a module file.
+        private func source() throws -> (SavedState, ListSettingsDocument?) {
+            do {
+                if let backup { return (try SavedState(backup: backup), nil) }
+                let node: AskedNode = try options.node()
+                if let state = try SavedState(of: node, within: limit.timeout) {
+                    let outcome: HTTPOutcome = HTTPFetch.all([node.request("/api/v1/targets/settings")], within: limit.timeout)[0]
+                    return (state, DocumentReader.document(ListSettingsDocument.self, outcome))
+                }
+                guard let path = options.storage(), let state = try SavedState(storagePath: path) else {
+                    throw CommandFailure(description: node.explanation(of: SystemCalls.reason(ENOENT)))
+                }
+                WatchCommand.warn("the node does not run, so this list is from its store, which is \(state.age)")
+                return (state, nil)
+            } catch let error as RecoveryError {
+                throw CommandFailure(description: "\(backup ?? options.storage() ?? options.socketPath()): \(error)")
+            }
+        }
+
+        /// An edit that came before the node has read this content would be held, as an edit of the former one.
+        private func awaitAcceptance(after first: SavedState) throws {
+            let deadline: Double = SystemCalls.monotonicSeconds() + limit.timeout
+            var state: SavedState? = first
+            while let known = state, SystemCalls.monotonicSeconds() < deadline {
+                let roster: Roster = known.view.roster
+                if let active = roster.list?.digest, known.memberID.flatMap({ roster.files[$0] })?.differs(from: active) == false { return }
+                usleep(500_000)
+                state = try SavedState(of: try options.node(), within: limit.timeout)
+            }
+            WatchCommand.warn("the cluster has not accepted the file yet, so an edit may be held. 'quorum-exporter status' says why")
+        }
+    }
+}

@@ -1,0 +1,15 @@
+public import RaftCore
+
+extension Roster {
+    /// The targets of the active list, without the imported ones.
+    public var listedTargets: [Target] { zip(rows, targets).filter { !$0.0.isImported }.map(\.1) }
+
+    /// Whether a node's files have changed, and are no edit of the active list. `--watch.protect` holds such a content back.
+    public func isStale(_ content: ListDigest, of node: NodeID) -> Bool {
+        guard let active = list?.digest, active.differs(from: content) else { return false }
+        return files[node].map { accepted in accepted.differs(from: content) && accepted.differs(from: active) } ?? true
+    }
+
+    /// How many targets of the active list another one lacks.
+    public func countMissing(in other: TargetList) -> Int { listedTargets.count { !other.contains($0.name) } }
+}

@@ -1,0 +1,66 @@
+public import ClusterHealth
+
+/// A target file that reads back as the given targets.
+///
+///     let export = ListExport(roster.listedTargets, besideModuleFile: false)
+///     print(export.yaml)
+public struct ListExport: Sendable {
+    /// The names of the targets that no file can describe exactly. Only the API and earlier versions make such targets.
+    public private(set) var inexact: [String] = []
+    /// In the order of their first names.
+    private var groups: [(labels: [Target.Label], targets: [String])] = []
+
+    /// - Parameter besideModuleFile: whether the reader may have a module file. The built-in modules are then written as `builtin:NAME`.
+    public init(_ targets: [Target], besideModuleFile: Bool) {
+        // By bytes, because strings are equal when they are canonically equivalent, and digests are not.
+        var positions: [[[UInt8]]: Int] = [:]
+        for target in TargetList(targets).targets {
+            let spelling: TargetSpelling = TargetSpelling(of: target, besideModuleFile: besideModuleFile)
+            if !spelling.isExact { inexact.append(target.name) }
+            let key: [[UInt8]] = spelling.labels.flatMap { [Array($0.name.utf8), Array($0.value.utf8)] }
+            if positions[key] == nil {
+                positions[key] = groups.count
+                groups.append((spelling.labels, []))
+            }
+            groups[positions[key] ?? 0].targets.append(spelling.text)
+        }
+    }
+
+    /// A group can be appended to it, also when it has none.
+    public var yaml: String {
+        groups.reduce(into: "# Written by `quorum-exporter watch export`, in the format of Prometheus's file_sd_configs.\n") { text, group in
+            let targets: [String] = group.targets.map(Self.quoted)
+            text += "- targets:" + (targets.count == 1 ? " [\(targets[0])]" : targets.map { "\n    - " + $0 }.joined())
+            text += "\n  labels: {\(group.labels.map { "\(Self.word($0.name)): \(Self.word($0.value))" }.joined(separator: ", "))}\n"
+        }
+    }
+
+    public var json: String {
+        let lines: [String] = groups.map { group in
+            let labels: String = group.labels.map { "\(Self.quoted($0.name)): \(Self.quoted($0.value))" }.joined(separator: ", ")
+            return "\n  {\"targets\": [\(group.targets.map(Self.quoted).joined(separator: ", "))], \"labels\": {\(labels)}}"
+        }
+        return "[\(lines.joined(separator: ","))\n]\n"
+    }
+
+    /// Without quotes where every reader of YAML takes that for a string.
+    private static func word(_ text: String) -> String {
+        func isLetter(_ byte: UInt8) -> Bool { (0x61...0x7A).contains(byte | 0x20) || byte == UInt8(ascii: "_") }
+        let isPlain: Bool = text.utf8.first.map(isLetter) == true && text.utf8.allSatisfy { isLetter($0) || "0123456789-.".utf8.contains($0) }
+        return isPlain && !["null", "true", "false", "yes", "no", "on", "off", "y", "n"].contains(text.lowercased()) ? text : quoted(text)
+    }
+
+    /// For YAML and JSON. What they forbid or take for a line break is escaped, and so is what a terminal would act on.
+    private static func quoted(_ text: String) -> String {
+        var result: String = "\""
+        for scalar in text.unicodeScalars {
+            switch scalar.value {
+            case 0x22, 0x5C: result += "\\" + String(scalar)
+            case ..<0x20, 0x7F...0xA0, 0x2028...0x202E, 0x2066...0x2069, 0xFEFF, 0xFFFE, 0xFFFF:
+                result += "\\u" + ("000" + String(scalar.value, radix: 16)).suffix(4)
+            default: result.unicodeScalars.append(scalar)
+            }
+        }
+        return result + "\""
+    }
+}

@@ -1,0 +1,80 @@
+import ClusterHealth
+import DocumentFiles
+
+/// The entry under `targets` and the labels that a file needs for one target.
+///
+/// It tries the plainest spellings first, and asks the reader of files what each means. So the rules of reading exist only once.
+struct TargetSpelling {
+    let text: String
+    let labels: [Target.Label]
+    private(set) var isExact: Bool = true
+
+    private typealias Address = (text: String, labels: [Target.Label])
+
+    init(of target: Target, besideModuleFile: Bool) {
+        let isBuiltIn: Bool = target.module.isEmpty || target.module.hasPrefix(Target.builtInPrefix)
+        let context: ListContext = ListContext(hasModuleFile: besideModuleFile || !isBuiltIn, defaultModule: nil)
+        let module: String = (isBuiltIn && besideModuleFile ? Target.builtInPrefix : "") + target.probedModule
+        let (common, selectors): ([Target.Label], [[Target.Label]]) = (Self.labels(of: target), Self.selectors(module, target, context))
+        let all: [TargetSpelling] = Self.addresses(of: target).flatMap { address in
+            selectors.map { TargetSpelling(text: address.text, labels: $0 + address.labels + common) }
+        }
+        let digest: ListDigest = TargetList([target]).digest
+        if let exact = all.first(where: { $0.read(context).map { TargetList([$0]).digest } == digest }) {
+            self = exact
+        } else {
+            self = all.first { $0.read(context)?.address == target.address && $0.read(context)?.name == target.name } ?? all[all.count - 1]
+            isExact = false
+        }
+    }
+
+    private init(text: String, labels: [Target.Label]) { (self.text, self.labels) = (text, labels) }
+
+    /// A label `module` that reaches the metrics may select the probe too.
+    private static func selectors(_ module: String, _ target: Target, _ context: ListContext) -> [[Target.Label]] {
+        let parameter: [Target.Label] = [Target.Label(name: "__param_module", value: module)]
+        guard let own = target.labels.first(where: { $0.name == "module" }) else {
+            return [[Target.Label(name: "module", value: module)], parameter]
+        }
+        return context.hasModuleFile || BuiltInModule(named: own.value)?.isExact == true ? [[], parameter] : [parameter]
+    }
+
+    private static func addresses(of target: Target) -> [Address] {
+        let member: [Target.Label] = [Target.Label(name: "member", value: target.name)]
+        guard target.module.isEmpty, target.probe == .http, let mark = target.address.utf8.firstRange(of: "://".utf8) else {
+            return [(target.name, []), (target.address, member)]
+        }
+        // The path of a URL is percent-encoded when it is read, and that of the label is not.
+        let rest: Substring.UTF8View = target.address.utf8[mark.upperBound...]
+        let host: Substring.UTF8View = rest.prefix { $0 != UInt8(ascii: "/") }
+        let parts: [Target.Label] = [
+            Target.Label(name: "__scheme__", value: String(decoding: target.address.utf8[..<mark.lowerBound], as: UTF8.self)),
+            Target.Label(name: "__metrics_path__", value: String(decoding: rest[host.endIndex...], as: UTF8.self)),
+        ]
+        return [
+            (target.name, []), (target.name, parts), (target.address, member),
+            (String(decoding: host, as: UTF8.self).replacing("%25", with: "%"), member + parts),
+        ]
+    }
+
+    private static func labels(of target: Target) -> [Target.Label] {
+        // A name such as `--x` is published as `__x`, which a file would drop.
+        var labels: [Target.Label] = target.labels.map {
+            Target.Label(name: $0.name.hasPrefix("__") ? "-" + $0.name.dropFirst() : $0.name, value: $0.value)
+        }
+        if !target.hostname.isEmpty { labels.append(Target.Label(name: "__param_hostname", value: target.hostname)) }
+        for (name, value) in zip(GroupProbe.timingLabels, [target.intervalMilliseconds, target.timeoutMilliseconds]) where value > 0 {
+            labels.append(Target.Label(name: name, value: DurationText.format(.milliseconds(value))))
+        }
+        return labels
+    }
+
+    /// Nil when a file with it would be refused.
+    private func read(_ context: ListContext) -> Target? {
+        var notes: FileNotes = FileNotes(path: "")
+        let texts: [String: LabelText] = labels.reduce(into: [:]) { $0[$1.name] = LabelText(text: $1.value, place: .start) }
+        let settings: GroupSettings = GroupSettings(texts: texts.filter { !$0.value.text.isEmpty }, context, notes: &notes)
+        guard notes.mistakes.isEmpty, case .success(let target) = Result(catching: { try settings.target(text) }) else { return nil }
+        return target
+    }
+}

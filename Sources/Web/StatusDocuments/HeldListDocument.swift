@@ -1,0 +1,31 @@
+/// A node's own target list, which `--watch.protect` holds back.
+public struct HeldListDocument: Codable, Equatable, Sendable {
+    public var files: [String]
+    /// How many active targets it lacks.
+    public var wouldRemove: Int
+
+    enum CodingKeys: String, CodingKey {
+        case files
+        case wouldRemove = "would_remove"
+    }
+
+    public init(files: [String], wouldRemove: Int) { (self.files, self.wouldRemove) = (files, wouldRemove) }
+
+    /// Why it is held, and the two ways out.
+    public var explanation: String {
+        let loss: String = wouldRemove == 0 ? "" : ", and would remove \(Words.number(wouldRemove)) target\(wouldRemove == 1 ? "" : "s")"
+        let isPlain: Bool = files.count == 1 && files[0].allSatisfy { $0.isLetter || $0.isNumber || "/._-".contains($0) }
+        return "It is no edit of the active list\(loss). " + Self.waysOut(isPlain ? files[0] : "FILE")
+    }
+
+    public static func waysOut(_ file: String = "FILE") -> String {
+        "To get the active list back, run 'quorum-exporter watch export --output \(file)', and repeat your edit. "
+            + "To replace the active list, run 'quorum-exporter watch apply \(file)'."
+    }
+}
+
+extension HeadlineDocument {
+    func with(heldList: HeldListDocument?, of node: String) -> HeadlineDocument {
+        heldList.map { warning("The target list of \(node) is held.", cause: $0.explanation, runbook: "QuorumWatchListHeld") } ?? self
+    }
+}

@@ -1,0 +1,96 @@
+/// How the machines of a cluster differ, and what expires on them. Each part is absent when it has nothing to say.
+public struct SetupDocument: Codable, Equatable, Sendable {
+    /// The other members whose target list is held.
+    public var heldLists: [String]?
+    public var outdatedFiles: [Files]?
+    /// The members whose web port has no password, while another's has one.
+    public var withoutPassword: [String]?
+    /// The Alertmanagers whose configuration is not that of most: each by its member, or else by its URL.
+    public var differingAlertmanagers: [String]?
+    /// For each member, the first that expires soon.
+    public var expiringCertificates: [Certificate]?
+    /// Why this node cannot watch a file of `--setup.certificate`.
+    public var certificateErrors: [String]?
+
+    /// Generated files that are older than the member's program, or than those of another member.
+    public struct Files: Codable, Equatable, Sendable {
+        public var member: String
+        public var version: String
+
+        public init(member: String, version: String) { (self.member, self.version) = (member, version) }
+    }
+
+    public struct Certificate: Codable, Equatable, Sendable {
+        public var member: String
+        /// Such as `the member certificate`.
+        public var certificate: String
+        public var expires: Timestamp
+        public var isExpired: Bool
+
+        enum CodingKeys: String, CodingKey {
+            case member, certificate, expires
+            case isExpired = "expired"
+        }
+
+        public init(member: String, certificate: String, expires: Timestamp, now: Timestamp) {
+            (self.member, self.certificate, self.expires) = (member, certificate, expires)
+            isExpired = expires.milliseconds < now.milliseconds
+        }
+
+        /// Such as `On a, the member certificate expires on 2027-03-01`.
+        public var summary: String { "On \(member), \(certificate) \(isExpired ? "expired" : "expires") on \(expires.description.prefix(10))" }
+    }
+
+    enum CodingKeys: String, CodingKey {
+        case heldLists = "held_lists"
+        case outdatedFiles = "outdated_files"
+        case withoutPassword = "without_password"
+        case differingAlertmanagers = "differing_alertmanagers"
+        case expiringCertificates = "expiring_certificates"
+        case certificateErrors = "certificate_errors"
+    }
+
+    public init() {}
+
+    public static let update: String = "'quorum-exporter init --update', and then each machine's 'install'"
+    public static let renewal: String = "Renew it. If 'init' issued it, run \(update)."
+}
+
+extension HeadlineDocument {
+    func with(setup: SetupDocument?) -> HeadlineDocument {
+        guard let setup else { return self }
+        var findings: [FindingDocument] = []
+        func warn(_ title: String, _ detail: String, runbook: String? = nil) {
+            findings.append(FindingDocument(level: "warning", title: title, detail: detail, runbook: runbook))
+        }
+        let advice: String = "If 'init' wrote the files, run \(SetupDocument.update)."
+        for member in setup.heldLists ?? [] {
+            warn(
+                "The target list of \(member) is held.", "It is no edit of the active list. On \(member): \(HeldListDocument.waysOut())",
+                runbook: "QuorumWatchListHeld")
+        }
+        if let all = setup.expiringCertificates {
+            let verb: String = all.contains(where: \.isExpired) ? "has expired" : "expires soon"
+            let named: [String] = all.filter { $0.isExpired || !all.contains(where: \.isExpired) }.map(\.member)
+            warn(
+                "A certificate of \(Words.list(named)) \(verb).", all.map { $0.summary + ". " }.joined() + SetupDocument.renewal,
+                runbook: "QuorumCertificateEnds")
+        }
+        if let errors = setup.certificateErrors {
+            warn("This node cannot watch the expiry of a certificate.", errors.map { $0 + "." }.joined(separator: " "))
+        }
+        if let names = setup.differingAlertmanagers {
+            warn("The Alertmanager configuration of \(Words.list(names)) differs.", "Pages may go to different receivers. " + advice)
+        }
+        if let names = setup.withoutPassword {
+            warn("The web port of \(Words.list(names)) has no password.", "That of the other members has one. " + advice)
+        }
+        if let files = setup.outdatedFiles {
+            let versions: [String] = files.map(\.version).reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
+            warn(
+                "The generated files of \(Words.list(files.map(\.member))) are outdated.",
+                "Version \(Words.list(versions)) wrote them, with Alertmanager's routes and template. Run \(SetupDocument.update).")
+        }
+        return adding(findings)
+    }
+}

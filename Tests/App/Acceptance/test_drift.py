@@ -1,0 +1,64 @@
+"""`status` and the cluster's own warnings name the machine that differs, and what expires. No Prometheus runs."""
+
+import json
+import subprocess
+
+import pytest
+
+from programs import Cluster, eventually
+
+PASSWORD = "basic_auth_users: {alice: '$2y$04$abcdefghijklmnopqrstuu2r9OfJnfCsdneAXAGHnS4UpFFP8WIrW'}"
+
+
+def issue(directory, name, days):
+    subprocess.run(f"openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout key.pem -out new.pem -days {days} "
+                   "-subj /CN=test".split(), cwd=directory, check=True, capture_output=True)
+    (directory / "new.pem").rename(directory / name)
+
+
+def wait_for(cluster, expected, name="b"):
+    """Waits until a node's `setup` has these parts, and returns its `status`."""
+    def check():
+        setup = json.loads(cluster.succeed("status", "--json", name=name)).get("setup", {})
+        for certificate in setup.get("expiring_certificates", []):
+            del certificate["expires"]
+        assert {key: setup.get(key) for key in expected} == expected
+    eventually(check, pause=0.3)
+    return cluster.succeed("status", name=name)
+
+
+@pytest.fixture(scope="module")
+def cluster(stack, tmp_path_factory, binary):
+    """Machine c is a replacement from an old directory: it has the files of version 0.3, and no password."""
+    directory = tmp_path_factory.mktemp("drift")
+    (directory / "web.yml").write_text(PASSWORD)
+    for name, days in zip("abc", [29, 31, 31], strict=True):
+        authority = [] if name != "a" else [["create-authority"]]
+        for words in [*authority, ["issue", name, "--days", str(days)]]:
+            subprocess.run([binary, "certificates", *words], cwd=directory, check=True, capture_output=True)
+        issue(directory, f"api-{name}.pem", 31)
+        (directory / f"{name}.yml").write_text(
+            "# Written by `quorum-exporter init`. All options: man quorum-exporter\n"
+            f"cluster: {{tls-certificate: {name}.pem, tls-key: {name}.key, tls-authority: authority.pem}}\n"
+            f"setup.certificate: [api-{name}.pem]\n" + ("" if name == "c" else "setup.version: 0.4.0\nweb.config.file: web.yml\n"))
+    return Cluster(stack, directory, binary, launcher=lambda name: ["env", f"QUORUM_CONFIG_FILE={name}.yml"])
+
+
+def test_status_names_the_machine_that_differs(cluster):
+    shown = wait_for(cluster, {"outdated_files": [{"member": "c", "version": "0.3"}], "without_password": ["c"]})
+    assert "The generated files of c are outdated." in shown and "The web port of c has no password." in shown
+
+
+def test_status_names_a_certificate_30_days_ahead_until_it_is_renewed(cluster):
+    member = {"member": "a", "certificate": "the member certificate", "expired": False}
+    issue(cluster.directory, "api-c.pem", 2)
+    shown = wait_for(cluster, {"expiring_certificates": [member, member | {"member": "c", "certificate": "the certificate api-c.pem"}]})
+    assert "A certificate of a and c expires soon. On a, the member certificate expires on 2" in shown
+    issue(cluster.directory, "api-c.pem", 31)
+    wait_for(cluster, {"expiring_certificates": [member]})
+
+
+def test_a_certificate_that_cannot_be_watched_is_a_warning(binary, tmp_path):
+    (tmp_path / "empty.pem").write_text("")
+    result = subprocess.run([binary, "check-config", "--setup.certificate=empty.pem,gone.pem"], cwd=tmp_path, capture_output=True, text=True)
+    assert result.returncode == 0 and "empty.pem has no certificate" in result.stdout and "gone.pem cannot be read" in result.stdout
