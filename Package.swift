@@ -64,7 +64,7 @@ let targets: [Target] = [
         dependencies: ["ClusterHealth", "DocumentFiles", "ProbeOptions", "RaftCore", "Redaction", "StatusDocuments"],
         path: "Sources/Health/MaintenanceCalendar", swiftSettings: cold),
     .testTarget(
-        name: "AlertingTests", dependencies: ["Alerting", "ClusterHealth", "RaftCore", "StatusDocuments", "TestSupport"],
+        name: "AlertingTests", dependencies: ["Alerting", "ClusterHealth", "RaftCore", "RegularExpressions", "StatusDocuments", "TestSupport"],
         path: "Tests/Health/AlertingTests"),
     .testTarget(
         name: "ClusterHealthTests", dependencies: ["ClusterHealth", "HealthTwin", "ProbeScheduling", "RaftCore"],

@@ -1229,7 +1229,7 @@ groups:
 
       # --- Targets that have been down outside maintenance for half a minute; flapping ones, for five minutes. Value and labels then stay
       # as they are until the target is up, in maintenance or removed, also when it gets another address. In a mass failure `since` is the
-      # start of the incident, for routes that group by it.
+      # start of the incident, for routes that group by it, unless the target has alerted in that incident before.
       - record: server:quorum_server_down:held
         expr: |
           (server:quorum_server_down:held and on (cluster, job, member) server:quorum_server_down:newest)
@@ -1263,8 +1263,20 @@ groups:
             label_replace(
               count_values by (cluster, job, member) ("incident", server:quorum_server_down:incident), "since", "$1", "incident", "(.*)")
             and on (cluster, job) job:quorum_servers:most_down
-            or on (cluster, job)
+            unless on (cluster, job, member) server:quorum_server_down:incident == server:quorum_server_down:last_incident
+            or on (cluster, job, member)
             count_values by (cluster, job, member) ("incident", server:quorum_server_down:incident)
+          )
+
+      # --- The incident of each target's latest alert, until no outage can join it and outlast its hold any more.
+      - record: server:quorum_server_down:last_incident
+        expr: |
+          (server:quorum_server_down:incident and on (cluster, job, member) server:quorum_server_down:held)
+          or
+          (
+            server:quorum_server_down:last_incident and on (cluster, job) job:quorum_job:recent
+            unless
+            server:quorum_server_down:last_incident < on (cluster, job) group_left () (job:quorum_round_timestamp_seconds:newest - 900)
           )
 
       # --- Targets that are flapping, outside maintenance. Held while no node serves the view.
@@ -1374,7 +1386,7 @@ groups:
 
       # --- Alerts about targets carry the labels of the target list, such as `team`, for the routes of Alertmanager.
       - alert: QuorumMostServersDown
-        # It starts with the first QuorumServerDown of its incident, so that they share a notification. It is a warning if they all are.
+        # It starts when most targets alert, one of them in its incident, so that they share a notification. It is a warning if all are.
         expr: |
           job:quorum_servers:most_down
           * on (cluster, job) group_left (incident) count_values by (cluster, job) ("incident", job:quorum_servers:most_down_incident)
@@ -1387,9 +1399,11 @@ groups:
           and on (cluster, job)
           (
             max by (cluster, job) (server:quorum_server_down:lasting) >= job:quorum_servers:most_down_incident
+            and
+            count by (cluster, job) (server:quorum_server_down:lasting) > 2
+            >= 0.55 *
+            (job:quorum_servers:count and job:quorum_targets_with_named_probers:held or sum by (cluster, job) (state:quorum_servers:last))
             unless job:quorum_servers:delivering == 1
-            unless on (cluster, job)
-            (server:quorum_server_down:newest and on (cluster, job, member) server:quorum_server_maintenance:recent)
             or ALERTS{alertname="QuorumMostServersDown"}
           )
         labels:

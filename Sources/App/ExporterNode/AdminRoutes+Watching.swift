@@ -14,6 +14,8 @@ extension AdminRoutes {
     static var limits: WebLimits {
         var limits = WebLimits()
         limits.requestBodyBytes = 4 * TargetList.maximumBytes
+        // `alerts test` waits for its notification.
+        limits.responseTimeout = .seconds(180)
         return limits
     }
 

@@ -22,6 +22,7 @@ extension Documents {
             },
             revision: view.roster.revision)
         if down.contains(where: { titles.title(at: $0) != nil }) { summary.downTitles = down.map { titles.all[$0] } }
+        if overview.isMost(overview.count(.down)) { summary.isMostDown = true }
         summary.namedProbers = NamedProbersDocument(view, titles: titles.all)
         let warned: [Int] = overview.warnings.indices.filter { !overview.warnings[$0].isEmpty }
         guard !warned.isEmpty else { return summary }
@@ -76,6 +77,8 @@ extension Documents {
                 reason: event.problem?.label, at: timestamp(event.wallTime))
             let titled: [String] = event.names.map(titles.title(of:))
             if titled != event.names { item.titles = titled }
+            let causes: [TargetEventDocument.Cause] = event.causes.map { TargetEventDocument.Cause(reason: $0.reason, count: Int($0.count)) }
+            if !causes.isEmpty { item.causes = causes.sorted { $0.count > $1.count } }
             return item
         }
     }

@@ -181,11 +181,7 @@ extension NodeDriver {
     /// Tells what happened to watched servers: one line, however many they are.
     func log(_ event: RosterEvent) {
         switch event.kind {
-        case .down:
-            // The others may be down for other reasons.
-            let first = event.count > 1 ? ", the first one" : ""
-            logger.warning(
-                "\(event.subject) down\(event.details)\(first): \(Words.reason(event.problem?.label ?? "the reason is unknown"))")
+        case .down: logger.warning("\(event.subject) down\(event.details): \(event.reasons)")
         case .up: logger.info("\(event.subject) up\(event.details)")
         case .blind: logger.error("the state of all targets is unknown: too few probers are ready")
         case .sighted: logger.info("enough probers are ready again")
@@ -195,6 +191,12 @@ extension NodeDriver {
 }
 
 extension RosterEvent {
+    /// `refused`, or `timed out (20), status 503 (7)`.
+    fileprivate var reasons: String {
+        guard causes.count > 1 else { return Words.reason(problem?.label ?? "the reason is unknown") }
+        return causes.sorted { $0.count > $1.count }.map { "\(Words.reason($0.reason)) (\($0.count))" }.joined(separator: ", ")
+    }
+
     /// `db1:5432 is`, or `20 watched servers are`.
     fileprivate var subject: String {
         if count == 1, let name = names.first { return "\(name.printable) is" }

@@ -1,3 +1,4 @@
+import Alerting
 import ClusterHealth
 import ExporterConfiguration
 import Exposition
@@ -200,8 +201,8 @@ struct WebRoutes: Sendable {
         let snapshot = driver.snapshot
         let age = documents.age(of: snapshot, at: SystemClock.moment())
         var document: TargetsDocument = documents.targets(snapshot.view, question, age: age, serveLimit: snapshot.serveLimit)
-        let ids: [String: [String]] = silences?.summary.ids ?? [:]
-        for position in document.targets.indices { document.targets[position].silences = ids[document.targets[position].name] }
+        let silenced: SilenceSummary? = silences?.summary
+        for position in document.targets.indices { document.targets[position].silences = silenced?.ids(of: document.targets[position].name) }
         return try json(document)
     }
 

@@ -9,7 +9,7 @@ struct AlertTestText {
     var lines: [String] {
         let rows: [[String]] = document.alertmanagers.map { one in
             let heartbeat: String = one.heartbeatReceivers?.joined(separator: ",") ?? (one.testReceivers == nil ? "-" : "missing")
-            return [one.url, one.testReceivers?.joined(separator: ",") ?? "-", heartbeat, Self.failure(of: one) ?? "accepted"]
+            return [one.url, one.testReceivers?.joined(separator: ",") ?? "-", heartbeat, Self.failure(of: one) ?? Self.success(of: one)]
         }
         let head: [String] = ["ALERTMANAGER", "TEST GOES TO", "HEARTBEAT GOES TO", "RESULT"]
         let notes: [String] = notes.map(\.printable)
@@ -19,6 +19,12 @@ struct AlertTestText {
     private var notes: [String] {
         let listing: [AlertingDocument.Alertmanager] = document.alertmanagers.filter { $0.testReceivers != nil }
         var notes: [String] = document.alertmanagers.compactMap { one in one.warning.map { "\(one.url): \($0)." } }
+        notes += document.notes
+        if let missing = document.missingPeers { notes.append("Alertmanagers are no peers, so each sends every notification: " + missing) }
+        if let shared = listing.compactMap(\.sharedIntegrations).first {
+            notes.append(
+                "The heartbeat uses \(Words.list(shared)) too, so this result may be a heartbeat's, and a failing pager does not stop it.")
+        }
         let unread: [String] = listing.filter { $0.emptyReceivers == nil }.map(\.url)
         if !unread.isEmpty { notes.append("The configuration of \(Words.list(unread)) cannot be read, so its receivers may be empty.") }
         let unwatched: [String] = listing.filter { Self.areEmpty($0.heartbeatReceivers, in: $0) }.map(\.url)
@@ -39,7 +45,13 @@ struct AlertTestText {
             let names: String = Words.list(receivers)
             return "nobody is told: " + (receivers.count == 1 ? "the receiver \(names) is empty" : "the receivers \(names) are empty")
         }
-        return one.isTestSuppressed == true ? "nobody is told: the alert is silenced or inhibited" : nil
+        if one.isTestSuppressed == true { return "nobody is told: the alert is silenced or inhibited" }
+        if one.testResult == .missing { return "it has sent no notification in time; check group_wait and the route's time intervals" }
+        return one.failingReceivers.map { "the notification \(Words.list($0.map(\.words))) fails; its log has the receiver's response" }
+    }
+
+    private static func success(of one: AlertingDocument.Alertmanager) -> String {
+        one.testResult == .sent ? "accepted and sent" : one.testResult == .peer ? "accepted and left to a peer" : "accepted"
     }
 
     private static func areEmpty(_ receivers: [String]?, in one: AlertingDocument.Alertmanager) -> Bool {

@@ -8,9 +8,9 @@ extension AlertsCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
             abstract: "Silences the alerts that fire now for a member, a target or a group of targets.",
             discussion: """
-                It creates a silence in Alertmanager. State and uptime do not change, and a target's next outage pages again. Alertmanager \
-                sends no resolve for a silenced alert. Given again, the new time and reason replace the old ones. Run this on any node. \
-                Exits with 1 if an Alertmanager fails.
+                It creates a silence in Alertmanager. The name may also be that of an alert, such as QuorumNoLeader. State and uptime do \
+                not change, and the next outage pages again. Alertmanager sends no resolve for a silenced alert. Given again, the new time \
+                and reason replace the old ones. Run this on any node. Exits with 1 if an Alertmanager fails.
                 """)
 
         @OptionGroup var silenced: Silenced

@@ -4,7 +4,7 @@ import StatusDocuments
 /// `quorum-exporter alerts`.
 public struct AlertsCommand: ParsableCommand {
     public static let configuration: CommandConfiguration = CommandConfiguration(
-        commandName: "alerts", abstract: "Silences alerts, and tests their way to Alertmanager.",
+        commandName: "alerts", abstract: "Silences alerts, and tests their way to the receiver.",
         subcommands: [Silence.self, Unsilence.self, Test.self])
 
     public init() {}
@@ -14,7 +14,8 @@ public struct AlertsCommand: ParsableCommand {
             abstract: "Sends a test alert to each Alertmanager of the running node.",
             discussion: """
                 The alert is critical, so it pages, and resolves after a minute. Prints where each Alertmanager routes it and the \
-                leader's heartbeat. Exits with 1 if one does not list it, would tell nobody, or lacks the heartbeat.
+                leader's heartbeat, and waits up to 90 s for the notification. Exits with 1 if one does not list it, would tell nobody, \
+                fails at the receiver, or lacks the heartbeat.
                 """)
 
         @OptionGroup var options: NodeOptions
@@ -22,7 +23,7 @@ public struct AlertsCommand: ParsableCommand {
 
         func run() throws {
             let node: AskedNode = try options.node()
-            let outcome: HTTPOutcome = HTTPFetch.all([node.request("/api/v1/alerts/test", method: "POST")], within: 30)[0]
+            let outcome: HTTPOutcome = HTTPFetch.all([node.request("/api/v1/alerts/test", method: "POST")], within: 180)[0]
             let document: AlertingDocument = try Administration.document(AlertingDocument.self, outcome, of: node)
             let text: AlertTestText = AlertTestText(document: document)
             print(json ? try OutputOptions.json(document) : text.lines.joined(separator: "\n"))

@@ -40,7 +40,7 @@ struct ClusterText {
     /// The headline has those that fail.
     private var alerting: [String] {
         let urls: [String] = (status.alerting?.alertmanagers ?? []).filter { $0.error == nil }.map(\.url)
-        return urls.isEmpty ? [] : ["Alerts go to \(Words.list(urls)).".printable]
+        return urls.isEmpty ? [] : (["Alerts go to \(Words.list(urls))."] + (status.alerting?.notes ?? [])).map(\.printable)
     }
 
     private var servers: [String] {

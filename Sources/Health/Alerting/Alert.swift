@@ -5,7 +5,7 @@ public struct Alert: Equatable, Sendable {
     /// Ascending by name, none empty.
     public let labels: [Target.Label]
     public let annotations: [Target.Label]
-    /// The labels `alertname` and `member`, or `probers` for `probersMissing`. A cluster has at most one alert for each pair.
+    /// The label `alertname`, and that of `subjectLabel`. A cluster has at most one alert for each pair.
     let subject: Subject
 
     /// What the cluster sends.
@@ -22,6 +22,8 @@ public struct Alert: Equatable, Sendable {
         case certificateEnds = "QuorumServerCertificateEnds"
         case proberImpaired = "QuorumProberImpaired"
         case noLeader = "QuorumNoLeader"
+        case pagesFailing = "QuorumPagesFailing"
+        case receiverFailing = "QuorumReceiverFailing"
         case heartbeat = "QuorumLeaderAlive"
         case test = "QuorumTest"
     }
@@ -38,13 +40,26 @@ public struct Alert: Equatable, Sendable {
         self.labels = labels.filter { !$0.value.isEmpty }.sorted { $0.name < $1.name }
         self.annotations = annotations.filter { !$0.value.isEmpty }
         let name: String = labels.value(of: "alertname") ?? ""
-        subject = Subject(name: name, member: labels.value(of: name == Name.probersMissing.rawValue ? "probers" : "member") ?? "")
+        subject = Subject(name: name, member: labels[Alert.subjectLabel(of: name)])
+    }
+
+    /// The label that says what an alert is about.
+    static func subjectLabel(of name: String) -> String {
+        name == Name.probersMissing.rawValue ? "probers" : name == Name.receiverFailing.rawValue ? "integration" : "member"
     }
 
     public var name: Name? { Name(rawValue: subject.name) }
 
     /// Whether it lasts until somebody resolves it. The others expire.
     public var isLasting: Bool { name != nil && name != .heartbeat && name != .test }
+
+    /// When its outage began. In a mass failure, the label `since` is the incident's start.
+    var start: String? { annotations.value(of: "down_since") ?? labels.value(of: "since") }
+
+    /// The alert of one outage, which Alertmanager tells from those of others. An empty text adds no label.
+    func identified(by since: String) -> Alert {
+        Alert(labels: labels.filter { $0.name != "since" } + [Target.Label(name: "since", value: since)], annotations: annotations)
+    }
 
     /// An order of identities, in which `QuorumMostServersDown` comes before the alerts that it counts.
     func precedes(_ other: Alert) -> Bool {
@@ -53,7 +68,18 @@ public struct Alert: Equatable, Sendable {
     }
 }
 
+extension Alert.Name {
+    /// Whether it says that something is down.
+    var isOutage: Bool { self == .serverDown || self == .nodeDown || self == .mostServersDown }
+
+    /// Those whose labels no view tells. They are few, so every node reads them from Alertmanager.
+    static let watched: [Alert.Name] = [.heartbeat, .noLeader, .serversUnwatched, .probersMissing, .pagesFailing, .receiverFailing]
+}
+
 extension [Target.Label] {
+    /// A label's value; empty when it is missing.
+    public subscript(name: String) -> String { value(of: name) ?? "" }
+
     init(_ pairs: KeyValuePairs<String, String?>) { self = pairs.map { Target.Label(name: $0.key, value: $0.value ?? "") } }
 
     func value(of name: String) -> String? { first { $0.name == name }?.value }
@@ -68,5 +94,13 @@ extension Array {
             if isBefore(self[middle]) { low = middle + 1 } else { high = middle }
         }
         return low
+    }
+}
+
+extension Array where Element: Comparable {
+    /// Ascending, and each once.
+    var distinct: [Element] {
+        let all: [Element] = sorted()
+        return all.indices.filter { $0 == 0 || all[$0 - 1] != all[$0] }.map { all[$0] }
     }
 }

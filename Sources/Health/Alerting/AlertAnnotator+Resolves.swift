@@ -17,10 +17,23 @@ extension AlertAnnotator {
 
         init(_ outcome: Outcome, _ text: String) { (self.outcome, self.text) = (outcome, text) }
 
-        /// - Parameter start: nil when it is not known.
-        init(recoveryOf name: String, from start: WallTime?, to end: WallTime) {
+        /// - Parameters:
+        ///   - start: nil when it is not known.
+        ///   - history: newest first. It has the length, because the wall clock may have been corrected.
+        init(recoveryOf name: String, from start: WallTime?, to end: WallTime, history: [Outage]) {
             // Whole seconds, so that it is the difference of the two times as they are shown. A new leader's clock may be behind.
-            let seconds: Int64? = start.flatMap { $0 <= end ? end.milliseconds / 1_000 - $0.milliseconds / 1_000 : nil }
+            var seconds: Int64? = start.flatMap { $0 <= end ? end.milliseconds / 1_000 - $0.milliseconds / 1_000 : nil }
+            if let start, let last = history.first {
+                let length: Int64 = (last.downMilliseconds + 500) / 1_000
+                let isOwn: Bool = last.start.milliseconds / 1_000 == start.milliseconds / 1_000
+                let ended: Int = history.count { $0.end.map { AlertAnnotator.isLater($0, than: start) } ?? true }
+                if isOwn || ended == 1 {
+                    seconds = seconds.flatMap { abs($0 - length) <= 1 ? $0 : nil } ?? length
+                } else if ended > 1 {
+                    // A resolve that comes late can find it up after a second outage.
+                    seconds = nil
+                }
+            }
             self.init(.recovered, "\(name) recovered" + (seconds.map { " after \(Words.span(seconds: Double($0)))" } ?? ""))
             (upSince, self.seconds) = (end, seconds)
         }
@@ -59,12 +72,7 @@ extension AlertAnnotator {
         guard let isUp = row.isUp, !row.hasNoData, !view.roster.isBlind else {
             return Ending(.unknown, "\(name) \(states[position] == .maintenance ? "is in maintenance, and " : "")has no data")
         }
-        if isUp {
-            // A resolve that comes late can find the target up after a second outage.
-            let outages: [Outage] = view.uptime?.targets.outages(of: UInt64(row.id.rawValue)) ?? []
-            let isOnly: Bool = outages.count { $0.end.map { Self.isLater($0, than: start) } ?? true } <= 1
-            return Ending(recoveryOf: name, from: isOnly ? start : nil, to: row.sinceWall)
-        }
+        if isUp { return Ending(recoveryOf: name, from: start, to: row.sinceWall, history: OutageCourse(row, in: view).history) }
         if states[position] == .maintenance { return Ending(.maintenance, "\(name) is in maintenance, but still down") }
         if let successor, successor.labels.value(of: "since") == alert.labels.value(of: "since") {
             return Ending(.down, "\(name) is still down, and now alerts with other labels")
@@ -76,7 +84,8 @@ extension AlertAnnotator {
         let name: String = "Member \(alert.subject.member)"
         guard let row = member(of: alert) else { return Ending(.removed, "\(name) was removed from the cluster") }
         return switch row.state {
-        case .up, .suspect, .degraded: Ending(recoveryOf: name, from: start(of: alert), to: row.sinceWall)
+        case .up, .suspect, .degraded: 
+            Ending(recoveryOf: name, from: start(of: alert), to: row.sinceWall, history: course(of: alert)?.history ?? [])
         case .maintenance: Ending(.maintenance, "\(name) is in maintenance")
         case .down: Ending(.down, "\(name) is down")
         case .unknown: Ending(.unknown, "\(name) has no data")
@@ -105,7 +114,7 @@ extension AlertAnnotator {
     }
 
     private func start(of alert: Alert) -> WallTime? {
-        (alert.annotations.value(of: "down_since") ?? alert.labels.value(of: "since")).flatMap { text in
+        alert.start.flatMap { text in
             Timestamp("\(text.prefix(10))T\(text.dropFirst(11).prefix(8))Z").map { WallTime(milliseconds: $0.milliseconds) }
         }
     }

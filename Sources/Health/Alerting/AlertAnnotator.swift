@@ -1,4 +1,5 @@
 import ClusterHealth
+import RaftCore
 import StatusDocuments
 
 /// Adds to alerts what only the view knows, as annotations. rules/README.md lists them.
@@ -38,7 +39,7 @@ struct AlertAnnotator: Sendable {
     func annotated(_ alert: Alert, probes: OwnProbes.Lookup) -> Alert {
         if alert.subject.name == Alert.Name.nodeDown.rawValue {
             guard let row = member(of: alert), row.state == .down else { return alert }
-            return alert.setting(["down_since": row.sinceWall.alertLabel])
+            return alert.setting(["down_since": alert.labels.value(of: "since") ?? row.sinceWall.alertLabel])
         }
         guard alert.subject.name == Alert.Name.serverDown.rawValue, let position = position(of: alert), states[position] == .down else {
             return alert
@@ -47,6 +48,7 @@ struct AlertAnnotator: Sendable {
         return withCause(alert, at: position, probes).setting([
             "down_since": alert.annotations.value(of: "down_since") ?? start(of: alert, view.roster.rows[position]),
             "failed_group": group?.name, "failed_group_size": group.map { String($0.size) },
+            "failed_group_all": group?.isAllDown == true ? "true" : nil,
         ])
     }
 
@@ -77,6 +79,13 @@ struct AlertAnnotator: Sendable {
     }
 
     func member(of alert: Alert) -> MemberRow? { view.rows.map(\.value).first { $0.name == alert.subject.member } }
+
+    /// Nil unless the alert says that a target or member of the view is down.
+    func course(of alert: Alert) -> OutageCourse? {
+        if alert.name == .serverDown { return position(of: alert).map { OutageCourse(view.roster.rows[$0], in: view) } }
+        guard alert.name == .nodeDown else { return nil }
+        return view.rows.first { $1.name == alert.subject.member }.map { OutageCourse($0, $1, in: view) }
+    }
 
     /// A target that has left keeps the title of its alert.
     func title(of alert: Alert) -> String {

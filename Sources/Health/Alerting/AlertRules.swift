@@ -8,16 +8,16 @@ import Redaction
 ///     rules.evaluate(view, titles: titles)
 ///     rules.firing
 public struct AlertRules: Sendable {
-    private let sender: AlertSender
+    let sender: AlertSender
     /// Ascending by subject.
     private var entries: [Entry] = []
-    private var annotator: AlertAnnotator = AlertAnnotator()
+    private(set) var annotator: AlertAnnotator = AlertAnnotator()
     private var warnings: WarningRules
 
     private struct Entry {
         var alert: Alert
         /// What the alert of a target was made from. Making thousands anew for each view would cost too much.
-        var source: (target: Target, title: String)?
+        var source: (target: Target, title: String, start: WallTime)?
     }
 
     private static let flappingHold: Duration = .seconds(300)
@@ -40,7 +40,7 @@ public struct AlertRules: Sendable {
     public mutating func evaluate(_ view: ClusterHealthView, titles: [String], probes: @escaping OwnProbes.Lookup = { _, _ in nil }) {
         guard let time = view.clusterTime else { return entries = [] }
         let (overview, former): (RosterOverview, [Alert]) = (RosterOverview(view.roster, at: time), firing)
-        var all: [Entry] = members(view, at: time) + targets(overview, titles, history: view.uptime?.targets, at: time)
+        var all: [Entry] = members(view, at: time) + targets(view, overview, titles, at: time)
         all += warnings.evaluate(view, overview, titles: titles, probes: probes, former: former).map { Entry(alert: $0) }
         entries = all.sorted { $0.alert.precedes($1.alert) }
         annotator.observe(view, overview, titles: titles, firing: firing)
@@ -53,10 +53,8 @@ public struct AlertRules: Sendable {
     /// The alert that fires about the same outage as another one, which a leader that could not read may have made with other labels.
     func counterpart(of alert: Alert) -> Alert? {
         guard let own = entry(about: alert.subject)?.alert else { return nil }
-        let outage: AlertSender.Outage = AlertSender.Outage(of: alert)
-        guard alert.name == .serverDown, outage.incident != own.labels.value(of: "incident") else { return own }
-        guard let position = annotator.position(of: alert) else { return nil }
-        return hasStayedDown(annotator.view.roster.rows[position], since: outage.since, annotator.view.uptime?.targets) ? own : nil
+        guard alert.start != own.start, let course = annotator.course(of: alert) else { return own }
+        return course.includes(alert) ? own : nil
     }
 
     private func entry(about subject: Alert.Subject) -> Entry? {
@@ -71,71 +69,73 @@ public struct AlertRules: Sendable {
     private func members(_ view: ClusterHealthView, at time: ClusterTime) -> [Entry] {
         let voters: [MemberRow] = view.rows.map(\.value).filter { $0.role == .voter }
         let tolerance: Int = max(0, voters.count { $0.isUp != false } - (voters.count / 2 + 1))
-        return view.rows.compactMap { _, row in
-            let held: Entry? = entry(.nodeDown, row.name)
-            guard row.state == .down else { return row.state == .unknown ? held : nil }
-            guard held != nil || .milliseconds(time.millisecondsSince(row.since)) >= sender.hold else { return nil }
-            return Entry(alert: sender.nodeDown(row, tolerance: tolerance))
+        return view.rows.compactMap { id, row in
+            let former: Entry? = entry(.nodeDown, row.name)
+            guard row.state == .down else { return row.state == .unknown ? former : nil }
+            let held: Alert? = former.flatMap { OutageCourse(id, row, in: view).includes($0.alert) ? $0.alert : nil }
+            guard held != nil || sender.isImmediate || .milliseconds(time.millisecondsSince(row.since)) >= sender.hold else { return nil }
+            let since: String = held?.labels["since"] ?? (view.identifiesOutages ? row.sinceWall.alertLabel : "")
+            return Entry(alert: sender.nodeDown(row, tolerance: tolerance).identified(by: since))
         }
     }
 
-    private func targets(_ overview: RosterOverview, _ titles: [String], history: UptimeLedger?, at time: ClusterTime) -> [Entry] {
+    private func targets(_ view: ClusterHealthView, _ overview: RosterOverview, _ titles: [String], at time: ClusterTime) -> [Entry] {
         let roster: Roster = overview.roster
         var kept: [(position: Int, entry: Entry)] = []
         var starting: [Int] = []
-        var down: Int = overview.count(.down)
-        var isAnyJustReleased: Bool = false
+        var unknown: Int = 0
         for (position, state) in overview.states.enumerated() where state == .down || state == .unknown {
             let (row, target): (TargetRow, Target) = (roster.rows[position], roster.targets[position])
-            let hold: Duration = row.isFlapping(at: time) ? max(sender.hold, Self.flappingHold) : sender.hold
-            if let held = entry(.serverDown, target.name), let entry = keep(held, row, target, titles[position], history) {
+            if let held = entry(.serverDown, target.name), let entry = keep(held, row, target, titles[position], view) {
                 kept.append((position, entry))
-                if state == .unknown { down += 1 }
-            } else if state == .down, isJustReleased(row, history) {
-                isAnyJustReleased = true
-            } else if state == .down, .milliseconds(time.millisecondsSince(row.since)) >= hold {
+                if state == .unknown { unknown += 1 }
+            } else if sender.isImmediate ? row.isUp == false : state == .down && hasOutlastedHold(row, view, at: time) {
                 starting.append(position)
             }
         }
-        let up: Int = overview.count(.up) + overview.count(.flapping)
-        let all: Int = roster.rows.count - overview.count(.maintenance)
-        // A site's targets become unknown together, and that must not make the few that are down a majority.
-        let isMost: Bool = down > 2 && down * 100 >= (roster.hasNamedProbers ? all : down + up) * 55
+        let down: Int = overview.count(.down) + unknown
+        let isMost: Bool = overview.isMost(down, unknownAsDown: unknown)
         for position in starting {
             let (row, target): (TargetRow, Target) = (roster.rows[position], roster.targets[position])
-            let incident: WallTime = row.incident ?? row.sinceWall
+            let incident: String = (row.incident ?? row.sinceWall).alertLabel
+            // For routes that group by `since`. A second outage in one incident must not get the labels of the first.
+            let sharesStart: Bool = isMost && OutageCourse(row, in: view).hasNotRecovered(since: incident)
             let outage: AlertSender.Outage = AlertSender.Outage(
                 address: Redaction.text(target.address), reason: (row.problem ?? .silent).label,
-                since: (isMost ? incident : row.sinceWall).alertLabel, incident: incident.alertLabel)
-            kept.append((position, Entry(alert: sender.serverDown(target, titles[position], outage), source: (target, titles[position]))))
+                since: sharesStart ? incident : row.sinceWall.alertLabel, incident: incident)
+            let alert: Alert = sender.serverDown(target, titles[position], outage)
+            kept.append((position, Entry(alert: alert, source: (target, titles[position], row.sinceWall))))
         }
         let held: Entry? = entry(.mostServersDown)
         guard !roster.isBlind else { return kept.map(\.entry) + (held.flatMap { kept.isEmpty ? nil : [$0] } ?? []) }
-        guard isMost, held != nil || !isAnyJustReleased, let incident = massIncident(overview, alerting: kept, held: held, isAnyUp: up > 0)
+        let isAnyUp: Bool = overview.count(.up) + overview.count(.flapping) > 0
+        // It has the hold too: it starts when most targets alert.
+        guard held == nil ? overview.isMost(kept.count, unknownAsDown: unknown) : isMost,
+            let incident = massIncident(overview, alerting: kept, held: held, isAnyUp: isAnyUp)
         else { return kept.map(\.entry) }
-        return kept.map(\.entry) + [Entry(alert: sender.mostServersDown(kept.map(\.entry.alert), down: down, of: all, incident: incident))]
+        let newestFirst: [Alert] = kept.sorted { (roster.rows[$1.position].since, $0.position) < (roster.rows[$0.position].since, $1.position) }
+            .map(\.entry.alert)
+        let all: Int = roster.rows.count - overview.count(.maintenance)
+        return kept.map(\.entry) + [Entry(alert: sender.mostServersDown(newestFirst, down: down, of: all, incident: incident))]
     }
 
-    /// Whether a target was in maintenance within the hold. The history knows that under any leader.
-    private func isJustReleased(_ row: TargetRow, _ history: UptimeLedger?) -> Bool {
+    /// The hold starts again at the end of a maintenance. The history knows that under any leader.
+    private func hasOutlastedHold(_ row: TargetRow, _ view: ClusterHealthView, at time: ClusterTime) -> Bool {
+        let hold: Duration = row.isFlapping(at: time) ? max(sender.hold, Self.flappingHold) : sender.hold
+        guard .milliseconds(time.millisecondsSince(row.since)) >= hold else { return false }
         let milliseconds: Int64 = max(sender.hold, Self.shortestHoldAfterMaintenance).wholeNanoseconds / 1_000_000
-        return history.map { $0.totals(of: UInt64(row.id.rawValue), last: milliseconds).maintenance > 0 } ?? false
+        return view.uptime.map { $0.targets.totals(of: UInt64(row.id.rawValue), last: milliseconds).maintenance == 0 } ?? true
     }
 
     /// An alert keeps its address, cause, times and settings, and follows the other labels. Nil when its outage has ended.
-    private func keep(_ held: Entry, _ row: TargetRow, _ target: Target, _ title: String, _ history: UptimeLedger?) -> Entry? {
+    private func keep(_ held: Entry, _ row: TargetRow, _ target: Target, _ title: String, _ view: ClusterHealthView) -> Entry? {
         guard let isUp = row.isUp else { return held }
         guard !isUp else { return nil }
-        if let source = held.source, source == (target, title) { return held }
-        let outage: AlertSender.Outage = AlertSender.Outage(of: held.alert)
-        guard outage.incident == row.incident?.alertLabel || hasStayedDown(row, since: outage.since, history) else { return nil }
-        return Entry(alert: sender.serverDown(target.keepingSettings(of: held.alert), title, outage), source: (target, title))
-    }
-
-    /// A target that gets another address gets a new row and a new incident, but keeps its history.
-    private func hasStayedDown(_ row: TargetRow, since: String, _ history: UptimeLedger?) -> Bool {
-        guard let outages = history?.outages(of: UInt64(row.id.rawValue)), !outages.isEmpty else { return false }
-        return outages.allSatisfy { ($0.end?.alertLabel ?? since) <= since }
+        if let source = held.source, source == (target, title, row.sinceWall) { return held }
+        guard OutageCourse(row, in: view).includes(held.alert) else { return nil }
+        let alert: Alert = sender.serverDown(target.keepingSettings(of: held.alert), title, AlertSender.Outage(of: held.alert))
+        return Entry(
+            alert: alert.setting(["down_since": held.alert.annotations.value(of: "down_since")]), source: (target, title, row.sinceWall))
     }
 
     /// The incident in which most targets were lost, or later the last of them. Nil until a target of it alerts, so that the two share a

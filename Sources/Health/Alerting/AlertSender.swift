@@ -11,6 +11,8 @@ public struct AlertSender: Equatable, Sendable {
     public var alertmanagers: [String] = []
     /// Whether the operator wants the warnings of targets and probers too.
     public var sendsWarnings: Bool = false
+    /// Whether its rules wait for nothing, and so tell what a view gives cause for.
+    var isImmediate: Bool = false
     let clusterName: String
     let clusterID: String
     let member: String
@@ -32,6 +34,9 @@ public struct AlertSender: Equatable, Sendable {
 
     /// Matchers that select this cluster's own alerts in Alertmanager's API.
     public var matchers: [String] { [#"sender="cluster""#, #"\#(Self.clusterIDLabel)="\#(clusterID)""#] }
+
+    /// The matcher's name and pattern that select this cluster's own alerts, and those of the rules, which have no such label.
+    var ownOrRules: Target.Label { Target.Label(name: Self.clusterIDLabel, value: clusterID + "|") }
 
     /// Whether the leader that has sent a heartbeat has the same settings.
     public func hasSettings(of heartbeat: Alert) -> Bool {
@@ -97,8 +102,8 @@ extension AlertSender {
             ])
     }
 
-    /// Each survivor makes the same labels, so that they page once.
-    public func noLeader(unreached: [String], canRead: Bool) -> Alert {
+    /// Without its `since`, on which the survivors have to agree.
+    func noLeader(unreached: [String], canRead: Bool) -> Alert {
         let effect: String =
             canRead
             ? "No leader posts to its Alertmanagers, so no new outage is reported."
@@ -116,6 +121,29 @@ extension AlertSender {
                 \(found) \(effect)
                 Start the missing nodes, or restore the network. Do not empty a storage path.
                 """,
+            ])
+    }
+
+    /// Without its `since`. It can only arrive once the receiver works again.
+    public var pagesFailing: Alert {
+        alert(
+            .pagesFailing, ["severity": "critical"],
+            texts: [
+                "summary": "Notifications of cluster \(title) have failed at every Alertmanager", "page_url": url + "/",
+                "description": """
+                Pages may have been lost, so look at the status page. The heartbeat pauses until a notification succeeds.
+                The log of Alertmanager has the receiver's response.
+                """,
+            ])
+    }
+
+    func receiverFailing(_ failure: ReceiverFailure) -> Alert {
+        let urls: [String] = failure.alertmanagers.filter(alertmanagers.indices.contains).map { alertmanagers[$0] }
+        return alert(
+            .receiverFailing, ["severity": "warning", "integration": failure.receiver.integration],
+            texts: [
+                "summary": "Notifications of cluster \(title) \(failure.receiver.words) fail".plain, "page_url": url + "/",
+                "description": "They fail at \(Words.list(urls)). The log of Alertmanager has the receiver's response.",
             ])
     }
 

@@ -30,7 +30,7 @@ extension AlertSender {
             ])
     }
 
-    /// - Parameter alerts: of the single targets.
+    /// - Parameter alerts: of the single targets, the newest first.
     func mostServersDown(_ alerts: [Alert], down: Int, of all: Int, incident: String) -> Alert {
         var counts: [(reason: String, count: Int)] = []
         for reason in alerts.compactMap({ $0.labels.value(of: "reason") }) {
@@ -41,7 +41,7 @@ extension AlertSender {
             }
         }
         let reasons: [String] = counts.sorted { $0.count > $1.count }.prefix(3).map { "\(Words.reason($0.reason)) (\($0.count))" }
-        let some: [String] = alerts.prefix(5).compactMap { $0.annotations.value(of: "title") }.sorted()
+        let some: [String] = alerts.prefix(5).compactMap { $0.annotations.value(of: "title") }
         let pages: Bool = alerts.contains { !["warning", "info", "none"].contains($0.labels.value(of: "severity")) }
         return alert(
             .mostServersDown, ["incident": incident, "severity": pages ? "critical" : "warning"],

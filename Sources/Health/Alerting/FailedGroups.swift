@@ -13,6 +13,8 @@ struct FailedGroups: Sendable {
         let size: Int
         fileprivate var down: Int = 0
 
+        var isAllDown: Bool { down == size }
+
         /// As on the page: a group that is down as a whole beats a larger one around it.
         fileprivate var weight: Double { Double((down - 1) * down) / Double(size) }
     }

@@ -56,9 +56,10 @@ struct WarningRules: Sendable {
         var results: [Result] = unwatched(besides: losses, at: moment).map { [$0] } ?? []
         for loss in losses where !loss.isPlanned {
             let finding: Finding = finding(.probersMissing, loss.probers, at: moment)
-            results.append((finding, isDue(finding, after: targetWait, at: moment) ? sender.probersMissing(loss, titles: titles) : nil))
+            let alert: Alert = sender.probersMissing(loss, titles: titles).identified(by: since(finding, at: moment))
+            results.append((finding, isDue(finding, after: targetWait, at: moment) ? alert : nil))
         }
-        if sender.sendsWarnings, view.supportsWarningAlerts { results += probers(at: moment) + targets(titles, at: moment) }
+        if sender.isImmediate || sender.sendsWarnings && view.supportsWarningAlerts { results += probers(at: moment) + targets(titles, at: moment) }
         findings = results.map(\.finding).sorted { $0.subject < $1.subject }
         return results.compactMap(\.alert)
     }
@@ -69,7 +70,14 @@ struct WarningRules: Sendable {
     }
 
     private func isDue(_ finding: Finding, after wait: Duration, at moment: Moment) -> Bool {
-        .milliseconds(moment.time.millisecondsSince(finding.since)) >= wait || moment.held(finding.subject) != nil
+        sender.isImmediate || .milliseconds(moment.time.millisecondsSince(finding.since)) >= wait || moment.held(finding.subject) != nil
+    }
+
+    /// The label that tells a page from an earlier one about the same. Only the leader that made the finding knows it.
+    private func since(_ finding: Finding, at moment: Moment) -> String {
+        if let held = moment.held(finding.subject) { return held.labels["since"] }
+        guard moment.view.identifiesOutages, !sender.isImmediate else { return "" }
+        return WallTime(milliseconds: moment.wall.milliseconds &- Int64(clamping: moment.time.millisecondsSince(finding.since))).alertLabel
     }
 
     private func unwatched(besides losses: [ProberLoss], at moment: Moment) -> Result? {
@@ -83,7 +91,8 @@ struct WarningRules: Sendable {
         {
             finding.since = min(finding.since, event.clusterTime)
         }
-        return (finding, isDue(finding, after: unwatchedWait, at: moment) ? sender.serversUnwatched(moment.view) : nil)
+        let alert: Alert = sender.serversUnwatched(moment.view).identified(by: since(finding, at: moment))
+        return (finding, isDue(finding, after: unwatchedWait, at: moment) ? alert : nil)
     }
 
     /// Targets that alert as down do not count, nor do those that have lost their probers, or wait for their first probe.

@@ -26,8 +26,11 @@ public enum FeatureLevel {
     /// The same level: operators may add notices. The first one ends the way back.
     public static let notices: UInt32 = warningAlerts
 
+    /// A leader continues alerts about members that have the label `since`, and those about receivers. No entry needs it.
+    public static let outageIdentity: UInt32 = 5
+
     /// The level of this program. Those before the first level tell 0.
-    public static let own = warningAlerts
+    public static let own: UInt32 = outageIdentity
 }
 
 extension RosterCommand {

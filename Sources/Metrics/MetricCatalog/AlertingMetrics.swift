@@ -4,6 +4,7 @@ import Exposition
 public struct AlertingFacts: Equatable, Sendable {
     let alertmanagers: [Alertmanager]
     let settingsDiffer: Bool
+    public var doPagesFail: Bool = false
 
     public struct Alertmanager: Equatable, Sendable {
         let url: String
@@ -12,6 +13,9 @@ public struct AlertingFacts: Equatable, Sendable {
         public var errors: UInt64 = 0
         public var sent: UInt64 = 0
         public var queued: UInt64 = 0
+        /// Those that its receivers use, and those of them that fail.
+        public var integrations: [String] = []
+        public var failingIntegrations: [String] = []
 
         public init(url: String) { self.url = url }
     }
@@ -51,6 +55,16 @@ extension Catalog {
         .gauge(
             "quorum_alertmanager_alerts_queued", help: "Alerts and resolves that the Alertmanager has yet to accept",
             byAlertmanager { $0.queued }),
+        .gauge(
+            "quorum_alertmanager_receiver_failing", help: "Whether the Alertmanager's notifications by this integration fail",
+            .by("alertmanager", "integration") { facts in
+                (facts.alerting?.alertmanagers ?? []).flatMap { one in
+                    one.integrations.map { ([one.url, $0], one.failingIntegrations.contains($0)) }
+                }
+            }),
+        .gauge(
+            "quorum_alert_pages_failing", help: "Whether every page fails at the receivers of every Alertmanager",
+            .value { $0.alerting?.doPagesFail }),
     ]
 
     private static func byAlertmanager(_ read: @escaping @Sendable (AlertingFacts.Alertmanager) -> some SampleValue) -> Series<NodeFacts> {

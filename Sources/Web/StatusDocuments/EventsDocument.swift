@@ -30,10 +30,19 @@ public struct TargetEventDocument: Codable, Equatable, Sendable {
     public var labels: LabelsDocument
     /// Why the first one is down.
     public var reason: String?
+    /// Why several are down, the most frequent first. The counts can add up to less than `count`.
+    public var causes: [Cause]?
     public var at: Timestamp
 
+    public struct Cause: Codable, Equatable, Sendable {
+        public var reason: String
+        public var count: Int
+
+        public init(reason: String, count: Int) { (self.reason, self.count) = (reason, count) }
+    }
+
     /// The keys as written.
-    enum CodingKeys: String, CodingKey { case event, count, names, titles, labels, reason, at }
+    enum CodingKeys: String, CodingKey { case event, count, names, titles, labels, reason, causes, at }
 
     public init(
         event: String, count: Int, names: [String] = [], labels: LabelsDocument = LabelsDocument([]), reason: String? = nil, at: Timestamp

@@ -171,6 +171,8 @@ public struct TargetsSummaryDocument: Codable, Equatable, Sendable {
     public var down: [String]
     /// One for each of those; absent when they say the same.
     public var downTitles: [String]?
+    /// True while so many are down that a common cause is likely; otherwise absent.
+    public var isMostDown: Bool?
     /// One for each kind that a target has.
     public var warnings: [WarningDocument]?
     /// Absent while no target has the label `quorum_probers`.
@@ -185,6 +187,7 @@ public struct TargetsSummaryDocument: Codable, Equatable, Sendable {
     enum CodingKeys: String, CodingKey {
         case counts, obstacle, down, warnings, groups, list, revision
         case downTitles = "down_titles"
+        case isMostDown = "most_down"
         case namedProbers = "named_probers"
         case isBlind = "blind"
     }

@@ -26,7 +26,8 @@ struct TargetsHeadline {
 
     private var outage: FindingDocument? {
         guard counts.down > 0 else { return nil }
-        return FindingDocument(level: "critical", title: down, runbook: isMostDown ? "QuorumMostServersDown" : "QuorumServerDown")
+        let runbook: String = targets.isMostDown == true ? "QuorumMostServersDown" : "QuorumServerDown"
+        return FindingDocument(level: "critical", title: down, runbook: runbook)
     }
 
     private var flapping: FindingDocument? {
@@ -57,11 +58,6 @@ struct TargetsHeadline {
     private var maintenance: FindingDocument? {
         guard counts.maintenance > 0 else { return nil }
         return FindingDocument(level: "notice", title: part(counts.maintenance, "is in maintenance", "are in maintenance"))
-    }
-
-    /// As in the alert rules.
-    private var isMostDown: Bool {
-        counts.down > 2 && 100 * counts.down >= 55 * (counts.up + counts.down + (targets.namedProbers == nil ? 0 : counts.unknown))
     }
 
     private func part(_ count: Int, _ one: String, _ many: String, _ rest: String = "") -> String {

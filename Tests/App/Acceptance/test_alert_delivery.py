@@ -90,8 +90,8 @@ def test_an_alertmanager_that_hangs_is_named_and_the_other_one_pages(cleanup, tm
         assert f"delivery to the Alertmanager {hanging} fails" in cluster.log()
     eventually(is_named)
     result = cluster.run("alerts", "test")
-    rows = [line.split(None, 3) for line in result.stdout.splitlines()[1:]]
-    assert (result.returncode, rows[0][:3], rows[1]) == (1, [hanging, "-", "-"], [good, "pager", "heartbeat", "accepted"])
+    rows = [line.split(None, 3) for line in result.stdout.splitlines()[1:3]]
+    assert (result.returncode, rows[0][:3], rows[1]) == (1, [hanging, "-", "-"], [good, "pager", "heartbeat", "accepted and sent"])
     webhook.wait_for("firing", "QuorumTest", "a")
 
 

@@ -127,5 +127,5 @@ def test_the_test_alert_fails_when_its_receiver_is_empty(cleanup, tmp_path, star
     eventually(have_heartbeats)
     result = cluster.run("alerts", "test")
     lines = result.stdout.splitlines()
-    assert [line.split(None, 3)[3] for line in lines[1:3]] == ["accepted", "nobody is told: the receiver pager is empty"]
+    assert [line.split(None, 3)[3] for line in lines[1:3]] == ["accepted and sent", "nobody is told: the receiver pager is empty"]
     assert (result.returncode, lines[4].startswith(f"The heartbeat's receiver is empty in {alertmanagers['pager'].url}.")) == (1, True)

@@ -93,20 +93,23 @@ import Testing
         }
         let many = (1...1_000).map { "s\($0)" }
         let seven = Array(many.prefix(7))
+        var mixed = event(.down, ["s1", "s2", "s3"], [], .refused)
+        mixed.causes = [RosterEvent.Cause(reason: "refused", count: 1), RosterEvent.Cause(reason: "silent", count: 2)]
         let table: [(event: RosterEvent, line: String?)] = [
+            (mixed, "warning 3 targets are down (s1, s2, s3): timed out (2), refused (1)"),
             (event(.down, ["s1"], ["rack"], .silent), "warning s1 is down: timed out"), (event(.up, ["s1"]), "info s1 is up"),
             (
                 event(.down, seven, ["rack", "row"], .refused),
-                "warning 7 targets are down (s1, s2, s3, s4, s5 and 2 more; rack=1, row=1), the first one: refused"
+                "warning 7 targets are down (s1, s2, s3, s4, s5 and 2 more; rack=1, row=1): refused"
             ),
             (event(.up, ["s1", "s2"]), "info 2 targets are up (s1, s2)"),
             (event(.up, Array(seven.prefix(5)), ["rack"]), "info 5 targets are up (s1, s2, s3, s4, s5; rack=1)"),
             (event(.up, Array(seven.prefix(6))), "info 6 targets are up (s1, s2, s3, s4, s5 and 1 more)"),
             (
                 event(.down, many, [], .silent),
-                "warning 1000 targets are down (s1, s2, s3, s4, s5 and 995 more), the first one: timed out"
+                "warning 1000 targets are down (s1, s2, s3, s4, s5 and 995 more): timed out"
             ),
-            (event(.down, ["s1", "s2"]), "warning 2 targets are down (s1, s2), the first one: the reason is unknown"),
+            (event(.down, ["s1", "s2"]), "warning 2 targets are down (s1, s2): the reason is unknown"),
             (event(.blind, []), "error the state of all targets is unknown"),
             (event(.sighted, []), "info enough probers are ready again"),
             (event(.list, seven), "info a list of 7 targets is active"),

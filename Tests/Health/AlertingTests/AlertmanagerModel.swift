@@ -12,6 +12,7 @@ struct AlertmanagerModel {
     private var stored: [Stored] = []
     /// `--alerts.per-alertname-limit`.
     var limit: Int?
+    var notifier = NotifierModel()
 
     func firing(at now: Int64) -> [Stored] { stored.filter { $0.endsAt > now } }
 
@@ -29,22 +30,30 @@ struct AlertmanagerModel {
                 stored[position] = new
             } else if limit.map({ firing(at: now).count { $0.alert.name == new.alert.name } < $0 }) ?? true {
                 stored.append(new)
+            } else {
+                continue
             }
+            notifier.take(new, at: now)
         }
         return valid.count == postings.count ? 200 : 400
     }
 
-    func list(only name: Alert.Name? = nil, at now: Int64) -> [ListedAlert] {
-        firing(at: now).filter { name == nil || $0.alert.name == name }.map {
+    func list(only names: [Alert.Name]? = nil, at now: Int64) -> [ListedAlert] {
+        firing(at: now).filter { one in names?.contains { $0 == one.alert.name } ?? true }.map {
             ListedAlert($0.alert, startsAt: WallTime(milliseconds: $0.startsAt))
         }
     }
 
-    mutating func restart() { stored = [] }
+    mutating func restart() {
+        stored = []
+        notifier.restart()
+    }
 }
 
 extension Alert {
     subscript(label: String) -> String { labels.first { $0.name == label }?.value ?? "" }
+
+    var identity: [String] { labels.map { "\($0.name)=\($0.value)" } }
 
     init(_ member: String, name: Name = .serverDown, severity: String = "critical", summary: String = "") {
         let labels = [("alertname", name.rawValue), ("member", member), ("severity", severity)].map { Target.Label(name: $0, value: $1) }

@@ -51,8 +51,73 @@ struct AlertmanagerModelTests {
         #expect(statuses == [200, 400])
     }
 
-    private func withAlertmanager(in folder: URL, _ body: (String) throws -> Void) throws {
-        try Data("{route: {receiver: none}, receivers: [{name: none}]}".utf8).write(to: folder.appending(path: "routes.yml"))
+    /// With the bundled routes, whose waits are cut short. After each step, an alert that always repeats shows that the groups have flushed.
+    @Test(.needs("prometheus-alertmanager", "curl", "python3")) func theModelNotifiesAsARealAlertmanagerDoes() throws {
+        var (random, model, ids, quiet) = (RandomSource(seed: 2), AlertmanagerModel(), [String: String](), 0)
+        let (now, sender) = (Int64(Date().timeIntervalSince1970) * 1_000, AlertSender(clusterName: "", clusterID: "", member: "", url: ""))
+        let alerts = [Alert("t0"), Alert("t1"), Alert("t2", severity: "warning"), Alert("m0", name: .nodeDown)]
+        try withTemporaryFolder { folder in
+            let receiver = try Receiver(in: folder)
+            defer { receiver.stop() }
+            try withAlertmanager(in: folder, routes: try receiver.routes()) { url in
+                func post(_ body: some Encodable, to url: String) throws -> Data {
+                    try curl(url, "--json", String(decoding: try JSONEncoder().encode(body), as: UTF8.self))
+                }
+                func send(_ alert: Alert, endsAt: Int64) throws { _ = try post([Document(alert, now - 60_000, endsAt)], to: url) }
+                func change(_ plan: SilencePlan) throws {
+                    model.notifier.change(plan)
+                    for silence in model.notifier.silences where ids[silence.id] == nil {
+                        let times = (Timestamp(milliseconds: now), Timestamp(milliseconds: now + 3_600_000))
+                        let body = NewSilence(matchers: silence.matchers, startsAt: times.0, endsAt: times.1)
+                        let response = try post(body, to: url.replacing("alerts", with: "silences"))
+                        ids[silence.id] = try JSONDecoder().decode([String: String].self, from: response)["silenceID"]
+                    }
+                    for id in plan.endings { _ = try curl("-X", "DELETE", url.replacing("alerts", with: "silence/\(ids[id] ?? "")")) }
+                }
+                try send(Alert(labels: [Target.Label(name: "alertname", value: "QuorumWatchdog")], annotations: []), endsAt: now + 3_600_000)
+                for step in 0..<50 {
+                    let (alert, existing, before) = (alerts[Int(random.number(below: 4))], model.notifier.silences, model.notifier.sent.count)
+                    switch random.number(below: 8) {
+                    case 0:
+                        let wanted = Silence(author: "", comment: "", end: Timestamp(milliseconds: 0))
+                        try change(SilencePlan(silencing: [alert], as: wanted, sender: sender, existing: existing))
+                    case 1, 2:
+                        let scope = SilenceScope([alert["member"]], in: ClusterHealthView())
+                        try change(SilencePlan(unsilencing: scope, due: DueAlerts(ClusterHealthView(), sender: sender), existing: existing) { _ in nil })
+                    case 3:
+                        model.notifier.failing = model.notifier.failing.isEmpty ? ["pager"] : []
+                        try receiver.setPager(fails: !model.notifier.failing.isEmpty)
+                    default:
+                        let endsAt = model.firing(at: now).contains { $0.alert == alert } ? now - 30_000 : now + 3_600_000
+                        try send(alert, endsAt: endsAt)
+                        let posting = Posting(alert, startsAt: WallTime(milliseconds: now - 60_000), endsAt: WallTime(milliseconds: endsAt))
+                        _ = model.post([posting], at: now)
+                    }
+                    for _ in 0..<2 { model.notifier.flush(at: now, isAllDue: true) }
+                    let expected = model.notifier.sent.map { one in
+                        ([one.receiver] + (one.firing.map { $0["member"] + "+" } + one.resolved.map { $0["member"] + "-" }).sorted())
+                            .joined(separator: " ")
+                    }
+                    try #require(try receiver.notifications(atLeast: expected.count).sorted() == expected.sorted(), "step \(step)")
+                    if expected.count == before { quiet += 1 }
+                }
+            }
+        }
+        #expect(quiet > 10 && model.notifier.sent.count > 10 && ids.count > 2 && model.notifier.counts["slack"]?.failures ?? 0 > 0)
+    }
+
+    private struct NewSilence: Encodable {
+        let matchers: [Silence.Matcher]
+        let startsAt: Timestamp
+        let endsAt: Timestamp
+        let createdBy = "ann"
+        let comment = "on it"
+    }
+
+    private func withAlertmanager(
+        in folder: URL, routes: String = "{route: {receiver: none}, receivers: [{name: none}]}", _ body: (String) throws -> Void
+    ) throws {
+        try Data(routes.utf8).write(to: folder.appending(path: "routes.yml"))
         let log = folder.appending(path: "log")
         try Data().write(to: log)
         let process = Process()

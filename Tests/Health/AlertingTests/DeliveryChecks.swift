@@ -46,7 +46,7 @@ struct DeliveryChecks {
             sent[alert.labels.map(\.value)] = [:]
             guard let leader = world.leader else { continue }
             for (server, left) in zip(world.servers, inherited)
-            where left.contains(where: { $0["member"] == alert["member"] && $0["incident"] == alert["incident"] }) {
+            where left.contains(where: { $0["member"] == alert["member"] && world.outage(of: $0) == world.outage(of: alert) }) {
                 reached.insert(.leaderCouldNotRead)
                 expect(!canRead(server, leader, in: world), "a second page for \(alert["member"])", world)
             }
@@ -80,6 +80,11 @@ struct DeliveryChecks {
                 let ongoing = own.filter { isOngoing($0.alert, in: world) }
                 lookAtPage(of: target, ongoing, position, reports[position], accepts: accepts, isSettled: isSettled, world)
                 if accepts { lookAtResolves(of: target, own.map(\.alert).filter { !isOngoing($0, in: world) }, position, world) }
+            }
+            for member in world.members where isSettled && !node.isCutOff && server.condition.accepts(member.name) {
+                guard let since = member.downSince, world.now - since > DeliverySimulation.hold + Self.prompt else { continue }
+                let alerts = server.model.list(only: [.nodeDown], at: world.clock(of: position)).map(\.alert)
+                expect(alerts.contains { world.outage(of: $0) == since }, "\(member.name) does not reach Alertmanager \(position)", world)
             }
             if isSettled, !node.isCutOff, server.condition == .healthy, server.dateAhead < 5_000 {
                 reached.insert(.allIsWell)
@@ -148,7 +153,7 @@ struct DeliveryChecks {
         guard isAnyAble, isSettled, world.now - world.leaderSince > 45_000 else { return }
         for (position, server) in world.servers.enumerated() where server.condition.accepts("") {
             reached.insert(.noLeader)
-            expect(!server.model.list(only: .noLeader, at: world.clock(of: position)).isEmpty, "nobody says that there is no leader", world)
+            expect(!server.model.list(only: [.noLeader], at: world.clock(of: position)).isEmpty, "nobody says that there is no leader", world)
         }
     }
 

@@ -2,7 +2,8 @@ import Alerting
 import ClusterHealth
 import RaftCore
 
-/// Three nodes with production's `Delivery` and `AlertRules`, two Alertmanagers, and all that can happen between them.
+/// Three nodes with production's `Delivery` and `AlertRules`, two Alertmanagers with their receivers, and all that can happen between
+/// them.
 ///
 /// Times are milliseconds since the start. Consensus is not simulated: the leader has the true view.
 struct DeliverySimulation {
@@ -34,6 +35,8 @@ struct DeliverySimulation {
         var delivery: Delivery
         var boot = 0
         var isCutOff = false
+        /// How it is cut off: a proxy refuses its certificate with status 400.
+        var isRefused = false
         /// Of that, or the last restart.
         var changedAt: Int64 = 0
     }
@@ -45,6 +48,7 @@ struct DeliverySimulation {
         var downSince: Int64?
         var changedAt: Int64 = 0
         var reason = "refused"
+        var incident: Int64?
     }
 
     struct Flight {
@@ -64,9 +68,20 @@ struct DeliverySimulation {
 
     private var random: RandomSource
     private(set) var now: Int64 = 0
-    private(set) var servers: [Server] = []
-    private(set) var nodes: [Node] = []
+    var servers: [Server] = []
+    var nodes: [Node] = []
     private(set) var targets = (0..<9).map { Subject(name: "t\($0)", isCritical: $0 % 3 != 2) }
+    /// Learners, so that their deaths cost no quorum.
+    private(set) var members = (0..<2).map { Subject(name: "m\($0)", isCritical: true) }
+    /// The `FeatureLevel` of the members.
+    var level = FeatureLevel.own
+    /// The receivers that fail, and since when.
+    var broken: [String: Int64] = [:]
+    var receiversChangedAt: Int64 = 0
+    private let isCalm: Bool
+    /// Keeps the history of the targets.
+    private var recorder = ClusterHealthView()
+    private(set) var view: ClusterHealthView?
     private(set) var leader: Int? = 0
     private(set) var term: UInt64 = 1
     /// Also when there has been no leader since.
@@ -76,12 +91,19 @@ struct DeliverySimulation {
     private var deposed: (node: Int, until: Int64)?
     private var flights: [Flight] = []
     var checks = DeliveryChecks()
+    var receipts = ReceiptChecks()
 
-    init(seed: UInt64) {
-        random = RandomSource(seed: seed)
-        servers = (0..<2).map { _ in Server(clockAhead: pick([0, 0, -7_200_000, 7_200_000]), dateAhead: pick([0, 0, 2_000, 90_000])) }
+    /// - Parameter seed: nil for a world in which only the test changes anything.
+    init(seed: UInt64?, bug: NotifierModel.PlantedBug? = nil) {
+        (random, isCalm) = (RandomSource(seed: seed ?? 0), seed == nil)
+        servers = (0..<2).map { _ in
+            Server(clockAhead: pick([0, 0, -7_200_000, 7_200_000]), dateAhead: isCalm ? 0 : pick([0, 0, 2_000, 90_000]))
+        }
+        for position in servers.indices { servers[position].model.notifier.bug = bug }
         nodes = (0..<3).map { _ in Node(delivery: Delivery(alertmanagers: 2, at: instant)) }
     }
+
+    var violations: [String] { checks.violations + receipts.violations }
 
     var instant: MonotonicInstant { MonotonicInstant(nanoseconds: now * 1_000_000) }
 
@@ -89,32 +111,84 @@ struct DeliverySimulation {
 
     /// The second in which an alert's outage began, which identifies it.
     func outage(of alert: Alert) -> Int64? {
-        let parts = alert["incident"].dropFirst(11).prefix(8).split(separator: ":").compactMap { Int64($0) }
+        let parts = alert.annotations["down_since"].dropFirst(11).prefix(8).split(separator: ":").compactMap { Int64($0) }
         return parts.count == 3 ? (parts[0] * 3_600 + parts[1] * 60 + parts[2]) * 1_000 - Self.epoch % 86_400_000 : nil
     }
 
-    mutating func run(minutes: Int64) {
-        while now < minutes * 60_000, checks.violations.isEmpty {
+    mutating func wait(_ seconds: Int64) {
+        let end = now + seconds * 1_000
+        while now < end, violations.isEmpty {
             now += Self.step
-            if now % 1_000 == 0 { disturb() }
+            if now % 1_000 == 0 { commitRound() }
             moveFlights()
+            for position in servers.indices where servers[position].condition != .stopped {
+                let clock = clock(of: position)
+                servers[position].model.notifier.flush(at: clock)
+            }
             for node in nodes.indices {
                 if now % 500 == 0 { inform(node) }
                 for request in nodes[node].delivery.requests(at: instant) { start(request, from: node) }
             }
-            if now % 1_000 == 0 { check { $0.look(at: $1) } }
+            guard now % 1_000 == 0 else { continue }
+            check { $0.look(at: $1) }
+            var looked = receipts
+            looked.look(at: self)
+            receipts = looked
         }
     }
 
     // MARK: The world
 
+    /// A target joins an incident as in `Incident`.
+    mutating func set(_ name: String, isDown: Bool) {
+        let latest = targets.filter { $0.downSince != nil }.max { $0.changedAt < $1.changedAt }
+        let open = latest.flatMap { now - $0.changedAt <= 60_000 ? $0.incident : nil }.flatMap { now - $0 <= 300_000 ? $0 : nil }
+        if let position = targets.firstIndex(where: { $0.name == name }) {
+            (targets[position].downSince, targets[position].changedAt) = (isDown ? now : nil, now)
+            targets[position].incident = isDown ? open ?? now : nil
+        } else if let position = members.firstIndex(where: { $0.name == name }) {
+            (members[position].downSince, members[position].changedAt) = (isDown ? now : nil, now)
+        }
+    }
+
+    mutating func restart(_ node: Int) {
+        (nodes[node].delivery, nodes[node].changedAt) = (Delivery(alertmanagers: 2, at: instant), now)
+        nodes[node].boot += 1
+        checks.restarted(node)
+        if leader == node { loseLeader(for: 2_000) }
+    }
+
+    func sender(_ node: Int) -> AlertSender {
+        var sender = AlertSender(clusterName: "c", clusterID: "1f", member: "n\(node)", url: "http://n\(node)")
+        sender.hold = .milliseconds(Self.hold)
+        return sender
+    }
+
+    private mutating func commitRound() {
+        if !isCalm {
+            disturb()
+            disturbPeople()
+        }
+        if let electionAt, electionAt <= now { elect(pick([0, 1, 2])) }
+        // A target that has left the list counts as up, so that its outage ends.
+        guard let all = roster(of: Array(targets.enumerated())) else { return }
+        recorder = ClusterHealthView(
+            membership: nil, rows: NodeMap(), clusterTime: recorder.clusterTime, wallTime: recorder.wallTime, transitions: [], roster: all,
+            uptime: recorder.uptime)
+        var round = HealthRound(clusterTime: time(now), wallTime: wall(now), ruleVersion: 0, settings: VerdictSettings())
+        round.roster = RosterRound()
+        _ = recorder.apply(round)
+        if leader != nil { view = currentView }
+    }
+
     private mutating func disturb() {
+        for member in members where now - member.changedAt > 5_000 && chance(once: 120) { set(member.name, isDown: member.downSince == nil) }
         for position in targets.indices where now - targets[position].changedAt > 5_000 {
             if chance(once: 30) { targets[position].reason = pick(["refused", "silent", "closed"]) }
             // Slowly enough not to count as flapping.
             guard chance(once: targets[position].downSince == nil ? 200 : 120) else { continue }
             let ends = targets[position].downSince != nil
-            (targets[position].downSince, targets[position].changedAt) = (ends ? nil : now, now)
+            set(targets[position].name, isDown: !ends)
             targets[position].isListed = !ends || !chance(once: 5)
         }
         for position in servers.indices {
@@ -128,22 +202,18 @@ struct DeliverySimulation {
         for node in nodes.indices {
             if chance(once: nodes[node].isCutOff ? 90 : 900) {
                 (nodes[node].isCutOff, nodes[node].changedAt) = (!nodes[node].isCutOff, now)
+                nodes[node].isRefused = nodes[node].isCutOff && chance(once: 2)
             }
-            guard chance(once: 1_200) else { continue }
-            (nodes[node].delivery, nodes[node].changedAt) = (Delivery(alertmanagers: 2, at: instant), now)
-            nodes[node].boot += 1
-            checks.restarted(node)
-            if leader == node { loseLeader(for: 2_000) }
+            if chance(once: 1_200) { restart(node) }
         }
         if let former = leader, chance(once: 250) {
             let isQuorumLost = chance(once: 4)
-            loseLeader(for: isQuorumLost ? 100_000 : 1_000)
+            loseLeader(for: isQuorumLost ? 130_000 : 1_000)
             deposed = (former, now + 3_000)
         }
-        if let electionAt, electionAt <= now { elect(pick([0, 1, 2])) }
     }
 
-    private mutating func loseLeader(for span: Int64) { (leader, leaderSince, electionAt) = (nil, now, now + span) }
+    mutating func loseLeader(for span: Int64) { (leader, leaderSince, electionAt) = (nil, now, now + span) }
 
     private mutating func elect(_ node: Int) {
         (leader, leaderSince, electionAt, term) = (node, now, nil, term + 1)
@@ -151,13 +221,12 @@ struct DeliverySimulation {
     }
 
     private mutating func inform(_ node: Int) {
-        var sender = AlertSender(clusterName: "c", clusterID: "1f", member: "n\(node)", url: "http://n\(node)")
-        sender.hold = .milliseconds(Self.hold)
+        let sender = sender(node)
         let without = leader == nil ? now - leaderSince : 0
         let isLeader = leader == node || deposed.map { $0.node == node && now < $0.until } ?? false
         nodes[node].delivery.observe(
             Delivery.Standing(
-                sender: sender, isLeader: isLeader, hasView: without < 3_000, unreachedWithoutView: without < 20_000 ? nil : []),
+                sender: sender, isLeader: isLeader, hasView: without < 3_000, unreachedWithoutView: without < 20_000 ? nil : [], lastView: view ?? ClusterHealthView()),
             at: instant)
         guard leader == node, let view else { return }
         let (instant, titles) = (instant, targets.filter(\.isListed).map(\.name))
@@ -168,40 +237,45 @@ struct DeliverySimulation {
         elect(Int(successor.rawValue) - 1)
     }
 
-    private var view: ClusterHealthView? {
-        func time(_ at: Int64) -> ClusterTime { ClusterTime(milliseconds: UInt64(at)) }
-        func wall(_ at: Int64) -> WallTime { WallTime(milliseconds: Self.epoch + at) }
-        var members = NodeMap<MemberRow>()
-        for (number, node) in nodes.enumerated() {
-            var (row, sample) = (
-                MemberRow(name: "n\(number)", role: .voter, address: "", webURL: ""), HealthSample(measuredAt: wall(now), version: "")
-            )
-            node.delivery.describe(in: &sample, at: instant)
-            (row.state, row.isUp, row.sample) = (.up, true, sample)
-            members[NodeID(UInt64(number + 1))] = row
+    private func time(_ at: Int64) -> ClusterTime { ClusterTime(milliseconds: UInt64(at)) }
+
+    private func wall(_ at: Int64) -> WallTime { WallTime(milliseconds: Self.epoch + at) }
+
+    private var currentView: ClusterHealthView? {
+        var rows = NodeMap<MemberRow>()
+        for (number, one) in (nodes.indices.map { Subject(name: "n\($0)", isCritical: true) } + members).enumerated() {
+            var row = MemberRow(name: one.name, role: number < nodes.count ? .voter : .learner, address: "", webURL: "")
+            var sample = HealthSample(measuredAt: wall(now), version: "", featureLevel: level)
+            if number < nodes.count { nodes[number].delivery.describe(in: &sample, at: instant) }
+            (row.state, row.isUp, row.sample) = (one.downSince == nil ? .up : .down, one.downSince == nil, sample)
+            (row.since, row.sinceWall) = (time(one.changedAt), wall(one.changedAt))
+            rows[NodeID(UInt64(number + 1))] = row
         }
-        let listed = targets.enumerated().filter(\.element.isListed)
+        let listed = rows.map { Membership.Member(id: $0, name: $1.name, role: $1.role, address: "", webURL: "") }
+        let membership = Membership(clusterID: ClusterID(high: 1, low: 1), members: listed)
+        return roster(of: targets.enumerated().filter(\.element.isListed)).map {
+            ClusterHealthView(
+                membership: membership, rows: rows, clusterTime: time(now), wallTime: wall(now), transitions: [], roster: $0,
+                uptime: recorder.uptime)
+        }
+    }
+
+    private func roster(of listed: [(offset: Int, element: Subject)]) -> Roster? {
         let rows = listed.map { number, target in
             TargetRow(
                 id: TargetID(UInt32(number + 1)), isUp: target.downSince == nil,
                 problem: target.downSince == nil ? nil : TargetProblem(.malformed, reason: target.reason), since: time(target.changedAt),
                 sinceWall: wall(target.changedAt), timesUp: 0, timesDown: 0, changeWeight: 0, changedAt: time(now),
-                incident: target.downSince.map(wall), hasNoData: false)
+                incident: target.incident.map(wall), hasNoData: false)
         }
         let definitions = listed.map { _, target in
             Target(
                 name: target.name, address: target.name + ":22",
                 labels: target.isCritical ? [] : [.init(name: "severity", value: "warning")])
         }
-        let roster = Roster(
+        return Roster(
             rows: rows, targets: definitions, lastID: TargetID(UInt32(targets.count)), list: nil, files: NodeMap(), maintained: [],
             isBlind: false, events: [], revision: 0, chain: 0)
-        let voters = members.map { Membership.Member(id: $0, name: $1.name, role: .voter, address: "", webURL: "") }
-        let membership = Membership(clusterID: ClusterID(high: 1, low: 1), members: voters)
-        return roster.map {
-            ClusterHealthView(
-                membership: membership, rows: members, clusterTime: time(now), wallTime: wall(now), transitions: [], roster: $0)
-        }
     }
 
     // MARK: The network
@@ -210,7 +284,7 @@ struct DeliverySimulation {
         check { $0.started(request, in: $1) }
         let condition = servers[request.alertmanager].condition
         var flight = Flight(request: request, node: node, boot: nodes[node].boot, term: leader == node ? term : 0, timesOutAt: now + 10_000)
-        let isLost = nodes[node].isCutOff || condition == .loses && chance(once: 4)
+        let isLost = nodes[node].isCutOff && !nodes[node].isRefused || condition == .loses && chance(once: 4)
         flight.arrivesAt = isLost ? nil : now + (condition == .delays ? Int64(random.number(below: 13_000)) : 0)
         flights.append(flight)
     }
@@ -240,8 +314,10 @@ struct DeliverySimulation {
         func status(_ code: Int) -> (Int64, DeliveryOutcome) {
             (now, code == 200 ? .accepted(date: date) : .failed(.init(text: "status \(code)", isAboutContent: code < 500, date: date)))
         }
+        if nodes[flight.node].isRefused { return status(400) }
         guard condition != .stopped else { return (now, .failed(.init(text: "connection refused"))) }
         switch flight.request.action {
+        case .inspect: return condition.isReadable ? (now, .inspected(servers[position].model.notifier.inspection)) : status(503)
         case .read(_, let name):
             if condition == .refusesReads || condition == .redirectsAndRefusesReads { return status(503) }
             return (now + (condition == .hasSlowReads ? 34_000 : 0), .listed(servers[position].model.list(only: name, at: clock)))
@@ -261,7 +337,7 @@ struct DeliverySimulation {
         checks = changed
     }
 
-    private mutating func chance(once bound: UInt64) -> Bool { random.number(below: bound) == 0 }
+    mutating func chance(once bound: UInt64) -> Bool { random.number(below: bound) == 0 }
 
     private mutating func pick<Value>(_ values: [Value]) -> Value { values[Int(random.number(below: UInt64(values.count)))] }
 }

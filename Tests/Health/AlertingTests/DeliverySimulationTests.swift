@@ -5,13 +5,25 @@ struct DeliverySimulationTests {
     /// `QUORUM_DELIVERY_SEEDS` asks for more runs.
     @Test func aPageArrivesOrIsReportedMissing() {
         let seeds = ProcessInfo.processInfo.environment["QUORUM_DELIVERY_SEEDS"].flatMap(UInt64.init) ?? 20
-        var reached = Set<DeliveryChecks.Premise>()
+        var (reached, receipts) = (Set<DeliveryChecks.Premise>(), Set<ReceiptChecks.Premise>())
         for seed in 1...seeds {
             var simulation = DeliverySimulation(seed: seed)
-            simulation.run(minutes: 20)
-            #expect(simulation.checks.violations == [], "seed \(seed)")
+            simulation.wait(1_200)
+            #expect(simulation.violations == [], "seed \(seed)")
             reached.formUnion(simulation.checks.reached)
+            receipts.formUnion(simulation.receipts.reached)
         }
         #expect(Set(DeliveryChecks.Premise.allCases).subtracting(reached) == [])
+        #expect(Set(ReceiptChecks.Premise.allCases).subtracting(receipts) == [])
+    }
+
+    @Test(arguments: NotifierModel.PlantedBug.allCases) func aPlantedBugIsFound(bug: NotifierModel.PlantedBug) {
+        var found: [String] = []
+        for seed in UInt64(1)...100 where found.isEmpty {
+            var simulation = DeliverySimulation(seed: seed, bug: bug)
+            simulation.wait(1_200)
+            found = simulation.violations
+        }
+        #expect(found.first?.contains("nobody is notified of \(bug == .membersLackSince ? "m" : "t")") == true, "\(found)")
     }
 }

@@ -21,7 +21,7 @@ struct RulesTests {
             #expect(alert.fields["runbook_url"]?.contains(link) == true, "\(alert.name)")
         }
         let headings = try Repository.text("docs/runbooks.md").matches(of: #/\n## (Quorum[A-Za-z]+)\n/#).map { String($0.1) }
-        #expect(headings.sorted() == (alerts.map(\.name) + [Alert.Name.heartbeat.rawValue]).sorted())
+        #expect(headings.sorted() == Set(alerts.map(\.name) + Alert.Name.allCases.filter { $0 != .test }.map(\.rawValue)).sorted())
     }
 
     @Test func noAlertReadsTheViewOfAnInstance() throws {
@@ -77,7 +77,7 @@ struct RulesTests {
         let text = try Repository.text("rules/alertmanager.example.yml")
         let named = text.matches(of: #/Quorum[A-Za-z]+/#).map { String($0.0) }
         #expect(!named.isEmpty)
-        let alerts = try RulesFile.ours().alerts.map(\.name) + [Alert.Name.heartbeat.rawValue]
+        let alerts = try RulesFile.ours().alerts.map(\.name) + Alert.Name.allCases.map(\.rawValue)
         for name in named { #expect(alerts.contains(name), "\(name)") }
     }
 }

@@ -32,6 +32,7 @@ extension ExampleFacts {
         facts.postsWarnings = true
         var failing = AlertingFacts.Alertmanager(url: "http://b:9093")
         (failing.isUp, failing.isConfirmed, failing.errors, failing.sent, failing.queued) = (false, false, 4, 20, 2)
+        (failing.integrations, failing.failingIntegrations) = (["slack", "webhook"], ["slack"])
         facts.alerting = AlertingFacts(alertmanagers: [AlertingFacts.Alertmanager(url: "http://a:9093"), failing], settingsDiffer: false)
         var durations = Histogram()
         for nanoseconds: UInt64 in [400_000, 2_100_000, 1_250_000_000] { durations.observe(nanoseconds: nanoseconds) }

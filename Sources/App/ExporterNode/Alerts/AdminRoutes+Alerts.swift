@@ -6,31 +6,46 @@ import NodeReplica
 import StatusDocuments
 
 extension AdminRoutes {
-    /// Posts a test alert to each Alertmanager, and asks where it and the heartbeat are routed.
+    /// Posts a test alert to each Alertmanager, asks where it and the heartbeat are routed, and waits for its notification.
     func testAlerts(_ request: WebRequest) async throws -> WebResponse {
         guard let alerts else { return try refused(refusal(409, "no_alertmanager", "this node runs without --alert.alertmanager")) }
         guard let sender = alerts.sender else { return try refused(refusal(503, "no_membership", "this node belongs to no cluster yet")) }
-        let alert: Alert = sender.test(at: SystemClock.wall())
+        let clients: [AlertmanagerClient] = alerts.settings.alertmanagers.map {
+            AlertmanagerClient(url: $0, settings: alerts.settings, timeout: .seconds(4))
+        }
+        let before: [Inspection] = await clients.each { await $0.inspect(sender) }
+        let (alert, postedAt): (Alert, ContinuousClock.Instant) = (sender.test(at: SystemClock.wall()), .now)
         var document: AlertingDocument = alerts.board.document
-        await withTaskGroup(of: (Int, AlertingDocument.Alertmanager).self) { group in
-            for (position, url) in alerts.settings.alertmanagers.enumerated() {
-                group.addTask { (position, await Self.test(url, with: alert, of: sender, alerts.settings)) }
-            }
-            for await (position, result) in group {
-                let standing: AlertingDocument.Alertmanager = document.alertmanagers[position]
-                document.alertmanagers[position] = result
+        for (position, found) in await clients.each({ await Self.test(&$0, with: alert, of: sender) }).enumerated() {
+            let standing: AlertingDocument.Alertmanager = document.alertmanagers[position]
+            var result: AlertingDocument.Alertmanager = found
+            if result.error == nil {
                 // A test alert may arrive where others are dropped.
-                if result.error == nil { document.alertmanagers[position].warning = standing.error ?? standing.warning }
+                let others: [String] = (standing.failingReceivers ?? []).filter { Set($0.receivers).isDisjoint(with: result.testReceivers ?? []) }
+                    .map(\.words)
+                result.warning = standing.error ?? standing.warning ?? (others.isEmpty ? nil : "notifications \(Words.list(others)) fail")
+                let used: [String] = (result.testReceivers ?? []) + (result.heartbeatReceivers ?? [])
+                result.emptyReceivers = before[position].roles?.all.filter(\.integrations.isEmpty).map(\.name).filter(used.contains)
+            }
+            document.alertmanagers[position] = result
+        }
+        var outcome: TestOutcome = TestOutcome(
+            before, receivers: document.alertmanagers.map { $0.error == nil && $0.isTestSuppressed == false ? $0.testReceivers : nil })
+        while case let awaited = outcome.awaited, !awaited.isEmpty, .now < postedAt + TestOutcome.timeout {
+            try await Task.sleep(for: .milliseconds(500))
+            for (position, read) in zip(awaited, await awaited.map { clients[$0] }.each { await $0.counters() }) {
+                if case .success(let counters) = read { outcome.take(counters, from: position, after: .now - postedAt) }
             }
         }
+        outcome.describe(in: &document)
+        document.doPagesFail = nil
         return try json(document)
     }
 
-    private static func test(_ url: String, with alert: Alert, of sender: AlertSender, _ settings: NodeConfiguration.Alerts) async
+    private static func test(_ client: inout AlertmanagerClient, with alert: Alert, of sender: AlertSender) async
         -> AlertingDocument.Alertmanager
     {
-        var client: AlertmanagerClient = AlertmanagerClient(url: url, settings: settings, timeout: .seconds(4))
-        var result: AlertingDocument.Alertmanager = AlertingDocument.Alertmanager(url: url)
+        var result: AlertingDocument.Alertmanager = AlertingDocument.Alertmanager(url: client.url)
         do {
             // Its response shows Alertmanager's clock.
             try await client.post([])
@@ -41,16 +56,13 @@ extension AdminRoutes {
             return result
         }
         do {
-            let test: ListedAlert? = try await client.alerts(of: sender, named: .test).first { $0.alert.labels == alert.labels }
+            let test: ListedAlert? = try await client.alerts(of: sender, named: [.test]).first { $0.alert.labels == alert.labels }
             (result.testReceivers, result.isTestSuppressed) = (test?.receivers, test?.isSuppressed)
             if test == nil { result.error = "it does not list the alert that it has accepted" }
-            result.heartbeatReceivers = try await client.alerts(of: sender, named: .heartbeat).first?.receivers
+            result.heartbeatReceivers = try await client.alerts(of: sender, named: [.heartbeat]).first?.receivers
         } catch {
             result.error = "it has accepted the alert, which cannot be confirmed: \(error.text)"
-            return result
         }
-        let used: [String] = (result.testReceivers ?? []) + (result.heartbeatReceivers ?? [])
-        result.emptyReceivers = await client.emptyReceivers()?.filter(used.contains)
         return result
     }
 }

@@ -45,7 +45,7 @@ struct AlertService: Service {
             if let sender {
                 let standing: Delivery.Standing = Delivery.Standing(
                     sender: sender, isLeader: driver.snapshot.status.role == .leader, hasView: hasView,
-                    unreachedWithoutView: unreachedWithoutView)
+                    unreachedWithoutView: unreachedWithoutView, lastView: driver.snapshot.view)
                 board.with { $0.observe(standing, at: $1) }
                 if standing.isLeader { await lead() }
             }
@@ -66,7 +66,7 @@ struct AlertService: Service {
         }
         guard let successor else { return }
         let name: String = snapshot.view.rows[successor]?.name ?? ""
-        logger.warning("no Alertmanager responds to this node, and one responds to \(name), so it hands the leadership over")
+        logger.warning("no Alertmanager accepts this node's posts, and one accepts those of \(name), so it hands the leadership over")
         _ = await driver.request(.transferLeadership(successor), within: .seconds(5))
     }
 

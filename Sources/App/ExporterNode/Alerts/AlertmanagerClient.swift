@@ -1,6 +1,5 @@
 import Alerting
 import ClusterHealth
-import DocumentFiles
 import ExporterConfiguration
 import Foundation
 import ProbeHTTP
@@ -40,7 +39,8 @@ struct AlertmanagerClient {
     mutating func perform(_ action: DeliveryRequest.Action) async -> DeliveryOutcome {
         do {
             switch action {
-            case .read(let sender, let name): return .listed(try await alerts(of: sender, named: name))
+            case .read(let sender, let names): return .listed(try await alerts(of: sender, named: names))
+            case .inspect(let sender): return .inspected(await inspect(sender))
             case .post(let postings):
                 try await post(postings)
                 return .accepted(date: date)
@@ -51,8 +51,8 @@ struct AlertmanagerClient {
     }
 
     /// The cluster's alerts that are not resolved, silenced ones included.
-    mutating func alerts(of sender: AlertSender, named name: Alert.Name? = nil) async throws(Failure) -> [ListedAlert] {
-        let matchers: [String] = sender.matchers + (name.map { [#"alertname="\#($0.rawValue)""#] } ?? [])
+    mutating func alerts(of sender: AlertSender, named names: [Alert.Name]? = nil) async throws(Failure) -> [ListedAlert] {
+        let matchers: [String] = sender.matchers + (names.map { [#"alertname=~"\#($0.map(\.rawValue).joined(separator: "|"))""#] } ?? [])
         let query: String = matchers.map { "filter=" + Words.percentEncoded($0) }.joined(separator: "&")
         let body: [UInt8] = try await request(Self.path + "?" + query)
         func labels(_ values: [String: String]?) -> [Target.Label] { values?.map { Target.Label(name: $0, value: $1) } ?? [] }
@@ -89,28 +89,6 @@ struct AlertmanagerClient {
         }
     }
 
-    /// The receivers that send nothing. Nil when its configuration cannot be read.
-    mutating func emptyReceivers() async -> [String]? {
-        struct Status: Decodable {
-            struct Configuration: Decodable { let original: String }
-            let config: Configuration
-        }
-        func entries(_ node: ListNode) -> [ListEntry] { if case .map(let entries) = node.content { entries } else { [] } }
-        func items(_ node: ListNode) -> [ListNode] { if case .list(let items) = node.content { items } else { [] } }
-        let root: ListNode
-        do {
-            let status: Status = try JSONDecoder().decode(Status.self, from: Data(try await request("/api/v2/status")))
-            root = try YAMLList.read(Array(status.config.original.utf8)).root
-        } catch {
-            return nil
-        }
-        guard let receivers = entries(root).last(where: { $0.key == "receivers" }) else { return nil }
-        return items(receivers.value).map(entries).compactMap { receiver in
-            guard case .text(let name)? = receiver.last(where: { $0.key == "name" })?.value.content else { return nil }
-            return receiver.contains { $0.key.hasSuffix("_configs") && !items($0.value).isEmpty } ? nil : name
-        }
-    }
-
     mutating func request(_ path: String, method: String? = nil, posting body: [UInt8]? = nil) async throws(Failure) -> [UInt8] {
         let client: HTTPClientOptions = try await options.current()
         let response: FetchedResponse
@@ -127,7 +105,7 @@ struct AlertmanagerClient {
             let hint: String =
                 switch response.status {
                 case 401, 403: "; check --alert.alertmanager-config-file"
-                case 404: "; the URL has to end before \(Self.path)"
+                case 404 where path.hasPrefix("/api/"): "; the URL has to end before \(Self.path)"
                 default: ""
                 }
             throw Failure(
@@ -145,5 +123,22 @@ extension Timestamp {
         let months: [Substring] = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"]
         guard words.count == 6, words[5] == "GMT", let month = months.firstIndex(of: words[2]) else { return nil }
         self.init("\(words[3])-\(month < 9 ? "0" : "")\(month + 1)-\(words[1])T\(words[4])Z")
+    }
+}
+
+extension [AlertmanagerClient] {
+    /// Uses all of them at once.
+    func each<Value: Sendable>(_ use: @escaping @Sendable (inout AlertmanagerClient) async -> Value) async -> [Value] {
+        await withTaskGroup(of: (Int, Value).self) { group in
+            for (position, client) in enumerated() {
+                group.addTask {
+                    var own: AlertmanagerClient = client
+                    return (position, await use(&own))
+                }
+            }
+            var found: [(Int, Value)] = []
+            for await one in group { found.append(one) }
+            return found.sorted { $0.0 < $1.0 }.map(\.1)
+        }
     }
 }

@@ -24,22 +24,34 @@ final class DeliveryBoard: Sendable {
     func describe(in sample: inout HealthSample) { with { $0.describe(in: &sample, at: $1) } }
 
     var facts: AlertingFacts {
-        let (reports, settingsDiffer): ([DeliveryReport], Bool) = state
-        let alertmanagers: [AlertingFacts.Alertmanager] = zip(urls, reports).map { url, report in
+        let state: State = state
+        let alertmanagers: [AlertingFacts.Alertmanager] = zip(urls, state.reports).map { url, report in
             var facts: AlertingFacts.Alertmanager = AlertingFacts.Alertmanager(url: url)
             (facts.isUp, facts.isConfirmed) = (report.error == nil, report.error == nil && report.warning == nil)
             (facts.errors, facts.sent, facts.queued) = (report.errors, report.sent, report.queued)
+            (facts.integrations, facts.failingIntegrations) = (report.integrations, report.failingReceivers.map(\.integration))
             return facts
         }
-        return AlertingFacts(alertmanagers: alertmanagers, settingsDiffer: settingsDiffer)
+        var facts: AlertingFacts = AlertingFacts(alertmanagers: alertmanagers, settingsDiffer: state.settingsDiffer)
+        facts.doPagesFail = state.doPagesFail
+        return facts
     }
 
     var document: AlertingDocument {
-        let (reports, settingsDiffer): ([DeliveryReport], Bool) = state
-        return AlertingDocument(
-            alertmanagers: zip(urls, reports).map { AlertingDocument.Alertmanager(url: $0, error: $1.error, warning: $1.warning) },
-            settingsDiffer: settingsDiffer)
+        let state: State = state
+        let alertmanagers: [AlertingDocument.Alertmanager] = zip(urls, state.reports).map { url, report in
+            var one: AlertingDocument.Alertmanager = AlertingDocument.Alertmanager(url: url, error: report.error, warning: report.warning)
+            one.failingReceivers = report.failingReceivers.isEmpty ? nil : report.failingReceivers
+            one.missingPeers = report.missingPeers.isEmpty ? nil : report.missingPeers.map { urls[$0] }
+            one.countersError = report.countersError
+            return one
+        }
+        var document: AlertingDocument = AlertingDocument(alertmanagers: alertmanagers, settingsDiffer: state.settingsDiffer)
+        if state.doPagesFail { document.doPagesFail = true }
+        return document
     }
 
-    private var state: ([DeliveryReport], Bool) { with { ($0.reports(at: $1), $0.settingsDiffer(at: $1)) } }
+    private typealias State = (reports: [DeliveryReport], settingsDiffer: Bool, doPagesFail: Bool)
+
+    private var state: State { with { ($0.reports(at: $1), $0.settingsDiffer(at: $1), $0.doPagesFail(at: $1)) } }
 }

@@ -23,10 +23,18 @@ struct DeliveryLog {
             } else if one.warning == nil, one.error == nil, before?.warning != nil {
                 logger.info("the Alertmanager \(one.url) confirms all alerts again")
             }
+            let (failing, former): ([FailingReceiver], [FailingReceiver]) = (one.failingReceivers ?? [], before?.failingReceivers ?? [])
+            for receiver in failing where !former.contains(receiver) {
+                logger.warning("notifications \(receiver.words.printable) fail at the Alertmanager \(one.url)")
+            }
+            for receiver in former where !failing.contains(receiver) {
+                logger.info("notifications \(receiver.words.printable) no longer fail at the Alertmanager \(one.url)")
+            }
             if alarmed.contains(position), !formerlyAlarmed.contains(position) {
                 logger.warning("no leader posts to the Alertmanager \(one.url), so this node pages")
             }
         }
+        if let missing = document.missingPeers, former?.missingPeers == nil { logger.warning("Alertmanagers are no peers: \(missing)") }
         if document.settingsDiffer, former?.settingsDiffer != true {
             logger.warning("the leader does not send alerts with this node's settings: compare the --alert flags")
         }

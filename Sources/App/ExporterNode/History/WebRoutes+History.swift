@@ -1,3 +1,4 @@
+import Alerting
 import ClusterHealth
 import MetricsServer
 import NodeReplica
@@ -37,7 +38,7 @@ extension WebRoutes {
             return try json(ErrorDocument(error: "not_found", message: message), status: 404)
         }
         (document.ageSeconds, document.isStale, document.isBlind) = freshness
-        document.target.silences = silences?.summary.ids[document.target.name]
+        document.target.silences = silences?.summary.ids(of: document.target.name)
         return try json(document)
     }
 

@@ -16,11 +16,15 @@ extension AdminRoutes {
         let service: SilenceService
         let sender: AlertSender
         let view: ClusterHealthView
-        let names: Set<String>
+        let chosen: SilenceScope
         let titles: TargetTitles
 
-        func title(of names: Set<String>) -> String {
-            names.count == 1 ? titles.title(of: names.first ?? "") : "\(Words.number(names.count)) targets"
+        var due: DueAlerts { DueAlerts(view, sender: sender, listed: service.listed) }
+        var title: String { chosen.alertName ?? title(of: chosen.names) }
+
+        func title(of names: [String]) -> String {
+            let distinct: Set<String> = Set(names)
+            return distinct.count == 1 ? titles.title(of: distinct.first ?? "") : "\(Words.number(distinct.count)) targets"
         }
     }
 
@@ -65,31 +69,28 @@ extension AdminRoutes {
         let author: String = try silenceText("author", request.queryValue("author") ?? "quorum-exporter")
         let scope: Scope = try scope(of: request)
         var session: SilenceSession = try await session(scope, readsAlerts: true)
-        let expected: [ExpectedAlert] = scope.sender.expectedAlerts(in: scope.view)
-        let firing: FiringAlerts = FiringAlerts(session.alertmanagers.flatMap(\.alerts), sender: scope.sender, expected: expected)
-        let chosen: [Alert] = firing.alerts(of: scope.names)
-        let silenced: Set<String> = Set(chosen.map { $0.labels["member"] })
-        let waiting: Set<String> = Set(expected.filter(\.isOutage).map(\.member)).intersection(scope.names).subtracting(silenced)
-        guard !chosen.isEmpty else {
-            let hint: String = waiting.isEmpty ? ". For planned work, use 'maintenance on'" : " yet. Try again when it does"
-            throw refusal(409, "no_alert", "no alert fires for \(scope.title(of: scope.names))\(hint)")
+        let firing: FiringAlerts = FiringAlerts(
+            session.alertmanagers.flatMap(\.alerts), in: scope.chosen, due: scope.due,
+            silences: session.alertmanagers.flatMap { $0.silences ?? [] }, compile: LabelFilter.re2)
+        let alerts: [Alert] = firing.chosen
+        guard !alerts.isEmpty else {
+            let hint: String = firing.waiting.isEmpty ? ". For planned work, use 'maintenance on'" : " yet. Try again when it does"
+            throw refusal(409, "no_alert", scope.chosen.alertName.map { "no \($0) fires" } ?? "no alert fires for \(scope.title)\(hint)")
         }
-        let isPartOfMass: Bool = !firing.mass.isEmpty && chosen.contains { $0.name == .serverDown }
-        let leavesMass: Bool = isPartOfMass && firing.leavesOutage(besides: silenced, session.alertmanagers.flatMap { $0.silences ?? [] })
-        let alerts: [Alert] = chosen + (isPartOfMass && !leavesMass ? firing.mass : [])
         var ends: [Timestamp] = []
         await session.change(scope.service.board) { alertmanager, existing in
             let end: Timestamp = Timestamp(milliseconds: alertmanager.now + seconds * 1_000)
             ends.append(end)
-            return SilencePlan(
-                silencing: alerts, as: Silence(matchers: [], author: author, comment: comment, end: end), cluster: scope.sender.ownOrRules,
-                existing: existing)
+            return SilencePlan(silencing: alerts, as: Silence(author: author, comment: comment, end: end), sender: scope.sender, existing: existing)
         }
         var notes: [String] = Self.notes(onSilencing: alerts)
-        if leavesMass { notes.append("QuorumMostServersDown still notifies, until every target that is down is silenced: use --all.") }
-        if !waiting.isEmpty { notes.append("Not silenced, because no alert fires yet: \(scope.title(of: waiting)).") }
-        let message: String = "\(Self.names(of: alerts)) of \(scope.title(of: silenced)): silenced until \(ends.first?.description ?? "")"
-        return try await outcome(message, notes: notes, session, scope)
+        let interval: Duration? = session.alertmanagers.compactMap { $0.routing?.repeatInterval(of: alerts) }.max()
+        if let end = ends.first { notes.append(Self.reminder(after: end, of: seconds, repeatInterval: interval)) }
+        if firing.leavesMass { notes.append("QuorumMostServersDown still notifies, until every target that is down is silenced: use --all.") }
+        if !firing.waiting.isEmpty { notes.append("Not silenced, because no alert fires yet: \(scope.title(of: firing.waiting)).") }
+        let members: [String] = alerts.map { $0.labels["member"] }.filter { !$0.isEmpty }
+        let subject: String = Self.names(of: alerts) + (members.isEmpty ? "" : " of \(scope.title(of: members))")
+        return try await outcome("\(subject): silenced until \(ends.first?.description ?? "")", notes: notes, session, scope)
     }
 
     private static func notes(onSilencing alerts: [Alert]) -> [String] {
@@ -100,33 +101,35 @@ extension AdminRoutes {
             + (lasting.isEmpty ? [] : [quiet])
     }
 
+    /// The end of a silence is no news to Alertmanager, which repeats by the time of the last notification.
+    private static func reminder(after end: Timestamp, of seconds: Int64, repeatInterval: Duration?) -> String {
+        let start: String = "If it still fires when the silence ends, the next notification comes"
+        guard let interval = repeatInterval?.components.seconds else { return "\(start) once the route's repeat_interval has passed." }
+        guard interval > seconds else { return "\(start) within the route's group_interval." }
+        let latest: Timestamp = Timestamp(milliseconds: end.milliseconds + (interval - seconds) * 1_000)
+        return "\(start) only \(Words.span(seconds: Double(interval))) after the last one: by \(latest)."
+    }
+
     private static func names(of alerts: [Alert]) -> String { Words.list(Set(alerts.map { $0.labels["alertname"] }).sorted()) }
 
     private func unsilence(_ request: WebRequest) async throws -> SilenceOutcomeDocument {
         let scope: Scope = try scope(of: request)
         var session: SilenceSession = try await session(scope, readsAlerts: false)
-        let alerts: AlertsByName = AlertsByName(scope.sender.expectedAlerts(in: scope.view).filter { scope.names.contains($0.member) })
-        var (released, kept): (Set<String>, [Silence]) = ([], [])
-        var hasEnded: Bool = false
+        let due: DueAlerts = scope.due
+        var (released, kept): ([String], [Silence]) = ([], [])
         await session.change(scope.service.board) { _, existing in
-            let plan: SilencePlan = SilencePlan(
-                unsilencing: scope.names, alerts: alerts, cluster: scope.sender.ownOrRules, existing: existing)
-            for silence in existing {
-                if plan.endings.contains(silence.id) {
-                    released.formUnion(scope.names.intersection(silence.members ?? []))
-                } else if !kept.contains(where: silence.isCopy), !SilenceFilter(silence).covered(among: alerts).isEmpty {
-                    kept.append(silence)
-                }
-            }
-            hasEnded = hasEnded || !plan.isEmpty
+            let plan: SilencePlan = SilencePlan(unsilencing: scope.chosen, due: due, existing: existing, compile: LabelFilter.re2)
+            released += plan.released
+            for silence in plan.kept where !kept.contains(where: silence.isCopy) { kept.append(silence) }
             return plan
         }
         let left: [String] = kept.prefix(5).map { "the silence \($0.id) can cover other alerts too, so end it in Alertmanager" }
-        guard hasEnded else {
-            let why: [String] = left.isEmpty ? ["no silence covers \(scope.title(of: scope.names))"] : left
+        guard !released.isEmpty else {
+            let why: [String] = left.isEmpty ? ["no silence covers \(scope.title)"] : left
             throw refusal(409, "no_silence", (why + session.errors).joined(separator: "; "))
         }
-        let message: String = "ended the silence of " + (released.isEmpty ? Alert.Name.mostServersDown.rawValue : scope.title(of: released))
+        let named: Set<String> = Set(released).intersection(scope.chosen.names)
+        let message: String = "ended the silence of " + (named.isEmpty ? scope.chosen.alertName ?? Words.list(Set(released).sorted()) : scope.title(of: Array(named)))
         var document: SilenceOutcomeDocument = try await outcome(message, notes: [], session, scope)
         document.errors += left
         return document
@@ -147,20 +150,24 @@ extension AdminRoutes {
         guard let sender = silences.alerts.sender else { throw refusal(503, "no_membership", "this node belongs to no cluster yet") }
         let view: ClusterHealthView = driver.snapshot.view
         return Scope(
-            service: silences, sender: sender, view: view, names: Set(try silencedNames(request, view)),
+            service: silences, sender: sender, view: view, chosen: try chosen(request, view),
             titles: TargetTitles(view.roster.targets))
     }
 
-    private func silencedNames(_ request: WebRequest, _ view: ClusterHealthView) throws -> [String] {
+    private func chosen(_ request: WebRequest, _ view: ClusterHealthView) throws -> SilenceScope {
         if request.queryValue("all") == "true" {
             guard request.queryValue("member") == nil, request.queryValue("label") == nil else {
                 throw refusal(400, "bad_request", "all cannot be combined with member or label")
             }
-            return view.roster.targets.map(\.name)
+            return SilenceScope(view.roster.targets.map(\.name), in: view)
         }
-        switch try maintained(request).get() {
-        case .member(let member): return [member.name]
-        case .targets(let names, _): return names
+        switch maintained(request) {
+        case .success(.member(let member)): return SilenceScope([member.name], in: view)
+        case .success(.targets(let names, _)): return SilenceScope(names, in: view)
+        case .failure(let refusal):
+            guard request.queryValue("label") == nil, let scope = request.queryValue("member").flatMap(SilenceScope.init(alertName:))
+            else { throw refusal }
+            return scope
         }
     }
 

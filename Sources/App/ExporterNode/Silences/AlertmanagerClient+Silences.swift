@@ -4,18 +4,6 @@ import Foundation
 import StatusDocuments
 
 extension AlertmanagerClient {
-    /// An Alertmanager's place among its peers, which share silences.
-    struct Gossip: Decodable, Sendable {
-        let name: String?
-        let peers: [Peer]?
-
-        struct Peer: Decodable, Sendable { let name: String }
-
-        func reaches(_ other: Gossip?) -> Bool { peers?.contains { $0.name == other?.name } ?? false }
-    }
-
-    private struct Status: Decodable { let cluster: Gossip? }
-
     private struct Labelled: Decodable { let labels: [String: String] }
 
     private struct Stored: Codable {
@@ -40,8 +28,6 @@ extension AlertmanagerClient {
             return Silence(id: id, matchers: one.matchers, author: one.createdBy, comment: one.comment, start: start, end: end)
         }
     }
-
-    mutating func gossip() async throws(Failure) -> Gossip? { try await read(Status.self, "/api/v2/status").cluster }
 
     /// The labels of the alerts of all clusters and of their rules, silenced ones included.
     mutating func quorumAlerts() async throws(Failure) -> [Alert] {
@@ -69,7 +55,7 @@ extension AlertmanagerClient {
         _ = try await request("/api/v2/silence/" + Words.percentEncoded(id), method: "DELETE")
     }
 
-    private mutating func read<Body: Decodable>(_ type: Body.Type, _ path: String) async throws(Failure) -> Body {
+    mutating func read<Body: Decodable>(_ type: Body.Type, _ path: String) async throws(Failure) -> Body {
         let body: [UInt8] = try await request(path)
         do {
             return try JSONDecoder().decode(type, from: Data(body))

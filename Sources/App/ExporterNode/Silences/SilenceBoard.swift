@@ -23,13 +23,14 @@ actor SilenceBoard {
         if listings[position] != silences { (listings[position], matched) = (silences, nil) }
     }
 
-    func match(_ view: ClusterHealthView, sender: AlertSender, titles cache: TitleCache) {
+    func match(_ view: ClusterHealthView, sender: AlertSender, listed: [Alert], titles cache: TitleCache) {
         if let matched, matched.revision == view.roster.revision, matched.at + Self.matchLasts > .now { return }
         let read: [(url: String, silences: [Silence])] = zip(urls, listings).compactMap { url, silences in silences.map { (url, $0) } }
         var summary: SilenceSummary = SilenceSummary()
         if read.contains(where: { !$0.silences.isEmpty }) {
             summary = SilenceSummary(
-                read, alerts: sender.expectedAlerts(in: view), cluster: sender.ownOrRules, title: cache.titles(of: view.roster).title(of:))
+                read, due: DueAlerts(view, sender: sender, listed: listed), compile: LabelFilter.re2,
+                title: cache.titles(of: view.roster).title(of:))
         }
         latest.withLock { $0 = summary }
         matched = (view.roster.revision, .now)

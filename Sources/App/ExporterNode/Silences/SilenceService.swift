@@ -36,8 +36,10 @@ struct SilenceService: Service {
     }
 
     func match() async {
-        if let sender = alerts.sender { await board.match(driver.snapshot.view, sender: sender, titles: titles) }
+        if let sender = alerts.sender { await board.match(driver.snapshot.view, sender: sender, listed: listed, titles: titles) }
     }
+
+    var listed: [Alert] { alerts.board.with { delivery, _ in delivery.listed } }
 
     private func read(_ position: Int) async {
         let url: String = alerts.settings.alertmanagers[position]

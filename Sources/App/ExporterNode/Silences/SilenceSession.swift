@@ -12,7 +12,8 @@ struct SilenceSession {
 
     struct Alertmanager: Sendable {
         fileprivate var client: AlertmanagerClient
-        fileprivate var gossip: AlertmanagerClient.Gossip?
+        fileprivate var gossip: Gossip?
+        fileprivate(set) var routing: Routing?
         fileprivate var millisecondsAhead: Int64 = 0
         /// When the command began. Nil when it did not respond.
         fileprivate(set) var silences: [Silence]?
@@ -30,14 +31,8 @@ struct SilenceSession {
     private static let gossipTimeout: Duration = .seconds(3)
 
     init(_ settings: NodeConfiguration.Alerts, readsAlerts: Bool) async {
-        alertmanagers = await withTaskGroup(of: (Int, Alertmanager).self) { group in
-            for (position, url) in settings.alertmanagers.enumerated() {
-                group.addTask { (position, await Self.survey(url, settings, readsAlerts: readsAlerts)) }
-            }
-            var found: [(Int, Alertmanager)] = []
-            for await one in group { found.append(one) }
-            return found.sorted { $0.0 < $1.0 }.map(\.1)
-        }
+        let clients: [AlertmanagerClient] = settings.alertmanagers.map { AlertmanagerClient(url: $0, settings: settings, timeout: Self.timeout) }
+        alertmanagers = await clients.each { await Self.survey($0, settings, readsAlerts: readsAlerts) }
     }
 
     var errors: [String] { alertmanagers.compactMap { one in one.error.map { "\(one.url): \($0)" } } }
@@ -46,7 +41,7 @@ struct SilenceSession {
 
     /// Carries out each Alertmanager's plan, and tells the board the result.
     mutating func change(_ board: SilenceBoard, _ plan: (Alertmanager, [Silence]) -> SilencePlan) async {
-        var changed: [AlertmanagerClient.Gossip] = []
+        var changed: [Gossip] = []
         for position in alertmanagers.indices {
             var one: Alertmanager = alertmanagers[position]
             guard let before = one.silences else { continue }
@@ -70,13 +65,13 @@ struct SilenceSession {
         }
     }
 
-    private static func survey(_ url: String, _ settings: NodeConfiguration.Alerts, readsAlerts: Bool) async -> Alertmanager {
-        var one: Alertmanager = Alertmanager(client: AlertmanagerClient(url: url, settings: settings, timeout: timeout))
+    private static func survey(_ client: AlertmanagerClient, _ settings: NodeConfiguration.Alerts, readsAlerts: Bool) async -> Alertmanager {
+        var one: Alertmanager = Alertmanager(client: client)
         do throws(AlertmanagerClient.Failure) {
             let silences: [Silence] = try await one.client.silences()
             one.millisecondsAhead = one.client.date.map { $0.milliseconds - SystemClock.wall().milliseconds } ?? 0
             if readsAlerts {
-                var patient: AlertmanagerClient = AlertmanagerClient(url: url, settings: settings, timeout: alertsTimeout)
+                var patient: AlertmanagerClient = AlertmanagerClient(url: client.url, settings: settings, timeout: alertsTimeout)
                 one.alerts = try await patient.quorumAlerts()
             }
             one.silences = silences
@@ -84,12 +79,8 @@ struct SilenceSession {
             one.error = error.text
             return one
         }
-        do {
-            one.gossip = try await one.client.gossip()
-        } catch {
-            // A proxy may hide the status, which has the configuration. A second copy of a silence does no harm.
-            one.gossip = nil
-        }
+        // A proxy may hide the status, which has the configuration. A second copy of a silence does no harm.
+        (one.gossip, one.routing) = await one.client.status()
         return one
     }
 }

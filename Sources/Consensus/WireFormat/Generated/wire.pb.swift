@@ -2213,6 +2213,7 @@ struct WireRoster: ProtobufMessage {
         var clusterTimeMilliseconds: UInt64 = 0
         var wallTimeMilliseconds: Int64 = 0
         var reason: String = ""
+        var causes: [WireRoster.Cause] = []
         var unknownFields: [UInt8] = []
         init() {}
         mutating func read(tag: UInt32, from reader: inout ProtobufReader) throws(MalformedProtobuf) -> Bool {
@@ -2225,6 +2226,7 @@ struct WireRoster: ProtobufMessage {
                 case 48: clusterTimeMilliseconds = try reader.uint64()
                 case 56: wallTimeMilliseconds = try reader.sint64()
                 case 66: reason = try reader.string()
+                case 74: causes.append(try reader.message())
                 default: return false
             }
             return true
@@ -2238,6 +2240,26 @@ struct WireRoster: ProtobufMessage {
             if clusterTimeMilliseconds != 0 { writer.tag(48); writer.uint64(clusterTimeMilliseconds) }
             if wallTimeMilliseconds != 0 { writer.tag(56); writer.sint64(wallTimeMilliseconds) }
             if !reason.isEmpty { writer.tag(66); writer.string(reason) }
+            for value in causes { writer.tag(74); writer.message(value) }
+        }
+    }
+
+    struct Cause: ProtobufMessage {
+        var reason: String = ""
+        var count: UInt32 = 0
+        var unknownFields: [UInt8] = []
+        init() {}
+        mutating func read(tag: UInt32, from reader: inout ProtobufReader) throws(MalformedProtobuf) -> Bool {
+            switch tag {
+                case 10: reason = try reader.string()
+                case 16: count = try reader.uint32()
+                default: return false
+            }
+            return true
+        }
+        func write(to writer: inout ProtobufWriter) {
+            if !reason.isEmpty { writer.tag(10); writer.string(reason) }
+            if count != 0 { writer.tag(16); writer.uint32(count) }
         }
     }
     init() {}

@@ -1,21 +1,25 @@
 import ClusterHealth
 import RaftCore
 
-/// All that this node asks of one Alertmanager. It has three kinds of request, and none waits for another:
+/// All that this node asks of one Alertmanager. It has four kinds of request, and none waits for another:
 ///
 /// - The **pulse** is a post every few seconds: the leader's heartbeat, or no alert. It shows whether posts are accepted, and the clock.
 /// - **Batches** carry the alerts.
 /// - **Reads** show what has really arrived, what others have posted, and whether Alertmanager has restarted.
+/// - **Inspections** show whether its receivers work.
 struct Courier: Sendable {
     var poster: Poster = Poster()
     private(set) var pulse: Routine = Routine()
     private(set) var read: Routine = Routine()
+    private var inspection: Routine = Routine()
     private(set) var heartbeat: Heartbeat = Heartbeat()
+    /// The alerts of `Alert.Name.watched` besides the heartbeat, as the last read that succeeded has shown them.
+    private(set) var watched: [Alert] = []
     private(set) var errors: UInt64 = 0
     private(set) var sent: UInt64 = 0
-    /// When Alertmanager itself has last responded.
-    private(set) var respondedAt: MonotonicInstant?
-    private var clock: AlertmanagerClock?
+    /// When Alertmanager has last accepted a post. A proxy that refuses this node's certificate responds too, and may allow reads.
+    private(set) var acceptedAt: MonotonicInstant?
+    private(set) var clock: AlertmanagerClock?
     /// The most resolves of one alert that it has ignored. Its clock is the same for the next alert.
     private var ignoredResolves: Int = 0
     private var lastNumber: UInt64 = 0
@@ -109,9 +113,10 @@ struct Courier: Sendable {
         if read.isDue(at: now) {
             let isOverdue: Bool = listedAt.map { $0 + Poster.renewalInterval <= now } ?? true
             let listsAll: Bool = (duty == .lead || duty == .standIn) && (isOverdue || poster.isIdle && poster.outbox.awaitsConfirmation)
-            read.flight = (add(.read(sender, only: listsAll ? nil : .heartbeat)), now)
+            read.flight = (add(.read(sender, only: listsAll ? nil : Alert.Name.watched)), now)
             heartbeat.isExpected = heartbeat.acceptedAt.map { now < $0 + Self.interval * 2 } ?? false
         }
+        if inspection.isDue(at: now) { (inspection.flight, inspection.dueAt) = ((add(.inspect(sender)), now), now + Self.interval) }
         return requests
     }
 
@@ -133,14 +138,15 @@ struct Courier: Sendable {
         case .accepted(let date):
             // The first pulse had no heartbeat, because the clock was not known.
             if clock == nil, duty == .lead { pulse.dueAt = nil }
-            clock = AlertmanagerClock(date ?? wall, at: now)
+            (clock, acceptedAt) = (AlertmanagerClock(date ?? wall, at: now), now)
         case .listed(let alerts): listed = alerts
+        case .inspected: break
         case .failed(let cause):
             (failure, errors) = (cause, errors + 1)
             if clock == nil, cause.isAboutContent { clock = AlertmanagerClock(cause.date ?? wall, at: now) }
         }
-        if failure?.isAboutContent ?? true { respondedAt = now }
         switch request.action {
+        case .inspect: return nil
         case .post(let postings):
             if let flight = pulse.flight, flight.number == request.number {
                 finishPulse(failure?.text, hadHeartbeat: !postings.isEmpty, startedAt: flight.startedAt, at: now)
@@ -158,6 +164,9 @@ struct Courier: Sendable {
             return .found(poster.outbox.readBack(listed.map(\.alert).filter(\.isLasting), startedAt: flight.startedAt))
         }
     }
+
+    /// One that fails is no failure of delivery.
+    mutating func finishInspection() { inspection.flight = nil }
 
     private mutating func finishPulse(_ failure: String?, hadHeartbeat: Bool, startedAt: MonotonicInstant, at now: MonotonicInstant) {
         if failure == nil, pulse.trouble != nil {
@@ -181,6 +190,7 @@ struct Courier: Sendable {
         // The next heartbeat may have come before this read, but then it has another start.
         if duty == .lead, let former = heartbeat.listed, former.startsAt != seen?.startsAt { mayHaveRestarted = true }
         heartbeat.listed = seen
+        watched = listed.map(\.alert).filter { $0.isLasting && $0.name.map(Alert.Name.watched.contains) == true }
         heartbeat.missingSince = seen == nil && duty == .follow ? heartbeat.missingSince ?? now : nil
         if seen != nil {
             (heartbeat.countsUntil, heartbeat.misses) = (now + pause + DeliveryRequest.timeout + .seconds(1), 0)

@@ -15,6 +15,8 @@ public struct Delivery: Sendable {
     private var leader: LeaderAlerts?
     /// This node's `QuorumNoLeader` and the former leader's alerts, while it stands in; for each Alertmanager.
     private var standIns: [[Alert]]
+    private var alarm: LeaderlessAlarm = LeaderlessAlarm()
+    private var receivers: ReceiverWatch
     private var handover: Handover
     /// This node has a view and believes that it leads, but no leadership check passes, so it posts nothing.
     private var unconfirmed: Trouble?
@@ -27,8 +29,12 @@ public struct Delivery: Sendable {
         public let hasView: Bool
         /// The members that it does not reach. Nil unless it has lacked a view for longer than an election or a start takes.
         public let unreachedWithoutView: [String]?
+        /// Of the last view that it has had.
+        let lastRound: WallTime?
+        let identifiesOutages: Bool
 
-        public init(sender: AlertSender, isLeader: Bool, hasView: Bool, unreachedWithoutView: [String]?) {
+        public init(sender: AlertSender, isLeader: Bool, hasView: Bool, unreachedWithoutView: [String]?, lastView: ClusterHealthView) {
+            (lastRound, identifiesOutages) = (lastView.wallTime, lastView.identifiesOutages)
             (self.sender, self.isLeader, self.hasView, self.unreachedWithoutView) = (sender, isLeader, hasView, unreachedWithoutView)
         }
     }
@@ -39,7 +45,7 @@ public struct Delivery: Sendable {
     public init(alertmanagers: Int, at now: MonotonicInstant) {
         couriers = Array(repeating: Courier(), count: alertmanagers)
         standIns = Array(repeating: [], count: alertmanagers)
-        handover = Handover(at: now)
+        (handover, receivers) = (Handover(at: now), ReceiverWatch(alertmanagers: alertmanagers, at: now))
     }
 
     // MARK: Inputs
@@ -55,14 +61,15 @@ public struct Delivery: Sendable {
             handover.lostLeadership(at: now)
             for position in couriers.indices { couriers[position].begin() }
         }
-        guard leader == nil else { return }
+        if standing.hasView, standing.unreachedWithoutView == nil { alarm.sawRound(at: standing.lastRound, listed: listed, now) }
+        guard leader == nil else { return alarm.end() }
         let hasLeader: Bool = standing.hasView || couriers.contains { $0.heartbeat.countsUntil.map { now < $0 } ?? false }
+        if hasLeader { alarm.end() }
         for position in couriers.indices {
             if hasLeader {
                 standDown(at: position, at: now)
             } else if let unreached = standing.unreachedWithoutView {
-                let alarm: Alert = standing.sender.noLeader(unreached: unreached, canRead: couriers[position].read.trouble == nil)
-                standIn(at: position, with: alarm, at: now)
+                standIn(at: position, standing, unreached: unreached, at: now)
             }
         }
     }
@@ -75,13 +82,14 @@ public struct Delivery: Sendable {
         if leader?.term != check.term {
             leader = LeaderAlerts(term: check.term, sender: standing.sender, alertmanagers: couriers.count, at: now)
             for position in couriers.indices {
-                let alarm: [Alert] = couriers[position].poster.outbox.records.map(\.alert).filter { $0.name == .noLeader }
+                let alarms: [Alert] = couriers[position].poster.outbox.records.map(\.alert).filter { $0.name == .noLeader }
                 couriers[position].begin()
-                couriers[position].poster.outbox.hold(alarm, haveArrived: true, at: now)
+                couriers[position].poster.outbox.hold(alarms, haveArrived: true, at: now)
                 standIns[position] = []
             }
         }
-        guard let found = leader?.confirm(check, at: now, evaluate: evaluate), let leader, let firing = leader.firing else { return }
+        let findings: ReceiverFindings = findings(at: now)
+        guard let found = leader?.confirm(check, findings, at: now, evaluate: evaluate), let leader, let firing = leader.firing else { return }
         for position in couriers.indices {
             for one in found { couriers[position].poster.outbox.hold(one.alerts, haveArrived: one.alertmanager == position, at: now) }
             couriers[position].poster.outbox.update(firing, at: now) { leader.rules.resolved($0) }
@@ -100,6 +108,7 @@ public struct Delivery: Sendable {
     /// - Parameter wall: stands in for a missing `Date`.
     public mutating func finish(_ request: DeliveryRequest, _ outcome: DeliveryOutcome, at now: MonotonicInstant, wall: WallTime) {
         let position: Int = request.alertmanager
+        if case .inspect = request.action { return finishInspection(outcome, at: position, now) }
         // A late confirmation must not hide a restart from the leader.
         let duty: Courier.Duty = leader == nil ? duty(at: position, at: now) : .lead
         guard let listing = couriers[position].finish(request, outcome, duty, at: now, wall: wall) else { return }
@@ -110,9 +119,9 @@ public struct Delivery: Sendable {
         couriers[position].poster.outbox.update(standIns[position], at: now) { $0 }
     }
 
-    /// The follower to which this leader should hand over, because no Alertmanager responds to it. Call it right after `lead`.
+    /// The follower to which this leader should hand over, because no Alertmanager accepts its posts. Call it right after `lead`.
     public mutating func successor(of own: NodeID, in view: ClusterHealthView, at now: MonotonicInstant) -> NodeID? {
-        handover.successor(of: own, in: view, respondedAt: couriers.compactMap(\.respondedAt).max(), at: now)
+        handover.successor(of: own, in: view, acceptedAt: couriers.compactMap(\.acceptedAt).max(), at: now)
     }
 
     // MARK: What others learn
@@ -123,7 +132,15 @@ public struct Delivery: Sendable {
         sample.hasHandedOver = handover.isRecent(at: now)
     }
 
-    public func reports(at now: MonotonicInstant) -> [DeliveryReport] { couriers.map { DeliveryReport($0, sender: unconfirmed, at: now) } }
+    public func reports(at now: MonotonicInstant) -> [DeliveryReport] {
+        couriers.indices.map { DeliveryReport(couriers[$0], sender: unconfirmed, receivers, position: $0, at: now) }
+    }
+
+    /// Whether every page fails at the receivers of every Alertmanager that takes this node's posts.
+    public func doPagesFail(at now: MonotonicInstant) -> Bool { findings(at: now).doAllPagesFail }
+
+    /// The cluster's alerts whose labels no view tells, as the Alertmanagers that can be read list them.
+    public var listed: [Alert] { couriers.filter { $0.read.trouble == nil }.flatMap(\.watched) }
 
     /// The Alertmanagers that this node tells that there is no leader.
     public var alarmed: [Int] { standIns.indices.filter { !standIns[$0].isEmpty } }
@@ -138,6 +155,23 @@ public struct Delivery: Sendable {
         return !agreements.isEmpty && !agreements.contains(true)
     }
 
+    // MARK: Receivers
+
+    private mutating func finishInspection(_ outcome: DeliveryOutcome, at position: Int, _ now: MonotonicInstant) {
+        couriers[position].finishInspection()
+        let inspection: Inspection =
+            switch outcome {
+            case .inspected(let found): found
+            case .failed(let cause): Inspection(counters: .failure(cause))
+            case .accepted, .listed: Inspection(counters: .failure(DeliveryFailure(text: "its response has no counters")))
+            }
+        receivers.take(inspection, from: position, isSteady: Handover.isSteady(couriers[position].pulse.worked, at: now), at: now)
+    }
+
+    private func findings(at now: MonotonicInstant) -> ReceiverFindings {
+        receivers.findings(among: couriers.indices.filter { couriers[$0].pulse.trouble?.lasting(at: now) == nil }, at: now)
+    }
+
     // MARK: Without a leader
 
     private func isConfirmed(at now: MonotonicInstant) -> Bool { leader.map { now < $0.confirmedAt + Self.confirmationLasts } ?? false }
@@ -148,14 +182,17 @@ public struct Delivery: Sendable {
     }
 
     /// Also when it cannot read, and so would not see a leader's heartbeat: a needless page beats a lost one.
-    private mutating func standIn(at position: Int, with alarm: Alert, at now: MonotonicInstant) {
+    private mutating func standIn(at position: Int, _ standing: Standing, unreached: [String], at now: MonotonicInstant) {
         if standIns[position].isEmpty {
             // After a restart of Alertmanager, a leader needs one interval to post its heartbeat again, and this node a read to see it.
             guard let worked = couriers[position].pulse.worked, now - worked.lowerBound > Courier.interval + .seconds(2) else { return }
             couriers[position].readAgain()
         }
-        guard !standIns[position].contains(alarm) else { return }
-        standIns[position] = LeaderAlerts.distinct([alarm] + standIns[position].filter { $0.labels != alarm.labels })
+        guard let clock = couriers[position].clock?.time(0, from: now) else { return }
+        let since: String = alarm.identity(listed: listed, isWanted: standing.identifiesOutages, clock: clock, at: now)
+        let own: Alert = standing.sender.noLeader(unreached: unreached, canRead: couriers[position].read.trouble == nil).identified(by: since)
+        guard !standIns[position].contains(own) else { return }
+        standIns[position] = LeaderAlerts.distinct([own] + standIns[position].filter { $0.labels != own.labels })
         couriers[position].poster.outbox.update(standIns[position], at: now) { $0 }
     }
 

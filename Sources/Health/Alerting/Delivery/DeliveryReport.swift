@@ -1,5 +1,5 @@
 import RaftCore
-import StatusDocuments
+public import StatusDocuments
 
 /// How a node's alerts reach one Alertmanager.
 public struct DeliveryReport: Equatable, Sendable {
@@ -12,12 +12,21 @@ public struct DeliveryReport: Equatable, Sendable {
     /// Accepted alerts, renewals and resolves, without heartbeats.
     public let sent: UInt64
     public let queued: UInt64
+    public let failingReceivers: [FailingReceiver]
+    /// Those that its receivers use, if its counters can be read.
+    public let integrations: [String]
+    /// Why its counters cannot be read. Nil while there is an `error`.
+    public let countersError: String?
+    /// The positions of the Alertmanagers that it should have as peers, and has not.
+    public let missingPeers: [Int]
+    /// Of its configuration, which has secrets. It is only for comparing.
+    public let configurationHash: String?
 
     /// One miss may be a restart.
     private static let missesOfAFailure: Int = 2
 
     /// - Parameter sender: what keeps this node from posting anywhere.
-    init(_ courier: Courier, sender: Trouble?, at now: MonotonicInstant) {
+    init(_ courier: Courier, sender: Trouble?, _ receivers: ReceiverWatch, position: Int, at now: MonotonicInstant) {
         let records: [Outbox.Record] = courier.poster.outbox.records
         func problem(with noun: String, _ belongs: (Outbox.Record) -> Bool) -> String? {
             var (refused, missed): ([String], Int) = ([], 0)
@@ -42,5 +51,10 @@ public struct DeliveryReport: Equatable, Sendable {
         let lesser: String? = problem(with: "warning") { $0.isFiring } ?? problem(with: "resolve") { !$0.isFiring }
         warning = error == nil ? lesser ?? unconfirmed : nil
         (errors, sent, queued) = (courier.errors, courier.sent, UInt64(records.count { $0.need != nil }))
+        let site: ReceiverWatch.Site = receivers.sites[position]
+        (failingReceivers, missingPeers) = (receivers.failing(at: position, now), receivers.missingPeers(at: position, now))
+        integrations = ((site.counters == nil ? [] : site.roles?.all.flatMap(\.integrations) ?? []) + failingReceivers.map(\.integration)).distinct
+        countersError = error == nil ? site.unread?.lasting(at: now) : nil
+        configurationHash = site.unread == nil ? site.counters?.configurationHash : nil
     }
 }

@@ -14,8 +14,10 @@ public struct DeliveryRequest: Equatable, Sendable {
     public enum Action: Equatable, Sendable {
         /// Without alerts, it only asks whether posts arrive.
         case post([Posting])
-        /// Lists the sender's alerts that are not resolved: those of one name, or all.
-        case read(AlertSender, only: Alert.Name?)
+        /// Lists the sender's alerts that are not resolved: those of some names, or all.
+        case read(AlertSender, only: [Alert.Name]?)
+        /// Reads its counters, its configuration and its peers.
+        case inspect(AlertSender)
     }
 }
 
@@ -47,6 +49,7 @@ public enum DeliveryOutcome: Equatable, Sendable {
     /// Status 200, with the header `Date` if it was valid. It does not show that Alertmanager has stored anything.
     case accepted(date: WallTime?)
     case listed([ListedAlert])
+    case inspected(Inspection)
     case failed(DeliveryFailure)
 }
 

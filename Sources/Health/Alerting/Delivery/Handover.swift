@@ -24,10 +24,10 @@ struct Handover: Sendable {
 
     func isRecent(at now: MonotonicInstant) -> Bool { succeededAt.map { now < $0 + Self.pause } ?? false }
 
-    /// - Parameter respondedAt: when any Alertmanager has last responded to this node.
-    mutating func successor(of own: NodeID, in view: ClusterHealthView, respondedAt: MonotonicInstant?, at now: MonotonicInstant) -> NodeID?
+    /// - Parameter acceptedAt: when any Alertmanager has last accepted a post of this node.
+    mutating func successor(of own: NodeID, in view: ClusterHealthView, acceptedAt: MonotonicInstant?, at now: MonotonicInstant) -> NodeID?
     {
-        guard (respondedAt ?? startedAt) + Self.silence <= now, !isRecent(at: now), !isAttempting(at: now) else { return nil }
+        guard (acceptedAt ?? startedAt) + Self.silence <= now, !isRecent(at: now), !isAttempting(at: now) else { return nil }
         // The sample of a member that is down stays as it was.
         let others: [(id: NodeID, value: MemberRow)] = view.rows.filter { $0.id != own && $0.value.isUp == true }
         guard !others.contains(where: { $0.value.sample?.hasHandedOver == true }) else { return nil }

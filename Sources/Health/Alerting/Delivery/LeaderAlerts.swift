@@ -5,6 +5,7 @@ import RaftCore
 struct LeaderAlerts: Sendable {
     let term: Term
     private(set) var rules: AlertRules
+    private var receivers: ReceiverRules
     /// Sorted by identity. Nil until the Alertmanagers have had their chance to say which alerts a former leader has left.
     private(set) var firing: [Alert]?
     private(set) var confirmedAt: MonotonicInstant
@@ -14,6 +15,8 @@ struct LeaderAlerts: Sendable {
     private var unread: [Int]
     private var waitsUntil: MonotonicInstant
     private var evaluated: LogIndex?
+    /// When a critical alert of the view has last begun to fire.
+    private var newestPageAt: MonotonicInstant?
 
     /// Alerts that an Alertmanager lists, and that this leader has not sent there.
     struct Found: Sendable {
@@ -23,7 +26,7 @@ struct LeaderAlerts: Sendable {
     }
 
     init(term: Term, sender: AlertSender, alertmanagers: Int, at now: MonotonicInstant) {
-        (self.term, rules, unread) = (term, AlertRules(sender), Array(0..<alertmanagers))
+        (self.term, rules, receivers, unread) = (term, AlertRules(sender), ReceiverRules(sender), Array(0..<alertmanagers))
         (confirmedAt, waitsUntil) = (now, now + DeliveryRequest.timeout)
     }
 
@@ -41,7 +44,9 @@ struct LeaderAlerts: Sendable {
     /// What was read after the check began waits for the next one, because it may be a successor's alert that this view does not support.
     ///
     /// - Returns: what it has decided about, or nil if the outboxes need no update.
-    mutating func confirm(_ check: LeadershipCheck, at now: MonotonicInstant, evaluate: (inout AlertRules) -> Void) -> [Found]? {
+    mutating func confirm(
+        _ check: LeadershipCheck, _ findings: ReceiverFindings, at now: MonotonicInstant, evaluate: (inout AlertRules) -> Void
+    ) -> [Found]? {
         confirmedAt = now
         let ripe: [Found] = found.filter { $0.readAt <= check.startedAt }
         if firing == nil, now < waitsUntil, !unread.isEmpty { return nil }
@@ -50,13 +55,23 @@ struct LeaderAlerts: Sendable {
         found.removeAll { $0.readAt <= check.startedAt }
         evaluated = check.index
         let others: [Alert] = ripe.flatMap(\.alerts)
-        if !others.isEmpty { rules.adopt(Self.latestOfEachSubject(others)) }
+        if !others.isEmpty {
+            let latest: [Alert] = Self.latestOfEachSubject(others)
+            rules.adopt(latest)
+            receivers.adopt(latest)
+        }
+        let former: [Alert] = rules.firing
         evaluate(&rules)
         let own: [Alert] = rules.firing
+        if own != former, own.contains(where: { $0.isCritical && former.position(of: $0.subject, by: \.subject) == nil }) { newestPageAt = now }
         twins = Self.distinct(twins + others).compactMap { twin in
             rules.counterpart(of: twin).flatMap { $0.labels == twin.labels ? nil : Alert(labels: twin.labels, annotations: $0.annotations) }
         }
-        let all: [Alert] = twins.isEmpty ? own : Self.distinct(own + twins)
+        var further: [Alert] = twins
+        if case let view = rules.annotator.view, view.identifiesOutages, let wall = view.wallTime {
+            further += receivers.evaluate(findings, newestPageAt: newestPageAt, wall: wall, at: now)
+        }
+        let all: [Alert] = further.isEmpty ? own : Self.distinct(own + further)
         guard all != firing || !ripe.isEmpty else { return nil }
         firing = all
         return ripe
@@ -64,7 +79,7 @@ struct LeaderAlerts: Sendable {
 
     /// An Alertmanager that was away may still have the alert of an earlier outage.
     private static func latestOfEachSubject(_ alerts: [Alert]) -> [Alert] {
-        let sorted: [Alert] = alerts.sorted { ($0.subject, $1.incident) < ($1.subject, $0.incident) }
+        let sorted: [Alert] = alerts.sorted { ($0.subject, $1.age) < ($1.subject, $0.age) }
         return sorted.indices.filter { $0 == 0 || sorted[$0 - 1].subject != sorted[$0].subject }.map { sorted[$0] }
     }
 
@@ -75,5 +90,5 @@ struct LeaderAlerts: Sendable {
 }
 
 extension Alert {
-    fileprivate var incident: String { labels.value(of: "incident") ?? "" }
+    fileprivate var age: String { start ?? labels["incident"] }
 }

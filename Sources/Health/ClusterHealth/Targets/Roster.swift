@@ -198,9 +198,13 @@ public struct Roster: Equatable, Sendable {
         for position in positions.dropFirst() where !common.isEmpty { common.removeAll { !targets[position].labels.contains($0) } }
         // A label that every target has says nothing about these.
         common.removeAll { label in targets.allSatisfy { $0.labels.contains(label) } }
-        return RosterEvent(
+        var event: RosterEvent = RosterEvent(
             kind: kind, count: UInt32(positions.count), names: positions.prefix(RosterEvent.maximumNames).map { targets[$0].name },
             labels: common, problem: rows[first].problem, clusterTime: time, wallTime: wallTime)
+        for position in positions where positions.count > 1 {
+            if let problem = rows[position].problem { event.add(RosterEvent.Cause(reason: problem.label, count: 1)) }
+        }
+        return event
     }
 
     private mutating func apply(

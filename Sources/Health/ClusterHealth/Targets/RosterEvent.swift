@@ -10,8 +10,18 @@ public struct RosterEvent: Equatable, Sendable {
     public var labels: [Target.Label]
     /// The reason of the first one; nil when they are not down.
     public var problem: TargetProblem?
+    /// Why several went down, in the order of first appearance. It leaves out those beyond `maximumCauses`, and those that a version
+    /// before 0.4.0 has recorded.
+    public var causes: [Cause] = []
     public var clusterTime: ClusterTime
     public var wallTime: WallTime
+
+    public struct Cause: Equatable, Sendable {
+        public let reason: String
+        public var count: UInt32
+
+        public init(reason: String, count: UInt32) { (self.reason, self.count) = (reason, count) }
+    }
 
     public enum Kind: UInt8, Equatable, Sendable, CaseIterable {
         case up = 1
@@ -27,6 +37,8 @@ public struct RosterEvent: Equatable, Sendable {
     /// How many names are kept of one event.
     public static let maximumNames = 32
 
+    public static let maximumCauses: Int = 8
+
     /// Targets that come back within this time after the one before are one event.
     static let joiningMilliseconds: UInt64 = 10_000
 
@@ -36,8 +48,21 @@ public struct RosterEvent: Equatable, Sendable {
         both.count = count &+ later.count
         both.names = Array((names + later.names).prefix(RosterEvent.maximumNames))
         both.labels = labels.filter { later.labels.contains($0) }
+        both.causes = []
+        for cause in countedCauses + later.countedCauses { both.add(cause) }
         return both
     }
+
+    mutating func add(_ cause: Cause) {
+        if let known = causes.firstIndex(where: { $0.reason == cause.reason }) {
+            causes[known].count &+= cause.count
+        } else if causes.count < RosterEvent.maximumCauses {
+            causes.append(cause)
+        }
+    }
+
+    /// The cause of a single target is its `problem`.
+    private var countedCauses: [Cause] { count == 1 ? problem.map { [Cause(reason: $0.label, count: 1)] } ?? [] : causes }
 
     public init(
         kind: Kind, count: UInt32, names: [String] = [], labels: [Target.Label] = [], problem: TargetProblem? = nil,

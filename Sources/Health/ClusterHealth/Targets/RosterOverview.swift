@@ -37,6 +37,15 @@ public struct RosterOverview: Sendable {
 
     public func count(_ state: TargetState) -> Int { counts[Int(state.rawValue)] }
 
+    /// Whether so many targets are most of them, so that a common cause is likely. `job:quorum_servers:most_down` draws the same line.
+    ///
+    /// - Parameter unknownAsDown: how many targets without data still count as down.
+    public func isMost(_ some: Int, unknownAsDown: Int = 0) -> Bool {
+        // A site's targets become unknown together, and that must not make the few that are down a majority.
+        let unknown: Int = roster.hasNamedProbers ? count(.unknown) : unknownAsDown
+        return some > 2 && some * 100 >= (count(.down) + count(.up) + count(.flapping) + unknown) * 55
+    }
+
     /// The positions of targets, worst first, then those first whose state has lasted longest.
     public func positions(matching filter: TargetFilter) -> [Int] {
         var found: [(order: UInt64, position: Int)] = []

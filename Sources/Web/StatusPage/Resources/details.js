@@ -15,15 +15,24 @@ function eventText(names, { from, to, reason }) {
   }
 }
 
+/** An event of an older version knows only the reason of its first target. */
+function causesText(count, reason, causes = []) {
+  if (causes.length === 0) return `${count > 1 ? ", the first one" : ""}: ${reasonText(reason)}`;
+  if (causes[0].count === count) return `: ${reasonText(causes[0].reason)}`;
+  const shown = causes.slice(0, 3);
+  const others = count - shown.reduce((sum, cause) => sum + cause.count, 0);
+  const parts = shown.map(cause => `${reasonText(cause.reason)} (${number(cause.count)})`);
+  return `: ${parts.join(", ")}${others > 0 ? ` and ${number(others)} more` : ""}`;
+}
+
 /** A rack that died is one line. */
-function targetEventText({ event, count, names, titles = names, labels, reason }) {
+function targetEventText({ event, count, names, titles = names, labels, reason, causes }) {
   const who = count <= 3 ? titles.join(", ") : `${number(count)} targets`;
   const where = count > 1 && count <= 3 ? "" : shownLabels({ labels }).slice(0, 3).map(([name, value]) => `${name} ${value}`).join(", ");
   const place = count > 1 && where ? ` (${where})` : "";
   switch (event) {
     case "up": return `${who}${place} ${count > 1 ? "are" : "is"} up`;
-    // The others may be down for other reasons.
-    case "down": return `${who}${place} went down${count > 1 ? ", the first one" : ""}: ${reasonText(reason)}`;
+    case "down": return `${who}${place} went down${causesText(count, reason, causes)}`;
     case "blind": return "Too few probers were ready";
     case "sighted": return "Enough probers are ready again";
     case "list": return `A list of ${number(count)} ${count === 1 ? "target" : "targets"} became active`;

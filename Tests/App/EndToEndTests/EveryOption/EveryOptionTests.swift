@@ -195,7 +195,7 @@ extension EndToEnd {
         private static let absent: Set = [
             "quorum_target_source_stale", "quorum_target_source_targets", "quorum_alerts_delivering", "quorum_alert_settings_differ",
             "quorum_alertmanager_up", "quorum_alertmanager_confirmed", "quorum_alertmanager_errors_total",
-            "quorum_alertmanager_alerts_sent_total",
+            "quorum_alertmanager_alerts_sent_total", "quorum_alertmanager_receiver_failing", "quorum_alert_pages_failing",
             "quorum_alertmanager_alerts_queued", "quorum_maintenance_file_refused", "quorum_maintenance_files_differ",
             "quorum_tls_certificate_expiry_timestamp_seconds", "quorum_web_certificate_expiry_timestamp_seconds",
             "quorum_replica_diverged_timestamp_seconds", "quorum_member_maintenance_info", "quorum_alert_warnings_enabled",

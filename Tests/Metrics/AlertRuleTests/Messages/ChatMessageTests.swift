@@ -92,12 +92,12 @@ import Testing
 
     @Test func anAlertIsNotPostedAgainForEachTargetThatComesOrGoes() throws {
         var night: Night = Night()
-        night.fail(0..<5, "silent")
+        night.fail(0..<4, "silent")
         try night.wait(30)
         let former: [Alert] = night.rules.firing
         night.fail([5, 9], "silent")
         try night.wait(600)
-        #expect(Array(night.rules.firing.prefix(5)) == former)
+        #expect(Array(night.rules.firing.prefix(4)) == former)
     }
 
     @Test(arguments: [true, false]) func namesAndLabelsStayText(isFiring: Bool) throws {

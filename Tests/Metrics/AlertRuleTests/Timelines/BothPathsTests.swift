@@ -10,6 +10,9 @@ struct BothPathsTests {
         [.serverDown, .mostServersDown, .nodeDown, .serversUnwatched, .probersMissing, .proberImpaired] + ofWarnings
     private static let ofWarnings: [Alert.Name] = [.serverFlapping, .serverUnreliable, .serverSlow, .serverPartial, .certificateEnds]
 
+    /// The rules tell only the outages of targets apart.
+    private static func ownLabels(of alert: Alert) -> [String] { ["sender", "quorum_cluster_id"] + (alert.name == .serverDown ? [] : ["since"]) }
+
     /// The alerts at every fifth second. Each leader starts with nothing but what the former one has left in Alertmanager.
     private func alerts(in timeline: Timeline) throws -> [Int: [Alert]] {
         var (world, steps) = (timeline.worlds[0], timeline.steps.sorted { $0.seconds < $1.seconds }[...])
@@ -93,11 +96,37 @@ struct BothPathsTests {
         for seconds in [190, 530] {
             checks += [#"      - expr: ALERTS{cluster="demo"}"#, "        eval_time: \(seconds)s", "        exp_samples:"]
             checks += (firing[seconds] ?? []).map { alert in
-                let labels = alert.labels.filter { !["sender", "quorum_cluster_id"].contains($0.name) }.map {
+                let labels = alert.labels.filter { !Self.ownLabels(of: alert).contains($0.name) }.map {
                     #"\#($0.name)="\#($0.value)""#
                 }
                 return #"          - {value: 1, labels: 'ALERTS{alertstate="firing",\#(labels.joined(separator: ","))}'}"#
             }
+        }
+        try withTemporaryFolder { folder in
+            let text = Timeline.text([timeline], rules: Repository.url("rules/quorum.rules.yml").path, every: 30, checks: checks)
+            try text.write(to: folder.appending(path: "test.yml"), atomically: true, encoding: .utf8)
+            let result = try Promtool.run(["test", "rules", "test.yml"], in: folder)
+            #expect(result.succeeded, "\(result.output)")
+        }
+    }
+
+    @Test(.needs("promtool")) func aSecondOutageInAMassFailureHasItsOwnStartOnBothPaths() throws {
+        let lost: [String] = World.rack("r1") + World.rack("r2")
+        let timeline = Timeline("again", "Most targets die, and one of them twice.", minutes: 5, World(voters: ["a"]).watching("r1", "r2")) {
+            for (seconds, state, names) in [(20, World.State.down, lost), (90, .up, ["r1-1"]), (130, .down, ["r1-1"])] {
+                $0.at(seconds) { world in
+                    for name in names { world.servers.incidents[name] = 20 }
+                    world.servers.set(state, names)
+                }
+            }
+        }
+        let firing: [Int: [Alert]] = try alerts(in: timeline)
+        let starts: [Int: String] = [80: "1970-01-01 00:00:20 UTC", 250: "1970-01-01 00:02:10 UTC"]
+        var checks: [String] = ["    promql_expr_test:"]
+        for (seconds, since) in starts {
+            #expect(firing[seconds]?.filter { $0.labels["member"] == "r1-1" }.map { $0.labels["since"] } == [since])
+            checks += [#"      - expr: count by (since) (ALERTS{alertname="QuorumServerDown",member="r1-1"})"#, "        eval_time: \(seconds)s"]
+            checks += [#"        exp_samples: [{value: 1, labels: '{since="\#(since)"}'}]"#]
         }
         try withTemporaryFolder { folder in
             let text = Timeline.text([timeline], rules: Repository.url("rules/quorum.rules.yml").path, every: 30, checks: checks)
@@ -152,11 +181,11 @@ struct BothPathsTests {
         for seconds in [120, 300] {
             for name in [Alert.Name.serverDown, .mostServersDown, .nodeDown, .probersMissing] {
                 let expected = (firing[seconds] ?? []).filter { $0.name == name }.map { alert in
-                    let own: [String] = ["cause", "down_since", "failed_group", "failed_group_size"]
+                    let own: [String] = ["cause", "down_since", "failed_group", "failed_group_size", "failed_group_all"]
                     var texts = values(alert.annotations, without: own + (name == .mostServersDown ? ["description"] : []))
                     if name == .serverDown { texts["external_labels"] = "" }
                     return [
-                        "exp_labels": values(alert.labels, without: ["alertname", "sender", "quorum_cluster_id"]), "exp_annotations": texts,
+                        "exp_labels": values(alert.labels, without: ["alertname"] + Self.ownLabels(of: alert)), "exp_annotations": texts,
                     ]
                 }
                 tests.append(["eval_time": "\(seconds)s", "alertname": name.rawValue, "exp_alerts": expected])

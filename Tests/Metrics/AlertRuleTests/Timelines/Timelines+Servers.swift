@@ -173,6 +173,13 @@ extension Timeline {
             $0.at(300) { $0.servers.set(.down, Array($0.servers.states.keys)) }
             $0.at(320) { $0.servers.set(.up, Array($0.servers.states.keys)) }
         },
+        Timeline("outage-and-blip", "One server is down. In the same incident, all others are away for twenty seconds.", watching) {
+            $0.at(260) { $0.servers.incidents = $0.servers.states.mapValues { _ in 260 } }
+            $0.at(260) { $0.servers.set(.down, ["r1-1"]) }
+            $0.at(295) { $0.servers.set(.down, Array($0.servers.states.keys)) }
+            $0.at(315) { $0.servers.set(.up, $0.servers.states.keys.filter { $0 != "r1-1" }) }
+            $0.fires(Alert("QuorumServerDown", member: "r1-1"))
+        },
         Timeline("servers-unwatched", "For ten minutes too few places can judge. A server that was down before stays so.", watching) {
             $0.at(200) { $0.servers.set(.down, ["r1-1"]) }
             $0.at(400) {

@@ -1,37 +1,53 @@
 import ClusterHealth
-import StatusDocuments
+public import StatusDocuments
 
 /// An active silence, or one that is to be created.
-struct Silence: Equatable, Sendable {
+public struct Silence: Equatable, Sendable {
     /// Empty until Alertmanager has it.
-    var id: String = ""
-    var matchers: [Matcher]
-    var author: String
-    var comment: String
+    public var id: String
+    public var matchers: [Matcher]
+    public var author: String
+    public var comment: String
     /// Both are by the clock of its Alertmanager, which sets the start.
-    var start: Timestamp = Timestamp(milliseconds: 0)
-    var end: Timestamp
+    var start: Timestamp
+    public var end: Timestamp
 
     /// As in Alertmanager's API.
-    struct Matcher: Codable, Hashable, Sendable {
+    public struct Matcher: Codable, Equatable, Sendable {
         var name: String
         var value: String
-        var isRegex: Bool = false
-        var isEqual: Bool = true
+        var isRegex: Bool
+        var isEqual: Bool
+
+        public init(name: String, value: String, isRegex: Bool = false, isEqual: Bool = true) {
+            (self.name, self.value, self.isRegex, self.isEqual) = (name, value, isRegex, isEqual)
+        }
     }
 
-    /// The targets or members that it is limited to; nil unless it lists them.
-    var members: [String]? { matchers.first { $0.name == "member" && $0.isEqual }?.literals }
+    public init(
+        id: String = "", matchers: [Matcher] = [], author: String, comment: String, start: Timestamp = Timestamp(milliseconds: 0),
+        end: Timestamp
+    ) {
+        (self.id, self.matchers, self.author, self.comment, self.start, self.end) = (id, matchers, author, comment, start, end)
+    }
+
+    /// The targets, members or other subjects that it is limited to; nil unless it lists them.
+    var members: [String]? {
+        let label: String = Alert.subjectLabel(of: alertName ?? "")
+        return matchers.first { $0.name == label && $0.isEqual }?.literals
+    }
 
     var alertName: String? { matchers.first { $0.name == "alertname" && $0.isEqual && !$0.isRegex }?.value }
 
     /// Whether it ends with the outage that it was made for.
-    var isForOneOutage: Bool { matchers.contains { $0.isEqual && ($0.name == "since" || $0.name == "incident") } }
+    var isForOneOutage: Bool { matchers.contains { $0.isEqual && !$0.value.isEmpty && ($0.name == "since" || $0.name == "incident") } }
 
-    /// Whether `alerts silence` has made it, in the cluster with this `AlertSender.ownOrRules`.
-    func isMade(by cluster: Target.Label) -> Bool { matchers.contains(Matcher(name: cluster.name, value: cluster.value, isRegex: true)) }
+    /// Whether `alerts silence` has made it in this cluster.
+    func isMade(by sender: AlertSender) -> Bool {
+        matchers.contains(Matcher(name: sender.ownOrRules.name, value: sender.ownOrRules.value, isRegex: true))
+    }
 
-    func isCopy(of other: Silence) -> Bool { matchers == other.matchers && author == other.author && comment == other.comment }
+    public func isCopy(of other: Silence) -> Bool { matchers == other.matchers && author == other.author && comment == other.comment }
 }
 
 extension Silence.Matcher {
@@ -39,7 +55,7 @@ extension Silence.Matcher {
 
     /// Matches exactly these values.
     init(_ name: String, anyOf values: [String]) {
-        let distinct: [String] = Set(values).sorted()
+        let distinct: [String] = values.distinct
         guard distinct.count > 1 else {
             self.init(name: name, value: distinct.first ?? "")
             return

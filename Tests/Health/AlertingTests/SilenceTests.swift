@@ -1,12 +1,13 @@
-import Alerting
 import ClusterHealth
+import RegularExpressions
 import StatusDocuments
 import Testing
 
-@testable import ExporterNode
+@testable import Alerting
 
 @Suite struct SilenceTests {
-    private let cluster: Target.Label = Target.Label(name: "quorum_cluster_id", value: "c1|")
+    private let sender: AlertSender = AlertSender(clusterName: "test", clusterID: "c1", member: "a", url: "")
+    private let compile: LabelFilter.Compiler = { pattern in (try? RegularExpression(pattern)).map { one in { one.matches($0) } } }
     private let first: String = "2026-03-01 12:00:00 UTC"
     private let second: String = "2026-03-01 12:00:20 UTC"
 
@@ -15,6 +16,12 @@ import Testing
             "alertname": name, "member": member, "since": since, "incident": incident ?? since, "reason": "refused", "rack": "r7",
             "quorum_cluster_id": "c1",
         ].filter { !$0.value.isEmpty }.map { Target.Label(name: $0, value: $1) }
+    }
+
+    private func due(_ alerts: [[Target.Label]]) -> DueAlerts { DueAlerts(alerts.map { Alert(labels: $0, annotations: []) }, sender: sender) }
+
+    private func covered(_ silence: Silence, _ alerts: [[Target.Label]]) -> [Alert] {
+        SilenceFilter(silence, compile: compile).covered(among: due(alerts))
     }
 
     /// Such as `member=~db.*`.
@@ -29,7 +36,7 @@ import Testing
 
     private func plan(_ alerts: [[Target.Label]], existing: [Silence] = []) throws -> SilencePlan {
         SilencePlan(
-            silencing: alerts.map { Alert(labels: $0, annotations: []) }, as: try silence([]), cluster: cluster, existing: existing)
+            silencing: alerts.map { Alert(labels: $0, annotations: []) }, as: try silence([]), sender: sender, existing: existing)
     }
 
     @Test func `a list of names matches those names only, also as a real pattern`() throws {
@@ -44,7 +51,7 @@ import Testing
             let listed: [String] = Array(names.prefix(3)) + ["z"]
             let matcher: Silence.Matcher = Silence.Matcher("member", anyOf: listed)
             #expect(matcher.literals == Set(listed).sorted())
-            let grouped: SilenceFilter = SilenceFilter(try silence(["member=~(\(matcher.value))"]))
+            let grouped: LabelFilter = LabelFilter(try silence(["member=~(\(matcher.value))"]).matchers, compile: compile)
             for name in names { #expect(grouped.matches([Target.Label(name: "member", value: name)]) == listed.contains(name), "\(names)") }
         }
     }
@@ -58,33 +65,47 @@ import Testing
         (["member=db1", "since=2026-03-01 12:00:20 UTC", "quorum_cluster_id=c2"], false),
         (["member=db1", "since=2026-03-01 12:00:00 UTC"], true), (["member=db1", "since=2026-03-01 11:00:00 UTC"], false),
     ]) func `a silence made in Alertmanager covers what it matches`(matchers: [String], covers: Bool) throws {
-        let alert: ExpectedAlert = ExpectedAlert(labels("db1", since: second, incident: first))
-        #expect(SilenceFilter(try silence(matchers)).covered(among: AlertsByName([alert])).isEmpty != covers)
+        #expect(covered(try silence(matchers), [labels("db1", since: second, incident: first)]).isEmpty != covers)
     }
 
     @Test func `the next outage is not silenced, also in the same incident`() throws {
         let alerts: [[Target.Label]] = [labels("db1", since: first), labels("db2", since: second, incident: first)]
         let creations: [Silence] = try plan(alerts).creations
         try #require(creations.count == 1)
-        let filter: SilenceFilter = SilenceFilter(creations[0])
-        #expect(alerts.allSatisfy(filter.matches) && filter.matches(alerts[0].filter { $0.name != cluster.name }))
+        let filter: LabelFilter = LabelFilter(creations[0].matchers, compile: compile)
+        #expect(alerts.allSatisfy(filter.matches) && filter.matches(alerts[0].filter { $0.name != "quorum_cluster_id" }))
         let later: String = "2026-03-01 12:00:50 UTC"
         for next in [labels("db1", since: later), labels("db1", since: later, incident: first), labels("db3", since: first)] {
-            #expect(!filter.matches(next) && filter.covered(among: AlertsByName([ExpectedAlert(next)])).isEmpty)
+            #expect(!filter.matches(next) && covered(creations[0], [next]).isEmpty)
         }
     }
 
     @Test func `each warning of a target counts, with the labels that Prometheus has added`() throws {
         let warnings: [[Target.Label]] = ["QuorumServerSlow", "QuorumServerCertificateEnds"].map { name in
-            labels("shop", since: "", name: name).filter { $0.name != cluster.name }
+            labels("shop", since: "", name: name).filter { $0.name != "quorum_cluster_id" }
         }
-        let (expected, found): ([ExpectedAlert], [Alert]) = (
-            warnings.map(ExpectedAlert.init), warnings.map { Alert(labels: $0, annotations: []) }
+        let found: [Alert] = warnings.map { Alert(labels: $0, annotations: []) }
+        let scope: SilenceScope = SilenceScope(["shop"], in: ClusterHealthView())
+        #expect(FiringAlerts(found, in: scope, due: due(warnings), silences: [], compile: compile).chosen == found.reversed())
+        #expect(covered(try silence(["alertname=QuorumServerSlow", "member=shop", "replica=a"]), warnings).map(\.name) == [.serverSlow])
+    }
+
+    @Test func `the silence of a member's alert without a start covers none that has one`() throws {
+        let (old, own): ([Target.Label], [Target.Label]) = (
+            labels("c", since: "", name: "QuorumNodeDown"), labels("c", since: first, incident: "", name: "QuorumNodeDown")
         )
-        let sender: AlertSender = AlertSender(clusterName: "test", clusterID: "c1", member: "a", url: "")
-        #expect(FiringAlerts(found, sender: sender, expected: expected).alerts(of: ["shop"]) == found)
-        let copied: SilenceFilter = SilenceFilter(try silence(["alertname=QuorumServerSlow", "member=shop", "replica=a"]))
-        #expect(copied.covered(among: AlertsByName(expected)).map(\.name) == ["QuorumServerSlow"])
+        let filters: [LabelFilter] = try plan([old, own]).creations.map { LabelFilter($0.matchers, compile: compile) }
+        let next: [Target.Label] = labels("c", since: second, incident: "", name: "QuorumNodeDown")
+        #expect([old, own, next].map { alert in filters.count { $0.matches(alert) } } == [1, 1, 0])
+    }
+
+    @Test(arguments: Alert.Name.allCases) func `every alert for people can be silenced by its name`(name: Alert.Name) throws {
+        guard let scope = SilenceScope(alertName: name.rawValue) else { return #expect(name == .heartbeat) }
+        let alert: Alert = Alert(labels: labels("", since: first, name: name.rawValue), annotations: [])
+        let chosen: [Alert] = FiringAlerts([alert], in: scope, due: due([]), silences: [], compile: compile).chosen
+        let creations: [Silence] = try plan(chosen.map(\.labels)).creations
+        #expect(creations.map { LabelFilter($0.matchers, compile: compile).matches(alert.labels) } == [true])
+        #expect(SilencePlan(unsilencing: scope, due: due([]), existing: creations, compile: compile).endings == ["s"])
     }
 
     @Test func `thousands of targets are several silences, and one row`() throws {
@@ -92,8 +113,8 @@ import Testing
         let creations: [Silence] = try plan(alerts).creations
         #expect(creations.map { $0.members?.count } == [500, 500, 200])
         let summary: SilenceSummary = SilenceSummary(
-            [("one", creations), ("two", creations), ("three", Array(creations.dropLast()))], alerts: alerts.map(ExpectedAlert.init),
-            cluster: cluster, title: { $0.uppercased() })
+            [("one", creations), ("two", creations), ("three", Array(creations.dropLast()))], due: due(alerts),
+            compile: compile, title: { $0.uppercased() })
         #expect(summary.documents.map(\.subject) == ["T0, T1, T10 and 1,197 more"] && summary.documents.first?.missingIn == ["three"])
     }
 
@@ -106,19 +127,16 @@ import Testing
 
     @Test func `a silence that outlasts its alert stays in sight`() throws {
         let creations: [Silence] = try plan([labels("c", since: "", name: "QuorumNodeDown"), labels("db1", since: first)]).creations
-        #expect(SilenceSummary([("one", creations)], alerts: [], cluster: cluster, title: { $0 }).documents.map(\.subject) == ["c"])
+        #expect(SilenceSummary([("one", creations)], due: due([]), compile: compile, title: { $0 }).documents.map(\.subject) == ["c"])
     }
 
     @Test func `a stranger's comment is one bounded line without credentials`() throws {
         let comment: String = "see\nhttp://u:secret@h/ \u{1B}[2J\u{202E}x" + String(repeating: "\u{301}", count: 100_000)
         let summary: SilenceSummary = SilenceSummary(
-            [("one", [try silence(["member=db1"], comment: comment)])], alerts: [ExpectedAlert(labels("db1", since: first))],
-            cluster: cluster, title: { $0 })
+            [("one", [try silence(["member=db1"], comment: comment)])], due: due([labels("db1", since: first)]),
+            compile: compile, title: { $0 })
         let reason: String = try #require(summary.documents.first?.reason)
         #expect(reason.hasPrefix("see http://") && reason.contains(#"\u001b[2J\u202e"#) && !reason.contains("secret"))
         #expect(reason.utf8.count < 1_000)
     }
-
-    @Test(arguments: ["2026-03-01T12:30:05.250Z", "2026-03-01T14:30:05.250+02:00", "2026-03-01T03:00:05.250-09:30"])
-    func `times may have an offset`(text: String) { #expect(Timestamp(withOffset: text)?.description == "2026-03-01T12:30:05.250Z") }
 }

@@ -1,0 +1,46 @@
+import Alerting
+import DocumentFiles
+
+extension AlertmanagerClient {
+    private struct Status: Decodable {
+        let cluster: Cluster?
+        let config: Configuration?
+
+        struct Cluster: Decodable {
+            let name: String?
+            let peers: [Peer]?
+        }
+        struct Peer: Decodable { let name: String }
+        struct Configuration: Decodable { let original: String }
+    }
+
+    mutating func inspect(_ sender: AlertSender) async -> Inspection {
+        let counters: Result<NotificationCounters, Failure> = await counters()
+        let (gossip, routing): (Gossip?, Routing?) = await status()
+        return Inspection(counters: counters, roles: routing?.roles(for: sender), gossip: gossip)
+    }
+
+    mutating func counters() async -> Result<NotificationCounters, Failure> {
+        do {
+            return NotificationCounters(metrics: try await request("/metrics")).map { .success($0) }
+                ?? .failure(Failure(text: "its response has no counters of notifications"))
+        } catch {
+            return .failure(error)
+        }
+    }
+
+    /// Each part is nil if it cannot be read.
+    mutating func status() async -> (gossip: Gossip?, routing: Routing?) {
+        let status: Status
+        do {
+            status = try await read(Status.self, "/api/v2/status")
+        } catch {
+            return (nil, nil)
+        }
+        let name: String = status.cluster?.name ?? ""
+        return (
+            name.isEmpty ? nil : Gossip(name: name, peers: status.cluster?.peers?.map(\.name) ?? []),
+            status.config.flatMap { Routing(configuration: $0.original) }
+        )
+    }
+}

@@ -1,0 +1,98 @@
+import Alerting
+import DocumentFiles
+import RegularExpressions
+
+extension Routing {
+    /// Reads the configuration as Alertmanager's status has it: written anew, and so with one matcher in each item. Nil if it is none.
+    init?(configuration: String) {
+        let root: ListNode
+        do {
+            root = try YAMLList.read(Array(configuration.utf8)).root
+        } catch {
+            return nil
+        }
+        guard let route = root["route"].flatMap({ Route($0, inheriting: Route()) }), let listed = root["receivers"] else { return nil }
+        let suffix: String = "_configs"
+        let receivers: [Receiver] = listed.items.map { receiver in
+            let used: [ListEntry] = receiver.entries.filter { $0.key.hasSuffix(suffix) && !$0.value.items.isEmpty }
+            return Receiver(name: receiver["name"]?.word ?? "", integrations: used.map { String($0.key.dropLast(suffix.count)) })
+        }
+        self.init(root: route, receivers: receivers)
+    }
+}
+
+extension Routing.Route {
+    /// Nil for a matcher that cannot be read, because a guess could name the wrong receiver.
+    fileprivate init?(_ node: ListNode, inheriting parent: Routing.Route) {
+        self = parent
+        var matchers: [Silence.Matcher] = ["match", "match_re"].flatMap { key in
+            (node[key]?.entries ?? []).map { Silence.Matcher(name: $0.key, value: $0.value.word, isRegex: key == "match_re") }
+        }
+        for item in node["matchers"]?.items ?? [] {
+            guard let matcher = Silence.Matcher(written: item.word) else { return nil }
+            matchers.append(matcher)
+        }
+        filter = LabelFilter(matchers, compile: LabelFilter.re2)
+        (receiver, continues) = (node["receiver"]?.word ?? receiver, node["continue"]?.boolean ?? false)
+        (groupWait, repeatInterval) = (node["group_wait"]?.duration ?? groupWait, node["repeat_interval"]?.duration ?? repeatInterval)
+        children = []
+        let inherited: Routing.Route = self
+        for item in node["routes"]?.items ?? [] {
+            guard let child = Routing.Route(item, inheriting: inherited) else { return nil }
+            children.append(child)
+        }
+    }
+}
+
+extension Silence.Matcher {
+    /// Source: Alertmanager, `Matcher.String` in pkg/labels/matcher.go.
+    fileprivate init?(written text: String) {
+        var rest: Substring.UnicodeScalarView = text[...].unicodeScalars
+        func quoted() -> String? {
+            guard rest.popFirst() == "\"" else { return nil }
+            var value: String = ""
+            while let next = rest.popFirst() {
+                if next == "\"" { return value }
+                value.unicodeScalars.append(next != "\\" ? next : rest.popFirst().map { $0 == "n" ? "\n" : $0 } ?? next)
+            }
+            return nil
+        }
+        func taken(while fits: (Unicode.Scalar) -> Bool) -> String {
+            let part: Substring.UnicodeScalarView = rest.prefix(while: fits)
+            rest = rest[part.endIndex...]
+            return String(part)
+        }
+        let name: String? = text.hasPrefix("\"") ? quoted() : taken { $0 != "=" && $0 != "!" }
+        let kind: String = taken { $0 != "\"" }
+        guard let name, ["=", "!=", "=~", "!~"].contains(kind), let value = quoted() else { return nil }
+        self.init(name: name, value: value, isRegex: kind.hasSuffix("~"), isEqual: kind.hasPrefix("="))
+    }
+}
+
+extension LabelFilter {
+    static let re2: Compiler = { pattern in
+        do {
+            let expression: RegularExpression = try RegularExpression(pattern)
+            return { expression.matches($0) }
+        } catch {
+            return nil
+        }
+    }
+}
+
+extension ListNode {
+    fileprivate var entries: [ListEntry] { if case .map(let entries) = content { entries } else { [] } }
+    fileprivate var items: [ListNode] { if case .list(let items) = content { items } else { [] } }
+    fileprivate var word: String { if case .text(let text) = content { text } else { "" } }
+
+    fileprivate subscript(key: String) -> ListNode? { entries.last { $0.key == key }?.value }
+
+    /// Such as `1d12h`, without milliseconds.
+    fileprivate var duration: Duration {
+        let units: [Character: Int] = ["y": 365 * 86_400, "w": 7 * 86_400, "d": 86_400, "h": 3_600, "m": 60, "s": 1]
+        let parts: [Substring] = word.split(whereSeparator: \.isNumber)
+        return zip(word.split(whereSeparator: \.isLetter), parts).reduce(.zero) { sum, part in
+            sum + .seconds(Int(Int32(part.0) ?? 0) * (part.1.count == 1 ? part.1.first.flatMap { units[$0] } ?? 0 : 0))
+        }
+    }
+}

@@ -1,0 +1,32 @@
+import ClusterHealth
+import RaftCore
+
+/// The present outage of a target or member. It decides whether an alert, or a silence, is about this outage or an earlier one.
+struct OutageCourse: Sendable {
+    /// When its row went down. That starts again at another address, and for a member after a time without data.
+    let rowStart: WallTime
+    /// Newest first.
+    let history: [Outage]
+
+    init(_ row: TargetRow, in view: ClusterHealthView) {
+        (rowStart, history) = (row.sinceWall, view.uptime?.targets.outages(of: UInt64(row.id.rawValue)) ?? [])
+    }
+
+    init(_ id: NodeID, _ row: MemberRow, in view: ClusterHealthView) {
+        (rowStart, history) = (row.sinceWall, view.uptime?.nodes.outages(of: id.rawValue) ?? [])
+    }
+
+    /// Whether an alert is about this outage. One that does not tell its start may be.
+    func includes(_ alert: Alert) -> Bool { alert.start.map { $0 == rowStart.alertLabel || hasNotRecovered(since: $0) } ?? true }
+
+    /// False without a history.
+    func hasNotRecovered(since time: String) -> Bool { !history.isEmpty && history.allSatisfy { ($0.end?.alertLabel ?? time) <= time } }
+
+    /// When it began by the history, which outlasts a row.
+    var start: String { min(rowStart, history.first.flatMap { $0.end == nil ? $0.start : nil } ?? rowStart).alertLabel }
+}
+
+extension ClusterHealthView {
+    /// Whether every member would continue alerts with the labels of this version. Version 0.3 would replace them, and page again.
+    public var identifiesOutages: Bool { member(below: FeatureLevel.outageIdentity) == nil }
+}

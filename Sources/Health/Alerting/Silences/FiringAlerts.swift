@@ -1,0 +1,43 @@
+import ClusterHealth
+
+/// The alerts in Alertmanager that `alerts silence` is about, whether this cluster has sent them or Prometheus has.
+public struct FiringAlerts: Sendable {
+    public private(set) var chosen: [Alert]
+    /// The targets and members of the scope that are down, and have no alert yet.
+    public let waiting: [String]
+    /// Whether `QuorumMostServersDown` is left out, because the outage of another target still notifies.
+    public private(set) var leavesMass: Bool = false
+
+    /// - Parameters:
+    ///   - found: those of all clusters that share the Alertmanagers.
+    ///   - silences: the active ones.
+    public init(_ found: [Alert], in scope: SilenceScope, due: DueAlerts, silences: [Silence], compile: LabelFilter.Compiler) {
+        let own: [Alert] = LeaderAlerts.distinct(found).filter { Self.belongs($0, to: due) }
+        chosen = own.filter { scope.includes($0.subject) }
+        let members: [String] = chosen.map { $0.labels["member"] }.distinct
+        waiting = scope.names.filter { name in
+            members.position(of: name) == nil
+                && [Alert.Name.serverDown, .nodeDown].contains { due.alert(about: Alert.Subject(name: $0.rawValue, member: name)) != nil }
+        }
+        let mass: [Alert] = own.filter { $0.name == .mostServersDown && !scope.includes($0.subject) }
+        guard !mass.isEmpty, chosen.contains(where: { $0.name == .serverDown }) else { return }
+        let filters: [LabelFilter] = silences.map { LabelFilter($0.matchers, compile: compile) }
+        leavesMass = own.contains { alert in
+            alert.name == .serverDown && !scope.includes(alert.subject) && !filters.contains { $0.matches(alert.labels) }
+        }
+        if !leavesMass { chosen += mass }
+    }
+
+    /// The rules do not know a cluster's ID. So their alert counts unless a label contradicts: `cluster` or `job` those of
+    /// `--alert.label`, or an outage the view.
+    private static func belongs(_ alert: Alert, to due: DueAlerts) -> Bool {
+        let (labels, sender): ([Target.Label], AlertSender) = (alert.labels, due.sender)
+        if let id = labels.value(of: sender.ownOrRules.name) { return id == sender.clusterID }
+        let isOther: Bool = ["cluster", "job"].contains { name in
+            !labels[name].isEmpty && !sender.labels[name].isEmpty && labels[name] != sender.labels[name]
+        }
+        guard !isOther, alert.name?.isOutage == true else { return !isOther }
+        guard let outage = due.alert(about: alert.subject) else { return false }
+        return alert.name != .serverDown || outage.labels["incident"] == labels["incident"] || due.mayHaveKept(labels["incident"], outage)
+    }
+}

@@ -1,0 +1,101 @@
+import ClusterHealth
+
+/// What a command changes in one Alertmanager. Silences are created before others end, so that no notification slips between.
+public struct SilencePlan: Equatable, Sendable {
+    public private(set) var creations: [Silence] = []
+    /// IDs.
+    public private(set) var endings: [String] = []
+    /// The targets and members whose silence ends, or the name of an alert that has none.
+    public private(set) var released: [String] = []
+    /// Silences that go on covering alerts of the scope, because they can cover others too.
+    public private(set) var kept: [Silence] = []
+
+    /// Keeps a request below the 1 MB that nginx accepts by default.
+    private static let maximumMembers: Int = 500
+
+    public var isEmpty: Bool { creations.isEmpty && endings.isEmpty }
+
+    /// Silences these alerts, in place of the cluster's earlier silences of them.
+    ///
+    /// - Parameter wanted: the author, the comment and the end.
+    public init(silencing alerts: [Alert], as wanted: Silence, sender: AlertSender, existing: [Silence]) {
+        // The rules' alert about a member has no `since`, and must not widen the silence of the cluster's.
+        func kind(_ alert: Alert) -> [String] {
+            ["alertname", "cluster", "job"].map { alert.labels[$0] } + [alert.labels["since"].isEmpty ? "" : "since"]
+        }
+        let kinds: [[String]] = alerts.map(kind)
+        var done: [[String]] = []
+        for next in kinds where !done.contains(next) {
+            done.append(next)
+            let alike: [Alert] = zip(alerts, kinds).filter { $1 == next }.map(\.0).sorted { $0.subject < $1.subject }
+            for start in stride(from: 0, to: alike.count, by: Self.maximumMembers) {
+                var silence: Silence = wanted
+                silence.matchers = Self.matchers(of: alike[start...].prefix(Self.maximumMembers), named: next[0], sender.ownOrRules)
+                creations.append(silence)
+            }
+        }
+        let subjects: [Alert.Subject] = alerts.map(\.subject).distinct
+        for silence in existing where silence.isMade(by: sender) { release(from: silence) { subjects.position(of: $0) != nil } }
+    }
+
+    /// Ends the cluster's own silences of the scope, and other silences that are about nothing else.
+    public init(unsilencing scope: SilenceScope, due: DueAlerts, existing: [Silence], compile: LabelFilter.Compiler) {
+        let isAnyDown: Bool = due.groups.contains { $0.first?.name == .serverDown && $0.contains { scope.includes($0.subject) } }
+        for silence in existing {
+            if silence.isMade(by: due.sender) {
+                // That of QuorumMostServersDown holds only while all targets are silenced.
+                release(from: silence) { scope.includes($0) || isAnyDown && $0.name == Alert.Name.mostServersDown.rawValue }
+                continue
+            }
+            let covered: [Alert] = SilenceFilter(silence, compile: compile).covered(among: due).filter { scope.includes($0.subject) }
+            guard let first = covered.first else { continue }
+            let isNarrow: Bool =
+                scope.alertName.map { $0 == silence.alertName }
+                ?? silence.members?.allSatisfy { scope.includes(Alert.Subject(name: first.subject.name, member: $0)) } ?? false
+            guard isNarrow else {
+                kept.append(silence)
+                continue
+            }
+            endings.append(silence.id)
+            released += covered.map(\.subject.words)
+        }
+    }
+
+    /// Takes out what a peer has done meanwhile.
+    public mutating func subtract(changesFrom before: [Silence], to after: [Silence]) {
+        let (old, active): ([String], [String]) = (before.map(\.id).sorted(), after.map(\.id).sorted())
+        creations.removeAll { wanted in after.contains { old.position(of: $0.id) == nil && $0.isCopy(of: wanted) } }
+        endings.removeAll { active.position(of: $0) == nil }
+    }
+
+    /// A later outage has a later `since`, so the lists match none, and nor does an empty one. Without the other labels, the silence
+    /// holds when a target's labels change, and when Prometheus takes a target's alert over from the cluster.
+    private static func matchers(of alerts: ArraySlice<Alert>, named name: String, _ cluster: Target.Label) -> [Silence.Matcher] {
+        let matchers: [Silence.Matcher] = ["alertname", Alert.subjectLabel(of: name), "since", "incident", "cluster", "job"].map { label in
+            Silence.Matcher(label, anyOf: alerts.map { $0.labels[label] })
+        }
+        return matchers.filter { !$0.value.isEmpty || $0.name == "since" && alerts.contains(where: \.isCritical) }
+            + [Silence.Matcher(name: cluster.name, value: cluster.value, isRegex: true)]
+    }
+
+    /// Alertmanager cannot change matchers, so the other members get a new silence.
+    private mutating func release(from silence: Silence, where isReleased: (Alert.Subject) -> Bool) {
+        guard let name = silence.alertName else { return }
+        let subjects: [Alert.Subject] = (silence.members ?? [""]).map { Alert.Subject(name: name, member: $0) }
+        let left: [String] = subjects.filter { !isReleased($0) }.map(\.member)
+        guard left.count < subjects.count else { return }
+        endings.append(silence.id)
+        released += subjects.filter(isReleased).map(\.words)
+        var rest: Silence = silence
+        rest.id = ""
+        rest.matchers = silence.matchers.map { $0.name == Alert.subjectLabel(of: name) ? Silence.Matcher($0.name, anyOf: left) : $0 }
+        if !left.isEmpty, !creations.contains(where: rest.isCopy) { creations.append(rest) }
+    }
+}
+
+extension Alert.Subject {
+    /// Its target or member, and empty for an alert without one.
+    var owner: String { Alert.subjectLabel(of: name) == "member" ? member : "" }
+
+    fileprivate var words: String { owner.isEmpty ? name : owner }
+}

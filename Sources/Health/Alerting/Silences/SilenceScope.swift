@@ -1,0 +1,38 @@
+public import ClusterHealth
+
+/// What `alerts silence` or `alerts unsilence` is about.
+public struct SilenceScope: Sendable {
+    /// Of targets or members, ascending.
+    public let names: [String]
+    /// Instead of those.
+    public let alertName: String?
+    private var isAllTargets: Bool = false
+    /// The values of `probers` whose targets are all among the names.
+    private var losses: [String] = []
+
+    /// Targets or a member.
+    public init(_ names: [String], in view: ClusterHealthView) {
+        let (sorted, targets): ([String], [Target]) = (names.distinct, view.roster.targets)
+        (self.names, alertName) = (sorted, nil)
+        isAllTargets = !targets.isEmpty && targets.allSatisfy { sorted.position(of: $0.name) != nil }
+        losses = view.proberLosses.filter { $0.positions.allSatisfy { sorted.position(of: targets[$0].name) != nil } }.map(\.probers)
+    }
+
+    /// All alerts of one name. Nil unless the cluster or its rules may send that to people.
+    public init?(alertName: String) {
+        guard alertName.hasPrefix("Quorum"), alertName != Alert.Name.heartbeat.rawValue, alertName != "QuorumWatchdog" else { return nil }
+        (names, self.alertName) = ([], alertName)
+    }
+
+    func includes(_ subject: Alert.Subject) -> Bool {
+        if let alertName { return subject.name == alertName }
+        switch Alert.Name(rawValue: subject.name) {
+        case .test, .receiverFailing: return false
+        case .serversUnwatched, .mostServersDown: return isAllTargets
+        case .probersMissing:
+            let probers: [String] = subject.member.split(separator: ",").map(String.init)
+            return isAllTargets || losses.contains(subject.member) || probers.contains { names.position(of: $0) != nil }
+        default: return names.position(of: subject.member) != nil
+        }
+    }
+}

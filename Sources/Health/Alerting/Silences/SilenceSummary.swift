@@ -1,0 +1,79 @@
+import ClusterHealth
+import Redaction
+public import StatusDocuments
+
+/// Who has silenced what, from the silences of all Alertmanagers that respond.
+public struct SilenceSummary: Sendable {
+    /// Ascending by their end.
+    public private(set) var documents: [SilenceDocument] = []
+    /// The targets and members of each of those, ascending.
+    private var members: [[String]] = []
+
+    private static let maximumDocuments: Int = 100
+    private static let maximumTitles: Int = 3
+    private static let maximumCharacters: Int = 200
+    /// The copies of a silence end by the clocks of their own Alertmanagers.
+    private static let sameEndMilliseconds: Int64 = 60_000
+
+    public init() {}
+
+    public init(_ listings: [(url: String, silences: [Silence])], due: DueAlerts, compile: LabelFilter.Compiler, title: (String) -> String) {
+        // Peers list the same silences, and each is matched once.
+        var known: [(matchers: [Silence.Matcher], subjects: [Alert.Subject])] = []
+        func subjects(of silence: Silence) -> [Alert.Subject] {
+            if let same = known.first(where: { $0.matchers == silence.matchers }) { return same.subjects }
+            let found: [Alert.Subject] = Self.subjects(of: silence, among: due, compile)
+            if !found.isEmpty { known.append((silence.matchers, found)) }
+            return found
+        }
+        let covering: [[(silence: Silence, subjects: [Alert.Subject])]] = listings.map { listing in
+            listing.silences.map { ($0, subjects(of: $0)) }.filter { !$1.isEmpty }
+        }
+        var groups: [(first: Silence, subjects: [Alert.Subject])] = []
+        for (silence, subjects) in covering.joined().sorted(by: { ($0.silence.end, $0.silence.id) < ($1.silence.end, $1.silence.id) }) {
+            let same: Int? = groups.firstIndex { first, _ in
+                first.author == silence.author && first.comment == silence.comment
+                    && silence.end.milliseconds - first.end.milliseconds <= Self.sameEndMilliseconds
+            }
+            if let same {
+                groups[same].subjects += subjects
+            } else if groups.count < Self.maximumDocuments {
+                groups.append((silence, subjects))
+            }
+        }
+        let silenced: [[Alert.Subject]] = covering.map { $0.flatMap(\.subjects).distinct }
+        for (silence, subjects) in groups {
+            var document: SilenceDocument = SilenceDocument(
+                id: silence.id, author: Self.shown(silence.author), reason: Self.shown(silence.comment), until: silence.end)
+            let owners: [String] = subjects.map(\.owner).filter { !$0.isEmpty }.distinct
+            (document.alerts, document.count) = (subjects.map(\.name).distinct, owners.count)
+            document.titles = owners.prefix(Self.maximumTitles).map(title)
+            let missing: [String] = zip(listings, silenced).filter { _, own in subjects.contains { own.position(of: $0) == nil } }.map(\.0.url)
+            if !missing.isEmpty { document.missingIn = missing }
+            documents.append(document)
+            members.append(owners)
+        }
+    }
+
+    /// The IDs of the documents about a target or member; nil when there is none.
+    public func ids(of name: String) -> [String]? {
+        let ids: [String] = documents.indices.filter { members[$0].position(of: name) != nil }.map { documents[$0].id }
+        return ids.isEmpty ? nil : ids
+    }
+
+    private static func subjects(of silence: Silence, among due: DueAlerts, _ compile: LabelFilter.Compiler) -> [Alert.Subject] {
+        // It would also keep the next occurrence quiet, so it stays in sight.
+        if silence.isMade(by: due.sender), !silence.isForOneOutage, let name = silence.alertName {
+            return (silence.members ?? [""]).map { Alert.Subject(name: name, member: $0) }
+        }
+        return SilenceFilter(silence, compile: compile).covered(among: due).map(\.subject)
+    }
+
+    /// On one line, without credentials, and bounded. Scalars are counted, because a character can have any number of them.
+    private static func shown(_ text: String) -> String {
+        let start: String = String(String.UnicodeScalarView(text.unicodeScalars.prefix(20 * maximumCharacters)))
+        let line: String = Redaction.text(start.split(whereSeparator: \.isWhitespace).joined(separator: " "))
+        let kept: String = String(String.UnicodeScalarView(line.unicodeScalars.prefix(maximumCharacters)))
+        return kept.printable + (kept == line ? "" : "…")
+    }
+}

@@ -1,0 +1,43 @@
+import ClusterHealth
+import StatusDocuments
+import Testing
+
+@testable import Alerting
+@testable import ExporterNode
+
+struct RoutingTests {
+    private let sender: AlertSender = AlertSender(clusterName: "c", clusterID: "c1", member: "a", url: "")
+
+    private let configuration: String = #"""
+        route:
+          receiver: tickets
+          repeat_interval: 1d12h
+          routes:
+          - {receiver: archive, continue: true, match_re: {alertname: "Quorum.*Failing"}}
+          - matchers: ['alertname=~"Quorum\\w+"', '"a b"!="\""']
+            routes:
+            - {receiver: pager, match: {severity: critical}, group_wait: 1m500ms, repeat_interval: 4h}
+            - {receiver: switch, matchers: ['alertname="QuorumLeaderAlive"']}
+          - {receiver: never, matchers: ['severity="critical"']}
+        receivers:
+        - {name: tickets, email_configs: [{}]}
+        - {name: archive, webhook_configs: []}
+        - {name: pager, slack_configs: [{}], email_configs: [{}]}
+        - {name: switch, webhook_configs: [{}]}
+        """#
+
+    @Test func `routes inherit, continue and end at the first match`() throws {
+        let routing: Routing = try #require(Routing(configuration: configuration))
+        let roles: ReceiverRoles = routing.roles(for: sender)
+        #expect(roles.paging == ["archive", "pager"] && roles.switches == ["switch"] && roles.pageWait == .seconds(60))
+        #expect(roles.integrations(of: roles.paging) == ["email", "slack"] && !roles.isShared("webhook"))
+        #expect(routing.repeatInterval(of: [sender.test(at: WallTime(milliseconds: 0))]) == .seconds(4 * 3_600))
+        #expect(routing.repeatInterval(of: [sender.heartbeat]) == .seconds(36 * 3_600))
+    }
+
+    @Test(arguments: ["", "[", "route: {}", "{route: {routes: [{matchers: [a]}]}, receivers: []}"])
+    func `a configuration that cannot be read names no receiver`(text: String) { #expect(Routing(configuration: text) == nil) }
+
+    @Test(arguments: ["2026-03-01T12:30:05.250Z", "2026-03-01T14:30:05.250+02:00", "2026-03-01T03:00:05.250-09:30"])
+    func `times may have an offset`(text: String) { #expect(Timestamp(withOffset: text)?.description == "2026-03-01T12:30:05.250Z") }
+}

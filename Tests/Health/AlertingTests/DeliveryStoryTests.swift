@@ -1,0 +1,165 @@
+import Alerting
+import ClusterHealth
+import StatusDocuments
+import Testing
+
+/// Cases that are too rare to leave to the seeds. The simulation's checks run in them too.
+struct DeliveryStoryTests {
+    private func calm(_ story: (inout DeliverySimulation) throws -> Void) rethrows {
+        var world = DeliverySimulation(seed: nil)
+        world.wait(20)
+        try story(&world)
+        #expect(world.violations == [])
+    }
+
+    @Test(arguments: [false, true]) func aMembersSecondDeathPagesAfterASilencedOne(isUnsilenced: Bool) {
+        calm { world in
+            world.set("m0", isDown: true, for: 30)
+            world.silence("m0")
+            world.set("m0", isDown: false, for: 130)
+            if isUnsilenced { world.unsilence("m0") }
+            world.set("m0", isDown: true, for: 30)
+            #expect(world.notified(.nodeDown).count == 2)
+        }
+    }
+
+    @Test func aSecondDeathInAMassFailurePages() {
+        calm { world in
+            let names = ["t0", "t1", "t3", "t4", "t6", "t7"]
+            for name in names { world.set(name, isDown: true, for: 1) }
+            world.wait(20)
+            for name in names { world.silence(name) }
+            #expect(Set(world.stored(.serverDown).map { $0["since"] }).count == 1 && world.stored(.mostServersDown).count == 1)
+            world.set("t1", isDown: false, for: 6)
+            world.set("t1", isDown: true, for: 75)
+            #expect(Set(world.stored(.serverDown).map { $0["incident"] }).count == 1)
+            #expect(world.notified(.serverDown).count { $0["member"] == "t1" } == 2)
+        }
+    }
+
+    @Test func aNewLeaderTakesNoAlertOfAnEarlierOutageForThePresentOne() {
+        calm { world in
+            for name in ["t0", "t1", "m0"] { world.set(name, isDown: true, for: 1) }
+            world.wait(20)
+            let former = world.stored(.serverDown) + world.stored(.nodeDown)
+            world.loseLeader(for: 10_000)
+            for isDown in [false, true] { for name in ["t1", "m0"] { world.set(name, isDown: isDown, for: 2) } }
+            world.wait(30)
+            let present = world.stored(.serverDown) + world.stored(.nodeDown)
+            #expect(present.count == 3 && present.filter { one in former.contains { $0.labels == one.labels } }.map { $0["member"] } == ["t0"])
+        }
+    }
+
+    @Test func anOpenAlertKeepsItsLabelsThroughAnUpgrade() {
+        calm { world in
+            world.level = FeatureLevel.probers
+            world.set("m0", isDown: true, for: 30)
+            world.level = FeatureLevel.own
+            world.loseLeader(for: 1_000)
+            world.set("m1", isDown: true, for: 30)
+            #expect(world.notified(.nodeDown).map { $0["since"].isEmpty } == [true, false] && world.stored(.nodeDown).count == 2)
+        }
+    }
+
+    @Test func eachLossOfTheQuorumPagesOnceAlsoWhenASurvivorRestarts() {
+        calm { world in
+            for count in 1...2 {
+                world.loseLeader(for: 150_000)
+                world.wait(50)
+                world.restart(2)
+                world.wait(80)
+                #expect(world.notified(.noLeader).count == count && world.stored(.noLeader).count == 1)
+                world.silence("QuorumNoLeader")
+                world.wait(100)
+            }
+        }
+    }
+
+    @Test func aLeaderThatOnlyGetsStatus400HandsOver() {
+        calm { world in
+            (world.nodes[0].isCutOff, world.nodes[0].isRefused, world.nodes[0].changedAt) = (true, true, world.now)
+            world.set("t0", isDown: true, for: 40)
+            #expect(world.leader != 0 && world.notified(.serverDown).count == 1)
+        }
+    }
+
+    @Test func aDeadPagerStopsTheHeartbeatThroughRestartsUntilOneSuccess() {
+        calm { world in
+            world.set("pager", isBroken: true)
+            world.set("t0", isDown: true, for: 30)
+            #expect(world.failing == ["to pager or tickets (slack)"])
+            world.set("t0", isDown: false, for: 30)
+            let (alarm, heartbeats) = (world.stored(.pagesFailing), world.notified(.heartbeat).count)
+            for node in world.nodes.indices { world.restart(node) }
+            world.wait(200)
+            #expect(alarm.count == 1 && world.stored(.pagesFailing).map(\.labels) == alarm.map(\.labels))
+            #expect(world.notified(.heartbeat).count == heartbeats && world.stored(.heartbeat).count == 1)
+            world.set("pager", isBroken: false)
+            world.wait(100)
+            #expect(world.failing == [] && world.stored(.pagesFailing) == [] && world.notified(.heartbeat).count > heartbeats)
+        }
+    }
+
+    @Test func aPagerThatWorksAtOneAlertmanagerLeavesTheSwitchFed() {
+        calm { world in
+            world.servers[0].model.notifier.failing = ["pager"]
+            world.set("t0", isDown: true, for: 60)
+            #expect(world.stored(.receiverFailing).map { $0["integration"] } == ["slack"] && world.stored(.pagesFailing) == [])
+        }
+    }
+
+    @Test func aDeadSwitchIsNamedToPeople() {
+        calm { world in
+            world.set("heartbeat", isBroken: true)
+            world.wait(150)
+            #expect(world.failing == ["to heartbeat (webhook)"] && world.notified(.receiverFailing).count == 1)
+        }
+    }
+
+    @Test(arguments: ["pager", "heartbeat"]) func aSharedIntegrationIsNamedWithoutABreakAndTheSwitchStaysFed(receiver: String) {
+        calm { world in
+            for position in world.servers.indices {
+                world.servers[position].model.notifier.integrations = ["pager": "webhook", "heartbeat": "webhook"]
+            }
+            world.set(receiver, isBroken: true)
+            world.set("t0", isDown: true, for: 70)
+            for _ in 0..<40 {
+                world.wait(5)
+                #expect(world.failing == ["to heartbeat or pager (webhook)"] && world.stored(.pagesFailing) == [])
+            }
+        }
+    }
+
+    @Test func failingWarningsOnThePagersIntegrationPageOnlyOnce() {
+        calm { world in
+            for position in world.servers.indices { world.servers[position].model.notifier.failing = ["tickets"] }
+            world.set("t2", isDown: true, for: 60)
+            world.wait(600)
+            #expect(world.notified(.pagesFailing).count == 1 && world.stored(.pagesFailing) == [])
+        }
+    }
+
+    @Test func countersThatCannotBeReadAreOnlyANote() {
+        calm { world in
+            for position in world.servers.indices { (world.servers[position].condition, world.servers[position].changedAt) = (.refusesReads, world.now) }
+            world.set("pager", isBroken: true)
+            world.set("t0", isDown: true, for: 60)
+            let report = world.nodes[0].delivery.reports(at: world.instant)[0]
+            #expect(report.countersError == "status 503" && report.error == nil && world.stored(.pagesFailing) == [])
+        }
+    }
+}
+
+extension DeliverySimulation {
+    fileprivate mutating func set(_ name: String, isDown: Bool, for seconds: Int64) {
+        set(name, isDown: isDown)
+        wait(seconds)
+    }
+
+    /// These three are about the first Alertmanager.
+    fileprivate func stored(_ name: Alert.Name) -> [Alert] { servers[0].model.list(only: [name], at: clock(of: 0)).map(\.alert) }
+
+    fileprivate func notified(_ name: Alert.Name) -> [Alert] { servers[0].model.notifier.sent.flatMap(\.firing).filter { $0.name == name } }
+
+    fileprivate var failing: [String] { nodes[1].delivery.reports(at: instant)[0].failingReceivers.map(\.words) }
+}
