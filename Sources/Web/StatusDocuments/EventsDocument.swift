@@ -30,12 +30,21 @@ public struct TargetEventDocument: Codable, Equatable, Sendable {
     public var labels: LabelsDocument
     /// Why the first one is down.
     public var reason: String?
+    /// Why several are down, the most frequent first. The counts can add up to less than `count`.
+    public var causes: [Cause]?
     public var at: Timestamp
     /// How many targets a list has removed; absent when none.
     public var removed: Int?
 
+    public struct Cause: Codable, Equatable, Sendable {
+        public var reason: String
+        public var count: Int
+
+        public init(reason: String, count: Int) { (self.reason, self.count) = (reason, count) }
+    }
+
     /// The keys as written.
-    enum CodingKeys: String, CodingKey { case event, count, names, titles, labels, reason, at, removed }
+    enum CodingKeys: String, CodingKey { case event, count, names, titles, labels, reason, causes, at, removed }
 
     public init(
         event: String, count: Int, names: [String] = [], labels: LabelsDocument = LabelsDocument([]), reason: String? = nil, at: Timestamp

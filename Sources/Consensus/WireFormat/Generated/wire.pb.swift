@@ -2220,6 +2220,7 @@ struct WireRoster: ProtobufMessage {
         var clusterTimeMilliseconds: UInt64 = 0
         var wallTimeMilliseconds: Int64 = 0
         var reason: String = ""
+        var causes: [WireRoster.Cause] = []
         var removed: UInt32 = 0
         var unknownFields: [UInt8] = []
         init() {}
@@ -2233,6 +2234,7 @@ struct WireRoster: ProtobufMessage {
                 case 48: clusterTimeMilliseconds = try reader.uint64()
                 case 56: wallTimeMilliseconds = try reader.sint64()
                 case 66: reason = try reader.string()
+                case 74: causes.append(try reader.message())
                 case 80: removed = try reader.uint32()
                 default: return false
             }
@@ -2247,7 +2249,27 @@ struct WireRoster: ProtobufMessage {
             if clusterTimeMilliseconds != 0 { writer.tag(48); writer.uint64(clusterTimeMilliseconds) }
             if wallTimeMilliseconds != 0 { writer.tag(56); writer.sint64(wallTimeMilliseconds) }
             if !reason.isEmpty { writer.tag(66); writer.string(reason) }
+            for value in causes { writer.tag(74); writer.message(value) }
             if removed != 0 { writer.tag(80); writer.uint32(removed) }
+        }
+    }
+
+    struct Cause: ProtobufMessage {
+        var reason: String = ""
+        var count: UInt32 = 0
+        var unknownFields: [UInt8] = []
+        init() {}
+        mutating func read(tag: UInt32, from reader: inout ProtobufReader) throws(MalformedProtobuf) -> Bool {
+            switch tag {
+                case 10: reason = try reader.string()
+                case 16: count = try reader.uint32()
+                default: return false
+            }
+            return true
+        }
+        func write(to writer: inout ProtobufWriter) {
+            if !reason.isEmpty { writer.tag(10); writer.string(reason) }
+            if count != 0 { writer.tag(16); writer.uint32(count) }
         }
     }
     init() {}
