@@ -200,8 +200,8 @@ let targets: [Target] = [
         name: "OperatorCommands",
         dependencies: [
             "Certificates", "ClusterHealth", "ClusterRecovery", "CommandParsing", "DocumentFiles", "ExporterConfiguration", "LogStorage",
-            "MaintenanceCalendar", "NameResolution", "ProbeHTTP", "ProbeOptions", "ProbeRuntime", "RaftCore", "SetupFiles",
-            "StatusDocuments", "WatchList",
+            "MaintenanceCalendar", "NameResolution", "ProbeHTTP", "ProbeOptions", "ProbeRuntime", "RaftCore", "StatusDocuments",
+            "WatchList",
         ], path: "Sources/App/OperatorCommands", swiftSettings: cold),
     .target(
         name: "SetupFiles", dependencies: ["Addresses", "Certificates", "DocumentFiles", "EmbeddedFiles", "ExporterConfiguration"],
@@ -210,7 +210,7 @@ let targets: [Target] = [
         name: "quorum-exporter",
         dependencies: [
             "Addresses", "CProcessStart", "ClusterHealth", "CommandParsing", "DemoCluster", "DocumentFiles", "ExporterConfiguration",
-            "ExporterNode", "NameResolution", "OperatorCommands", "ProbeKinds", "ProbeOptions", "ProbeRuntime", "Redaction",
+            "ExporterNode", "NameResolution", "OperatorCommands", "ProbeKinds", "ProbeOptions", "ProbeRuntime", "Redaction", "SetupFiles",
             "StatusDocuments", "TargetProbes", "WatchList", "WireFormat",
         ], path: "Sources/App/quorum-exporter", swiftSettings: cold),
     .testTarget(

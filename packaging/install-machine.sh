@@ -1,21 +1,50 @@
 #!/bin/sh
-# Copies the files in etc/ beside this script to /etc, and starts the services. Run it as root, on the machine that it was written for.
-#
-# Usage: install [--address IP]    the address at which the other machines reach this one; by default that of its name
-#
-# `quorum-exporter init` writes this script for each machine. It changes nothing unless all checks pass.
+# Installs the files in etc/ beside this script, and starts, reloads or restarts the services that need it. Run it as root on the machine
+# that it was written for, and again after each `quorum-exporter init --update`. It changes nothing unless all checks pass.
 set -eu
+version='@VERSION@'
 host='@HOST@'
+member='@MEMBER@'
+members='@MEMBERS@'
 # Another machine of the cluster, if there is one.
 peer='@PEER@'
+# The machine that has the target list.
+list_host='@LIST_HOST@'
+least_alertmanager='@LEAST_ALERTMANAGER@'
+files='
+@FILES@
+'
 
-targets=/etc/quorum-exporter/targets.yml
+etc=/etc/quorum-exporter
+targets=$etc/targets.yml
 store=/var/lib/quorum-exporter
 # What an earlier run has installed counts as not edited.
-record=/etc/quorum-exporter/installed.md5
+record=$etc/installed.md5
+remembered=$etc/installed.address
+# What an interrupted run still owes the services.
+pending=$etc/installed.pending
 alertmanager=prometheus-alertmanager
+flags=/etc/default/$alertmanager
+drop_in=/etc/systemd/system/$alertmanager.service.d/quorum-exporter.conf
 PATH=$PATH:/usr/sbin:/sbin
 umask 022
+
+usage() {
+	cat <<END
+Usage: $0 [--dry-run] [--replace] [--force] [--address IP]
+
+  --dry-run     only report what would change
+  --replace     replace files that were edited on this machine, and keep them as FILE.edited
+  --force       restart the node even if the cluster loses its quorum meanwhile
+  --address IP  where the other machines reach this one. It is remembered; 'auto' returns to the address of $host
+END
+}
+
+template() {
+	cat <<'END'
+@TEMPLATE@
+END
+}
 
 refuse() {
 	printf '%s\n' "$@" "Nothing was changed." >&2
@@ -23,104 +52,297 @@ refuse() {
 }
 
 has_alertmanager() { [ -d "$staged/etc/prometheus" ]; }
+has_list() { [ -e "$staged$targets" ]; }
+is_active() { systemctl --quiet is-active "$1"; }
+# needs WORD: whether the plan has this step.
+needs() { case " $plan " in *" $1 "*) true ;; *) false ;; esac }
+ask() { NO_COLOR=1 quorum-exporter "$@" --storage.path $store; }
+checksum() { md5sum <"$1" | cut -d ' ' -f 1; }
 
 # A file without its comments and blank lines.
-settings() { grep -vE '^[[:space:]]*(#|$)' "$1" || true; }
+settings() { grep -vE '^[[:space:]]*(#|$)' "$@" || true; }
 
-is_replaceable() {
-	[ -e "$1" ] || return 0
-	sum=$(md5sum <"$1" | cut -d ' ' -f 1)
-	if grep -qsxF "$sum  $1" "$record"; then return 0; fi
-	# The archive has no list of checksums.
-	if [ "$1" = /etc/quorum-exporter/config.yml ]; then
-		[ "$(settings "$1" | tr -d ' \n')" = "storage:path:$store" ]
-	else
-		dpkg-query --show --showformat='${Conffiles}\n' $alertmanager 2>/dev/null | grep -qxF " $1 $sum"
-	fi
-}
+# --- Checks
 
 check_packages() {
 	[ -d /run/systemd/system ] || refuse "This machine does not run systemd."
 	systemctl cat quorum-exporter.service >/dev/null 2>&1 || refuse "The service quorum-exporter is missing. Install the package first."
+	found=$(quorum-exporter --version)
+	is_at_least "${found%%+*}" "${version%.*}" || refuse "These files need quorum-exporter $version, and this is $found. Upgrade it first."
 	has_alertmanager || return 0
-	if [ ! -e /etc/default/$alertmanager ] || ! command -v $alertmanager >/dev/null; then
+	if [ ! -e $flags ] || ! command -v $alertmanager >/dev/null; then
 		refuse "Alertmanager is missing. On Debian and Ubuntu: apt install $alertmanager" \
 			"On other systems, run your own, and name it in 'quorum-exporter init --alertmanager URL'."
 	fi
+	found=$($alertmanager --version 2>&1 | sed -n 's/.*, version \([0-9][0-9.]*\).*/\1/p')
+	is_at_least "${found:-0}" "$least_alertmanager" || refuse "This machine has Alertmanager ${found:-of an unknown version}." \
+		"@TOO_OLD@" "Upgrade it, or run a later one yourself and name it under existing-alertmanagers in setup.yml."
 }
 
-check_nothing_is_lost() {
-	if [ -e $store/quorum.sqlite ]; then
-		refuse "This machine already has a store in $store, so it belongs to a cluster." \
-			"To start again without its targets and history, stop quorum-exporter and delete that directory."
+is_at_least() { printf '%s\n' "$2" "$1" | sort --version-sort --check=quiet; }
+
+# Each certificate of a file on one line.
+certificates() { tr -d '\r\n' <"$1" | sed 's/-----END CERTIFICATE-----/\n/g' | grep -o 'BEGIN CERTIFICATE.*'; }
+identity() { quorum-exporter certificates show "$1" 2>/dev/null | grep -o 'quorum://[^ ,]*' | head -n 1; }
+
+# A store must stay with its cluster and its member.
+check_identity() {
+	if [ ! -e $store/quorum.sqlite ]; then
+		if is_active quorum-exporter; then refuse "quorum-exporter is already running on this machine, without a store in $store."; fi
+		return 0
 	fi
-	if systemctl --quiet is-active quorum-exporter; then refuse "quorum-exporter is already running on this machine."; fi
-	merge="To keep that Alertmanager, run 'quorum-exporter init --alertmanager URL', which writes routes to merge."
-	while read -r file; do
-		is_replaceable "/$file" && continue
-		case $file in
-		etc/prometheus/* | etc/default/*) refuse "Somebody has edited Alertmanager's configuration: /$file" "$merge" ;;
-		*) refuse "Somebody has edited /$file. Move it away to have it replaced." ;;
-		esac
-	done <"$staged/files"
+	again="To start again without its targets and history, stop quorum-exporter and delete that directory."
+	certificates "$staged$etc/authority.pem" >"$staged/authorities"
+	if [ ! -e $etc/authority.pem ] || ! certificates $etc/authority.pem | grep -qxFf "$staged/authorities"; then
+		refuse "This machine already has a store in $store, of a cluster with another CA." "$again"
+	fi
+	found=$(identity $etc/member.pem)
+	[ -z "$found" ] || [ "${found##*/}" = "$member" ] ||
+		refuse "This directory is for $member, but the store in $store belongs to ${found##*/}." "$again"
+}
+
+check_services() {
 	for file in /etc/systemd/system/$alertmanager.service /etc/systemd/system/"$alertmanager".service.d/*.conf; do
-		if has_alertmanager && [ -e "$file" ]; then refuse "Somebody has edited Alertmanager's service: $file" "$merge"; fi
+		if has_alertmanager && [ -n "$adopts_alertmanager" ] && [ -e "$file" ] && [ "$file" != $drop_in ]; then
+			refuse "Somebody has edited Alertmanager's service: $file" "$merge"
+		fi
 	done
 	for file in /etc/default/quorum-exporter /etc/systemd/system/quorum-exporter.service /etc/systemd/system/quorum-exporter.service.d/*.conf; do
 		if [ -e "$file" ] && settings "$file" | grep -v QUORUM_LOG_ | grep -qE 'QUORUM_|ARGS=.*-|ExecStart=|EnvironmentFile='; then
-			refuse "$file has settings that would override the new configuration. Remove them first."
+			[ -e $store/quorum.sqlite ] || refuse "$file has settings that would override the new configuration. Remove them first."
+			echo "Warning: $file has settings that override the set-up. Move them to setup.yml, or a replacement will lack them." >&2
 		fi
 	done
 }
 
+is_as_packaged() { dpkg-query --show --showformat='${Conffiles}\n' $alertmanager 2>/dev/null | grep -qxF " $1 $(checksum "$1")"; }
+
+is_replaceable() {
+	if [ ! -e "$1" ] || grep -qsxF "$(checksum "$1")  $1" $record; then return 0; fi
+	if [ "$1" = $etc/config.yml ]; then [ "$(settings "$1" | tr -d ' \n')" = "storage:path:$store" ]; else is_as_packaged "$1"; fi
+}
+
+# Sets `changed` and `edited`.
+compare() {
+	changed='' edited=''
+	for file in $files; do
+		if cmp -s "$staged$file" "$file"; then continue; fi
+		changed="$changed $file"
+		is_replaceable "$file" || edited="$edited $file"
+	done
+}
+
+check_edits() {
+	[ -n "$edited" ] && [ -z "$replace" ] || return 0
+	advice="Move what you want to keep to setup.yml, and run 'quorum-exporter init --update'. Then: $0 --replace"
+	for file in $edited; do
+		case $file in
+		/etc/prometheus/* | /etc/default/*)
+			echo "Somebody has edited Alertmanager's configuration: $file"
+			[ -z "$adopts_alertmanager" ] || advice=$merge
+			;;
+		*) echo "Somebody has edited $file" ;;
+		esac
+		echo "  To compare: diff $file $directory$file"
+	done >&2
+	refuse "$advice"
+}
+
+# Checks the node's files as they will be, beside those that only this machine has.
+check_files() {
+	cp -Rs $etc "$staged/trial"
+	for file in $files; do
+		case $file in $etc/*) install -D -m 600 "$staged$file" "$staged/trial${file#"$etc"}" ;; esac
+	done
+	sources=$directory$etc
+	if has_list && [ -e $targets ]; then
+		runuser -u quorum-exporter -- test -r $targets || refuse "The user quorum-exporter cannot read $targets."
+	elif has_list; then
+		cp --remove-destination "$staged$targets" "$staged/trial/"
+	fi
+	find "$staged/trial" -type f -exec sed -i "s|$etc/|$staged/trial/|g" {} +
+	if ! said=$(quorum-exporter check-config --config.file "$staged/trial/config.yml" --storage.path "$staged/store" 2>&1); then
+		[ ! -e $targets ] || said=$(echo "$said" | sed "s|$staged/trial/targets.yml|$targets|g")
+		refuse "$(echo "$said" | sources=$sources awk -v trial="$staged/trial" '
+			(at = index($0, trial)) { $0 = substr($0, 1, at - 1) ENVIRON["sources"] substr($0, at + length(trial)) } 1')"
+	fi
+	has_alertmanager || return 0
+	said=$(cd "$staged" && amtool check-config etc/prometheus/alertmanager.yml 2>&1) || refuse "$said"
+}
+
+# --- This machine's address
+
 # IPv4 first.
 addresses_of() { { getent ahostsv4 "$1" || true; getent ahosts "$1" || true; } | awk '!seen[$1]++ { print $1 }'; }
 
-# Sets `address`. Alertmanager advertises only an IP address, and by itself would take any private one, such as a container bridge's.
+# Prints the address. Alertmanager advertises only an IP address, and by itself would take any private one, such as a container bridge's.
 find_address() {
 	all=$(addresses_of "$host")
 	[ -n "$all" ] || refuse "The name $host does not resolve here. Add it to the DNS or to /etc/hosts."
 	own=$(hostname -I | tr ' ' '\n' | grep . || true)
 	if outside=$(echo "$all" | grep -vE '^(127\.|::1$)'); then
-		address=$(echo "$outside" | grep -xF "${own:-none}" | head -n 1)
-		[ -n "$address" ] || refuse "This directory is for $host, but this machine does not have its address." \
+		found=$(echo "$outside" | grep -xF "${own:-none}" | head -n 1)
+		[ -n "$found" ] || refuse "This directory is for $host, but this machine does not have its address." \
 			"If it is the right machine, behind NAT, add: --address $(echo "$outside" | head -n 1)"
-		return
+	else
+		# Debian's /etc/hosts gives a machine's own name a loopback address.
+		found=$(ip route get "$(addresses_of "$peer" | head -n 1)" 2>/dev/null | sed -n 's/.* src \([^ ]*\).*/\1/p')
+		if [ -z "$found" ] && [ "$(echo "$own" | wc -w)" = 1 ]; then found=$own; fi
+		[ -n "$found" ] || refuse "Here, $host is a loopback address. Give the one that the other machines reach: --address IP"
 	fi
-	# Debian's /etc/hosts gives a machine's own name a loopback address.
-	address=$(ip route get "$(addresses_of "$peer" | head -n 1)" 2>/dev/null | sed -n 's/.* src \([^ ]*\).*/\1/p')
-	if [ -z "$address" ] && [ "$(echo "$own" | wc -w)" = 1 ]; then address=$own; fi
-	[ -n "$address" ] || refuse "Here, $host is a loopback address. Give the one that the other machines reach: --address IP"
+	echo "$found"
 }
 
-advertise() {
-	case $address in *:*) gossip="[$address]:9094" ;; *) gossip=$address:9094 ;; esac
-	sed -i "s|^ARGS=\"|&--cluster.advertise-address=$gossip \\\\\\n  |" "$staged/etc/default/$alertmanager"
+# Sets `given` to the --address of an earlier run, unless this run has one.
+recall_address() {
+	if [ "$given" = auto ]; then
+		given=
+	elif [ -z "$given" ] && [ -e $remembered ]; then
+		given=$(awk -v host="$host" '$1 == host { print $2 }' $remembered)
+	elif [ -z "$given" ] && grep -qsF "//$host:9093" $flags; then
+		# The installer of 0.3 left it only in Alertmanager's flags.
+		given=$(sed -n 's/.*--cluster.advertise-address=\[\?\([0-9a-fA-F:.]*\)\]\?:9094.*/\1/p' $flags)
+		[ "$given" != "$( (find_address) 2>/dev/null || true)" ] || given=
+	fi
 }
 
-# The files may have been edited since they were written.
-check_files() {
-	cp -R "$staged/etc/quorum-exporter" "$staged/trial"
-	sed -i "s|/etc/quorum-exporter/|$staged/trial/|" "$staged"/trial/*.yml
-	if [ -n "$kept" ]; then
-		runuser -u quorum-exporter -- test -r $targets || refuse "The user quorum-exporter cannot read $targets."
-		ln -sf $targets "$staged/trial/"
+use_address() {
+	address=${given:-$(find_address)}
+	gossip=$address:9094
+	case $address in *:*)
+		gossip="[$address]:9094"
+		sed -i 's|^cluster.listen-address: ":|cluster.listen-address: "[::]:|' "$staged$etc/config.yml"
+		;;
+	esac
+	if has_alertmanager; then sed -i "s|^ARGS=\"|&--cluster.advertise-address=$gossip \\\\\\n  |" "$staged$flags"; fi
+}
+
+# --- The cluster
+
+# A line for each member, with its name, role and state.
+member_rows() { ask members list 2>/dev/null | sed '1,/^MEMBER  *ROLE/d; s/, leads / /'; }
+has_quorum() { ask status >/dev/null 2>&1 && member_rows | awk '$3 != "unknown" { found = 1 } END { exit !found }'; }
+is_back() { member_rows | awk -v own="$member" '$1 == own && $3 ~ /^(up|degraded|maintenance)$/ { found = 1 } END { exit !found }'; }
+is_voter() { member_rows | awk -v own="$member" '$1 == own && $2 == "voter" { found = 1 } END { exit !found }'; }
+
+# Maintenance hides a member's state, so the connection to it counts too.
+survives_restart() {
+	member_rows | awk -v own="$member" -v links="$(ask status 2>/dev/null | grep '^Connections:')" '
+		$2 != "voter" { next }
+		{ voters++ }
+		$1 == own { votes = 1; next }
+		$3 ~ /^(up|degraded|maintenance)$/ && !index(links, " " $1 " none") { others++ }
+		END { exit votes && voters >= 3 && 2 * others <= voters }'
+}
+
+# within SECONDS COMMAND...: repeats the command until it succeeds.
+within() {
+	deadline=$(($(date +%s) + $1))
+	shift
+	until "$@"; do
+		[ "$(date +%s)" -lt $deadline ] || return 1
+		sleep 0.5
+	done
+}
+
+check_quorum() {
+	needs restart-node && [ -n "$had_quorum" ] && [ -z "$force" ] || return 0
+	# A member that was restarted just now takes a moment to count as up.
+	within 5 survives_restart || refuse "Restarting $member would end the quorum, because too few of the other voters are up:" \
+		"$(member_rows | awk '{ print "  " $1, $2, $3 }')" \
+		"Bring them back, or remove one that is gone for good: quorum-exporter members remove NAME" \
+		"To restart anyway, without verdicts meanwhile: $0 --force"
+}
+
+# Whether the node votes, or only waits for machines that are absent or for an operator.
+has_settled() {
+	if is_back && is_voter; then return 0; fi
+	reasons=$(ask status --json 2>/dev/null | sed -n '/"waiting_for"/,$p' | grep '"reason"') || return 1
+	if echo "$reasons" | grep -qE 'add this node|added yet|not reached yet|not connected|initial-members' &&
+		! echo "$reasons" | grep -q 'members remove'; then
+		looks=0
 	fi
-	said=$(quorum-exporter check-config --config.file "$staged/trial/config.yml" --storage.path "$staged/store" 2>&1) ||
-		refuse "$(echo "$said" | sed "${kept:+s|$staged/trial/targets.yml|$targets|g;} s|$staged/trial|$directory/etc/quorum-exporter|g")"
-	has_alertmanager || return 0
-	said=$(cd "$staged" && amtool check-config etc/prometheus/alertmanager.yml 2>&1) || refuse "$said"
+	looks=$((looks + 1))
+	[ $looks -gt 3 ]
+}
+
+# --- The plan
+
+# The settings that a reload does not apply. A line that begins with "#:" stands for those in other files.
+read_at_start() { grep -svE '^(# |log\.level:|$)' "$1" || true; }
+
+# Sets `plan`.
+make_plan() {
+	plan=$(cat $pending 2>/dev/null || true)
+	for file in $changed; do
+		case $file in
+		"$etc"/*) plan="$plan reload-node" ;;
+		/etc/prometheus/alertmanager-tls/* | /etc/default/* | /etc/systemd/*) plan="$plan restart-alertmanager" ;;
+		/etc/prometheus/*) plan="$plan reload-alertmanager" ;;
+		esac
+	done
+	if [ "$(read_at_start $etc/config.yml)" != "$(read_at_start "$staged$etc/config.yml")" ]; then plan="$plan restart-node"; fi
+	is_active quorum-exporter || plan="$plan restart-node"
+	if has_alertmanager && ! is_active $alertmanager; then plan="$plan restart-alertmanager"; fi
+}
+
+# announce STEP UNIT
+announce() {
+	if needs "restart-$1"; then
+		if is_active "$2"; then echo "restart  $2"; else echo "start    $2"; fi
+	elif needs "reload-$1"; then
+		echo "reload   $2"
+	fi
+}
+
+report() {
+	[ -n "$changed$plan" ] || echo "$member is up to date."
+	if [ -e $record ] || [ -n "$dry_run" ]; then
+		for file in $changed; do
+			if [ -e "$file" ]; then echo "replace  $file"; else echo "add      $file"; fi
+		done
+		if has_alertmanager; then announce alertmanager $alertmanager; fi
+		announce node quorum-exporter
+	fi
+	awk '{ print $2 }' $record 2>/dev/null | sort -u | grep -vxF "$files$targets" | while read -r file; do
+		[ ! -e "$file" ] || echo "$file is no longer part of the set-up. Delete it if nothing else uses it."
+	done
+	if [ -e $targets ] && ! grep -qF $targets "$staged$etc/config.yml"; then echo "$targets is not read on this machine."; fi
+}
+
+# --- The change
+
+# put SOURCE FILE: in one step, because the services follow their files.
+put() {
+	case $2 in
+	"$etc"/*) install -D -m 640 -g quorum-exporter "$1" "$2.new" ;;
+	/etc/prometheus/*) install -D -m 640 -g prometheus "$1" "$2.new" ;;
+	*) install -D -m 644 "$1" "$2.new" ;;
+	esac && mv "$2.new" "$2"
+}
+
+# Upgrades of Alertmanager's package then write FILE.distrib, and do not offer to replace the generated file.
+divert() {
+	if ! command -v dpkg-divert >/dev/null || [ -n "$(dpkg-divert --listpackage "$1")" ]; then return 0; fi
+	if [ -e "$1" ] && is_as_packaged "$1"; then cp -p "$1" "$1.distrib"; fi
+	dpkg-divert --quiet --package quorum-exporter --no-rename --add "$1"
 }
 
 copy_files() {
-	while read -r file; do
-		case $file in
-		etc/quorum-exporter/*) install -D -m 640 -g quorum-exporter "$staged/$file" "/$file" ;;
-		etc/prometheus/*) install -D -m 640 -g prometheus "$staged/$file" "/$file" ;;
-		*) install -D -m 644 "$staged/$file" "/$file" ;;
-		esac
-		(umask 077 && md5sum "/$file" >>$record)
-	done <"$staged/files"
+	mkdir "$staged/former"
+	for file in $changed $record $remembered; do
+		[ ! -e "$file" ] || cp -p --parents "$file" "$staged/former" || return
+	done
+	echo "$plan" >$pending || return
+	if has_alertmanager; then divert $flags && divert /etc/prometheus/alertmanager.yml || return; fi
+	for file in $edited; do cp -p "$file" "$file.edited" || return; done
+	for file in $changed; do
+		(umask 077 && echo "$(checksum "$staged$file")  $file" >>$record) && put "$staged$file" "$file" || return
+	done
+	# The node watches when these expire.
+	if has_alertmanager; then chmod 644 /etc/prometheus/alertmanager-tls/*.pem || return; fi
+	if has_list && [ ! -e $targets ]; then put "$staged$targets" $targets || return; fi
+	echo "$host $given" >$remembered
 }
 
 permit_pings() {
@@ -130,64 +352,192 @@ permit_pings() {
 	fi
 }
 
-not_started() {
-	echo "The files are installed, but $1 has not started. See: journalctl -u $1" >&2
+# A unit that has failed often, as Debian's Alertmanager does without a private address, is otherwise not started.
+restart() {
+	systemctl reset-failed "$1" 2>/dev/null || true
+	systemctl restart "$1"
+}
+
+query_alertmanager() { amtool --alertmanager.url=https://localhost:9093 --timeout=5s "$@"; }
+alertmanager_responds() { query_alertmanager cluster show >/dev/null 2>&1; }
+alertmanager_has_failed() { [ "$(systemctl show --value --property=Result $alertmanager)" != success ]; }
+alertmanager_has_settled() { alertmanager_has_failed || alertmanager_responds; }
+
+# The unit counts as started before Alertmanager has read its files. It then waits ten seconds for each peer that drops packets.
+wait_for_alertmanager() { within 180 alertmanager_has_settled && alertmanager_responds; }
+
+update_alertmanager() {
+	if needs restart-alertmanager; then
+		touched=$alertmanager
+		systemctl daemon-reload && restart $alertmanager && wait_for_alertmanager
+	elif needs reload-alertmanager; then
+		touched=$alertmanager
+		wait_for_alertmanager && systemctl reload $alertmanager && wait_for_alertmanager
+	fi
+}
+
+update_node() {
+	if needs restart-node; then
+		touched="$touched quorum-exporter"
+		restart quorum-exporter || return
+		if [ -n "$had_quorum" ]; then
+			within 120 is_back
+		else
+			looks=0
+			case $were_active in *quorum-exporter*) ;; *) within 60 has_settled || true ;; esac
+			is_active quorum-exporter
+		fi
+	elif needs reload-node; then
+		systemctl reload quorum-exporter
+	fi
+}
+
+# roll_back REASON [UNIT]
+roll_back() {
+	echo "$1" >&2
+	[ $# = 1 ] || journalctl --quiet --no-pager --output=cat --lines=8 --unit="$2" | sed 's|\(://[^/ ]*/\)[^ "]*|\1…|g; s/^/  /' >&2
+	for file in $changed $record $remembered; do
+		if [ -e "$staged/former$file" ]; then cp -p "$staged/former$file" "$file.new" && mv "$file.new" "$file"; else rm -f "$file"; fi
+	done
+	rm -f $pending
+	systemctl daemon-reload
+	for unit in $touched; do
+		case $were_active in
+		*"$unit"*) restart "$unit" || echo "$unit does not start with its former files either. See: journalctl -u $unit" >&2 ;;
+		*) systemctl stop "$unit" ;;
+		esac
+	done
+	echo "The former files are back." >&2
 	exit 1
 }
 
-start_alertmanager() {
-	systemctl --quiet enable $alertmanager 2>/dev/null || not_started $alertmanager
-	systemctl restart $alertmanager || not_started $alertmanager
-	# The unit counts as started before Alertmanager has read its files.
-	for _ in $(seq 60); do
-		if amtool --alertmanager.url=https://localhost:9093 --timeout=5s cluster show >/dev/null 2>&1; then return; fi
-		if systemctl --quiet is-failed $alertmanager; then break; fi
-		sleep 0.5
+change() {
+	# A lost SSH connection must not leave a service stopped.
+	trap '' HUP PIPE
+	touched='' were_active=''
+	for unit in $alertmanager quorum-exporter; do
+		if is_active "$unit"; then were_active="$were_active $unit"; fi
 	done
-	not_started $alertmanager
+	copy_files || roll_back "The files cannot be written."
+	permit_pings
+	if has_alertmanager; then update_alertmanager || roll_back "$alertmanager does not run with the new files:" $alertmanager; fi
+	update_node || roll_back "quorum-exporter does not run, or does not return to its cluster, with the new files:" quorum-exporter
+	if has_alertmanager; then systemctl --quiet enable $alertmanager 2>/dev/null; fi
+	systemctl --quiet enable quorum-exporter
+	for file in $files; do echo "$(checksum "$staged$file")  $file"; done >$record
+	rm $pending
 }
 
-address=
-if [ $# = 2 ] && [ "$1" = --address ] && echo "$2" | grep -qxE '([0-9]{1,3}\.){3}[0-9]{1,3}|[0-9a-fA-F]*:[0-9a-fA-F:]+'; then
-	address=$2
-elif [ $# != 0 ]; then
-	echo "Usage: $0 [--address IP]" >&2
-	exit 2
-fi
+# --- Afterwards
+
+is_held() { ask status --json 2>/dev/null | grep -q '"target_list_held"'; }
+is_template() { [ ! -s $targets ] || template | cmp -s - $targets; }
+
+# The cluster's list takes the place of the template, and of a list from this directory that has gone stale.
+fill_list() {
+	if ! is_template; then
+		[ -z "$had_list" ] && [ -n "$peer" ] && within 3 is_held || return 0
+	fi
+	if ! is_back; then
+		echo "If the cluster has targets already, fetch them once $member has joined: quorum-exporter watch export --output $targets"
+	elif [ -z "$(ask watch export 2>/dev/null | settings | head -n 1)" ]; then
+		echo "Add your targets to $targets."
+	elif ask watch export --output $targets >/dev/null; then
+		echo "$targets now has the cluster's targets."
+	else
+		echo "Fetch the cluster's targets before you edit the list: quorum-exporter watch export --output $targets"
+	fi
+}
+
+list_silences() {
+	silences=$(query_alertmanager silence query 2>/dev/null) || return 0
+	[ "$(echo "$silences" | wc -l)" -gt 1 ] || return 0
+	echo "Warning: Alertmanager was open to anyone until now, and has these silences. End one with 'amtool silence expire ID'."
+	echo "$silences" | tr -d '\000-\011\013-\037\177' | sed 's/^/  /'
+}
+
+describe_cluster() {
+	if is_back; then
+		echo "$member is running, in the cluster of $(member_rows | awk '{ printf "%s%s", (NR > 1 ? ", " : ""), $1 }')."
+	elif ask status --json 2>/dev/null | sed -n '/"waiting_for"/,$p' | grep -q 'members remove'; then
+		echo "$member is running, but the cluster still has its former machine. It joins once another machine has run:" \
+			"quorum-exporter members remove $member"
+	else
+		echo "$member is running, and waits for the other machines. 'quorum-exporter status' says for which."
+		echo "If most machines of a running cluster are lost for good, 'quorum-exporter recover --help' has the way back."
+	fi
+	for name in $(member_rows | awk '{ print $1 }'); do
+		case " $members " in *" $name "*) ;; *) echo "$name is not in setup.yml. To remove it: quorum-exporter members remove $name" ;; esac
+	done
+}
+
+# --- The run
+
+dry_run='' replace='' force='' given=''
+while [ $# != 0 ]; do
+	case $1 in
+	--dry-run) dry_run=yes ;;
+	--replace) replace=yes ;;
+	--force) force=yes ;;
+	--address=*) given=${1#*=} && given=${given:-none} ;;
+	--address) given=${2:-none} && shift $(($# > 1)) ;;
+	-h | --help) usage && exit ;;
+	*) usage >&2 && exit 2 ;;
+	esac
+	shift
+done
+echo "${given:-auto}" | grep -qxE 'auto|([0-9]{1,3}\.){3}[0-9]{1,3}|[0-9a-fA-F]*:[0-9a-fA-F:]+' || { usage >&2 && exit 2; }
 [ "$(id -u)" = 0 ] || refuse "$0 needs root."
 directory=$(dirname "$0")
 staged=$(mktemp -d)
 trap 'rm -rf "$staged"' EXIT
-cp -R "$directory/etc" "$staged/"
-kept=
-if [ -e $targets ] && [ -e "$staged$targets" ]; then
-	kept=yes
-	rm "$staged$targets"
+trap 'exit 130' INT TERM
+# A copy over an earlier one can have files that no longer belong to the set-up.
+for file in $files; do
+	[ -f "$directory$file" ] || refuse "$directory$file is missing. Copy the whole directory again."
+	install -D -m 600 "$directory$file" "$staged$file"
+done
+if [ "$list_host" = "$host" ]; then
+	if [ -e "$directory$targets" ]; then cat "$directory$targets"; else template; fi >"$staged$targets"
 fi
-(cd "$staged" && find etc -type f | sort) >"$staged/files"
+merge="To keep that Alertmanager, run 'quorum-exporter init --alertmanager URL', which writes routes to merge."
+is_first=yes adopts_alertmanager=yes had_list='' had_quorum=''
+[ ! -e $record ] || is_first=
+if grep -qs " $flags\$" $record; then adopts_alertmanager=; fi
+[ ! -e $targets ] || had_list=yes
 
 check_packages
-check_nothing_is_lost
-if [ -n "$peer" ]; then
-	[ -n "$address" ] || find_address
-	if has_alertmanager; then advertise; fi
-fi
+exec 9<$etc
+flock --nonblock 9 || refuse "Another install is running on this machine."
+check_identity
+check_services
+recall_address
+[ -z "$peer" ] || use_address
+compare
+check_edits
 check_files
-
-copy_files
-[ -z "$kept" ] || echo "$targets was there already, and stays as it is."
-permit_pings
-if has_alertmanager; then
-	start_alertmanager
-	echo "Alertmanager is running${peer:+, and its peers reach it at $address}."
+make_plan
+if is_active quorum-exporter && has_quorum; then had_quorum=yes; fi
+report
+check_quorum
+if [ -n "$dry_run" ]; then
+	echo "Nothing was changed."
+	exit
 fi
-systemctl --quiet enable quorum-exporter
-systemctl restart quorum-exporter || not_started quorum-exporter
-echo "quorum-exporter is running.${peer:+ The cluster starts when all machines are installed.}"
+
+change
+for file in $edited; do echo "The edited file is kept as $file.edited"; done
+if has_alertmanager && [ -n "$adopts_alertmanager" ]; then
+	echo "Alertmanager is running${peer:+, and its peers reach it at $address}."
+	list_silences
+fi
+describe_cluster
+if has_list; then fill_list; fi
+if is_held; then echo "Warning: this machine's target file is not the active list, and is held. See: quorum-exporter status"; fi
+[ -n "$is_first" ] || exit 0
+if ! has_list && [ -n "$list_host" ]; then echo "The target list is $targets on $list_host."; fi
 cat <<'END'
+'quorum-exporter alerts test' sends a test page.
 
 @PORTS@
-
-@TARGETS@
-'quorum-exporter alerts test' sends a test page.
 END

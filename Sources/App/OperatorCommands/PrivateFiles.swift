@@ -26,7 +26,7 @@ package enum PrivateFiles {
         for file in files { try write(Array(file.text.utf8), to: file.path, mode: file.mode) }
     }
 
-    static func write(_ bytes: [UInt8], to path: String, mode: mode_t) throws(CommandFailure) {
+    package static func write(_ bytes: [UInt8], to path: String, mode: mode_t) throws(CommandFailure) {
         let new = path + ".new"
         try makeFolder(of: path)
         _ = unsafe unlink(new)

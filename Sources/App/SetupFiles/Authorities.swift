@@ -1,38 +1,120 @@
 import Certificates
+import Glibc
 
-/// The two CAs of a set-up. With one, Alertmanager would admit every member's key and every reader of the web port.
+/// The CAs of a set-up, and the certificates that they have issued. Each CA admits only to its own port.
 struct Authorities {
-    let cluster: CertificateAuthority
-    let alertmanager: CertificateAuthority
+    private let directory: SetupDirectory
     private let now: Int64
+    private var all: [Kind: CertificateAuthority] = [:]
+    /// The files of the CAs that the directory lacked.
+    private(set) var created: [SetupFile] = []
+    /// The paths of the certificates that were issued.
+    private(set) var issued: [String] = []
 
-    /// Of the CAs and of all that they sign. Without Prometheus, no alert would warn before a certificate expires.
+    enum Kind: String, CaseIterable {
+        case cluster, alertmanager, gossip
+
+        var path: String { "ca/\(rawValue)/authority" }
+    }
+
+    enum Purpose { case server, client, both }
+
+    /// Of a CA. All that it signs lasts as long.
     static let days: Int = 3_650
+    /// Well before the nodes warn, so that any update in that time forestalls the warning.
+    static let renewalDays: Int64 = 90
     /// In every gossip certificate, because peers dial each other by IP address.
     static let gossipName: String = "alertmanager-gossip"
+    private static let daySeconds: Int64 = 86_400
 
     /// - Parameter now: seconds since 1970.
-    init(cluster name: String, now: Int64) throws(CertificateError) {
-        cluster = try CertificateAuthority(cluster: name, days: Authorities.days, now: now)
-        alertmanager = try CertificateAuthority(cluster: name.prefix(50) + "-alertmanager", days: Authorities.days, now: now)
-        self.now = now
+    init(for plan: SetupPlan, in directory: SetupDirectory, now: Int64) throws {
+        (self.directory, self.now) = (directory, now)
+        try load(.cluster, name: plan.cluster, trustedAs: "authority.pem")
+        guard plan.runsAlertmanager else { return }
+        // Version 0.3 had one CA for both, and a change would part the peers.
+        let isShared: Bool = directory.has(Kind.alertmanager.path + ".pem") && !directory.has(Kind.gossip.path + ".pem")
+        try load(.alertmanager, name: plan.cluster.prefix(50) + "-alertmanager", trustedAs: "alertmanager-authority.pem")
+        if isShared { all[.gossip] = all[.alertmanager] } else { try load(.gossip, name: plan.cluster.prefix(50) + "-gossip") }
     }
 
-    func member(_ machine: Machine) throws(CertificateError) -> IssuedCertificate {
-        try cluster.issueMember(machine.name, hosts: [machine.host], days: Authorities.days, now: now)
+    /// A line for each CA that is near its end.
+    var warnings: [String] {
+        Kind.allCases.filter { directory.has($0.path + ".pem") }.compactMap { kind in
+            guard let days = all[kind].map({ ($0.expirySeconds - now) / Authorities.daySeconds }), days < Authorities.renewalDays else {
+                return nil
+            }
+            return "The CA \(directory.shown(kind.path)).pem expires in \(max(0, days)) days, and its certificates with it. "
+                + "Rotate it, as docs/security.md describes."
+        }
     }
 
-    func api(_ machine: Machine) throws(CertificateError) -> IssuedCertificate {
-        let hosts: [String] = machine.host == "localhost" ? [machine.host] : [machine.host, "localhost"]
-        return try alertmanager.issueMember(machine.name, hosts: hosts, days: Authorities.days, now: now)
+    /// The whole file, which has a second CA during a rotation.
+    func trusted(_ kind: Kind, as path: String) throws(SetupError) -> SetupFile {
+        SetupFile(path, try authority(kind).issued.certificate, mode: 0o644)
     }
 
-    func gossip(_ machine: Machine) throws(CertificateError) -> IssuedCertificate {
-        try alertmanager.issueMember(machine.name, hosts: [Authorities.gossipName], days: Authorities.days, now: now)
+    /// `PATH.pem` and `PATH.key`: those in the directory while they are good, otherwise new ones.
+    mutating func pair(_ path: String, by kind: Kind, for purpose: Purpose, name: String, hosts: [String] = []) throws -> [SetupFile] {
+        let authority: CertificateAuthority = try authority(kind)
+        let uri: String = (purpose == .client ? CertificateNames.client : CertificateNames.node)(name, authority.cluster)
+        if let stored = try stored(path), isGood(stored.certificate, names: [uri] + hosts, by: authority) {
+            return SetupFile.pair(path, stored)
+        }
+        let days: Int = Int((authority.expirySeconds - now) / Authorities.daySeconds)
+        guard days > 0 else { throw SetupError("the CA \(directory.shown(kind.path)).pem has expired, and cannot issue \(path).pem") }
+        issued.append(path + ".pem")
+        switch purpose {
+        case .server: return SetupFile.pair(path, try authority.issueServer(name, hosts: hosts, days: days, now: now))
+        case .client: return SetupFile.pair(path, try authority.issueClient(name, days: days, now: now))
+        case .both: return SetupFile.pair(path, try authority.issueMember(name, hosts: hosts, days: days, now: now))
+        }
     }
 
-    /// For a node or a Prometheus that uses Alertmanager's API.
-    func client(_ name: String) throws(CertificateError) -> IssuedCertificate {
-        try alertmanager.issueClient(name, days: Authorities.days, now: now)
+    /// - Parameter file: the nodes' copy of it. A new CA would lock out the machines that have one.
+    private mutating func load(_ kind: Kind, name: String, trustedAs file: String? = nil) throws {
+        if let stored = try stored(kind.path) {
+            do throws(CertificateError) {
+                all[kind] = try CertificateAuthority(stored, cluster: kind == .cluster ? name : nil)
+            } catch {
+                throw SetupError("\(directory.shown(kind.path)).pem: \(error)")
+            }
+            return
+        }
+        let isInUse: Bool = file.map { directory.has("*/etc/quorum-exporter/\($0)") } ?? false
+        guard !isInUse, !directory.has(kind.path + ".*") else {
+            throw SetupError("the CA \(directory.shown(kind.path)).pem or its key is missing. Put both back, because the machines trust it")
+        }
+        let authority: CertificateAuthority = try CertificateAuthority(cluster: name, days: Authorities.days, now: now)
+        all[kind] = authority
+        created += SetupFile.pair(kind.path, authority.issued)
+    }
+
+    private func authority(_ kind: Kind) throws(SetupError) -> CertificateAuthority {
+        guard let authority = all[kind] else { throw SetupError("this set-up has no CA \(kind.path).pem") }
+        return authority
+    }
+
+    private func stored(_ path: String) throws(SetupError) -> IssuedCertificate? {
+        guard let certificate = try directory.text(path + ".pem"), let key = try directory.text(path + ".key") else { return nil }
+        return IssuedCertificate(certificate: certificate, key: key)
+    }
+
+    private func isGood(_ certificate: String, names: [String], by authority: CertificateAuthority) -> Bool {
+        guard case .success(let chain) = Result(catching: { try CertificateDescription.all(in: certificate) }), let own = chain.first
+        else { return false }
+        // The first CA of the file signs.
+        let end: String = "-----END CERTIFICATE-----"
+        let signer: String = (authority.issued.certificate.split(separator: end).first ?? "") + end + "\n"
+        let isNearItsEnd: Bool = own.notAfterSeconds - now < Authorities.renewalDays * Authorities.daySeconds
+        let couldLastLonger: Bool = authority.expirySeconds - own.notAfterSeconds > Authorities.daySeconds
+        return Set(names.map(Authorities.canonical)).isSubset(of: own.names.map(Authorities.canonical))
+            && CertificateAcceptance(ofChain: certificate, by: signer) != .foreign && !(isNearItsEnd && couldLastLonger)
+    }
+
+    /// An IPv6 address has several spellings.
+    private static func canonical(_ name: String) -> [UInt8] {
+        var bytes: [UInt8] = [UInt8](repeating: 0, count: 16)
+        return unsafe inet_pton(AF_INET6, name, &bytes) == 1 ? bytes : Array(name.utf8)
     }
 }

@@ -1,15 +1,15 @@
 import DocumentFiles
 import ExporterConfiguration
 
-/// A machine of the new cluster.
+/// A machine of the cluster.
 struct Machine: Equatable, Sendable {
     /// Of the member, and of its directory.
     let name: String
-    /// A lower-case host name or IP address, without brackets.
+    /// A lower-case host name or IP address, without brackets or a final dot.
     let host: String
 
-    /// The directories beside those of the machines, and the name of a CA's own files.
-    private static let reservedNames: [String] = ["alertmanager", "authority", "ca", "prometheus"]
+    /// What lies beside the machines' directories, and the name of a CA's own files.
+    static let reservedNames: [String] = ["alertmanager", "authority", "ca", "prometheus", SetupDescription.fileName]
 
     /// Reads `HOST` or `NAME=HOST`. A machine is named after the first label of its host, or after all of it where that is ambiguous.
     static func all(_ arguments: [String]) throws(SetupError) -> [Machine] {
@@ -24,23 +24,39 @@ struct Machine: Equatable, Sendable {
             Machine(name: areDistinct ? short : one.name ?? one.host.replacing(":", with: "-"), host: one.host)
         }
         for (index, machine) in machines.enumerated() { try machine.check(after: machines[..<index]) }
+        if let local = machines.first(where: \.isLoopback), let other = machines.first(where: { !$0.isLoopback }) {
+            throw SetupError(
+                "\(other.host) cannot reach \(local.host), which is a loopback address. Give that machine's name in the network")
+        }
         return machines
     }
 
     /// `host:port`, an IPv6 address in brackets.
     func address(_ port: Port) -> String { (host.contains(":") ? "[\(host)]" : host) + ":\(port.rawValue)" }
 
+    var isLoopback: Bool {
+        let isNumeric: Bool = host.allSatisfy { $0.isNumber || $0 == "." }
+        return ["localhost", "ip6-localhost", "localhost.localdomain", "::1"].contains(host) || host.hasSuffix(".localhost")
+            || (isNumeric && host.hasPrefix("127."))
+    }
+
     private static func parse(_ argument: String) throws(SetupError) -> (name: String?, host: String) {
         guard !argument.contains("/") else {
             throw SetupError("a machine is given as a URL or a path; allowed: HOST or NAME=HOST. A receiver's URL follows --notify")
         }
         let parts: [Substring] = argument.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
-        let written: String = parts[parts.count - 1].lowercased()
+        var written: String = parts[parts.count - 1].lowercased()
+        // A certificate cannot have the final dot of an absolute name.
+        if written.hasSuffix(".") { written.removeLast() }
         let host: String = written.hasPrefix("[") && written.hasSuffix("]") ? String(written.dropFirst().dropLast()) : written
-        guard HostAndPort.problem(dialling: Machine(name: "", host: host).address(.cluster)) == nil else {
+        guard HostAndPort.problem(dialling: Machine(name: "", host: host).address(.cluster)) == nil, areLabelsValid(host) else {
             throw SetupError("\(argument.quoted) is not a machine; allowed: a host name or IP address without a port, or NAME=HOST")
         }
         return (parts.count == 2 ? String(parts[0]) : nil, host)
+    }
+
+    private static func areLabelsValid(_ host: String) -> Bool {
+        host.split(separator: ".", omittingEmptySubsequences: false).allSatisfy { (1...63).contains($0.count) }
     }
 
     private static func firstLabel(of host: String) -> String {

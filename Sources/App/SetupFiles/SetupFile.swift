@@ -5,14 +5,14 @@ import EmbeddedFiles
 public struct SetupFile: Equatable, Sendable {
     /// Relative to the output directory.
     public let path: String
-    public let text: String
+    public let bytes: [UInt8]
     /// The permission bits.
     public let mode: UInt32
 
+    init(_ path: String, bytes: [UInt8], mode: UInt32 = 0o600) { (self.path, self.bytes, self.mode) = (path, bytes, mode) }
+
     init(_ path: String, _ text: String, mode: UInt32 = 0o600) {
-        self.path = path
-        self.text = text.hasSuffix("\n") ? text : text + "\n"
-        self.mode = mode
+        self.init(path, bytes: Array(text.utf8) + (text.utf8.last == 0x0A ? [] : [0x0A]), mode: mode)
     }
 
     /// `PATH.pem` and `PATH.key`.
@@ -20,7 +20,7 @@ public struct SetupFile: Equatable, Sendable {
         [SetupFile(path + ".pem", issued.certificate, mode: 0o644), SetupFile(path + ".key", issued.key)]
     }
 
-    func moved(into directory: String) -> SetupFile { SetupFile(directory + "/" + path, text, mode: mode) }
+    func moved(into directory: String) -> SetupFile { SetupFile(directory + "/" + path, bytes: bytes, mode: mode) }
 }
 
 /// The files of `rules/`, `grafana/` and `packaging/` that are compiled into the program.
@@ -31,7 +31,15 @@ enum Bundled {
     static var clusterDashboard: String { EmbeddedFile("quorum-cluster.json").text }
     static var targetsDashboard: String { EmbeddedFile("quorum-targets.json").text }
     static var installer: String { EmbeddedFile("install-machine.sh").text }
+    /// Those of version 0.3, to tell what a user has edited.
+    static var formerRoutes: String { EmbeddedFile("routes-0.3.yml").text }
+    static var formerTemplate: String { EmbeddedFile("template-0.3.tmpl").text }
 }
 
-/// A YAML list of texts that contain neither a double quote nor a backslash.
-func yamlList(_ texts: [String]) -> String { "[" + texts.map { "\"\($0)\"" }.joined(separator: ", ") + "]" }
+/// A YAML list on one line.
+func yamlList(_ texts: [String]) -> String { "[" + texts.map(yamlText).joined(separator: ", ") + "]" }
+
+/// Tells whether a file has changed. Source: FNV-1a with 64 bits, draft-eastlake-fnv.
+func fingerprint(_ bytes: [UInt8]) -> String {
+    String(bytes.reduce(0xcbf2_9ce4_8422_2325 as UInt64) { ($0 ^ UInt64($1)) &* 0x100_0000_01b3 }, radix: 16)
+}

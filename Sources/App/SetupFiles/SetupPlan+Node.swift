@@ -1,67 +1,44 @@
-import Certificates
-
 extension SetupPlan {
     static let nodeDirectory: String = "/etc/quorum-exporter"
+    static let targetsPath: String = nodeDirectory + "/targets.yml"
 
-    func nodeFiles(_ machine: Machine, _ authorities: Authorities) throws(CertificateError) -> [SetupFile] {
-        var files: [SetupFile] = [
-            SetupFile("config.yml", nodeConfiguration(machine)), SetupFile("authority.pem", authorities.cluster.issued.certificate),
-        ]
-        files += SetupFile.pair("member", try authorities.member(machine))
-        if hasTargets(machine) { files.append(SetupFile("targets.yml", SetupPlan.targets)) }
-        if runsAlertmanager {
-            files += SetupFile.pair("alertmanager-client", try authorities.client(machine.name))
-            files.append(SetupFile("alertmanager-authority.pem", authorities.alertmanager.issued.certificate))
-            files.append(SetupFile("alertmanager-client.yml", SetupPlan.client))
-        }
-        let pings: String = "# Permits ping sockets, for the ICMP probes of quorum-exporter.\nnet.ipv4.ping_group_range = 0 2147483647"
-        return files.map { $0.moved(into: "etc/quorum-exporter") } + [SetupFile("etc/sysctl.d/60-quorum-exporter.conf", pings)]
-    }
-
-    /// The cluster passes the list on. Copies on the other machines would go stale, and an edit of one would replace the whole list.
-    private func hasTargets(_ machine: Machine) -> Bool { machine == machines.first }
-
-    private func nodeConfiguration(_ machine: Machine) -> String {
+    /// What a node has unless setup.yml says otherwise.
+    func generatedSettings(_ machine: Machine) -> NodeSettings {
         let directory: String = SetupPlan.nodeDirectory
-        let client: String = "alertmanager-config-file: \(directory)/alertmanager-client.yml"
-        let watch: String =
-            hasTargets(machine)
-            ? "watch:\n  file: \(directory)/targets.yml"
-            : "# The target list is on \(machines[0].host). While that is down, `quorum-exporter watch apply FILE` changes it from here."
-        let join: String = """
-
-              # After a new disk, the machine joins the others again.
-              join: \(yamlList(machines.map { $0.address(.cluster) }))
-            """
-        return """
-            # Written by `quorum-exporter init`. All options: man quorum-exporter
-            # After a change: quorum-exporter check-config && systemctl restart quorum-exporter
-
-            storage:
-              path: /var/lib/quorum-exporter
-
-            cluster:
-              name: "\(cluster)"
-              member: "\(machine.name)"
-              listen-address: ":\(Port.cluster.rawValue)"
-              initial-members: \(yamlList(machines.map { "\($0.name)=\($0.address(.cluster))" }))\(machines.count > 1 ? join : "")
-              tls-certificate: \(directory)/member.pem
-              tls-key: \(directory)/member.key
-              tls-authority: \(directory)/authority.pem
-
-            \(watch)
-
-            alert:
-              alertmanager: \(yamlList(alertmanagerURLs))
-              \(runsAlertmanager ? client : "# For TLS or a password, in Prometheus's HTTP client format:\n  # " + client)
-              # The same as in Prometheus's scrape job.
-              label: \(yamlList(["job=quorum", "cluster=" + cluster]))
-              warnings: true
-            """
+        var settings: NodeSettings = NodeSettings()
+        settings.values = [
+            "storage.path": .text("/var/lib/quorum-exporter"), "cluster.name": .text(cluster), "cluster.member": .text(machine.name),
+            // Without a host, the cluster's port takes only IPv4. The installer adds one where a name has only IPv6 addresses.
+            "cluster.listen-address": .text((machine.host.contains(":") ? "[::]" : "") + ":\(Port.cluster.rawValue)"),
+            "cluster.tls-certificate": .text("\(directory)/member.pem"), "cluster.tls-key": .text("\(directory)/member.key"),
+            "cluster.tls-authority": .text("\(directory)/authority.pem"), "watch.protect": .text("true"),
+            "alert.alertmanager": .texts(alertmanagerURLs), "alert.label": .texts(["job=quorum", "cluster=" + cluster]),
+            "alert.warnings": .text("true"),
+        ]
+        if bootstraps {
+            settings.values["cluster.initial-members"] = .texts(machines.map { "\($0.name)=\($0.address(.cluster))" })
+        } else {
+            settings.values["cluster.advertise-address"] = .text(machine.address(.cluster))
+        }
+        if machines.count > 1 { settings.values["cluster.join"] = .texts(machines.map { $0.address(.cluster) }) }
+        // The cluster passes the list on. Copies on the other machines would go stale.
+        if machine == machines.first { settings.values["watch.file"] = .text(SetupPlan.targetsPath) }
+        if runsAlertmanager {
+            settings.values["alert.alertmanager-config-file"] = .text("\(directory)/alertmanager-client.yml")
+            let names: [String] = machines.count == 1 ? ["api"] : ["api", "gossip", "gossip-authority"]
+            settings.values["setup.certificate"] = .texts(names.map { "\(SetupGenerator.tlsDirectory)/\($0).pem" })
+        }
+        return settings
     }
 
-    /// Only comments, so that nothing is probed unasked.
-    private static let targets: String = """
+    func allSettings(_ machine: Machine) -> NodeSettings {
+        generatedSettings(machine).overridden(by: settings[machine.name] ?? NodeSettings())
+    }
+
+    func hasTargets(_ machine: Machine) -> Bool { allSettings(machine).texts("watch.file").contains(SetupPlan.targetsPath) }
+
+    /// Only comments, so that nothing is probed unasked. The installer recognises it by its bytes, also on machines of version 0.3.
+    static let targetsTemplate: String = """
         # The targets to probe, in the format of Prometheus's file_sd_configs. A change reaches the whole cluster, without a restart.
         #
         # - targets: ["https://www.example.com/"]
@@ -72,11 +49,21 @@ extension SetupPlan {
         #   labels: {module: icmp}
         """
 
-    private static let client: String = """
-        # How the node and amtool authenticate to Alertmanager. The paths are absolute, because amtool 0.25 misplaces relative ones.
-        tls_config:
-          ca_file: \(nodeDirectory)/alertmanager-authority.pem
-          cert_file: \(nodeDirectory)/alertmanager-client.pem
-          key_file: \(nodeDirectory)/alertmanager-client.key
-        """
+    /// Which ports are open to whom.
+    var ports: String {
+        let isSecured: Bool = machines.allSatisfy { !allSettings($0).texts("web.config.file").isEmpty }
+        let readers: String =
+            isSecured ? "read-only, as web.config.file permits" : "open to anyone who reaches it: read-only, without TLS or a password"
+        var lines: [String] = [
+            "These TCP ports listen on all addresses:", "  \(Port.web.rawValue)  status page and metrics   \(readers)",
+            "  \(Port.cluster.rawValue)  cluster                   only members, by mutual TLS",
+        ]
+        if runsAlertmanager {
+            lines.append(
+                "  \(Port.alertmanager.rawValue)   Alertmanager's API        only certificates of Alertmanager's own CA, by mutual TLS")
+        }
+        guard machines.count > 1 else { return lines.joined(separator: "\n") }
+        if runsAlertmanager { lines.append("  \(Port.gossip.rawValue)   Alertmanager's gossip     only its peers, by mutual TLS") }
+        return (lines + ["The machines must reach each other on all of them."]).joined(separator: "\n")
+    }
 }

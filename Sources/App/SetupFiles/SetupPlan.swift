@@ -1,51 +1,64 @@
 import DocumentFiles
 import ExporterConfiguration
 
-/// What `quorum-exporter init` was asked for, checked.
-///
-///     let plan = try SetupPlan(machines: ["a.example", "b.example", "c.example"], cluster: "production", notify: url)
-///     let files = try plan.files(now: now)
-///     print(plan.nextSteps(in: "setup"))
-public struct SetupPlan: Sendable {
-    let machines: [Machine]
+/// What setup.yml asks for, checked.
+struct SetupPlan: Sendable {
+    /// Of setup.yml, for errors.
+    let path: String
     let cluster: String
-    let notify: ReceiverURL?
-    let notifiesSlack: Bool
-    let heartbeat: ReceiverURL?
+    let machines: [Machine]
+    let initialMembers: [String]
+    let notifiesSomebody: Bool
+    let hasHeartbeat: Bool
+    let routes: AlertmanagerRoutes
+    let routeChanges: RouteChanges
+    let alertmanagerFlags: [String]
     /// Those that the user runs already. Without any, each machine gets its own.
     let existingAlertmanagers: [WebURL]
+    /// By the machine's name, with those of all nodes.
+    let settings: [String: NodeSettings]
 
-    /// What the receiver behind `--notify` understands.
-    public enum Format: String, CaseIterable, Sendable {
-        case slack, webhook
-    }
-
+    private static let keys: [String] = [
+        "cluster", "machines", "initial-members", "notify", "warnings", "owners", "heartbeat", "settings", "machine-settings",
+        "alertmanager", "existing-alertmanagers",
+    ]
     /// As many as a node takes.
     private static let maximumAlertmanagers: Int = 8
 
-    /// - Parameters:
-    ///   - machines: each `HOST` or `NAME=HOST`.
-    ///   - format: by default `slack` for Slack's hosts, and otherwise `webhook`.
-    public init(
-        machines: [String], cluster: String, notify: String? = nil, format: Format? = nil, heartbeat: String? = nil,
-        alertmanagers: [String] = []
-    ) throws(SetupError) {
-        self.machines = try Machine.all(machines)
-        guard cluster.wholeMatch(of: /[A-Za-z0-9._\-]{1,63}/.matchingSemantics(.unicodeScalar)) != nil else {
-            throw SetupError("--cluster.name \(cluster.quoted) is not a name; allowed: 1 to 63 of the characters A-Z a-z 0-9 . _ -")
+    init(_ document: YAMLValue, path: String) throws(SetupError) {
+        let reader: SetupReader = SetupReader(path: path)
+        try reader.check(document, hasOnly: SetupPlan.keys)
+        self.path = path
+        cluster = try reader.text(document["cluster"] ?? .text("default"), "cluster")
+        try SetupPlan.check(cluster: cluster, flag: "\(path): cluster")
+        machines = try reader.machines(document["machines"] ?? document)
+        initialMembers = try reader.texts(document["initial-members"], "initial-members")
+        guard !initialMembers.isEmpty else {
+            throw SetupError("\(path): initial-members is missing; allowed: the names of the machines that bootstrap the cluster, or did")
         }
-        self.cluster = cluster
-        if let notify { self.notify = try ReceiverURL(notify, flag: "--notify") } else { self.notify = nil }
-        if let heartbeat { self.heartbeat = try ReceiverURL(heartbeat, flag: "--heartbeat") } else { self.heartbeat = nil }
-        guard format == nil || notify != nil else { throw SetupError("--notify-format has no effect without --notify") }
-        guard heartbeat == nil || heartbeat != notify else {
-            throw SetupError("--heartbeat is the same as --notify; it gets a request every minute, so give it a dead man's switch")
+        existingAlertmanagers = try SetupPlan.parse(
+            alertmanagers: try reader.texts(document["existing-alertmanagers"], "existing-alertmanagers"),
+            flag: "\(path): existing-alertmanagers")
+        routes = try reader.routes(document)
+        var additions: YAMLValue = document["alertmanager"] ?? .nothing
+        try reader.check(additions, hasOnly: RouteChanges.keys + ["flags"])
+        guard additions.isEmpty || existingAlertmanagers.isEmpty else {
+            throw reader.error(additions, "alertmanager has no effect with existing-alertmanagers. Change those themselves")
         }
-        notifiesSlack = format == .slack || (format == nil && self.notify?.isSlack == true)
-        existingAlertmanagers = try SetupPlan.parse(alertmanagers: alertmanagers)
+        alertmanagerFlags = try reader.flags(additions["flags"])
+        additions["flags"] = nil
+        routeChanges = RouteChanges(document: additions)
+        let added: [String] = additions["receivers"]?.items.compactMap { $0["name"]?.text } ?? []
+        notifiesSomebody = document["notify"]?.isEmpty == false || added.contains("pager")
+        hasHeartbeat = document["heartbeat"]?.isEmpty == false || added.contains("heartbeat")
+        settings = try reader.settings(document, of: machines)
     }
 
     var runsAlertmanager: Bool { existingAlertmanagers.isEmpty }
+
+    /// Only while the machines are the first ones, so that a later machine or an emptied one never starts a second cluster.
+    /// A single machine has nobody to join.
+    var bootstraps: Bool { machines.count == 1 || Set(machines.map(\.name)) == Set(initialMembers) }
 
     /// The same on all nodes.
     var alertmanagerURLs: [String] {
@@ -56,18 +69,24 @@ public struct SetupPlan: Sendable {
 
     static let localAlertmanager: String = "https://localhost:\(Port.alertmanager.rawValue)"
 
-    private static func parse(alertmanagers: [String]) throws(SetupError) -> [WebURL] {
+    static func check(cluster: String, flag: String) throws(SetupError) {
+        guard cluster.wholeMatch(of: /[A-Za-z0-9._\-]{1,63}/.matchingSemantics(.unicodeScalar)) != nil else {
+            throw SetupError("\(flag) \(cluster.quoted) is not a name; allowed: 1 to 63 of the characters A-Z a-z 0-9 . _ -")
+        }
+    }
+
+    static func parse(alertmanagers: [String], flag: String) throws(SetupError) -> [WebURL] {
         guard alertmanagers.count <= maximumAlertmanagers else {
-            throw SetupError("--alertmanager is given \(alertmanagers.count) times; allowed: at most \(maximumAlertmanagers)")
+            throw SetupError("\(flag) is given \(alertmanagers.count) times; allowed: at most \(maximumAlertmanagers)")
         }
         var urls: [WebURL] = []
         for text in alertmanagers {
             guard let url = WebURL(text), !url.path.contains("/api/v2") else {
                 throw SetupError(
-                    "--alertmanager is not a usable URL; allowed: http://host:port or https://host:port, with an optional path, "
+                    "\(flag) is not a usable URL; allowed: http://host:port or https://host:port, with an optional path, "
                         + "and without /api/v2, a user or a query. A password goes into the node's alert.alertmanager-config-file")
             }
-            guard !urls.contains(url) else { throw SetupError("--alertmanager \(text.quoted) is given twice") }
+            guard !urls.contains(url) else { throw SetupError("\(flag) \(text.quoted) is given twice") }
             urls.append(url)
         }
         return urls

@@ -72,6 +72,11 @@ public struct CertificateAuthority: Sendable {
         return try issue(name, CertificateNames.node(name, cluster: cluster), reached, "serverAuth,clientAuth", days, now)
     }
 
+    /// The certificate of a server that must not pass as a client, such as Alertmanager's API.
+    public func issueServer(_ name: String, hosts: [String], days: Int, now: Int64) throws(CertificateError) -> IssuedCertificate {
+        try issue(name, CertificateNames.node(name, cluster: cluster), hosts, "serverAuth", days, now)
+    }
+
     /// The certificate of a client of the web port, such as Prometheus. Members refuse it as one of theirs.
     public func issueClient(_ name: String, days: Int, now: Int64) throws(CertificateError) -> IssuedCertificate {
         try issue(name, CertificateNames.client(name, cluster: cluster), [], "clientAuth", days, now)

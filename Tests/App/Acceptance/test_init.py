@@ -37,7 +37,7 @@ def relocate(machine):
 
 @pytest.mark.parametrize(("machines", "names", "flags"), [
     ("a.example", "a", []),
-    ("a.example B.example no=c.example", "a b no", ["--notify", SLACK, "--heartbeat", SWITCH, "--cluster.name=007"]),
+    ("a.example. B.example no=c.example", "a b no", ["--notify", SLACK, "--heartbeat", SWITCH, "--cluster.name=007"]),
     ("mon.eu.example mon.us.example prometheus.example 192.0.2.1 [2001:db8::1]",
      "mon.eu.example mon.us.example prometheus.example 192.0.2.1 2001-db8--1", ["--notify", AWKWARD]),
     ("a b c d e f g", "a b c d e f g", ["--notify", AWKWARD, "--notify-format=slack"]),
@@ -46,12 +46,13 @@ def test_the_files_pass_their_checks_and_keep_their_secrets(binary, tmp_path, ma
     said, setup = succeed(tmp_path, binary, "init", *machines.split(), *flags), tmp_path / "setup"
     assert "s3cret" not in said and ("Nobody is notified" in said) == (not flags)
     assert re.findall(r"(?m)^  (\d+) ", said) == ["10310", "10311", "9093", "9094"][:3 if names == "a" else 4]
-    assert {path.name for path in setup.iterdir()} == {*names.split(), "ca", "prometheus"}
+    assert {path.name for path in setup.iterdir()} == {*names.split(), "ca", "prometheus", "setup.yml", ".generated"}
 
     texts = {path: path.read_text() for path in setup.rglob("*") if path.is_file()}
     keys = [text for text in texts.values() if "PRIVATE KEY" in text]
     assert len(keys) == len(set(keys))
-    assert {path for path, text in texts.items() if "s3cret" in text} == {setup / name / ROUTES for name in names.split() if flags}
+    secret = {setup / "setup.yml", *(setup / name / ROUTES for name in names.split())}
+    assert {path for path, text in texts.items() if "s3cret" in text} == (secret if flags else set())
     for path in [setup, *setup.iterdir(), *(path for path, text in texts.items() if re.search("s3cret|PRIVATE KEY", text))]:
         assert stat.S_IMODE(path.stat().st_mode) & 0o077 == 0, path
 
@@ -91,6 +92,7 @@ def test_an_existing_alertmanager_gets_routes_that_leave_other_alerts_alone(bina
 
 @pytest.mark.parametrize(("words", "message"), [
     ("a b", "2 machines"), ("a b A", "given twice"), ("a:10311", "without a port"), ("a';id", "not a machine"), ("ca", "NAME=ca"),
+    ("localhost b c", "loopback"), ("a..example", "not a machine"), ("a --update", "setup.yml"),
     ("..=a", "cannot name a member"), (f"a b {SLACK}", "follows --notify"), ("a --notify hooks.example/s3cret", "not a URL"),
     ('a --notify https://h/s3cret"', "percent-encoded"), ("a --heartbeat https://h/s3cret{{", "percent-encoded"),
     ("a --notify https://h/s3cret\n", "percent-encoded"), ("a --notify https:///s3cret", "no usable host"),
@@ -154,15 +156,16 @@ def test_three_machines_page_and_admit_only_their_own(binary, network, cleanup, 
     eventually(shares_the_silence)
 
     def shake_hands(port, key):
-        context = ssl.create_default_context(cafile=setup / "ca/alertmanager/authority.pem")
+        context = ssl.create_default_context(cafile=setup / f"ca/{'alertmanager' if port == 9093 else 'gossip'}/authority.pem")
         # In TLS 1.3, the client's handshake ends before the server has judged its certificate.
         context.maximum_version = ssl.TLSVersion.TLSv1_2
         if key:
             context.load_cert_chain(setup / f"{key}.pem", setup / f"{key}.key")
         with socket.create_connection((hosts["a"], port), timeout=60) as connection:
             context.wrap_socket(connection, server_hostname=hosts["a"] if port == 9093 else "alertmanager-gossip").close()
-    for port, own in [(9093, "prometheus/alertmanager-client"), (9094, "b/etc/prometheus/alertmanager-tls/gossip")]:
+    keys = {9093: "prometheus/alertmanager-client", 9094: "b/etc/prometheus/alertmanager-tls/gossip"}
+    for port, own in keys.items():
         shake_hands(port, own)
-        for other in [None, "b/etc/quorum-exporter/member"]:
+        for other in {None, "b/etc/quorum-exporter/member", "b/etc/prometheus/alertmanager-tls/api", *keys.values()} - {own}:
             with pytest.raises(ssl.SSLError, match="ALERT"):
                 shake_hands(port, other)

@@ -6,6 +6,8 @@
 
     public init(help: ArgumentHelp = "") { (slot, self.help, passedOptions) = (Slot(fallback: Value.absent), help, nil) }
 
+    public init(wrappedValue: Value, help: ArgumentHelp) { (slot, self.help, passedOptions) = (Slot(fallback: wrappedValue), help, nil) }
+
     /// Takes every word as it is, for a command with a parser of its own. Only requests for help or completions are recognised.
     ///
     /// - Parameter options: what shells offer.

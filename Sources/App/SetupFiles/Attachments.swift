@@ -1,0 +1,75 @@
+import DocumentFiles
+
+/// The files beside setup.yml that one machine's settings name, and the files that those name in turn.
+///
+/// A relative path must lie beside setup.yml. A path in `destination` is copied if it does, and is otherwise the machine's own.
+struct Attachments {
+    private let directory: SetupDirectory
+    /// Such as `/etc/quorum-exporter`.
+    private let destination: String
+    /// The names there that `init` writes itself.
+    private let generated: [String]
+    /// Directories of the set-up, whose keys must not travel.
+    private let forbidden: [String]
+    /// Relative to `destination`.
+    private(set) var files: [SetupFile] = []
+    /// Paths that the machine must have by itself.
+    private(set) var absent: [String] = []
+
+    init(in directory: SetupDirectory, to destination: String, generated: [String], machines: [Machine]) {
+        (self.directory, self.destination, self.generated) = (directory, destination, generated)
+        forbidden = Machine.reservedNames + machines.map(\.name)
+    }
+
+    /// - Parameter place: where the path is written, for errors.
+    /// - Returns: the path on the machine.
+    mutating func add(_ path: String, at place: String) throws(SetupError) -> String {
+        let isRelative: Bool = !path.hasPrefix("/")
+        guard isRelative || path.hasPrefix(destination + "/") else {
+            absent.append(path)
+            return path
+        }
+        let parts: [Substring] = path.dropFirst(isRelative ? 0 : destination.count).split(separator: "/").filter { $0 != "." }
+        let name: String = parts.joined(separator: "/")
+        let isPlain: Bool = name.utf8.allSatisfy { $0 < 0x80 } && name.allSatisfy { $0.isLetter || $0.isNumber || "._-/".contains($0) }
+        guard isPlain, let first = parts.first, !parts.contains(".."), !forbidden.contains(String(first)), !name.hasPrefix("installed.")
+        else {
+            throw SetupError(
+                "\(place): \(path.quoted) cannot be copied to the machines; allowed: a file beside setup.yml, outside the directories "
+                    + "that init writes, with a name of A-Z a-z 0-9 . _ -")
+        }
+        if generated.contains(name) {
+            guard !directory.has(name) else { throw SetupError("\(place): init writes a file \(name) itself; give yours another name") }
+        } else if let bytes = try directory.read(name) {
+            if !files.contains(where: { $0.path == name }) { files.append(SetupFile(name, bytes: bytes)) }
+        } else {
+            guard !isRelative else { throw SetupError("\(place): \(directory.shown(name)) does not exist") }
+            absent.append(path)
+        }
+        return destination + "/" + name
+    }
+
+    /// Adds the values of all keys such as `ca_file` in a file that was added.
+    ///
+    /// - Parameter allowsRelative: whether its reader starts relative paths at the file's directory.
+    mutating func addFiles(namedIn path: String, allowsRelative: Bool) throws(SetupError) {
+        guard let file = file(at: path) else { return }
+        let base: String = file.path.lastIndex(of: "/").map { String(file.path[...$0]) } ?? ""
+        let shown: String = directory.shown(file.path)
+        for value in Attachments.paths(in: try YAMLValue.read(file.bytes, path: shown)) {
+            guard let named = value.text, !named.isEmpty else { continue }
+            guard named.hasPrefix("/") || allowsRelative else {
+                throw SetupError("\(shown):\(value.line): the path is relative; for a file beside setup.yml, write \(destination)/NAME")
+            }
+            _ = try add(named.hasPrefix("/") ? named : base + named, at: "\(shown):\(value.line)")
+        }
+    }
+
+    func file(at path: String) -> SetupFile? { files.first { destination + "/" + $0.path == path } }
+
+    /// The values of the keys with which Prometheus's formats name files.
+    static func paths(in value: YAMLValue) -> [YAMLValue] {
+        guard value.isMap else { return value.isList ? value.items.flatMap(paths) : [] }
+        return value.entries.flatMap { $0.key.hasSuffix("_file") || $0.key == "files" ? $0.value.items : paths(in: $0.value) }
+    }
+}

@@ -1,0 +1,51 @@
+import DocumentFiles
+import ExporterConfiguration
+
+/// Options of `serve` by their dotted keys, as setup.yml and a node's config.yml have them.
+struct NodeSettings: Equatable, Sendable {
+    /// An empty value takes back a generated one.
+    var values: [String: YAMLValue] = [:]
+
+    /// The installer or the certificates depend on them.
+    static let generatedKeys: [String] = [
+        "admin.socket", "cluster.name", "cluster.member", "cluster.initial-members", "cluster.join", "cluster.tls-certificate",
+        "cluster.tls-key", "cluster.tls-authority", "setup.version", "storage.path",
+    ]
+
+    init() {}
+
+    /// Keys may be nested, dotted or both.
+    init(_ document: YAMLValue, path: String) throws(SetupError) { try add(document, prefix: "", path: path) }
+
+    /// In the order of the help.
+    var entries: [YAMLValue.Entry] {
+        OptionTable.all.compactMap { option in values[option.key].map { YAMLValue.Entry(key: option.key, value: $0) } }
+    }
+
+    func texts(_ key: String) -> [String] { values[key]?.items.compactMap(\.text) ?? [] }
+
+    func overridden(by other: NodeSettings) -> NodeSettings {
+        var result: NodeSettings = self
+        result.values.merge(other.values) { $1 }
+        return result
+    }
+
+    private mutating func add(_ section: YAMLValue, prefix: String, path: String) throws(SetupError) {
+        guard section.isMap || section.isEmpty else {
+            throw SetupError("\(path):\(section.line): holds a value; allowed: options with values, such as watch.interval: 10s")
+        }
+        let known: [String] = OptionTable.all.filter { $0.shape != .notInFile }.map(\.key)
+        for entry in section.entries {
+            let key: String = prefix + entry.key.lowercased()
+            if known.contains(key) {
+                guard values.updateValue(entry.value, forKey: key) == nil else {
+                    throw SetupError("\(path):\(entry.value.line): \(key) is given twice; allowed: once")
+                }
+            } else if known.contains(where: { $0.hasPrefix(key + ".") }) {
+                try add(entry.value, prefix: key + ".", path: path)
+            } else {
+                throw SetupError("\(path):\(entry.value.line): \(key.quoted) is not an option" + NearestName.suggestion(key, among: known))
+            }
+        }
+    }
+}

@@ -1,0 +1,95 @@
+/// What setup.yml adds to the generated configuration of Alertmanager, in Alertmanager's own syntax.
+///
+/// A receiver is known by its name, and a route by its matchers. The keys of a known one replace the generated ones. A new route goes
+/// behind the one before it in the list, or first. Other lists grow.
+struct RouteChanges: Sendable {
+    let document: YAMLValue
+
+    static let keys: [String] = ["global", "templates", "route", "receivers", "inhibit_rules", "time_intervals", "mute_time_intervals"]
+
+    /// - Parameter path: of setup.yml, for errors.
+    func applied(to generated: String, path: String) throws(SetupError) -> String {
+        guard !document.isEmpty else { return generated }
+        var whole: YAMLValue = try YAMLValue.read(Array(generated.utf8), path: "the generated routes")
+        for entry in document.entries where !entry.value.isEmpty {
+            let former: YAMLValue = whole[entry.key] ?? .nothing
+            guard entry.value.isMap == ["global", "route"].contains(entry.key) else {
+                throw SetupError("\(path):\(entry.value.line): \(entry.key) does not have the form that it has in alertmanager.yml")
+            }
+            switch entry.key {
+            case "global": whole[entry.key] = entry.value
+            case "route": whole[entry.key] = try RouteChanges.route(former, with: entry.value, path: path)
+            case "receivers": whole[entry.key] = .list(RouteChanges.receivers(former.items, with: entry.value.items))
+            default: whole[entry.key] = .list(former.items + entry.value.items)
+            }
+        }
+        let heading: [String] = generated.split(separator: "\n").prefix { $0.hasPrefix("#") }.map(String.init)
+        return (heading + whole.lines).joined(separator: "\n")
+    }
+
+    /// The changes that make `edited` of `original`.
+    ///
+    /// - Parameter lost: gets the values of `edited` below which something was removed or moved. No change can say that.
+    static func difference(ofRoute edited: YAMLValue, from original: YAMLValue, lost: inout [YAMLValue]) -> YAMLValue {
+        var changes: YAMLValue = .map(edited.entries.filter { $0.key != "routes" && original[$0.key] != $0.value })
+        let (before, after): ([YAMLValue], [YAMLValue]) = (original["routes"]?.items ?? [], edited["routes"]?.items ?? [])
+        let kept: [[String]?] = after.map(identity).filter(before.map(identity).contains)
+        if kept != before.map(identity) { lost.append(edited["routes"] ?? edited) }
+        if original.entries.contains(where: { edited[$0.key] == nil }) { lost.append(edited) }
+        var routes: [YAMLValue] = []
+        for (position, route) in after.enumerated() {
+            guard let known = before.first(where: { identity($0) == identity(route) }) else {
+                var added: YAMLValue = route
+                added["receiver"] = route["receiver"] ?? edited["receiver"] ?? .text("tickets")
+                routes.append(added)
+                continue
+            }
+            let inner: YAMLValue = difference(ofRoute: route, from: known, lost: &lost)
+            let precedesNew: Bool = after[(position + 1)...].prefix(1).contains { !before.map(identity).contains(identity($0)) }
+            guard !inner.isEmpty || precedesNew else { continue }
+            routes.append(.map(known.entries.filter { $0.key == "matchers" } + inner.entries.filter { $0.key != "matchers" }))
+        }
+        if !routes.isEmpty { changes["routes"] = .list(routes) }
+        return changes
+    }
+
+    private static func route(_ generated: YAMLValue, with changes: YAMLValue, path: String) throws(SetupError) -> YAMLValue {
+        var result: YAMLValue = generated
+        for entry in changes.entries where entry.key != "routes" { result[entry.key] = entry.value }
+        var routes: [YAMLValue] = generated["routes"]?.items ?? []
+        // Those of the user may repeat their matchers, with `continue`.
+        var known: [[String]?] = routes.map(identity)
+        var next: Int = 0
+        for change in changes["routes"]?.items ?? [] {
+            if let matchers = identity(change), let position = known.firstIndex(of: matchers) {
+                routes[position] = try route(routes[position], with: change, path: path)
+                next = position + 1
+                continue
+            }
+            guard change["receiver"] != nil else {
+                throw SetupError("\(path):\(change.line): no generated route has these matchers, and a new route needs a receiver")
+            }
+            routes.insert(change, at: next)
+            known.insert(nil, at: next)
+            next += 1
+        }
+        if !routes.isEmpty { result["routes"] = .list(routes) }
+        return result
+    }
+
+    private static func receivers(_ generated: [YAMLValue], with changes: [YAMLValue]) -> [YAMLValue] {
+        var result: [YAMLValue] = generated
+        for change in changes {
+            guard let position = result.firstIndex(where: { $0["name"] == change["name"] }) else {
+                result.append(change)
+                continue
+            }
+            for entry in change.entries { result[position][entry.key] = entry.value }
+        }
+        return result
+    }
+
+    private static func identity(_ route: YAMLValue) -> [String]? {
+        route["matchers"]?.items.compactMap { $0.text?.filter { $0 != " " && $0 != "\"" } }.sorted()
+    }
+}

@@ -1,0 +1,111 @@
+extension SetupChange {
+    /// What to do with the files, for a terminal.
+    public var nextSteps: String {
+        let steps: [String] = occasion == .creation ? firstSteps : laterSteps
+        let numbered: [String] = steps.enumerated().map { "\($0.offset + 1). \($0.element)" }
+        let paragraphs: [[String]] =
+            occasion == .creation ? [[heading], numbered, [plan.ports], firstNotes] : [[heading], numbered, notes]
+        return paragraphs.filter { !$0.isEmpty }.map { $0.joined(separator: "\n") }.joined(separator: "\n\n")
+    }
+
+    private var plan: SetupPlan { generator.plan }
+    private var directory: SetupDirectory { generator.directory }
+
+    private func hasChanged(_ name: String) -> Bool { (written.map(\.path) + removed).contains { $0.hasPrefix(name + "/") } }
+
+    /// New machines come first, so that the restarts of the others keep the quorum.
+    private var changedMachines: [Machine] {
+        let changed: [Machine] = plan.machines.filter { hasChanged($0.name) }
+        return changed.filter { !formerMachines.contains($0.name) } + changed.filter { formerMachines.contains($0.name) }
+    }
+
+    private var heading: String {
+        let names: String = plan.machines.map(\.name).filter(hasChanged).joined(separator: ", ")
+        switch occasion {
+        case .creation: return "Wrote \(directory.path), for \(names). Next, as root:"
+        case .takeover: return "Wrote \(plan.path) from the files of version 0.3, and updated \(names). Next, as root:"
+        case .update where names.isEmpty: return "The machines' directories are up to date. Each one's install shows if its machine is."
+        case .update: return "Updated \(names). Next, as root:"
+        }
+    }
+
+    private var packages: String { "apt install ./quorum-exporter_*.deb" + (plan.runsAlertmanager ? " prometheus-alertmanager" : "") }
+
+    private var nobodyIsNotified: String { "Nobody is notified yet. Fill in notify in \(plan.path), and run: " + updateCommand }
+
+    private var updateCommand: String {
+        "quorum-exporter init --update" + (directory.path == "setup" ? "" : " --output " + shellWord(directory.path))
+    }
+
+    private var firstSteps: [String] {
+        (plan.notifiesSomebody ? [] : [nobodyIsNotified]) + merging + ["Where the packages are missing: " + packages] + installing + [
+            "Add your targets to \(SetupPlan.targetsPath) on \(plan.machines[0].host).", "Send a test page: quorum-exporter alerts test",
+        ]
+    }
+
+    private var laterSteps: [String] {
+        var steps: [String] = formerMachines.filter { name in !plan.machines.contains { $0.name == name } }.map { name in
+            "On a machine that stays: quorum-exporter members remove \(name)"
+        }
+        let added: [String] = plan.machines.filter { !formerMachines.contains($0.name) }.map(\.host)
+        if occasion == .takeover {
+            steps.append("Upgrade the package on one machine at a time: apt install ./quorum-exporter_*.deb")
+        } else if !added.isEmpty {
+            steps.append("On \(added.joined(separator: ", ")): " + packages)
+        }
+        if hasChanged("prometheus") {
+            let password: String =
+                generator.scrapingUser.map { " It reads the password of \($0) from \(SetupGenerator.passwordFile), beside them." } ?? ""
+            steps.append("If you use Prometheus, give it the new files in \(directory.shown("prometheus"))." + password)
+        }
+        return steps + merging + installing
+    }
+
+    private var merging: [String] {
+        guard !plan.runsAlertmanager, hasChanged("alertmanager") else { return [] }
+        let requirement: AlertmanagerRequirement = plan.routes.requirement
+        return [
+            "Merge \(directory.shown("alertmanager/routes.yml")) into the configuration of each Alertmanager, and reload it."
+                + (requirement > .base ? " " + requirement.reason : "")
+        ]
+    }
+
+    private var installing: [String] {
+        guard let first = changedMachines.first else { return [] }
+        guard plan.machines.count > 1 else { return ["On \(first.host): " + shellWord("\(directory.path)/\(first.name)/install")] }
+        let commands: [String] = changedMachines.map { machine in
+            let host: String = machine.host.contains(":") ? shellWord("root@[\(machine.host)]:") : "root@\(machine.host):"
+            return "     scp -r \(shellWord(directory.shown(machine.name))) \(host) && ssh root@\(machine.host) ./\(machine.name)/install"
+        }
+        return [(["Copy each machine's directory to it, and install it, one after the other:"] + commands).joined(separator: "\n")]
+    }
+
+    private var firstNotes: [String] {
+        var notes: [String] = [
+            "To change anything later, edit \(plan.path), and run: " + updateCommand,
+            "\(directory.shown("ca")) has the keys that sign certificates, which are valid for ten years.",
+            "Keep all of \(directory.path) safe, and off the nodes once they run.",
+            "\(directory.shown("prometheus")) has a scrape job, rules and two dashboards to import into Grafana. Pages do not need them.",
+        ]
+        if !plan.hasHeartbeat {
+            notes.append("Without --heartbeat, nobody is told when \(plan.machines.count == 1 ? "the machine dies" : "all machines die").")
+        }
+        return notes
+    }
+
+    private var notes: [String] {
+        var notes: [String] = generator.authorities.warnings + (plan.notifiesSomebody ? [] : [nobodyIsNotified])
+        notes += generator.authorities.created.filter { $0.path.hasSuffix(".pem") }.map { "Created the CA \(directory.shown($0.path))." }
+        let issued: [String] = generator.authorities.issued
+        if !issued.isEmpty { notes.append("Issued \(issued.count == 1 ? directory.shown(issued[0]) : "\(issued.count) certificates").") }
+        if !plan.bootstraps, Set(formerMachines) != Set(plan.machines.map(\.name)) {
+            notes.append("These machines only join the cluster that runs. If none runs yet, name them all in initial-members.")
+        }
+        return notes + generator.absent.sorted().map { "\($0) is not part of the set-up, so each machine needs its own copy." }
+    }
+
+    private func shellWord(_ text: String) -> String {
+        let isPlain: Bool = text.allSatisfy { $0.isLetter || $0.isNumber || "/._-".contains($0) }
+        return isPlain ? text : "'" + text.replacing("'", with: #"'\''"#) + "'"
+    }
+}

@@ -1,0 +1,99 @@
+/// What `quorum-exporter init` writes and removes. Making it changes nothing.
+///
+///     let change = try SetupChange(updating: SetupDirectory(path: "setup"), version: "0.4.0", now: now)
+///     print(change.nextSteps)
+public struct SetupChange {
+    /// Only those that differ from what the directory has, in the order of writing.
+    public let written: [SetupFile]
+    /// Generated files that the set-up no longer has.
+    public let removed: [String]
+    /// The fingerprint of each generated file, so that the next update notices an edit.
+    public let record: SetupFile
+    let occasion: Occasion
+    let generator: SetupGenerator
+    /// The names of the machines that had a directory.
+    let formerMachines: [String]
+
+    enum Occasion { case creation, takeover, update }
+
+    private static let recordName: String = ".generated"
+
+    /// - Parameter now: seconds since 1970.
+    public init(creating description: SetupDescription, in directory: SetupDirectory, version: String, now: Int64) throws {
+        try self.init(.creation, directory, adding: [description.file], version: version, now: now)
+    }
+
+    public init(updating directory: SetupDirectory, version: String, now: Int64) throws {
+        guard !directory.has(SetupDescription.fileName) else {
+            try self.init(.update, directory, adding: [], version: version, now: now)
+            return
+        }
+        var takeover: Takeover = try Takeover(of: directory)
+        try self.init(.takeover, directory, adding: try takeover.files(), version: version, now: now) { try takeover.check($0, $1) }
+    }
+
+    private init(
+        _ occasion: Occasion, _ stored: SetupDirectory, adding sources: [SetupFile], version: String, now: Int64,
+        check: ([SetupFile], SetupGenerator) throws -> Void = { _, _ in }
+    ) throws {
+        var directory: SetupDirectory = stored
+        directory.pending = sources
+        let name: String = SetupDescription.fileName
+        let plan: SetupPlan = try SetupPlan(try directory.yaml(name) ?? .nothing, path: directory.shown(name))
+        let recorded: [String: String] = try SetupChange.recorded(in: directory)
+        formerMachines = directory.matches("*/install").map { String($0.prefix { $0 != "/" }) }
+            .filter { recorded.isEmpty || recorded[$0 + "/install"] != nil }
+        if let only = plan.machines.first, plan.machines.count == 1, !(plan.initialMembers + formerMachines).contains(only.name) {
+            throw SetupError(
+                "\(plan.path): \(only.name) would have no machine to join. To move a single machine, keep its name and restore a backup. "
+                    + "If no cluster runs yet, name it in initial-members")
+        }
+        var generator: SetupGenerator = try SetupGenerator(plan, in: directory, version: version, now: now)
+        let files: [SetupFile] = try generator.files()
+        try check(files, generator)
+        try SetupChange.refuseEdits(in: directory, recorded: recorded, generated: files)
+        // A list in the directory is the user's, for the first install.
+        let lists: [SetupFile] = plan.machines.filter(plan.hasTargets)
+            .map { SetupFile($0.name + SetupPlan.targetsPath, SetupPlan.targetsTemplate) }
+        let formerLists: [String] = try formerMachines.map { $0 + SetupPlan.targetsPath }.filter { path in
+            try !lists.contains { $0.path == path } && directory.text(path) == SetupPlan.targetsTemplate + "\n"
+        }
+        written =
+            sources + generator.authorities.created + lists.filter { !directory.has($0.path) }
+            + (try files.filter { try directory.read($0.path) != $0.bytes })
+        removed = Set(recorded.keys).subtracting(files.map(\.path)).filter(directory.has).sorted() + formerLists
+        record = SetupFile(SetupChange.recordName, files.map { "\(fingerprint($0.bytes)) \($0.path)" }.joined(separator: "\n"))
+        (self.occasion, self.generator) = (occasion, generator)
+    }
+
+    /// Fingerprints by path.
+    private static func recorded(in directory: SetupDirectory) throws(SetupError) -> [String: String] {
+        let rows: [[Substring]] = (try directory.text(recordName) ?? "").split(whereSeparator: \.isNewline).map { $0.split(separator: " ") }
+        // An update removes these paths, so none may lead out of the directory.
+        let safe: [[Substring]] = rows.filter { row in
+            row.count == 2 && row[1].contains("/") && !row[1].split(separator: "/").contains("..")
+                && !row[1].contains { "*?[".contains($0) }
+        }
+        return Dictionary(safe.map { (String($0[1]), String($0[0])) }) { $1 }
+    }
+
+    private static func refuseEdits(in directory: SetupDirectory, recorded: [String: String], generated: [SetupFile]) throws(SetupError) {
+        var lines: [String] = []
+        for (path, former) in recorded.sorted(by: { $0.key < $1.key }) {
+            guard let bytes = try directory.read(path), fingerprint(bytes) != former else { continue }
+            // A certificate that the user has issued stays, and a bad one is issued again.
+            let isIssued: Bool = recorded[path.dropLast(4) + ".pem"] != nil && recorded[path.dropLast(4) + ".key"] != nil
+            if !isIssued, !generated.contains(where: { $0.path == path && $0.bytes == bytes }) { lines.append(directory.shown(path)) }
+        }
+        for machine in Set(recorded.keys.filter { $0.hasSuffix("/install") }.map { String($0.dropLast(8)) }).sorted() {
+            let known: [String] = [machine + SetupPlan.targetsPath] + generated.map(\.path)
+            lines += directory.files(below: machine + "/etc").filter { recorded[$0] == nil && !known.contains($0) && !$0.hasSuffix("~") }
+                .map(directory.shown)
+        }
+        guard !lines.isEmpty else { return }
+        throw SetupError(
+            (["these files were edited or added after init wrote their directory:"] + lines.map { "  " + $0 } + [
+                "Move what you want to keep to \(directory.shown(SetupDescription.fileName)), and delete them. Nothing was written."
+            ]).joined(separator: "\n"))
+    }
+}

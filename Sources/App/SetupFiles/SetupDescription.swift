@@ -1,0 +1,92 @@
+import DocumentFiles
+
+/// Writes the first setup.yml of a directory, from the flags of `init` or from the files of version 0.3. `SetupPlan` reads it.
+public struct SetupDescription: Sendable {
+    let cluster: String
+    let machines: [Machine]
+    var initialMembers: [String]
+    /// By the keys of the file. What is missing gets only its comment.
+    var parts: YAMLValue = .nothing
+
+    static let fileName: String = "setup.yml"
+
+    init(cluster: String, machines: [Machine]) {
+        (self.cluster, self.machines, initialMembers) = (cluster, machines, machines.map(\.name))
+    }
+
+    /// - Parameter machines: each `HOST` or `NAME=HOST`.
+    public init(
+        machines: [String], cluster: String, notify: [String], formats: [String], heartbeat: String?, alertmanagers: [String]
+    ) throws(SetupError) {
+        self.init(cluster: cluster, machines: try Machine.all(machines))
+        try SetupPlan.check(cluster: cluster, flag: "--cluster.name")
+        let receivers: [Receiver] = try Receiver.all(notify, formats: formats)
+        let url: ReceiverURL? = try heartbeat.map { text throws(SetupError) in try ReceiverURL(text, flag: "--heartbeat") }
+        _ = try AlertmanagerRoutes(pages: receivers, heartbeat: url)
+        _ = try SetupPlan.parse(alertmanagers: alertmanagers, flag: "--alertmanager")
+        parts["notify"] = .texts(receivers.compactMap(\.text))
+        parts["heartbeat"] = heartbeat.map(YAMLValue.text)
+        parts["existing-alertmanagers"] = .texts(alertmanagers)
+    }
+
+    var file: SetupFile { SetupFile(SetupDescription.fileName, text) }
+
+    private var text: String {
+        """
+        # The whole set-up. It holds secrets. After an edit, run `quorum-exporter init --update`, which says what to install.
+
+        cluster: \(yamlText(cluster))
+
+        # NAME: HOST, for 1, 3, 5 or 7 machines. The first has the target list, in \(SetupPlan.nodeDirectory)/targets.yml.
+        machines:
+        \(machines.map { "  \(YAMLValue.text($0.name).flow): \(YAMLValue.text($0.host).flow)" }.joined(separator: "\n"))
+
+        # These bootstrap the cluster, and later machines only join it. Once it runs, leave this line as it is.
+        initial-members: \(YAMLValue.texts(initialMembers).flow)
+
+        # Who gets pages: URLs as for `init --notify`, or receivers in Alertmanager's syntax.
+        \(part("notify", example: SetupDescription.exampleReceivers))
+
+        # Who gets warnings, if not the same. An empty list tells nobody.
+        \(part("warnings", example: ["- https://hooks.slack.com/services/T0/B0/TOKEN"], isAlwaysThere: parts["warnings"] != nil))
+
+        # A team gets the pages about its targets instead, by any label of the target list. The first match wins.
+        \(part("owners", example: ["- name: db", "  matchers: [team=db]", "  notify: [https://hooks.example/db]"]))
+
+        # A dead man's switch, which tells you when all machines die. It gets a request every minute.
+        \(parts["heartbeat"].map { "heartbeat: " + $0.flow } ?? "#heartbeat: https://switch.example/quorum")
+
+        # Options of all nodes: man quorum-exporter. Put the files that they name beside this one.
+        #
+        # For a password, web.yml has this line, with the hash from `htpasswd -nBC 10 admin`:
+        #   basic_auth_users: {admin: "$2y$10$…"}
+        \(part("settings", example: SetupDescription.exampleSettings, isAlwaysThere: true))
+
+        # Options of one node.
+        \(part("machine-settings", example: ["\(machines[0].name):", "  web.external-url: https://monitor.example"]))
+
+        # Additions to Alertmanager's configuration, in its own syntax, and further `flags`.
+        # A route with the matchers of a generated one changes that one.
+        \(part("alertmanager", example: ["route: {repeat_interval: 12h}", "flags: [--log.level=debug]"]))
+
+        # Alertmanagers that you run yourself. The machines then get none, and alertmanager/routes.yml has the routes to merge.
+        \(part("existing-alertmanagers", example: ["- http://am1.example:9093"]))
+        """
+    }
+
+    private static let exampleReceivers: [String] = [
+        "- smtp://USER:PASSWORD@mail.example:587?from=quorum@example.com&to=ops@example.com", "- opsgenie_configs: [{api_key: KEY}]",
+    ]
+
+    private static let exampleSettings: [String] = [
+        "web.config.file: web.yml", "probe.config-file: modules.yml", "maintenance.file: windows.yml",
+        "web.public-listen-address: 127.0.0.1:10312", "web.public-name: Example Inc.", "web.public-logo: logo.svg",
+    ]
+
+    /// Removing the `#` in front of an example's lines makes it work.
+    private func part(_ key: String, example: [String], isAlwaysThere: Bool = false) -> String {
+        let value: YAMLValue = parts[key] ?? .nothing
+        let heading: String = (value.isEmpty && !isAlwaysThere ? "#" : "") + key + ":"
+        return ([heading] + (value.isEmpty ? [] : value.lines.map { "  " + $0 }) + example.map { "#  " + $0 }).joined(separator: "\n")
+    }
+}

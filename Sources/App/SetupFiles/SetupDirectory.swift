@@ -1,0 +1,51 @@
+import DocumentFiles
+
+/// Reads the directory of a set-up. All paths are relative to it.
+public struct SetupDirectory: Sendable {
+    let path: String
+    /// Files that count as written already.
+    var pending: [SetupFile] = []
+
+    private static let maximumBytes: Int = 32 << 20
+    private static let maximumDepth: Int = 8
+
+    public init(path: String) { self.path = path }
+
+    /// What messages call a file.
+    func shown(_ file: String) -> String { path == "." ? file : path + "/" + file }
+
+    func has(_ file: String) -> Bool { pending.contains { $0.path == file } || !matches(file).isEmpty }
+
+    /// Nil for a file that does not exist.
+    func read(_ file: String) throws(SetupError) -> [UInt8]? {
+        if let written = pending.first(where: { $0.path == file }) { return written.bytes }
+        guard has(file) else { return nil }
+        do throws(ListProblem) {
+            return try ListFile.bytes(path + "/" + file, maximumBytes: SetupDirectory.maximumBytes)
+        } catch {
+            throw SetupError("\(shown(file)) \(error.text.prefix { $0 != ";" })")
+        }
+    }
+
+    func text(_ file: String) throws(SetupError) -> String? { try read(file).map { String(decoding: $0, as: UTF8.self) } }
+
+    func yaml(_ file: String) throws(SetupError) -> YAMLValue? {
+        guard let bytes = try read(file) else { return nil }
+        return try YAMLValue.read(bytes, path: shown(file))
+    }
+
+    /// The paths that fit a shell's pattern, ascending.
+    func matches(_ pattern: String) -> [String] {
+        let literal: String = path.map { #"\*?["#.contains($0) ? "\\\($0)" : "\($0)" }.joined()
+        return FilePattern.matches(literal + "/" + pattern).map { String(decoding: $0.utf8.dropFirst(path.utf8.count + 1), as: UTF8.self) }
+    }
+
+    /// Without hidden files.
+    func files(below directory: String) -> [String] {
+        (1...SetupDirectory.maximumDepth).flatMap { depth -> [String] in
+            let pattern: String = directory + String(repeating: "/*", count: depth)
+            let directories: [String] = matches(pattern + "/")
+            return matches(pattern).filter { !directories.contains($0 + "/") && !directories.contains($0) }
+        }
+    }
+}

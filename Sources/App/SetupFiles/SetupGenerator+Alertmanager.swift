@@ -1,0 +1,98 @@
+extension SetupGenerator {
+    static let tlsDirectory: String = "/etc/prometheus/alertmanager-tls"
+
+    /// For Debian's package prometheus-alertmanager.
+    mutating func alertmanagerFiles(_ machine: Machine) throws -> [SetupFile] {
+        let tls: String = machine.name + SetupGenerator.tlsDirectory
+        let hosts: [String] = machine.host == "localhost" ? [machine.host] : [machine.host, "localhost"]
+        var files: [SetupFile] = [
+            try authorities.trusted(.alertmanager, as: "\(tls)/authority.pem"), SetupFile("\(tls)/api.yml", SetupGenerator.api),
+        ]
+        // Debian's user prometheus reads this key, and other exporters run as that user too.
+        files += try authorities.pair("\(tls)/api", by: .alertmanager, for: .server, name: machine.name, hosts: hosts)
+        if plan.machines.count > 1 {
+            files += try authorities.pair("\(tls)/gossip", by: .gossip, for: .both, name: machine.name, hosts: [Authorities.gossipName])
+            files.append(try authorities.trusted(.gossip, as: "\(tls)/gossip-authority.pem"))
+            files.append(SetupFile("\(tls)/gossip.yml", SetupGenerator.gossip(authority: "gossip-authority.pem")))
+        }
+        let routes: String = try plan.routeChanges.applied(to: plan.routes.whole, path: plan.path)
+        let own: [SetupFile] = [
+            SetupFile("alertmanager.yml", routes), SetupFile("alertmanager.tmpl", Bundled.template),
+            SetupFile("amtool.yml", SetupGenerator.amtool),
+        ]
+        files += (own + (try attachments(of: routes, beside: own))).map { $0.moved(into: "\(machine.name)/etc/prometheus") }
+        return files + [
+            SetupFile("\(machine.name)/etc/default/prometheus-alertmanager", defaults(machine)),
+            SetupFile("\(machine.name)/etc/systemd/system/prometheus-alertmanager.service.d/quorum-exporter.conf", SetupGenerator.dropIn),
+        ]
+    }
+
+    /// Templates, and files such as a receiver's `ca_file`.
+    private mutating func attachments(of routes: String, beside own: [SetupFile]) throws(SetupError) -> [SetupFile] {
+        var attachments: Attachments = Attachments(
+            in: directory, to: "/etc/prometheus", generated: own.map(\.path), machines: plan.machines)
+        let whole: YAMLValue = try YAMLValue.read(Array(routes.utf8), path: "the generated routes")
+        for path in (Attachments.paths(in: whole) + (whole["templates"]?.items ?? [])).compactMap(\.text) where !path.isEmpty {
+            if path.contains("*") { absent.insert(path) } else { _ = try attachments.add(path, at: plan.path) }
+        }
+        absent.formUnion(attachments.absent)
+        return attachments.files
+    }
+
+    /// The flags that follow from the machines.
+    static func flags(_ machine: Machine, among machines: [Machine]) -> [String] {
+        let web: [String] = ["--web.config.file=\(tlsDirectory)/api.yml", "--web.external-url=https://\(machine.address(.alertmanager))"]
+        guard machines.count > 1 else { return web + ["--cluster.listen-address="] }
+        // Go listens on IPv6 too.
+        return web + ["--cluster.listen-address=0.0.0.0:\(Port.gossip.rawValue)", "--cluster.tls-config=\(tlsDirectory)/gossip.yml"]
+            + machines.filter { $0 != machine }.map { "--cluster.peer=" + $0.address(.gossip) }
+    }
+
+    private func defaults(_ machine: Machine) -> String {
+        let generated: [String] =
+            SetupGenerator.flags(machine, among: plan.machines) + (plan.machines.count > 1 ? AlertmanagerRoutes.peerFlags : [])
+        // Alertmanager refuses a flag that is given twice, except for its peers.
+        let replaced: [Substring] = plan.alertmanagerFlags.map { $0.prefix { $0 != "=" } }.filter { $0 != "--cluster.peer" }
+        let flags: [String] = generated.filter { !replaced.contains($0.prefix { $0 != "=" }) } + plan.alertmanagerFlags
+        return """
+            # Alertmanager's flags, written by `quorum-exporter init`. With peers, the installer adds this machine's IP address.
+            ARGS="\(flags.joined(separator: " \\\n  "))"
+            """
+    }
+
+    static let amtool: String = """
+        alertmanager.url: \(SetupPlan.localAlertmanager)
+        http.config.file: \(SetupPlan.nodeDirectory)/alertmanager-client.yml
+        """
+
+    static let api: String = server("api", authority: "authority.pem")
+
+    static func gossip(authority: String) -> String {
+        """
+        \(server("gossip", authority: authority))
+        tls_client_config:
+          cert_file: gossip.pem
+          key_file: gossip.key
+          ca_file: \(authority)
+          # Peers dial each other by IP address, so all their certificates have this name.
+          server_name: \(Authorities.gossipName)
+        """
+    }
+
+    private static func server(_ name: String, authority: String) -> String {
+        """
+        tls_server_config:
+          cert_file: \(name).pem
+          key_file: \(name).key
+          client_auth_type: RequireAndVerifyClientCert
+          client_ca_file: \(authority)
+        """
+    }
+
+    private static let dropIn: String = """
+        # Written by `quorum-exporter init`. A reload ends an Alertmanager that is still joining its peers, which systemd takes for a clean exit.
+        [Service]
+        Restart=always
+        RestartSec=5s
+        """
+}

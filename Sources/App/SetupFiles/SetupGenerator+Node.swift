@@ -1,0 +1,96 @@
+import ExporterConfiguration
+
+extension SetupGenerator {
+    /// The options that name a YAML file, which can name further files.
+    private static let documentKeys: [String] = [
+        "web.config.file", "probe.config-file", "maintenance.file", "watch.prometheus-config-file", "alert.alertmanager-config-file",
+    ]
+
+    static let pings: String = "# Permits ping sockets, for the ICMP probes of quorum-exporter.\nnet.ipv4.ping_group_range = 0 2147483647"
+
+    mutating func nodeFiles(_ machine: Machine) throws -> [SetupFile] {
+        let folder: String = machine.name + SetupPlan.nodeDirectory
+        var files: [SetupFile] = [try authorities.trusted(.cluster, as: "\(folder)/authority.pem")]
+        files += try authorities.pair("\(folder)/member", by: .cluster, for: .both, name: machine.name, hosts: [machine.host])
+        if plan.runsAlertmanager {
+            files += try authorities.pair("\(folder)/alertmanager-client", by: .alertmanager, for: .client, name: machine.name)
+            files.append(try authorities.trusted(.alertmanager, as: "\(folder)/alertmanager-authority.pem"))
+            files.append(SetupFile("\(folder)/alertmanager-client.yml", SetupGenerator.client))
+        }
+        let generated: [String] = ["config.yml", "targets.yml"] + files.map { String($0.path.dropFirst(folder.count + 1)) }
+        var attachments: Attachments = Attachments(
+            in: directory, to: SetupPlan.nodeDirectory, generated: generated, machines: plan.machines)
+        let settings: NodeSettings = try settings(machine, attaching: &attachments)
+        absent.formUnion(attachments.absent)
+        if let web = settings.texts("web.config.file").first.flatMap(attachments.file) {
+            webFiles[machine.name] = try YAMLValue.read(web.bytes, path: directory.shown(web.path))
+        }
+        let logo: SetupFile? = settings.texts("web.public-logo").first.flatMap(attachments.file)
+        files += attachments.files.map { $0.moved(into: folder) }
+        files.append(SetupFile("\(folder)/config.yml", configuration(settings, web: webFiles[machine.name], logo: logo)))
+        try check(machine, files)
+        return files + [SetupFile("\(machine.name)/etc/sysctl.d/60-quorum-exporter.conf", SetupGenerator.pings)]
+    }
+
+    /// With the paths that files have on the machine.
+    private func settings(_ machine: Machine, attaching attachments: inout Attachments) throws(SetupError) -> NodeSettings {
+        var settings: NodeSettings = plan.allSettings(machine)
+        settings.values["setup.version"] = .text(version)
+        for key in SetupGenerator.documentKeys + ["web.public-logo"] {
+            guard let value = settings.values[key], let written = value.text, !written.isEmpty else { continue }
+            let path: String = try attachments.add(written, at: "\(plan.path):\(value.line)")
+            settings.values[key] = .text(path)
+            if key != "web.public-logo" { try attachments.addFiles(namedIn: path, allowsRelative: key != "probe.config-file") }
+        }
+        let isRelative: (String) -> Bool = { !$0.hasPrefix("/") && !$0.contains("=/") }
+        if let value = settings.values["watch.file"], settings.texts("watch.file").contains(where: isRelative) {
+            throw SetupError("\(plan.path):\(value.line): target files stay on their machine; allowed in watch.file: absolute paths")
+        }
+        return settings
+    }
+
+    private func configuration(_ settings: NodeSettings, web: YAMLValue?, logo: SetupFile?) -> String {
+        let fixed: [String?] = [
+            web?.hasTLS == true ? "TLS" : nil, web?["basic_auth_users"]?.isEmpty == false ? "passwords" : nil,
+            logo.map { "logo " + fingerprint($0.bytes) },
+        ]
+        var lines: [String] = ["# Written by `quorum-exporter init`. To change it, edit setup.yml, run `init --update`, and install again."]
+        if fixed.contains(where: { $0 != nil }) {
+            lines.append("#: The installer restarts the node when this changes: " + fixed.compactMap(\.self).joined(separator: ", "))
+        }
+        return (lines + settings.entries.filter { !$0.value.isEmpty }.map { "\($0.key): \($0.value.flow)" }).joined(separator: "\n")
+    }
+
+    /// Finds what `serve` would refuse, as far as the set-up has the files. The installer checks the rest.
+    private func check(_ machine: Machine, _ files: [SetupFile]) throws(SetupError) {
+        let elsewhere: String = "is only on the machine"
+        let system: ConfigurationFiles = ConfigurationFiles(
+            read: { path throws(FileProblem) in
+                guard let file = files.first(where: { $0.path == machine.name + path }) else { throw FileProblem(elsewhere) }
+                return file.bytes
+            }, folderProblem: { _ in nil })
+        let arguments: [String] = ["--config.file=\(SetupPlan.nodeDirectory)/config.yml"]
+        do throws(ConfigurationMistakes) {
+            _ = try NodeConfiguration.load(arguments: arguments, environment: [:], files: system, hostName: machine.name)
+        } catch {
+            let lines: [String] = error.lines.filter { !$0.contains(elsewhere) }.map { line in
+                line.replacing(/\/etc\/quorum-exporter\/config\.yml:\d+:\d+:/, with: "\(plan.path): the settings of \(machine.name):")
+                    .replacing(SetupPlan.nodeDirectory + "/", with: directory.shown(""))
+            }
+            guard lines.isEmpty else { throw SetupError(lines.joined(separator: "\n")) }
+        }
+    }
+
+    static let client: String = """
+        # How the node and amtool authenticate to Alertmanager. The paths are absolute, because amtool 0.25 misplaces relative ones.
+        tls_config:
+          ca_file: \(SetupPlan.nodeDirectory)/alertmanager-authority.pem
+          cert_file: \(SetupPlan.nodeDirectory)/alertmanager-client.pem
+          key_file: \(SetupPlan.nodeDirectory)/alertmanager-client.key
+        """
+}
+
+extension YAMLValue {
+    /// Of a `--web.config.file`.
+    var hasTLS: Bool { ["cert_file", "cert"].contains { self["tls_server_config"]?[$0]?.text?.isEmpty == false } }
+}

@@ -1,0 +1,86 @@
+import ExporterConfiguration
+
+extension SetupGenerator {
+    /// The user puts the password there, because the web file has only its hash.
+    static let passwordFile: String = "quorum.password"
+
+    mutating func prometheusFiles() throws -> [SetupFile] {
+        var files: [SetupFile] = [
+            SetupFile("prometheus.yml", prometheusConfiguration, mode: 0o644), SetupFile("quorum.rules.yml", Bundled.rules, mode: 0o644),
+            SetupFile("quorum-cluster.json", Bundled.clusterDashboard, mode: 0o644),
+            SetupFile("quorum-targets.json", Bundled.targetsDashboard, mode: 0o644),
+        ].map { $0.moved(into: "prometheus") }
+        if servesMemberCertificate { files.append(try authorities.trusted(.cluster, as: "prometheus/quorum-authority.pem")) }
+        guard plan.runsAlertmanager else { return files }
+        files += try authorities.pair("prometheus/alertmanager-client", by: .alertmanager, for: .client, name: "prometheus")
+        return files + [try authorities.trusted(.alertmanager, as: "prometheus/alertmanager-authority.pem")]
+    }
+
+    /// The user `prometheus` of the web file, or else its first.
+    var scrapingUser: String? {
+        let users: [String] = webFile?["basic_auth_users"]?.entries.map(\.key) ?? []
+        return users.first { $0 == "prometheus" } ?? users.first
+    }
+
+    private var webFile: YAMLValue? { plan.machines.lazy.compactMap { webFiles[$0.name] }.first }
+
+    private var servesMemberCertificate: Bool {
+        webFile?["tls_server_config"]?["cert_file"]?.text?.split(separator: "/").last == "member.pem"
+    }
+
+    var prometheusConfiguration: String {
+        var access: [String] = plan.allSettings(plan.machines[0]).texts("web.telemetry-path").map { "metrics_path: " + yamlText($0) }
+        if webFile?.hasTLS == true { access.append("scheme: https") }
+        if servesMemberCertificate { access.append("tls_config: {ca_file: quorum-authority.pem}") }
+        if let user = scrapingUser { access.append("basic_auth: {username: \(yamlText(user)), password_file: \(Self.passwordFile)}") }
+        return """
+            # Optional: graphs, and alerts about the cluster's own health. Pages do not need Prometheus.
+            # Use this file as it is, or add its three lists to your own. The files that it names go beside it.
+
+            rule_files:
+              - quorum.rules.yml
+
+            scrape_configs:
+              - job_name: quorum
+                # The rules need 30s or less.
+                scrape_interval: 15s\(access.map { "\n    " + $0 }.joined())
+                static_configs:
+                  - targets: \(yamlList(plan.machines.map(scrapeAddress)))
+                    labels:
+                      cluster: "\(plan.cluster)"
+
+            alerting:
+              alertmanagers:
+            \(prometheusAlertmanagers)
+            """
+    }
+
+    private func scrapeAddress(_ machine: Machine) -> String {
+        guard let port = plan.allSettings(machine).texts("web.listen-address").first?.split(separator: ":").last else {
+            return machine.address(.web)
+        }
+        return machine.address(.web).dropLast("\(Port.web.rawValue)".count) + port
+    }
+
+    private var prometheusAlertmanagers: String {
+        guard plan.runsAlertmanager else {
+            return plan.existingAlertmanagers.map { url in
+                """
+                    - scheme: \(url.scheme)
+                      path_prefix: "\(url.path)/"
+                      static_configs:
+                        - targets: \(yamlList([url.authority]))
+                """
+            }.joined(separator: "\n")
+        }
+        return """
+                - scheme: https
+                  tls_config:
+                    ca_file: alertmanager-authority.pem
+                    cert_file: alertmanager-client.pem
+                    key_file: alertmanager-client.key
+                  static_configs:
+                    - targets: \(yamlList(plan.machines.map { $0.address(.alertmanager) }))
+            """
+    }
+}

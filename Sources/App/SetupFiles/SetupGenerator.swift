@@ -1,0 +1,49 @@
+/// Makes all files of a plan. Below a machine's `etc/`, they have the paths that they get on the machine.
+struct SetupGenerator {
+    let plan: SetupPlan
+    let directory: SetupDirectory
+    /// Of this program.
+    let version: String
+    var authorities: Authorities
+    /// Paths that the settings name, and that the directory has no file for.
+    var absent: Set<String> = []
+    /// Each machine's `--web.config.file`, for Prometheus.
+    var webFiles: [String: YAMLValue] = [:]
+
+    /// - Parameter now: seconds since 1970.
+    init(_ plan: SetupPlan, in directory: SetupDirectory, version: String, now: Int64) throws {
+        (self.plan, self.directory, self.version) = (plan, directory, version)
+        authorities = try Authorities(for: plan, in: directory, now: now)
+    }
+
+    /// Without the CAs and the target list, which are written only once.
+    mutating func files() throws -> [SetupFile] {
+        var files: [SetupFile] = []
+        for machine in plan.machines {
+            var own: [SetupFile] = try nodeFiles(machine)
+            if plan.runsAlertmanager { own += try alertmanagerFiles(machine) }
+            files += own + [installer(machine, of: own)]
+        }
+        if !plan.runsAlertmanager {
+            files.append(SetupFile("alertmanager/routes.yml", plan.routes.toMerge))
+            files.append(SetupFile("alertmanager/" + AlertmanagerRoutes.mergedTemplateName, Bundled.template, mode: 0o644))
+        }
+        return files + (try prometheusFiles())
+    }
+
+    private func installer(_ machine: Machine, of files: [SetupFile]) -> SetupFile {
+        let values: [String: String] = [
+            "VERSION": version, "HOST": machine.host, "MEMBER": machine.name, "MEMBERS": plan.machines.map(\.name).joined(separator: " "),
+            "PEER": plan.machines.first { $0 != machine }?.host ?? "",
+            "LIST_HOST": ([machine] + plan.machines).first(where: plan.hasTargets)?.host ?? "",
+            "LEAST_ALERTMANAGER": plan.routes.requirement.version, "TOO_OLD": plan.routes.requirement.reason,
+            "FILES": files.map { $0.path.dropFirst(machine.name.count) }.sorted().joined(separator: "\n"),
+            "TEMPLATE": SetupPlan.targetsTemplate, "PORTS": plan.ports,
+        ]
+        let parts: [String] = Bundled.installer.utf8.split(separator: UInt8(ascii: "@"), omittingEmptySubsequences: false)
+            .map { String(decoding: $0, as: UTF8.self) }
+        var script: String = parts[0]
+        for (previous, part) in zip(parts, parts.dropFirst()) { script += values[part] ?? (values[previous] == nil ? "@" + part : part) }
+        return SetupFile(machine.name + "/install", script, mode: 0o700)
+    }
+}

@@ -1,0 +1,119 @@
+import DocumentFiles
+
+/// Reads the parts of setup.yml. Each error has its line.
+struct SetupReader {
+    let path: String
+
+    func error(_ value: YAMLValue, _ text: String) -> SetupError { SetupError("\(path):\(max(1, value.line)): \(text)") }
+
+    func check(_ value: YAMLValue, hasOnly keys: [String]) throws(SetupError) {
+        guard value.isMap || value.isEmpty else { throw error(value, "holds a value; allowed: the keys \(keys.joined(separator: ", "))") }
+        guard let unknown = value.entries.first(where: { !keys.contains($0.key) }) else { return }
+        // A line that lacks its dash or its space can make a secret a key.
+        let isWord: Bool = unknown.key.allSatisfy { $0.isLetter || $0.isNumber || "._-".contains($0) }
+        let guess: String = NearestName.suggestion(unknown.key, among: keys)
+        throw error(
+            unknown.value,
+            "\(isWord ? unknown.key.quoted : "this") is not a known key"
+                + (guess.isEmpty ? "; allowed: \(keys.joined(separator: ", "))" : guess))
+    }
+
+    func text(_ value: YAMLValue, _ key: String) throws(SetupError) -> String {
+        guard let text = value.text else { throw error(value, "\(key) is not one value; allowed: a text, in quotes if it has brackets") }
+        return text
+    }
+
+    func texts(_ value: YAMLValue?, _ key: String) throws(SetupError) -> [String] {
+        try (value?.items ?? []).map { item throws(SetupError) in try text(item, "an element of \(key)") }
+    }
+
+    func machines(_ value: YAMLValue) throws(SetupError) -> [Machine] {
+        guard value.isMap, value["machines"] == nil, value["cluster"] == nil, !value.isEmpty else {
+            throw error(value, "machines is missing or no mapping; allowed: a line NAME: HOST for each machine")
+        }
+        let arguments: [String] = try value.entries.map { entry throws(SetupError) in
+            "\(entry.key)=\(try text(entry.value, "the host of \(entry.key.quoted)"))"
+        }
+        return try located(value) { () throws(SetupError) in try Machine.all(arguments) }
+    }
+
+    func routes(_ document: YAMLValue) throws(SetupError) -> AlertmanagerRoutes {
+        let pages: [Receiver] = try receivers(document["notify"], "notify")
+        let warnings: [Receiver]? = document["warnings"] == nil ? nil : try receivers(document["warnings"], "warnings")
+        let owners: [OwnerRoute] = try (document["owners"]?.items ?? []).map(owner)
+        var heartbeat: ReceiverURL?
+        if let value = document["heartbeat"], !value.isEmpty {
+            heartbeat = try ReceiverURL(try text(value, "heartbeat"), flag: "\(path):\(value.line): heartbeat")
+        }
+        do throws(SetupError) {
+            return try AlertmanagerRoutes(pages: pages, warnings: warnings, owners: owners, heartbeat: heartbeat)
+        } catch {
+            throw SetupError("\(path): " + error.description.replacing("--", with: ""))
+        }
+    }
+
+    func flags(_ value: YAMLValue?) throws(SetupError) -> [String] {
+        try (value?.items ?? []).map { item throws(SetupError) in
+            let flag: String = try text(item, "a flag")
+            guard flag.wholeMatch(of: /--[a-z][a-z0-9.\-]*(=[A-Za-z0-9._\-:\/,=\[\]@%+]*)?/.matchingSemantics(.unicodeScalar)) != nil else {
+                throw error(item, "this is not a flag; allowed: --name or --name=value, without spaces or quotes")
+            }
+            return flag
+        }
+    }
+
+    func settings(_ document: YAMLValue, of machines: [Machine]) throws(SetupError) -> [String: NodeSettings] {
+        let common: NodeSettings = try settings(document["settings"])
+        let own: YAMLValue = document["machine-settings"] ?? .nothing
+        try check(own, hasOnly: machines.map(\.name))
+        var all: [String: NodeSettings] = [:]
+        for machine in machines { all[machine.name] = common.overridden(by: try settings(own[machine.name])) }
+        return all
+    }
+
+    private func settings(_ value: YAMLValue?) throws(SetupError) -> NodeSettings {
+        let settings: NodeSettings = try NodeSettings(value ?? .nothing, path: path)
+        if let entry = settings.entries.first(where: { NodeSettings.generatedKeys.contains($0.key) }) {
+            throw error(entry.value, "\(entry.key) cannot be set, because init chooses it")
+        }
+        return settings
+    }
+
+    private func owner(_ value: YAMLValue) throws(SetupError) -> OwnerRoute {
+        try check(value, hasOnly: ["name", "matchers", "notify"])
+        guard let name = value["name"]?.text, value["notify"] != nil else {
+            throw error(value, "an owner needs name, matchers and notify. To tell nobody, write notify: []")
+        }
+        let matchers: [String] = try texts(value["matchers"], "matchers")
+        let receivers: [Receiver] = try receivers(value["notify"], "notify")
+        return try located(value) { () throws(SetupError) in try OwnerRoute(name: name, matchers: matchers, receivers: receivers) }
+    }
+
+    private func receivers(_ value: YAMLValue?, _ key: String) throws(SetupError) -> [Receiver] {
+        var receivers: [Receiver] = []
+        for item in value?.items ?? [] {
+            let flag: String = "\(path):\(item.line): \(key)"
+            if let text = item.text {
+                receivers.append(try Receiver(text, flag: flag))
+                continue
+            }
+            guard !item.entries.isEmpty, item.entries.allSatisfy({ $0.key.hasSuffix("_configs") }) else {
+                throw error(item, "this is not a receiver; allowed: a URL, or a key of Alertmanager's such as opsgenie_configs")
+            }
+            for entry in item.entries {
+                for settings in entry.value.items {
+                    receivers.append(try Receiver(integration: String(entry.key.dropLast(8)), settings: settings.flow, flag: flag))
+                }
+            }
+        }
+        return receivers
+    }
+
+    private func located<Value>(_ value: YAMLValue, _ read: () throws(SetupError) -> Value) throws(SetupError) -> Value {
+        do throws(SetupError) {
+            return try read()
+        } catch {
+            throw self.error(value, error.description)
+        }
+    }
+}

@@ -1,0 +1,112 @@
+import DocumentFiles
+
+/// A YAML tree that can be compared, changed and written again. Neither lines nor the order of keys count in a comparison.
+struct YAMLValue: Equatable, Sendable {
+    var content: Content
+    /// 0 for a value that no file has.
+    var line: Int = 0
+
+    enum Content: Sendable {
+        case nothing
+        case text(String)
+        case list([YAMLValue])
+        case map([Entry])
+    }
+
+    struct Entry: Sendable {
+        let key: String
+        var value: YAMLValue
+    }
+
+    static let nothing: YAMLValue = YAMLValue(content: .nothing)
+    private static let maximumBytes: Int = 2 << 20
+
+    static func text(_ text: String) -> YAMLValue { YAMLValue(content: .text(text)) }
+    static func list(_ items: [YAMLValue]) -> YAMLValue { YAMLValue(content: .list(items)) }
+    static func texts(_ texts: [String]) -> YAMLValue { list(texts.map(text)) }
+    static func map(_ entries: [Entry]) -> YAMLValue { YAMLValue(content: .map(entries)) }
+
+    /// - Parameter path: what errors call the file.
+    static func read(_ bytes: [UInt8], path: String) throws(SetupError) -> YAMLValue {
+        do throws(ListProblem) {
+            let document: YAMLList.Document = try YAMLList.read(try ListFile.decoded(bytes), maximumBytes: maximumBytes)
+            if let second = document.second { throw ListProblem(place: second, text: "a second document begins here; allowed: one") }
+            return value(of: document.root, line: document.root.place.line)
+        } catch {
+            throw SetupError("\(path):\((error.place ?? .start).line): \(error.text)")
+        }
+    }
+
+    var text: String? { if case .text(let text) = content { text } else { nil } }
+    var entries: [Entry] { if case .map(let entries) = content { entries } else { [] } }
+    var isMap: Bool { if case .map = content { true } else { false } }
+    var isList: Bool { if case .list = content { true } else { false } }
+
+    /// A single value counts as a list of one.
+    var items: [YAMLValue] {
+        switch content {
+        case .nothing: []
+        case .list(let items): items
+        case .text, .map: [self]
+        }
+    }
+
+    var isEmpty: Bool { isMap ? entries.isEmpty : items.isEmpty }
+
+    /// Nil removes the key.
+    subscript(key: String) -> YAMLValue? {
+        get { entries.first { $0.key == key }?.value }
+        set {
+            var changed: [Entry] = entries
+            let position: Int = changed.firstIndex { $0.key == key } ?? changed.count
+            changed.replaceSubrange(position..<min(position + 1, changed.count), with: newValue.map { [Entry(key: key, value: $0)] } ?? [])
+            content = .map(changed)
+        }
+    }
+
+    /// On one line.
+    var flow: String {
+        switch content {
+        case .nothing: "null"
+        case .text(let text): YAMLValue.scalar(text)
+        case .list(let items): "[" + items.map(\.flow).joined(separator: ", ") + "]"
+        case .map(let entries): "{" + entries.map { "\(YAMLValue.scalar($0.key)): \($0.value.flow)" }.joined(separator: ", ") + "}"
+        }
+    }
+
+    /// In block style. A list of texts stays on one line while that is short.
+    var lines: [String] {
+        guard !isEmpty, text == nil else { return [flow] }
+        guard isMap else { return items.flatMap { $0.lines.enumerated().map { ($0.offset == 0 ? "- " : "  ") + $0.element } } }
+        return entries.flatMap { entry -> [String] in
+            let (key, value): (String, YAMLValue) = (YAMLValue.scalar(entry.key), entry.value)
+            let isFlat: Bool = value.isEmpty || value.text != nil || (value.items.allSatisfy { $0.text != nil } && value.flow.count < 100)
+            return isFlat ? ["\(key): \(value.flow)"] : ["\(key):"] + value.lines.map { "  " + $0 }
+        }
+    }
+
+    static func == (left: YAMLValue, right: YAMLValue) -> Bool {
+        if left.isEmpty || right.isEmpty { return left.isEmpty && right.isEmpty }
+        if left.isMap { return left.entries.count == right.entries.count && left.entries.allSatisfy { right[$0.key] == $0.value } }
+        if left.isList { return right.isList && left.items == right.items }
+        return left.text == right.text
+    }
+
+    /// The parser does not say what was quoted. Go reads a plain number or boolean into a text too, but not the reverse.
+    private static func scalar(_ text: String) -> String {
+        let isWord: Bool = text.utf8.allSatisfy { $0 < 0x80 } && text.allSatisfy { $0.isLetter || $0.isNumber || "._/-".contains($0) }
+        let isPlain: Bool = isWord && text.contains { $0.isLetter || $0.isNumber } && !text.hasPrefix("--") && text.lowercased() != "null"
+        return isPlain ? text : yamlText(text)
+    }
+
+    private static func value(of node: ListNode, line: UInt32) -> YAMLValue {
+        let content: Content =
+            switch node.content {
+            case .nothing: .nothing
+            case .text(let text): .text(text)
+            case .list(let items): .list(items.map { value(of: $0, line: $0.place.line) })
+            case .map(let entries): .map(entries.map { Entry(key: $0.key, value: value(of: $0.value, line: $0.place.line)) })
+            }
+        return YAMLValue(content: content, line: Int(line))
+    }
+}

@@ -1,0 +1,126 @@
+import CommandParsing
+import ExporterNode
+import Foundation
+import OperatorCommands
+import SetupFiles
+import StatusDocuments
+
+/// `quorum-exporter init`.
+struct InitCommand: ParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "init", abstract: "Writes the files of a cluster, with an installer for each machine.",
+        discussion: """
+              quorum-exporter init a.example b.example c.example --notify URL
+              quorum-exporter init --update
+
+            Each machine gets a directory with the configuration and certificates of its node and its Alertmanager, and the script \
+            'install', which puts them in place and starts both. Beside them are setup.yml, the CAs' keys, and optional files for \
+            Prometheus. The command contacts nobody, and needs no root.
+
+            To change anything later, edit setup.yml, run 'init --update', and install again.
+            """)
+
+    @Argument(
+        help: ArgumentHelp(
+            "1, 3, 5 or 7 host names or IP addresses, at which the machines reach each other. NAME=HOST also names the member.",
+            valueName: "machine"))
+    var machines: [String] = []
+
+    @Option(
+        help: ArgumentHelp(
+            "Who is notified; repeat it for several. The URL of Slack, Discord, Teams, ntfy or a webhook, "
+                + "'smtp://USER:PASSWORD@HOST:587?from=ADDRESS&to=ADDRESS', "
+                + "'https://api.telegram.org/botTOKEN/sendMessage?chat_id=NUMBER' or 'pagerduty:KEY'.", valueName: "url"))
+    var notify: [String] = []
+
+    @Option(
+        help: ArgumentHelp(
+            "For a URL whose host does not tell: slack, discord, teams, ntfy, telegram, pagerduty or webhook, which is the default. "
+                + "It can also precede its URL, as in ntfy+https://HOST/TOPIC.", valueName: "format"))
+    var notifyFormat: [String] = []
+
+    @Option(help: ArgumentHelp("A dead man's switch, which gets a request every minute while the cluster works.", valueName: "url"))
+    var heartbeat: String?
+
+    @Option(
+        help: ArgumentHelp("An Alertmanager that you run already; repeat it for each peer. Writes routes to merge.", valueName: "url"))
+    var alertmanager: [String] = []
+
+    @Option(name: "cluster.name", help: ArgumentHelp("The name of the cluster. Default: 'default'.", valueName: "name"))
+    var cluster: String?
+
+    @Option(help: ArgumentHelp("Where to write. Without --update, it must be new or empty.", valueName: "directory"))
+    var output: String = "setup"
+
+    @Flag(
+        help: ArgumentHelp(
+            "Writes the machines' directories again, from setup.yml. It keeps the CAs, and issues the certificates that are missing or "
+                + "near their end. In a directory of version 0.3, it first writes setup.yml."))
+    var update: Bool = false
+
+    func validate() throws {
+        guard !output.isEmpty else { throw ValidationError("--output is empty; allowed: the path of a directory") }
+        guard update || !machines.isEmpty else { throw ValidationError("Missing expected argument '<machine> ...'") }
+        guard !update || ((machines + notify + notifyFormat + alertmanager).isEmpty && heartbeat == nil && cluster == nil) else {
+            throw ValidationError("--update takes only --output DIRECTORY. Machines and receivers are in setup.yml")
+        }
+    }
+
+    func run() throws {
+        let directory: SetupDirectory = SetupDirectory(path: path)
+        let now: Int64 = SystemCalls.wallMilliseconds() / 1_000
+        let change: SetupChange =
+            update ? try SetupChange(updating: directory, version: BuildInfo.release, now: now) : try firstChange(directory, now: now)
+        // The record comes last, so that an interrupted run can be repeated.
+        for file in change.written { try write(file) }
+        for file in change.removed { try remove(file) }
+        try write(change.record)
+        print(
+            change.nextSteps.split(separator: "\n", omittingEmptySubsequences: false).map { String($0).printable }.joined(separator: "\n"))
+    }
+
+    /// `--output` without a final slash. An update also works from inside the directory.
+    private var path: String {
+        let manager: FileManager = FileManager.default
+        if update, output == "setup", !manager.fileExists(atPath: output), manager.fileExists(atPath: "ca/cluster") { return "." }
+        return output.count > 1 && output.hasSuffix("/") ? String(output.dropLast()) : output
+    }
+
+    private func firstChange(_ directory: SetupDirectory, now: Int64) throws -> SetupChange {
+        let description: SetupDescription
+        do throws(SetupError) {
+            description = try SetupDescription(
+                machines: machines, cluster: cluster ?? "default", notify: notify, formats: notifyFormat, heartbeat: heartbeat,
+                alertmanagers: alertmanager)
+        } catch {
+            throw ValidationError(error.description)
+        }
+        // Files of two runs must not mix, because each run has its own CAs.
+        if FileManager.default.fileExists(atPath: output), !isEmptyDirectory(output) {
+            throw CommandFailure(
+                description: "\(output.printable) exists, and init overwrites nothing. "
+                    + "Give another --output, or change that set-up with 'init --update'")
+        }
+        return try SetupChange(creating: description, in: directory, version: BuildInfo.release, now: now)
+    }
+
+    private func write(_ file: SetupFile) throws { try PrivateFiles.write(file.bytes, to: path + "/" + file.path, mode: file.mode) }
+
+    /// With the directories that become empty.
+    private func remove(_ file: String) throws {
+        var parts: [Substring] = file.split(separator: "/")
+        repeat {
+            try FileManager.default.removeItem(atPath: path + "/" + parts.joined(separator: "/"))
+            parts.removeLast()
+        } while !parts.isEmpty && isEmptyDirectory(path + "/" + parts.joined(separator: "/"))
+    }
+
+    private func isEmptyDirectory(_ path: String) -> Bool {
+        do {
+            return try FileManager.default.contentsOfDirectory(atPath: path).isEmpty
+        } catch {
+            // A file, or a directory that may hold anything.
+            return false
+        }
+    }
+}

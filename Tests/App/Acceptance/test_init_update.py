@@ -1,0 +1,170 @@
+"""`quorum-exporter init --update`. Tests/App/Deployment/check_first_year.py installs what it writes."""
+
+import random
+import re
+import shutil
+import subprocess
+import tarfile
+from pathlib import Path
+
+import pytest
+
+# What `init a.example b.example c.example` of 0.3 writes, with Slack and a heartbeat, and without keys and certificates.
+FORMER = Path(__file__).parent / "release-0.3.0/setup.tar.xz"
+NODE, ROUTES = "etc/quorum-exporter", "etc/prometheus/alertmanager.yml"
+WEB = "basic_auth_users: {reader: '$2y$04$abcdefghijklmnopqrstuu2r9OfJnfCsdneAXAGHnS4UpFFP8WIrW'}\n"
+
+
+class Setup:
+    def __init__(self, binary, directory):
+        self.binary, self.path = binary, directory / "setup"
+
+    def attempt(self, *words):
+        return subprocess.run([self.binary, *words], cwd=self.path.parent, capture_output=True, text=True, timeout=150)
+
+    def run(self, *words):
+        result = self.attempt(*words)
+        assert result.returncode == 0, result.stderr
+        return result.stdout
+
+    def update(self):
+        return self.run("init", "--update")
+
+    def files(self):
+        return {str(path.relative_to(self.path)): path.read_bytes() for path in self.path.rglob("*") if path.is_file()}
+
+    def text(self, path):
+        return (self.path / path).read_text()
+
+    def edit(self, pattern, old, new):
+        paths = list(self.path.glob(pattern))
+        assert paths and all(old in path.read_text() for path in paths)
+        for path in paths:
+            path.write_text(path.read_text().replace(old, new, 1))
+
+    def refusal(self):
+        before, result = self.files(), self.attempt("init", "--update")
+        assert result.returncode == 1 and "s3cret" not in result.stderr and self.files() == before
+        return result.stderr
+
+    def receivers(self, *labels):
+        command = ["amtool", "config", "routes", "test", f"--config.file=a/{ROUTES}", *labels]
+        return subprocess.check_output(command, cwd=self.path, text=True).strip()
+
+
+@pytest.fixture
+def new(binary, tmp_path):
+    setup = Setup(binary, tmp_path)
+    setup.run("init", "a.example", "--notify", "https://hooks.example/s3cret")
+    return setup
+
+
+@pytest.fixture
+def former(binary, tmp_path):
+    setup = Setup(binary, tmp_path)
+    with tarfile.open(FORMER) as archive:
+        archive.extractall(tmp_path)
+    for kind, name in [("cluster", "default"), ("alertmanager", "default-alertmanager")]:
+        setup.run("certificates", "create-authority", f"--folder=setup/ca/{kind}", f"--cluster.name={name}")
+    return setup
+
+
+def test_an_update_without_an_edit_changes_nothing_however_the_file_was_saved(new):
+    before, text = new.files(), new.text("setup.yml")
+    for saved in [text.encode(), b"\xef\xbb\xbf" + text.replace("\n", "\r\n").encode(), text.encode("utf-16")]:
+        (new.path / "setup.yml").write_bytes(saved)
+        assert "up to date" in new.update() and new.files() == before | {"setup.yml": saved}
+
+
+def test_later_machines_only_join_and_one_that_leaves_is_named(new):
+    before = new.files()
+    new.edit("setup.yml", "  a: a.example\n", "  a: a.example\n  b: b.example\n  c: c.example\n")
+    new.update()
+    assert all(new.files()[path] == content for path, content in before.items() if path.endswith((".pem", ".key")))
+    for name in "abc":
+        configuration = new.text(f"{name}/{NODE}/config.yml")
+        assert "initial-members" not in configuration and "cluster.join" in configuration and "watch.protect: true" in configuration
+    assert re.search(r"36\d\d days left", new.run("certificates", "show", f"setup/c/{NODE}/member.pem"))
+
+    new.edit("setup.yml", "  a: a.example\n", "  d: d.example\n")
+    assert re.search(r"(?s)members remove a.*\./d/install.*\./b/install", new.update())
+    assert not (new.path / "a").exists() and [path.parts[-4] for path in new.path.rglob("targets.yml")] == ["d"]
+
+
+def test_only_a_certificate_near_its_end_is_issued_again(new):
+    for days, is_renewed in [(200, False), (40, True)]:
+        new.run("certificates", "issue", "a", "--address=a.example", f"--days={days}", "--folder=setup/ca/cluster")
+        for ending in ["pem", "key"]:
+            shutil.move(new.path / f"ca/cluster/a.{ending}", new.path / f"a/{NODE}/member.{ending}")
+        before = new.text(f"a/{NODE}/member.pem")
+        new.update()
+        assert (new.text(f"a/{NODE}/member.pem") != before) == is_renewed
+    (new.path / "ca/cluster/authority.key").unlink()
+    assert "is missing" in new.refusal()
+
+
+def test_the_examples_in_the_comments_work(new):
+    files = {"web.yml": WEB, "modules.yml": "modules: {a: {prober: tcp, tcp: {tls_config: {ca_file: /etc/quorum-exporter/own.pem}}}}",
+             "own.pem": "ours", "windows.yml": "windows: []", "logo.svg": '<svg xmlns="http://www.w3.org/2000/svg"/>'}
+    for name, text in files.items():
+        (new.path / name).write_text(text)
+    examples = new.text("setup.yml").split("#existing-alertmanagers")[0]
+    (new.path / "setup.yml").write_text(re.sub(r"(?m)^#(?=[a-z]|  [^ ]|    [^ ])", "", examples))
+    assert "quorum.password" in new.update()
+    assert {name: new.text(f"a/{NODE}/{name}") for name in files} == files
+    assert new.receivers("alertname=QuorumServerDown", "team=db") == "db" and "repeat_interval: 12h" in new.text(f"a/{ROUTES}")
+    assert "--log.level=debug" in new.text("a/etc/default/prometheus-alertmanager")
+
+
+@pytest.mark.parametrize(("file", "old", "text", "message"), [
+    ("setup.yml", "\nnotify:", "\nnotfy:", r"setup.yml:\d+: .*did you mean notify"),
+    ("setup.yml", "\nsettings:", "\nsettings:\n  watch.interval: soon", "watch.interval.*soon"),
+    ("setup.yml", "\nsettings:", "\nsettings:\n  web.config.file: web.yml", "web.yml does not exist"),
+    ("setup.yml", "\nsettings:", "\nsettings:\n  web.config.file: ca/cluster/authority.key", "cannot be copied"),
+    ("setup.yml", "  a: a.example", "  b: b.example", "no machine to join"),
+    (f"a/{ROUTES}", "group_wait: 7s", "group_wait: 2s", f"(?s)edited.*a/{ROUTES}"),
+])
+def test_an_error_is_named_and_writes_nothing(new, file, old, text, message):
+    new.edit(file, old, text)
+    assert re.search(message, new.refusal())
+
+
+def test_a_damaged_file_is_read_or_refused(new):
+    draw, lines = random.Random(1), [line for line in new.text("setup.yml").splitlines() if line and not line.startswith("# ")]
+    for _ in range(12):
+        damaged, at = list(lines), draw.randrange(len(lines))
+        damaged[at] = draw.choice(["", "  ", "- ", "["]) + lines[at].lstrip("#")[:draw.randrange(1, 30)]
+        (new.path / "setup.yml").write_text("\n".join(damaged))
+        before, status = new.files(), new.attempt("init", "--update").returncode
+        assert status == 0 or (status == 1 and new.files() == before)
+
+
+def test_a_former_directory_keeps_its_receivers_routes_settings_and_cas(former):
+    former.edit(f"*/{ROUTES}", '# - {matchers: [team="db"]', '- {matchers: [team="db"]')
+    former.edit(f"*/{ROUTES}", "  - name: nobody", "  - name: nobody\n  - name: db-pager\n    pagerduty_configs: [{routing_key: s3cret}]")
+    former.edit(f"*/{ROUTES}", "group_wait: 7s", "group_wait: 2s")
+    former.edit(f"*/{NODE}/config.yml", "\nalert:", "\nweb.config.file: /etc/quorum-exporter/web.yml\nalert:")
+    former.edit(f"b/{NODE}/config.yml", "\nalert:", "\nlog: {level: debug}\nalert:")
+    for name in "abc":
+        (former.path / name / NODE / "web.yml").write_text(WEB)
+    authorities = {path: content for path, content in former.files().items() if path.startswith("ca/")}
+    former.update()
+    assert {path: content for path, content in former.files().items() if path.startswith("ca/")} == authorities
+    assert former.receivers("alertname=QuorumServerDown", "team=db") == "db-pager" and former.text("web.yml") == WEB
+    routes = former.text(f"c/{ROUTES}")
+    assert all(part in routes for part in ["group_wait: 2s", "routing_key: s3cret", "B0/s3cret", "switch.example/s3cret", "fallback"])
+    for name in "abc":
+        configuration = former.text(f"{name}/{NODE}/config.yml")
+        assert "watch.protect: true" in configuration and "web.yml" in configuration and ("debug" in configuration) == (name == "b")
+    assert "up to date" in former.update()
+
+
+@pytest.mark.parametrize(("pattern", "old", "text", "message"), [
+    (f"b/{ROUTES}", "B0/s3cret", "B1/s3cret", rf"b/{ROUTES}:\d+: .*hooks.slack.com"),
+    (f"*/{ROUTES}", '[alertname="QuorumAtRisk"]', '[alertname="Other"]', "removed or moved"),
+    (f"a/{NODE}/config.yml", "/var/lib/quorum-exporter", "/data", r"config.yml:\d+: path: /data"),
+    ("a/etc/prometheus/alertmanager.tmpl", "{{ define", "ours {{ define", r"alertmanager.tmpl:\d+: ours"),
+])
+def test_an_edit_that_cannot_be_carried_over_is_shown(former, pattern, old, text, message):
+    former.edit(pattern, old, text)
+    assert re.search(message, former.refusal())
