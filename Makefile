@@ -2,6 +2,7 @@
 
 SHELL := /bin/bash
 .DELETE_ON_ERROR:
+.PHONY: former-source former-package
 .PHONY: demo test test-bundle scenarios simulate mutants bench bench-watch soak lab build package container test-package lint
 .PHONY: test-tools docs test-notifications test-upgrade screenshots protobuf dashboard bench-dashboard bench-page test-outage test-prometheus3
 .PHONY: kubernetes test-deploy test-c-ares check-release bench-slow-disks bench-sites bench-public-page test-leaks fuzz
@@ -151,13 +152,15 @@ FORMER_FOLDER = .build-former/$(shell git rev-parse --verify --quiet $(FORMER)^0
 # A finished program takes the place of FORMER, for example the installed one.
 FORMER_BINARY ?=
 
-# Two minutes once both programs are built. The former one is kept for the next time.
-test-upgrade: servers
-	@$(call require,$(BUILD_PACKAGES))
-ifeq ($(FORMER_BINARY),)
+former-source:
 	@git rev-parse --verify --quiet $(FORMER)^0 >/dev/null || { echo "FORMER=$(FORMER) is no commit of this clone" >&2; exit 1; }
 	[ -d $(FORMER_FOLDER) ] || { rm -rf .build-former/new && mkdir -p .build-former/new && \
 		git archive $(FORMER) | tar -x -C .build-former/new && mv .build-former/new $(FORMER_FOLDER); }
+
+# Two minutes once both programs are built. The former one is kept for the next time.
+test-upgrade: servers $(if $(FORMER_BINARY),,former-source)
+	@$(call require,$(BUILD_PACKAGES))
+ifeq ($(FORMER_BINARY),)
 	@cd $(FORMER_FOLDER) && export QUORUM_COMMIT=$(shell git rev-parse --short=7 $(FORMER)) && \
 		$(call build,--product quorum-exporter $(FASTEST))
 else
@@ -255,11 +258,19 @@ container: $(if $(BINARY),,build)
 kubernetes:
 	packaging/kubernetes/monitoring/generate-rule rules/quorum.rules.yml >packaging/kubernetes/monitoring/prometheus-rule.yaml
 
+# A finished Debian package takes the place of FORMER.
+FORMER_PACKAGE ?=
+
+former-package: former-source
+	ls $(FORMER_FOLDER)/.build-package/*.deb 2>/dev/null || \
+		$(MAKE) -C $(FORMER_FOLDER) package QUORUM_COMMIT=$(shell git rev-parse --short=7 $(FORMER))
+
 # The first run bootstraps Debian 12 and 13 in ROOTS, by default .build-roots. The guide mostly waits, so it runs beside the rest.
-test-package: package container .build-release/unicode.flags $(PYTHON_READY)
+test-package: package container .build-release/unicode.flags $(PYTHON_READY) $(if $(FORMER_PACKAGE),,former-package)
 	@$(call require,debootstrap buildah systemd-container iproute2 procps openssh-client openssl python3)
 	packaging/tests/base-system bookworm
-	$(CHECK_DEPLOYMENT) Tests/App/Deployment/check_guide.py & \
+	FORMER_PACKAGE="$(or $(FORMER_PACKAGE),$$(ls $(FORMER_FOLDER)/.build-package/*.deb))" \
+		$(CHECK_DEPLOYMENT) Tests/App/Deployment/check_{guide,installer,first_year}.py & \
 	packaging/tests/compare-foundation $$(cat .build-release/unicode.flags) && \
 	$(CHECK_DEPLOYMENT) Tests/App/Deployment/check_packages.py; \
 	status=$$?; wait $$! && exit $$status
