@@ -35,7 +35,7 @@ package enum PrivateFiles {
     }
 
     /// - Parameter former: a file whose owner and mode the new one gets.
-    static func write(_ bytes: [UInt8], to path: String, mode: mode_t, like former: stat? = nil) throws(CommandFailure) {
+    package static func write(_ bytes: [UInt8], to path: String, mode: mode_t, like former: stat? = nil) throws(CommandFailure) {
         let new = path + ".new"
         try makeFolder(of: path)
         _ = unsafe unlink(new)
