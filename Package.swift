@@ -66,7 +66,8 @@ let targets: [Target] = [
         dependencies: ["ClusterHealth", "DocumentFiles", "ProbeOptions", "RaftCore", "Redaction", "StatusDocuments"],
         path: "Sources/Health/MaintenanceCalendar", swiftSettings: cold),
     .testTarget(
-        name: "AlertingTests", dependencies: ["Alerting", "ClusterHealth", "RaftCore", "RegularExpressions", "StatusDocuments", "TestSupport"],
+        name: "AlertingTests",
+        dependencies: ["Alerting", "ClusterHealth", "RaftCore", "RegularExpressions", "StatusDocuments", "TestSupport"],
         path: "Tests/Health/AlertingTests"),
     .testTarget(
         name: "ClusterHealthTests", dependencies: ["ClusterHealth", "HealthTwin", "ProbeScheduling", "RaftCore"],
@@ -171,6 +172,12 @@ let targets: [Target] = [
     .target(name: "StatusDocuments", path: "Sources/Web/StatusDocuments"),
     .target(name: "StatusPage", dependencies: ["EmbeddedFiles"], path: "Sources/Web/StatusPage", exclude: ["Resources"]),
     .target(
+        name: "ViewDocuments",
+        dependencies: [
+            "ClusterHealth", "DocumentFiles", "MetricCatalog", "NodeReplica", "ProbeKinds", "PublicPage", "RaftCore", "Redaction",
+            "StatusDocuments", "WatchList", "WireFormat",
+        ], path: "Sources/Web/ViewDocuments"),
+    .target(
         name: "WebSecurity", dependencies: ["CCrypt", "Certificates", "ExporterConfiguration", "TLS"], path: "Sources/Web/WebSecurity"),
     .testTarget(
         name: "MetricsServerTests",
@@ -196,7 +203,8 @@ let targets: [Target] = [
             "EmbeddedFiles", "EventLoops", "ExporterConfiguration", "Exposition", "HealthProbes", "Lifecycle", "LogStorage", "Logging",
             "MaintenanceCalendar", "MetricCatalog", "MetricsServer", "NameResolution", "NodeReplica", "ProbeHTTP", "ProbeKinds",
             "ProbeOptions", "ProbeRuntime", "PrometheusTargets", "PublicPage", "RaftCore", "Redaction", "RegularExpressions",
-            "ScrapeRendering", "StatusDocuments", "StatusPage", "Streams", "TargetProbes", "WatchList", "WebSecurity", "WireFormat", "Zlib",
+            "ScrapeRendering", "StatusDocuments", "StatusPage", "Streams", "TargetProbes", "ViewDocuments", "WatchList", "WebSecurity",
+            "WireFormat", "Zlib",
         ], path: "Sources/App/ExporterNode"),
     .target(
         name: "OperatorCommands",
@@ -213,7 +221,7 @@ let targets: [Target] = [
         dependencies: [
             "Addresses", "CProcessStart", "ClusterHealth", "CommandParsing", "DemoCluster", "DocumentFiles", "ExporterConfiguration",
             "ExporterNode", "NameResolution", "OperatorCommands", "ProbeKinds", "ProbeOptions", "ProbeRuntime", "Redaction", "SetupFiles",
-            "StatusDocuments", "TargetProbes", "WatchList", "WireFormat",
+            "StatusDocuments", "TargetProbes", "ViewDocuments", "WatchList", "WireFormat",
         ], path: "Sources/App/quorum-exporter", swiftSettings: cold),
     .testTarget(
         name: "DemoClusterTests",
@@ -234,7 +242,7 @@ let targets: [Target] = [
             "Alerting", "Certificates", "ClusterHealth", "ClusterTransport", "DocumentFiles", "EventLoops", "ExporterConfiguration",
             "ExporterNode", "Exposition", "HealthProbes", "Lifecycle", "LogStorage", "Logging", "MetricCatalog", "MetricsServer",
             "NodeReplica", "ProbeRuntime", "PublicPage", "RaftCore", "ScrapeRendering", "StatusDocuments", "Streams", "TargetProbes",
-            "TestSupport", "WatchList", "WebSecurity", "WireFormat",
+            "TestSupport", "ViewDocuments", "WatchList", "WebSecurity", "WireFormat",
         ], path: "Tests/App/ExporterNodeTests"),
     .testTarget(
         name: "OperatorCommandsTests",

@@ -4,6 +4,7 @@ import NodeReplica
 import RaftCore
 import Redaction
 import StatusDocuments
+import ViewDocuments
 import WireFormat
 
 extension AdminRoutes {

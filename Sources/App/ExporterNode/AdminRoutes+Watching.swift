@@ -6,6 +6,7 @@ import ProbeKinds
 import RaftCore
 import Redaction
 import StatusDocuments
+import ViewDocuments
 import WatchList
 import WireFormat
 

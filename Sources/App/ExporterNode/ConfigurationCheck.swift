@@ -11,6 +11,7 @@ import ProbeKinds
 import RaftCore
 import StatusDocuments
 import Streams
+import ViewDocuments
 import WatchList
 import WebSecurity
 

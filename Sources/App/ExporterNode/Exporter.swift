@@ -13,6 +13,7 @@ import ProbeRuntime
 import RaftCore
 import ScrapeRendering
 import TargetProbes
+import ViewDocuments
 import WatchList
 import WebSecurity
 import WireFormat
@@ -268,8 +269,10 @@ public enum Exporter {
         let setup: SetupWatch = SetupWatch(
             configuration, driver: driver, ownList: ownList, transport: transport, security: security, logger: logger)
         let documents = Documents(
-            own: own, clusterName: configuration.cluster.name, startedAt: startedAt, staleAfter: configuration.health.downAfter,
-            startPatience: max(.seconds(10), configuration.raft.electionTimeout * 4),
+            own: own, clusterName: configuration.cluster.name, version: BuildInfo.version,
+            freshness: ViewFreshness(
+                startedAt: startedAt, staleAfter: configuration.health.downAfter,
+                startPatience: max(.seconds(10), configuration.raft.electionTimeout * 4)),
             explainer: TargetExplainer(modules: modules, watcher: watcher))
         let alerts: AlertService? = AlertService(configuration, driver: driver, documents: documents, watcher: watcher, logger: logger)
         let silences: SilenceService? = alerts.map { SilenceService($0, driver: driver, titles: documents.titleCache, logger: logger) }

@@ -5,6 +5,7 @@ import MetricCatalog
 import NodeReplica
 import RaftCore
 import StatusDocuments
+import ViewDocuments
 
 // The log for people: one line for each event, in the words of the documentation. Steps on the way to it are for the level `debug`.
 

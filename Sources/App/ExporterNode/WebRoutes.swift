@@ -10,6 +10,7 @@ import RaftCore
 import ScrapeRendering
 import StatusDocuments
 import StatusPage
+import ViewDocuments
 
 /// What the node answers over HTTP, as routes for a server that knows nothing of it.
 struct WebRoutes: Sendable {
@@ -174,7 +175,7 @@ struct WebRoutes: Sendable {
         // Last: it names the nodes that are waited for.
         let now = SystemClock.moment()
         document.headline = HeadlineDocument(
-            document, documents.replicatedView(snapshot, at: now), isStarting: documents.isStarting(snapshot, at: now))
+            document, documents.replicatedView(snapshot, at: now), isStarting: documents.freshness.isStarting(snapshot, at: now))
         return try json(document)
     }
 
@@ -202,10 +203,12 @@ struct WebRoutes: Sendable {
             return try json(ErrorDocument(error: "bad_request", message: error.text), status: 400)
         }
         let snapshot = driver.snapshot
-        let age = documents.age(of: snapshot, at: SystemClock.moment())
+        let age = documents.freshness.age(of: snapshot, at: SystemClock.moment())
         var document: TargetsDocument = documents.targets(snapshot.view, question, age: age, serveLimit: snapshot.serveLimit)
         let silenced: SilenceSummary? = silences?.summary
-        for position in document.targets.indices { document.targets[position].silences = silenced?.ids(of: document.targets[position].name) }
+        for position in document.targets.indices {
+            document.targets[position].silences = silenced?.ids(of: document.targets[position].name)
+        }
         return try json(document)
     }
 

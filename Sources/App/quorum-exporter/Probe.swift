@@ -13,6 +13,7 @@ import ProbeRuntime
 import Redaction
 import StatusDocuments
 import TargetProbes
+import ViewDocuments
 import WatchList
 import WireFormat
 

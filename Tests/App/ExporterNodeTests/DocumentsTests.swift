@@ -5,13 +5,15 @@ import StatusDocuments
 import Testing
 
 @testable import ExporterNode
+@testable import ViewDocuments
 
 /// The cluster in the API, as the leader `a` has it. `b` is down and in maintenance, and `c` is a learner.
 @Suite struct DocumentsTests {
     private let documents = Documents(
-        own: testedNode, clusterName: "test",
-        startedAt: Moment(monotonic: MonotonicInstant(nanoseconds: 0), wall: WallTime(milliseconds: 1_000)), staleAfter: .seconds(3),
-        startPatience: .seconds(10))
+        own: testedNode, clusterName: "test", version: BuildInfo.version,
+        freshness: ViewFreshness(
+            startedAt: Moment(monotonic: MonotonicInstant(nanoseconds: 0), wall: WallTime(milliseconds: 1_000)), staleAfter: .seconds(3),
+            startPatience: .seconds(10)))
 
     /// - Parameter own: the asked node as the cluster has it.
     private func snapshot(own: Membership.Member = testedNode) -> ReplicaSnapshot {
@@ -158,9 +160,9 @@ import Testing
         for (second, isStarting) in [(Int64(0), true), (9, true), (11, false), (3_600, false)] {
             let moment = Moment(monotonic: MonotonicInstant(nanoseconds: second * 1_000_000_000), wall: WallTime(milliseconds: 0))
             snapshot.caughtUp = false
-            #expect(documents.isStarting(snapshot, at: moment) == isStarting, "after \(second) s")
+            #expect(documents.freshness.isStarting(snapshot, at: moment) == isStarting, "after \(second) s")
             snapshot.caughtUp = true
-            #expect(!documents.isStarting(snapshot, at: moment), "after \(second) s")
+            #expect(!documents.freshness.isStarting(snapshot, at: moment), "after \(second) s")
         }
     }
 
@@ -196,6 +198,6 @@ import Testing
         let moment = Moment(monotonic: MonotonicInstant(nanoseconds: now * 1_000_000_000), wall: WallTime(milliseconds: (now + 1) * 1_000))
         let view = documents.replicatedView(snapshot, at: moment)
         #expect(view.ageSeconds == age && view.isStale == isStale && view.isProven == false)
-        #expect(documents.isStarting(snapshot, at: moment) == !caughtUp)
+        #expect(documents.freshness.isStarting(snapshot, at: moment) == !caughtUp)
     }
 }

@@ -11,6 +11,7 @@ import WireFormat
 
 @testable import ExporterNode
 @testable import MetricsServer
+@testable import ViewDocuments
 
 /// The pages and commands of a node that leads alone, without a server before them.
 struct LonePages {
@@ -66,7 +67,8 @@ func withLonePages(
                 startedAt: SystemClock.wall()), member: testedNode.name, isStopping: isStopping, watcher: watcher,
             ownList: OwnListFiles(patterns: []), divergedAt: nil)
         let documents = Documents(
-            own: testedNode, clusterName: "test", startedAt: SystemClock.moment(), staleAfter: .seconds(30), startPatience: .seconds(3_600))
+            own: testedNode, clusterName: "test", version: BuildInfo.version,
+            freshness: ViewFreshness(startedAt: SystemClock.moment(), staleAfter: .seconds(30), startPatience: .seconds(3_600)))
         let pages = WebRoutes(
             driver: driver, facts: facts, renderer: ScrapeRenderer(), documents: documents, telemetry: telemetry,
             telemetryPath: "/metrics", proofBudget: LonePages.proofBudget)

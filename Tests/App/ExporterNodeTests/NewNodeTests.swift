@@ -8,6 +8,7 @@ import TestSupport
 import Testing
 
 @testable import ExporterNode
+@testable import ViewDocuments
 
 /// A node before its first cluster.
 @Suite(.idlePool, .timeLimit(.minutes(5))) struct NewNodeTests {
@@ -16,8 +17,10 @@ import Testing
         try await withLonePages { running in
             try await withNewNode(start, peers: peers) { driver in
                 let documents = Documents(
-                    own: testedNode, clusterName: "test", startedAt: SystemClock.moment(), staleAfter: .seconds(30),
-                    startPatience: .seconds(10))
+                    own: testedNode, clusterName: "test", version: BuildInfo.version,
+                    freshness: ViewFreshness(
+                        startedAt: SystemClock.moment(), staleAfter: .seconds(30),
+                        startPatience: .seconds(10)))
                 let routes = WebRoutes(
                     driver: driver, facts: running.facts, renderer: ScrapeRenderer(), documents: documents,
                     telemetry: running.facts.telemetry, telemetryPath: "/metrics", proofBudget: .seconds(10))

@@ -5,6 +5,7 @@ import StatusDocuments
 import Testing
 
 @testable import ExporterNode
+@testable import ViewDocuments
 
 @Suite struct PublicSelectionTests {
     private var history: AutumnHistory

@@ -5,11 +5,13 @@ import StatusDocuments
 import Testing
 
 @testable import ExporterNode
+@testable import ViewDocuments
 
 /// Watched servers in the API.
 @Suite struct TargetDocumentsTests {
     private let documents = Documents(
-        own: testedNode, clusterName: "test", startedAt: SystemClock.moment(), staleAfter: .seconds(3), startPatience: .seconds(10))
+        own: testedNode, clusterName: "test", version: BuildInfo.version,
+        freshness: ViewFreshness(startedAt: SystemClock.moment(), staleAfter: .seconds(3), startPatience: .seconds(10)))
 
     /// Forty servers in four racks. Those of rack r1 are down.
     ///

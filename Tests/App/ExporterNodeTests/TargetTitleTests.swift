@@ -2,6 +2,7 @@ import ClusterHealth
 import Testing
 
 @testable import ExporterNode
+@testable import ViewDocuments
 
 @Suite struct TargetTitleTests {
     private static func target(_ name: String, _ address: String, module: String = "", job: String = "", title: String? = nil) -> Target {

@@ -12,6 +12,7 @@ import Testing
 @testable import MetricsServer
 @testable import NodeReplica
 @testable import TargetProbes
+@testable import ViewDocuments
 
 /// Scrapes, and the routes as a whole.
 @Suite(.idlePool, .timeLimit(.minutes(5))) struct WebRoutesTests {
@@ -23,7 +24,8 @@ import Testing
             telemetry: facts.telemetry, probes: facts.probes, log: facts.log, reloader: facts.reloader, member: facts.member,
             isStopping: facts.isStopping, watcher: watcher ?? facts.watcher, ownList: facts.ownList, divergedAt: divergedAt)
         let documents = Documents(
-            own: testedNode, clusterName: "test", startedAt: SystemClock.moment(), staleAfter: .seconds(30), startPatience: .seconds(10))
+            own: testedNode, clusterName: "test", version: BuildInfo.version,
+            freshness: ViewFreshness(startedAt: SystemClock.moment(), staleAfter: .seconds(30), startPatience: .seconds(10)))
         return WebRoutes(
             driver: pages.driver, facts: source, renderer: ScrapeRenderer(), documents: documents, telemetry: facts.telemetry,
             telemetryPath: "/numbers", proofBudget: .seconds(10)

@@ -21,8 +21,10 @@ extension AdminRoutes {
             var result: AlertingDocument.Alertmanager = found
             if result.error == nil {
                 // A test alert may arrive where others are dropped.
-                let others: [String] = (standing.failingReceivers ?? []).filter { Set($0.receivers).isDisjoint(with: result.testReceivers ?? []) }
-                    .map(\.words)
+                let others: [String] = (standing.failingReceivers ?? []).filter {
+                    Set($0.receivers).isDisjoint(with: result.testReceivers ?? [])
+                }
+                .map(\.words)
                 result.warning = standing.error ?? standing.warning ?? (others.isEmpty ? nil : "notifications \(Words.list(others)) fail")
                 let used: [String] = (result.testReceivers ?? []) + (result.heartbeatReceivers ?? [])
                 result.emptyReceivers = before[position].roles?.all.filter(\.integrations.isEmpty).map(\.name).filter(used.contains)

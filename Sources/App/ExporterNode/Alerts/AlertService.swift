@@ -5,6 +5,7 @@ import Lifecycle
 import Logging
 import NodeReplica
 import RaftCore
+import ViewDocuments
 import WireFormat
 
 /// Posts the cluster's alerts to Alertmanager. docs/alerting.md describes the protocol.
@@ -86,13 +87,13 @@ struct AlertService: Service {
     private var hasView: Bool {
         let snapshot: ReplicaSnapshot = driver.snapshot
         return snapshot.caughtUp
-            && !documents.isStale(documents.age(of: snapshot, at: SystemClock.moment()), serveLimit: snapshot.serveLimit)
+            && !documents.freshness.isStale(snapshot, at: SystemClock.moment())
     }
 
     private var unreachedWithoutView: [String]? {
         let (snapshot, now): (ReplicaSnapshot, Moment) = (driver.snapshot, SystemClock.moment())
-        let running: Duration = now.monotonic - documents.startedAt.monotonic
-        let age: Duration = snapshot.caughtUp ? documents.age(of: snapshot, at: now) ?? running : running
+        let running: Duration = now.monotonic - documents.freshness.startedAt.monotonic
+        let age: Duration = snapshot.caughtUp ? documents.freshness.age(of: snapshot, at: now) ?? running : running
         guard age >= Self.leaderTimeout else { return nil }
         return snapshot.status.membership?.members.filter { $0.id != snapshot.status.id && snapshot.peers[$0.id]?.isUp != true }.map(\.name)
             .sorted()

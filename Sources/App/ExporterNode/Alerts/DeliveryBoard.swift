@@ -23,6 +23,13 @@ final class DeliveryBoard: Sendable {
 
     func describe(in sample: inout HealthSample) { with { $0.describe(in: &sample, at: $1) } }
 
+    /// The URLs whose configuration is not that of most. Without a majority, all that can be read.
+    var differingAlertmanagers: [String] {
+        let hashes: [String?] = with { $0.reports(at: $1) }.map(\.configurationHash)
+        let known: Int = hashes.count { $0 != nil }
+        return zip(urls, hashes).filter { _, hash in hash != nil && 2 * hashes.count { $0 == hash } <= known }.map(\.0)
+    }
+
     var facts: AlertingFacts {
         let state: State = state
         let alertmanagers: [AlertingFacts.Alertmanager] = zip(urls, state.reports).map { url, report in

@@ -4,6 +4,7 @@ import MetricsServer
 import NodeReplica
 import RaftCore
 import StatusDocuments
+import ViewDocuments
 
 extension WebRoutes {
     /// How long a request waits for the other probers.
@@ -79,8 +80,10 @@ extension WebRoutes {
     }
 
     private func freshness(of snapshot: ReplicaSnapshot) -> (ageSeconds: Double?, isStale: Bool, isBlind: Bool) {
-        let age = documents.age(of: snapshot, at: SystemClock.moment())
-        return (age.map { $0 / .seconds(1) }, documents.isStale(age, serveLimit: snapshot.serveLimit), snapshot.view.roster.isBlind)
+        let age = documents.freshness.age(of: snapshot, at: SystemClock.moment())
+        return (
+            age.map { $0 / .seconds(1) }, documents.freshness.isStale(age, serveLimit: snapshot.serveLimit), snapshot.view.roster.isBlind
+        )
     }
 
     private func badRequest(_ message: String) throws -> WebResponse {

@@ -5,6 +5,7 @@ import Logging
 import MaintenanceCalendar
 import ProbeOptions
 import StatusDocuments
+import ViewDocuments
 
 /// The node's recurring windows: those of the last good reading of `--maintenance.file`.
 typealias ActiveWindows = SharedFile<WindowFile>

@@ -4,6 +4,7 @@ import MetricsServer
 import NodeReplica
 import RaftCore
 import StatusDocuments
+import ViewDocuments
 import WireFormat
 
 extension AdminRoutes {

@@ -3,11 +3,14 @@ import ProbeKinds
 import ProbeRuntime
 import StatusDocuments
 import TargetProbes
+import ViewDocuments
 
 /// Adds to a target's document what only this node knows: the kind of its module, and why it is down or unknown.
-struct TargetExplainer: Sendable {
+struct TargetExplainer: OwnResults {
     let modules: ActiveModules
     let watcher: TargetWatcher
+
+    func latencies() -> (TargetID) -> Duration? { { [measurements = watcher.measurements] id in measurements?.recent(of: id).latency } }
 
     func explain(_ document: inout TargetDocument, _ target: Target, id: TargetID, isProbedHere: Bool) {
         let modules = modules.current

@@ -6,6 +6,7 @@ import ProbeKinds
 import ProbeRuntime
 import RaftCore
 import TargetProbes
+import ViewDocuments
 
 /// blackbox_exporter's `/probe`: the committed verdict where there is one, otherwise a probe by this node alone, unless the
 /// target names other probers.
@@ -88,7 +89,7 @@ struct ProbeRoute: Service {
 
     private func verdict(on target: Target) -> ProbeResponse? {
         let snapshot = driver.snapshot
-        guard !documents.isStale(documents.age(of: snapshot, at: SystemClock.moment()), serveLimit: snapshot.serveLimit),
+        guard !documents.freshness.isStale(snapshot, at: SystemClock.moment()),
             let (id, isUp, isProbedHere) = index.verdict(on: target, in: snapshot.view.roster, at: proberName(in: snapshot))
         else { return nil }
         guard isProbedHere else { return ProbeResponse(isUp: isUp, isVerdict: true, result: nil) }

@@ -3,6 +3,7 @@ import MetricsServer
 import NodeReplica
 import Redaction
 import StatusDocuments
+import ViewDocuments
 import WireFormat
 
 extension AdminRoutes {

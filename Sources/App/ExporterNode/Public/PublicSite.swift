@@ -8,6 +8,7 @@ import MetricsServer
 import NodeReplica
 import PublicPage
 import StatusDocuments
+import ViewDocuments
 import Zlib
 
 /// The routes of the public port. All requests share one rendered copy, so a flood costs little more than its sockets.
@@ -125,8 +126,8 @@ actor PublicSite {
     private nonisolated func render() throws -> Copy {
         let snapshot: ReplicaSnapshot = driver.snapshot
         let selection: PublicSelection = PublicSelection(snapshot.view.roster.targets)
-        let isStale: Bool = documents.isStale(documents.age(of: snapshot, at: SystemClock.moment()), serveLimit: snapshot.serveLimit)
-        let staleAfter: Duration = max(documents.staleAfter, snapshot.serveLimit ?? .zero)
+        let isStale: Bool = documents.freshness.isStale(snapshot, at: SystemClock.moment())
+        let staleAfter: Duration = documents.freshness.maximumAge(serveLimit: snapshot.serveLimit)
         var document: PublicDocument = selection.document(
             snapshot.view, isStale: isStale, staleAfter: staleAfter, showsDegraded: look.showsDegraded)
         (document.name, document.link, document.logo) = (look.name, look.link, look.logo.map { _ in "logo" })

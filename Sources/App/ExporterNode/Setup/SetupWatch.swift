@@ -58,7 +58,19 @@ final class SetupWatch: Service {
     func document(_ snapshot: ReplicaSnapshot, deliveries: DeliveryBoard?) -> SetupDocument? {
         var document: SetupDocument = SetupDocument(comparing: snapshot.view, own: snapshot.status.id, now: SystemClock.wall())
         document.certificateErrors = certificates.withLock { $0.errors.isEmpty ? nil : $0.errors }
+        if let urls = deliveries?.differingAlertmanagers, !urls.isEmpty {
+            document.differingAlertmanagers = urls.map { Self.machine(at: $0, among: snapshot.status.membership?.members ?? []) }
+        }
         return document == SetupDocument() ? nil : document
+    }
+
+    /// The only member with the URL's host, or else the URL.
+    private static func machine(at url: String, among members: [Membership.Member]) -> String {
+        guard let authority = WebURL(url)?.authority else { return url }
+        let there: [Membership.Member] = members.filter { member in
+            member.address.lastIndex(of: ":").map { (authority + ":").hasPrefix(member.address[...$0]) } ?? false
+        }
+        return there.count == 1 ? there[0].name : url
     }
 
     private var expiring: [(name: String, seconds: Int64)] {

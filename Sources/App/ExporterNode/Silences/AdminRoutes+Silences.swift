@@ -5,6 +5,7 @@ import NodeReplica
 import RaftCore
 import Redaction
 import StatusDocuments
+import ViewDocuments
 
 // Silences live in Alertmanager alone, so these need neither a leader nor a quorum.
 extension AdminRoutes {
@@ -81,12 +82,15 @@ extension AdminRoutes {
         await session.change(scope.service.board) { alertmanager, existing in
             let end: Timestamp = Timestamp(milliseconds: alertmanager.now + seconds * 1_000)
             ends.append(end)
-            return SilencePlan(silencing: alerts, as: Silence(author: author, comment: comment, end: end), sender: scope.sender, existing: existing)
+            return SilencePlan(
+                silencing: alerts, as: Silence(author: author, comment: comment, end: end), sender: scope.sender, existing: existing)
         }
         var notes: [String] = Self.notes(onSilencing: alerts)
         let interval: Duration? = session.alertmanagers.compactMap { $0.routing?.repeatInterval(of: alerts) }.max()
         if let end = ends.first { notes.append(Self.reminder(after: end, of: seconds, repeatInterval: interval)) }
-        if firing.leavesMass { notes.append("QuorumMostServersDown still notifies, until every target that is down is silenced: use --all.") }
+        if firing.leavesMass {
+            notes.append("QuorumMostServersDown still notifies, until every target that is down is silenced: use --all.")
+        }
         if !firing.waiting.isEmpty { notes.append("Not silenced, because no alert fires yet: \(scope.title(of: firing.waiting)).") }
         let members: [String] = alerts.map { $0.labels["member"] }.filter { !$0.isEmpty }
         let subject: String = Self.names(of: alerts) + (members.isEmpty ? "" : " of \(scope.title(of: members))")
@@ -129,7 +133,9 @@ extension AdminRoutes {
             throw refusal(409, "no_silence", (why + session.errors).joined(separator: "; "))
         }
         let named: Set<String> = Set(released).intersection(scope.chosen.names)
-        let message: String = "ended the silence of " + (named.isEmpty ? scope.chosen.alertName ?? Words.list(Set(released).sorted()) : scope.title(of: Array(named)))
+        let message: String =
+            "ended the silence of "
+            + (named.isEmpty ? scope.chosen.alertName ?? Words.list(Set(released).sorted()) : scope.title(of: Array(named)))
         var document: SilenceOutcomeDocument = try await outcome(message, notes: [], session, scope)
         document.errors += left
         return document

@@ -1,6 +1,7 @@
 import Alerting
 import ClusterHealth
 import Synchronization
+import ViewDocuments
 
 /// The silences that this node has last read, and what they cover.
 actor SilenceBoard {

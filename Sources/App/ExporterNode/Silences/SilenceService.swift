@@ -3,6 +3,7 @@ import ExporterConfiguration
 import Lifecycle
 import Logging
 import NodeReplica
+import ViewDocuments
 
 /// Reads the silences of each Alertmanager on every node, apart from the posting of alerts.
 ///

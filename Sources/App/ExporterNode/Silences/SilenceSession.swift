@@ -31,7 +31,9 @@ struct SilenceSession {
     private static let gossipTimeout: Duration = .seconds(3)
 
     init(_ settings: NodeConfiguration.Alerts, readsAlerts: Bool) async {
-        let clients: [AlertmanagerClient] = settings.alertmanagers.map { AlertmanagerClient(url: $0, settings: settings, timeout: Self.timeout) }
+        let clients: [AlertmanagerClient] = settings.alertmanagers.map {
+            AlertmanagerClient(url: $0, settings: settings, timeout: Self.timeout)
+        }
         alertmanagers = await clients.each { await Self.survey($0, settings, readsAlerts: readsAlerts) }
     }
 
@@ -65,7 +67,8 @@ struct SilenceSession {
         }
     }
 
-    private static func survey(_ client: AlertmanagerClient, _ settings: NodeConfiguration.Alerts, readsAlerts: Bool) async -> Alertmanager {
+    private static func survey(_ client: AlertmanagerClient, _ settings: NodeConfiguration.Alerts, readsAlerts: Bool) async -> Alertmanager
+    {
         var one: Alertmanager = Alertmanager(client: client)
         do throws(AlertmanagerClient.Failure) {
             let silences: [Silence] = try await one.client.silences()

@@ -11,7 +11,9 @@ struct BothPathsTests {
     private static let ofWarnings: [Alert.Name] = [.serverFlapping, .serverUnreliable, .serverSlow, .serverPartial, .certificateEnds]
 
     /// The rules tell only the outages of targets apart.
-    private static func ownLabels(of alert: Alert) -> [String] { ["sender", "quorum_cluster_id"] + (alert.name == .serverDown ? [] : ["since"]) }
+    private static func ownLabels(of alert: Alert) -> [String] {
+        ["sender", "quorum_cluster_id"] + (alert.name == .serverDown ? [] : ["since"])
+    }
 
     /// The alerts at every fifth second. Each leader starts with nothing but what the former one has left in Alertmanager.
     private func alerts(in timeline: Timeline) throws -> [Int: [Alert]] {
@@ -112,7 +114,8 @@ struct BothPathsTests {
 
     @Test(.needs("promtool")) func aSecondOutageInAMassFailureHasItsOwnStartOnBothPaths() throws {
         let lost: [String] = World.rack("r1") + World.rack("r2")
-        let timeline = Timeline("again", "Most targets die, and one of them twice.", minutes: 5, World(voters: ["a"]).watching("r1", "r2")) {
+        let timeline = Timeline("again", "Most targets die, and one of them twice.", minutes: 5, World(voters: ["a"]).watching("r1", "r2"))
+        {
             for (seconds, state, names) in [(20, World.State.down, lost), (90, .up, ["r1-1"]), (130, .down, ["r1-1"])] {
                 $0.at(seconds) { world in
                     for name in names { world.servers.incidents[name] = 20 }
@@ -125,7 +128,9 @@ struct BothPathsTests {
         var checks: [String] = ["    promql_expr_test:"]
         for (seconds, since) in starts {
             #expect(firing[seconds]?.filter { $0.labels["member"] == "r1-1" }.map { $0.labels["since"] } == [since])
-            checks += [#"      - expr: count by (since) (ALERTS{alertname="QuorumServerDown",member="r1-1"})"#, "        eval_time: \(seconds)s"]
+            checks += [
+                #"      - expr: count by (since) (ALERTS{alertname="QuorumServerDown",member="r1-1"})"#, "        eval_time: \(seconds)s",
+            ]
             checks += [#"        exp_samples: [{value: 1, labels: '{since="\#(since)"}'}]"#]
         }
         try withTemporaryFolder { folder in
@@ -138,8 +143,7 @@ struct BothPathsTests {
 
     /// The cluster knows settings by their prefix, and PromQL only by name.
     @Test func theRulesKeepEverySetting() throws {
-        let paths: [String] = ["Sources/Probing/WatchList", "Sources/App/ExporterNode/Public", "Sources/App/ExporterNode/Watching"].flatMap
-        {
+        let paths: [String] = ["Sources/Probing/WatchList", "Sources/Web/ViewDocuments", "Sources/App/ExporterNode/Watching"].flatMap {
             Repository.paths(below: $0, ending: ".swift")
         }
         let settings: Set<Substring> = Set(try paths.flatMap { try Repository.text($0).matches(of: #/"(quorum_\w+)"/#).map(\.1) })

@@ -1,11 +1,10 @@
-import ClusterHealth
+package import ClusterHealth
 import RaftCore
-import StatusDocuments
-import TargetProbes
+package import StatusDocuments
 
 extension Documents {
     /// Nil while the view has no history.
-    func uptime(
+    package func uptime(
         _ view: ClusterHealthView, _ question: TargetsQuestion, period: UptimePeriod, order: UptimeOrder = UptimeOrder(),
         listsOutages: Bool = false
     ) -> UptimeDocument? {
@@ -13,7 +12,7 @@ extension Documents {
         let (roster, ages): (Roster, Range<Int64>) = (view.roster, period.ages(at: wall))
         let positions = RosterOverview(roster, at: time).positions(matching: question.filter)
         let titles: TargetTitles = titleCache.titles(of: roster)
-        let measurements: ProbeMeasurements? = explainer?.watcher.measurements
+        let latency: ((TargetID) -> Duration?)? = explainer?.latencies()
         var all = UptimeTotals()
         var covered: Int64 = 0
         var groups: [String: Sum] = [:]
@@ -33,7 +32,7 @@ extension Documents {
             } else {
                 let name: String = roster.targets[position].name
                 targets.append(
-                    Sum(name: name, totals: totals, title: titles.title(at: position), latency: measurements?.recent(of: id).latency))
+                    Sum(name: name, totals: totals, title: titles.title(at: position), latency: latency?(id)))
             }
         }
         var document = UptimeDocument(window: "", total: positions.count, uptime: UptimeTotalsDocument(all))
@@ -61,12 +60,14 @@ extension Documents {
 }
 
 /// How the rows of `/api/v1/uptime` are sorted.
-struct UptimeOrder {
-    var key: Key = .uptime
-    var isReversed: Bool = false
+package struct UptimeOrder {
+    let key: Key
+    let isReversed: Bool
 
     /// Names ascend. Otherwise the worst is first.
-    enum Key: String, CaseIterable { case uptime, name, latency }
+    package enum Key: String, CaseIterable { case uptime, name, latency }
+
+    package init(key: Key = .uptime, isReversed: Bool = false) { (self.key, self.isReversed) = (key, isReversed) }
 }
 
 /// Sorts worst first. One without a ratio comes before those that were always up.

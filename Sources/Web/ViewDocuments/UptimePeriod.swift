@@ -1,14 +1,14 @@
-import ClusterHealth
+package import ClusterHealth
 import RaftCore
-import StatusDocuments
+package import StatusDocuments
 
 /// The time that `/api/v1/uptime` adds up.
-enum UptimePeriod {
+package enum UptimePeriod {
     case last(UptimeWindow)
     case days(ReportDays)
 
     /// - Parameter value: of a name in the query.
-    init(query value: (String) -> String?) throws(TargetsQuestion.Mistake) {
+    package init(query value: (String) -> String?) throws(TargetsQuestion.Mistake) {
         let days: ReportDays?
         do {
             days = try ReportDays(month: value("month"), from: value("from"), to: value("to"))

@@ -1,6 +1,6 @@
 import ClusterHealth
 import DocumentFiles
-import RaftCore
+package import RaftCore
 import StatusDocuments
 
 // What people are told about the label `quorum_probers`.
@@ -33,7 +33,7 @@ extension [Target] {
     /// One line for each of the first probers that these targets name, and that is not among `voters`.
     ///
     /// - Parameter noun: what those are called.
-    func strangeProbers(besides voters: [String], noun: String = "voter") -> [String] {
+    package func strangeProbers(besides voters: [String], noun: String = "voter") -> [String] {
         var counts: [String: Int] = [:]
         for name in lazy.flatMap({ $0.proberNames ?? [] }) where !voters.contains(name) { counts[name, default: 0] += 1 }
         return counts.sorted { $0.key < $1.key }.prefix(20).map { name, count in
@@ -44,5 +44,5 @@ extension [Target] {
 }
 
 extension Membership {
-    var voterNames: [String] { members.filter { $0.role == .voter }.map(\.name) }
+    package var voterNames: [String] { members.filter { $0.role == .voter }.map(\.name) }
 }

@@ -1,11 +1,13 @@
-import ClusterHealth
-import RaftCore
+package import ClusterHealth
+package import RaftCore
 package import StatusDocuments
 package import WireFormat
 
 extension Documents {
     /// - Parameter measurements: of the voters that have responded; nil when none was asked.
-    func detail(ofTargetAt position: Int, _ view: ClusterHealthView, _ measurements: NodeMap<TargetMeasurement>?) -> TargetDetailDocument {
+    package func detail(ofTargetAt position: Int, _ view: ClusterHealthView, _ measurements: NodeMap<TargetMeasurement>?)
+        -> TargetDetailDocument
+    {
         let overview = RosterOverview(view.roster, at: view.clusterTime ?? ClusterTime(milliseconds: 0))
         let titles: TargetTitles = titleCache.titles(of: view.roster)
         var detail = TargetDetailDocument(
@@ -24,7 +26,7 @@ extension Documents {
         return detail
     }
 
-    func detail(ofNode id: NodeID, _ row: MemberRow, _ view: ClusterHealthView) -> TargetDetailDocument {
+    package func detail(ofNode id: NodeID, _ row: MemberRow, _ view: ClusterHealthView) -> TargetDetailDocument {
         let node = TargetDocument(
             name: row.name, address: row.address, state: row.state.label, isUp: row.isUp,
             since: row.isUp == nil ? nil : timestamp(view.shownSince(row)), reason: row.downReason?.label, isFlapping: row.flapping,

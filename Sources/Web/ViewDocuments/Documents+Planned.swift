@@ -1,4 +1,4 @@
-import ClusterHealth
+package import ClusterHealth
 import RaftCore
 import StatusDocuments
 
@@ -31,7 +31,7 @@ extension Documents {
     }
 
     /// Such as `targets with env=prod, team=db`.
-    static func title(of labels: [Target.Label]) -> String {
+    package static func title(of labels: [Target.Label]) -> String {
         labels.isEmpty ? "all targets" : "targets with " + labels.map { "\($0.name)=\($0.value)" }.joined(separator: ", ")
     }
 }

@@ -1,8 +1,8 @@
-import ClusterHealth
-import StatusDocuments
+package import ClusterHealth
+package import StatusDocuments
 
 extension Documents {
-    func grid(_ view: ClusterHealthView, _ question: TargetsQuestion) -> TargetGridDocument {
+    package func grid(_ view: ClusterHealthView, _ question: TargetsQuestion) -> TargetGridDocument {
         var document = TargetGridDocument()
         guard let time = view.clusterTime else { return document }
         let (targets, overview) = (view.roster.targets, RosterOverview(view.roster, at: time))

@@ -1,22 +1,22 @@
-import ClusterHealth
-import PublicPage
+package import ClusterHealth
+package import PublicPage
 import RaftCore
 import Redaction
 import StatusDocuments
 
 /// The targets that the user has published. This is the only way from the view to the public port.
-struct PublicSelection {
+package struct PublicSelection {
     /// Ascending.
     private var listed: [(group: DictionaryKey, title: DictionaryKey, position: Int)] = []
     /// Why targets with `quorum_public` are missing, for the log.
-    private(set) var warnings: [String] = []
+    package private(set) var warnings: [String] = []
 
     /// Bounds the work for each new copy.
     static let maximumTargets: Int = 500
     /// For each target.
     private static let maximumPlans: Int = 3
 
-    init(_ targets: [Target]) {
+    package init(_ targets: [Target]) {
         var untitled: [Int] = []
         for (position, target) in targets.enumerated() where target.value(ofLabel: "quorum_public").lowercased() == "true" {
             if let title = target.chosenTitle {
@@ -38,10 +38,10 @@ struct PublicSelection {
     }
 
     /// Nil for a target that is not on the page.
-    func title(at position: Int) -> String? { listed.first { $0.position == position }?.title.text }
+    package func title(at position: Int) -> String? { listed.first { $0.position == position }?.title.text }
 
     /// - Parameter view: the one whose targets were selected.
-    func document(_ view: ClusterHealthView, isStale: Bool, staleAfter: Duration, showsDegraded: Bool = false) -> PublicDocument {
+    package func document(_ view: ClusterHealthView, isStale: Bool, staleAfter: Duration, showsDegraded: Bool = false) -> PublicDocument {
         guard let time = view.clusterTime, let wall = view.wallTime else {
             return PublicDocument(updatedAt: nil, isStale: true, staleAfter: staleAfter, targets: [])
         }

@@ -1,13 +1,13 @@
-import ClusterHealth
+package import ClusterHealth
 import ProbeKinds
 import Redaction
 import Synchronization
 import WatchList
 
 /// What people call the targets: the label `quorum_title`, else the name that the user chose, else the masked address.
-struct TargetTitles: Sendable {
+package struct TargetTitles: Sendable {
     /// At the positions of the targets.
-    private(set) var all: [String]
+    package private(set) var all: [String]
     fileprivate var targets: [Target]
     /// Of those whose title differs from their name.
     private var byName: [String: String] = [:]
@@ -15,7 +15,7 @@ struct TargetTitles: Sendable {
     private static let maximumSuggestions: Int = 5
 
     /// - Complexity: O(targets)
-    init(_ targets: [Target]) {
+    package init(_ targets: [Target]) {
         self.targets = targets
         all = targets.map { $0.chosenTitle ?? $0.plainName }
         let plain: [String] = all
@@ -35,13 +35,13 @@ struct TargetTitles: Sendable {
     }
 
     /// The name itself for a target that has left.
-    func title(of name: String) -> String { byName[name] ?? name }
+    package func title(of name: String) -> String { byName[name] ?? name }
 
     /// Nil when the name says the same.
     func title(at position: Int) -> String? { all[position] == targets[position].name ? nil : all[position] }
 
     /// The targets that a text may mean: by name, else by title, else by a name or an address without its suffix or scheme.
-    func positions(meantBy text: String) -> [Int] {
+    package func positions(meantBy text: String) -> [Int] {
         if let exact = targets.firstIndex(where: { $0.name == text }) { return [exact] }
         let titled: [Int] = all.indices.filter { all[$0] == text || targets[$0].chosenTitle == text }
         guard titled.isEmpty else { return titled }
@@ -56,7 +56,7 @@ struct TargetTitles: Sendable {
     }
 
     /// Why a text that fits these targets is refused; nil for fewer than two.
-    func ambiguity(of text: String, _ positions: [Int]) -> String? {
+    package func ambiguity(of text: String, _ positions: [Int]) -> String? {
         guard positions.count > 1 else { return nil }
         let shown: [String] = positions.map { all[$0] }.sorted().prefix(Self.maximumSuggestions).map { "\"\($0)\"" }
         let more: [String] = positions.count > shown.count ? ["\(positions.count - shown.count) more"] : []
@@ -67,7 +67,7 @@ struct TargetTitles: Sendable {
     ///
     /// - Parameter members: the nodes' names.
     /// - Complexity: linear in the titles, because anybody who reaches the web port can ask.
-    func advice(for text: String, members: [String] = []) -> String {
+    package func advice(for text: String, members: [String] = []) -> String {
         let wanted: [UInt8] = Array(text.lowercased().utf8)
         let near: [(gap: Int, title: String)] = (all + members).compactMap { title in
             let whole: [UInt8] = Array(Self.bare(title).lowercased().utf8)
@@ -93,10 +93,10 @@ struct TargetTitles: Sendable {
 }
 
 /// Keeps the titles until the target set changes.
-final class TitleCache: Sendable {
+package final class TitleCache: Sendable {
     private let latest: Mutex<TargetTitles> = Mutex(TargetTitles([]))
 
-    func titles(of roster: Roster) -> TargetTitles {
+    package func titles(of roster: Roster) -> TargetTitles {
         latest.withLock { titles in
             // Arrays that share their storage compare in constant time.
             if titles.targets != roster.targets { titles = TargetTitles(roster.targets) }

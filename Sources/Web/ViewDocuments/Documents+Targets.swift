@@ -1,7 +1,7 @@
-import ClusterHealth
+package import ClusterHealth
 import RaftCore
 import Redaction
-import StatusDocuments
+package import StatusDocuments
 
 extension Documents {
     /// The watched servers as a whole; nil while none was ever watched.
@@ -38,9 +38,12 @@ extension Documents {
     /// The answer to a question about watched servers. Only those that are shown become documents.
     ///
     /// - Parameter age: of the view; nil before the first round.
-    func targets(_ view: ClusterHealthView, _ question: TargetsQuestion, age: Duration?, serveLimit: Duration? = nil) -> TargetsDocument {
+    package func targets(_ view: ClusterHealthView, _ question: TargetsQuestion, age: Duration?, serveLimit: Duration? = nil)
+        -> TargetsDocument
+    {
         var document = TargetsDocument(
-            ageSeconds: age.map { $0 / .seconds(1) }, isStale: isStale(age, serveLimit: serveLimit), isBlind: view.roster.isBlind, total: 0,
+            ageSeconds: age.map { $0 / .seconds(1) }, isStale: freshness.isStale(age, serveLimit: serveLimit), isBlind: view.roster.isBlind,
+            total: 0,
             targets: [])
         guard let time = view.clusterTime else { return document }
         let overview = RosterOverview(view.roster, at: time)
@@ -78,7 +81,9 @@ extension Documents {
             if event.removed > 0 { item.removed = Int(event.removed) }
             let titled: [String] = event.names.map(titles.title(of:))
             if titled != event.names { item.titles = titled }
-            let causes: [TargetEventDocument.Cause] = event.causes.map { TargetEventDocument.Cause(reason: $0.reason, count: Int($0.count)) }
+            let causes: [TargetEventDocument.Cause] = event.causes.map {
+                TargetEventDocument.Cause(reason: $0.reason, count: Int($0.count))
+            }
             if !causes.isEmpty { item.causes = causes.sorted { $0.count > $1.count } }
             return item
         }
@@ -158,8 +163,8 @@ extension Documents {
 }
 
 /// Watched servers that a request asks for.
-struct TargetsQuestion: Equatable, Sendable {
-    var filter = TargetFilter()
+package struct TargetsQuestion: Equatable, Sendable {
+    package var filter = TargetFilter()
     /// The label by whose values they are counted; nil to list them.
     var group: String?
     /// Whether those that went down together are one group instead of many targets.
@@ -168,14 +173,14 @@ struct TargetsQuestion: Equatable, Sendable {
     var limit = 100
 
     /// A mistake in a request, in one line.
-    struct Mistake: Error, Equatable {
-        let text: String
+    package struct Mistake: Error, Equatable {
+        package let text: String
     }
 
     init() {}
 
     /// - Parameter query: names and values as in docs/api.md. Others are ignored, as on all pages.
-    init(_ query: [(name: String, value: String)]) throws(Mistake) {
+    package init(_ query: [(name: String, value: String)]) throws(Mistake) {
         var (states, labels, text): ([TargetState], [Target.Label], String) = ([], [], "")
         var takesWarnings: Bool = false
         for (name, value) in query {

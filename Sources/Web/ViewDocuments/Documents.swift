@@ -1,29 +1,31 @@
 import ClusterHealth
 import MetricCatalog
-import NodeReplica
-import RaftCore
-import StatusDocuments
+package import NodeReplica
+package import RaftCore
+package import StatusDocuments
 
 /// The API's documents, made from a snapshot.
-struct Documents: Sendable {
-    let own: Membership.Member
-    let clusterName: String
-    let startedAt: Moment
-    /// The age beyond which a view is no longer shown as the present.
-    let staleAfter: Duration
-    /// How long a start may take until the node knows a leader.
-    let startPatience: Duration
-    var explainer: TargetExplainer?
-    let titleCache: TitleCache = TitleCache()
+package struct Documents: Sendable {
+    package let own: Membership.Member
+    package let clusterName: String
+    package let freshness: ViewFreshness
+    package let titleCache: TitleCache = TitleCache()
+    let explainer: (any OwnResults)?
+    private let version: String
+
+    package init(own: Membership.Member, clusterName: String, version: String, freshness: ViewFreshness, explainer: (any OwnResults)? = nil)
+    {
+        (self.own, self.clusterName, self.version, self.freshness, self.explainer) = (own, clusterName, version, freshness, explainer)
+    }
 
     /// - Parameter versions: of the programs of those that this node is connected to.
-    func status(_ snapshot: ReplicaSnapshot, versions: [NodeID: String], isReady: Bool, isServing: Bool) -> StatusDocument {
+    package func status(_ snapshot: ReplicaSnapshot, versions: [NodeID: String], isReady: Bool, isServing: Bool) -> StatusDocument {
         let status = snapshot.status
         let members = (status.membership?.members ?? []).map { self.document($0, snapshot.view) }.sorted { $0.member < $1.member }
         var document: StatusDocument = StatusDocument(
             node: self.document(status.membership?.member(own.id) ?? own, snapshot.view), cluster: cluster(status.membership),
-            version: BuildInfo.version,
-            startedAt: timestamp(startedAt.wall), role: status.role.label, term: status.term.rawValue, leader: leader(status),
+            version: version,
+            startedAt: timestamp(freshness.startedAt.wall), role: status.role.label, term: status.term.rawValue, leader: leader(status),
             commitIndex: status.commitIndex.rawValue, appliedIndex: snapshot.appliedIndex.rawValue,
             lastLogIndex: status.lastLogIndex.rawValue, failureTolerance: status.failureTolerance,
             roundAt: snapshot.view.wallTime.map(timestamp), isReady: isReady, isServing: isServing, peers: peers(snapshot, versions),
@@ -38,37 +40,17 @@ struct Documents: Sendable {
     }
 
     /// The view as this node has it, with its age and without a proof.
-    func replicatedView(_ snapshot: ReplicaSnapshot, at moment: Moment) -> ViewDocument {
+    package func replicatedView(_ snapshot: ReplicaSnapshot, at moment: Moment) -> ViewDocument {
         var document = view(snapshot)
-        let age = age(of: snapshot, at: moment)
+        let age = freshness.age(of: snapshot, at: moment)
         document.leader = leader(snapshot.status)
         document.isProven = false
         document.ageSeconds = age.map { $0 / .seconds(1) }
-        document.isStale = isStale(age, serveLimit: snapshot.serveLimit)
+        document.isStale = freshness.isStale(age, serveLimit: snapshot.serveLimit)
         return document
     }
 
-    /// Whether the node is still on its way to its first leader, and no longer than usual.
-    func isStarting(_ snapshot: ReplicaSnapshot, at moment: Moment) -> Bool {
-        !snapshot.caughtUp && moment.monotonic - startedAt.monotonic < startPatience
-    }
-
-    /// Rounds that are only applied again after a start may be old, whenever they arrived here. Until the node has caught up, the wall
-    /// clock of the round's leader tells.
-    func age(of snapshot: ReplicaSnapshot, at moment: Moment) -> Duration? {
-        guard let proposedAt = snapshot.view.wallTime else { return nil }
-        if snapshot.caughtUp, let arrivedAt = snapshot.lastRoundAt { return max(.zero, moment.monotonic - arrivedAt) }
-        // A wall clock that is behind would make a stored view look new.
-        let held: Duration = moment.monotonic - (snapshot.lastRoundAt ?? startedAt.monotonic)
-        return max(.zero, held, .milliseconds(moment.wall.milliseconds &- proposedAt.milliseconds))
-    }
-
-    /// A leader's copy is current for as long as it serves it on `/metrics`.
-    func isStale(_ age: Duration?, serveLimit: Duration?) -> Bool {
-        age.map { $0 > max(staleAfter, serveLimit ?? .zero) } ?? true
-    }
-
-    func view(_ snapshot: ReplicaSnapshot) -> ViewDocument {
+    package func view(_ snapshot: ReplicaSnapshot) -> ViewDocument {
         let view = snapshot.view
         let name = names(view)
         let members = view.rows.map { id, row in document(row, id: id, view, matchIndex: matchIndex(of: id, snapshot.status)) }.sorted {
@@ -88,7 +70,7 @@ struct Documents: Sendable {
             members: members, links: links.sorted { ($0.from, $0.to) < ($1.from, $1.to) })
     }
 
-    func events(_ snapshot: ReplicaSnapshot) -> EventsDocument {
+    package func events(_ snapshot: ReplicaSnapshot) -> EventsDocument {
         EventsDocument(
             events: snapshot.view.transitions.map { transition in
                 TransitionDocument(
@@ -99,12 +81,12 @@ struct Documents: Sendable {
             targets: targetEvents(snapshot.view.roster))
     }
 
-    func error(_ failure: ProofFailure, _ snapshot: ReplicaSnapshot) -> ErrorDocument {
+    package func error(_ failure: ProofFailure, _ snapshot: ReplicaSnapshot) -> ErrorDocument {
         ErrorDocument(error: failure.rawValue, message: failure.explanation, leader: leader(snapshot.status))
     }
 
     /// Whom the node follows, with its name and address as far as the membership tells.
-    func leader(_ status: RaftStatus) -> LeaderDocument? {
+    package func leader(_ status: RaftStatus) -> LeaderDocument? {
         guard let leader = status.leader else { return nil }
         let member = status.membership?.member(leader)
         return LeaderDocument(member: member?.name, id: leader.description, webURL: member?.webURL)

@@ -1,0 +1,10 @@
+package import ClusterHealth
+package import StatusDocuments
+
+/// What this node knows of targets from its own probes, which no view has.
+package protocol OwnResults: Sendable {
+    /// The recent latency of each target, from one copy of the results.
+    func latencies() -> (TargetID) -> Duration?
+
+    func explain(_ document: inout TargetDocument, _ target: Target, id: TargetID, isProbedHere: Bool)
+}

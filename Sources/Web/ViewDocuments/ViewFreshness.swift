@@ -1,0 +1,41 @@
+import ClusterHealth
+package import NodeReplica
+import RaftCore
+
+/// Decides whether a node's copy of the view is the present, for the API, the public page, `/probe` and the alerts.
+package struct ViewFreshness: Sendable {
+    package let startedAt: Moment
+    private let staleAfter: Duration
+    private let startPatience: Duration
+
+    /// - Parameters:
+    ///   - staleAfter: the age beyond which a view is no longer shown as the present.
+    ///   - startPatience: how long a start may take until the node knows a leader.
+    package init(startedAt: Moment, staleAfter: Duration, startPatience: Duration) {
+        (self.startedAt, self.staleAfter, self.startPatience) = (startedAt, staleAfter, startPatience)
+    }
+
+    /// Whether the node is still on its way to its first leader, and no longer than usual.
+    package func isStarting(_ snapshot: ReplicaSnapshot, at moment: Moment) -> Bool {
+        !snapshot.caughtUp && moment.monotonic - startedAt.monotonic < startPatience
+    }
+
+    /// Rounds that are only applied again after a start may be old, whenever they arrived here. Until the node has caught up, the wall
+    /// clock of the round's leader tells.
+    package func age(of snapshot: ReplicaSnapshot, at moment: Moment) -> Duration? {
+        guard let proposedAt = snapshot.view.wallTime else { return nil }
+        if snapshot.caughtUp, let arrivedAt = snapshot.lastRoundAt { return max(.zero, moment.monotonic - arrivedAt) }
+        // A wall clock that is behind would make a stored view look new.
+        let held: Duration = moment.monotonic - (snapshot.lastRoundAt ?? startedAt.monotonic)
+        return max(.zero, held, .milliseconds(moment.wall.milliseconds &- proposedAt.milliseconds))
+    }
+
+    package func isStale(_ snapshot: ReplicaSnapshot, at moment: Moment) -> Bool {
+        isStale(age(of: snapshot, at: moment), serveLimit: snapshot.serveLimit)
+    }
+
+    package func isStale(_ age: Duration?, serveLimit: Duration?) -> Bool { age.map { $0 > maximumAge(serveLimit: serveLimit) } ?? true }
+
+    /// A leader's copy is current for as long as it serves it on `/metrics`.
+    package func maximumAge(serveLimit: Duration?) -> Duration { max(staleAfter, serveLimit ?? .zero) }
+}
