@@ -21,6 +21,9 @@ public struct Alert: Equatable, Sendable {
         case serverPartial = "QuorumServerPartial"
         case certificateEnds = "QuorumServerCertificateEnds"
         case proberImpaired = "QuorumProberImpaired"
+        case listHeld = "QuorumWatchListHeld"
+        case ownCertificateEnds = "QuorumCertificateEnds"
+        case alertmanagerFailing = "QuorumAlertmanagerFailing"
         case noLeader = "QuorumNoLeader"
         case pagesFailing = "QuorumPagesFailing"
         case receiverFailing = "QuorumReceiverFailing"
@@ -45,7 +48,12 @@ public struct Alert: Equatable, Sendable {
 
     /// The label that says what an alert is about.
     static func subjectLabel(of name: String) -> String {
-        name == Name.probersMissing.rawValue ? "probers" : name == Name.receiverFailing.rawValue ? "integration" : "member"
+        switch name {
+        case Name.probersMissing.rawValue: "probers"
+        case Name.receiverFailing.rawValue: "integration"
+        case Name.alertmanagerFailing.rawValue: "alertmanager"
+        default: "member"
+        }
     }
 
     public var name: Name? { Name(rawValue: subject.name) }
@@ -73,7 +81,9 @@ extension Alert.Name {
     var isOutage: Bool { self == .serverDown || self == .nodeDown || self == .mostServersDown }
 
     /// Those whose labels no view tells. They are few, so every node reads them from Alertmanager.
-    static let watched: [Alert.Name] = [.heartbeat, .noLeader, .serversUnwatched, .probersMissing, .pagesFailing, .receiverFailing]
+    static let watched: [Alert.Name] = [
+        .heartbeat, .noLeader, .serversUnwatched, .probersMissing, .pagesFailing, .receiverFailing, .alertmanagerFailing,
+    ]
 }
 
 extension [Target.Label] {

@@ -84,7 +84,7 @@ extension AlertAnnotator {
         let name: String = "Member \(alert.subject.member)"
         guard let row = member(of: alert) else { return Ending(.removed, "\(name) was removed from the cluster") }
         return switch row.state {
-        case .up, .suspect, .degraded: 
+        case .up, .suspect, .degraded:
             Ending(recoveryOf: name, from: start(of: alert), to: row.sinceWall, history: course(of: alert)?.history ?? [])
         case .maintenance: Ending(.maintenance, "\(name) is in maintenance")
         case .down: Ending(.down, "\(name) is down")

@@ -117,8 +117,10 @@ public struct AlertRules: Sendable {
         guard held == nil ? overview.isMost(kept.count, unknownAsDown: unknown) : isMost,
             let incident = massIncident(overview, alerting: kept, held: held, isAnyUp: isAnyUp)
         else { return kept.map(\.entry) }
-        let newestFirst: [Alert] = kept.sorted { (roster.rows[$1.position].since, $0.position) < (roster.rows[$0.position].since, $1.position) }
-            .map(\.entry.alert)
+        let newestFirst: [Alert] = kept.sorted {
+            (roster.rows[$1.position].since, $0.position) < (roster.rows[$0.position].since, $1.position)
+        }
+        .map(\.entry.alert)
         let all: Int = roster.rows.count - overview.count(.maintenance)
         return kept.map(\.entry) + [Entry(alert: sender.mostServersDown(newestFirst, down: down, of: all, incident: incident))]
     }

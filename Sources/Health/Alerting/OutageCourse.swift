@@ -1,4 +1,4 @@
-import ClusterHealth
+public import ClusterHealth
 import RaftCore
 
 /// The present outage of a target or member. It decides whether an alert, or a silence, is about this outage or an earlier one.

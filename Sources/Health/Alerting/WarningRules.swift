@@ -1,7 +1,7 @@
 public import ClusterHealth
 import RaftCore
 
-/// The part of `AlertRules` about the warnings of targets and probers, and about targets that have no data.
+/// The part of `AlertRules` about the warnings of targets, probers and machines, and about targets that have no data.
 ///
 /// Each finding has to last before it alerts, as with `for` in a Prometheus rule. A new leader waits anew, unless the alert fires already.
 struct WarningRules: Sendable {
@@ -59,7 +59,10 @@ struct WarningRules: Sendable {
             let alert: Alert = sender.probersMissing(loss, titles: titles).identified(by: since(finding, at: moment))
             results.append((finding, isDue(finding, after: targetWait, at: moment) ? alert : nil))
         }
-        if sender.isImmediate || sender.sendsWarnings && view.supportsWarningAlerts { results += probers(at: moment) + targets(titles, at: moment) }
+        if sender.isImmediate || sender.sendsWarnings && view.supportsWarningAlerts {
+            results += probers(at: moment) + targets(titles, at: moment)
+        }
+        if sender.isImmediate || sender.sendsWarnings && view.identifiesOutages { results += machines(at: moment) }
         findings = results.map(\.finding).sorted { $0.subject < $1.subject }
         return results.compactMap(\.alert)
     }
@@ -113,6 +116,26 @@ struct WarningRules: Sendable {
             let finding: Finding = finding(.proberImpaired, row.name, at: moment)
             return (finding, isDue(finding, after: proberWait, at: moment) ? sender.proberImpaired(row.name, trouble) : nil)
         }
+    }
+
+    /// A member that is down, or has just started, says nothing new. Its alerts stay as they are.
+    private func machines(at moment: Moment) -> [Result] {
+        var results: [Result] = []
+        for (_, row) in moment.view.rows {
+            func add(_ name: Alert.Name, _ alert: Alert?, isKnown: Bool) {
+                let finding: Finding = finding(name, row.name, at: moment)
+                if !isKnown || row.isUp == false {
+                    if let held = moment.held(finding.subject) { results.append((finding, held)) }
+                } else if let alert {
+                    results.append((finding, isDue(finding, after: sender.setupWait, at: moment) ? alert : nil))
+                }
+            }
+            let setup: MemberSetup = row.sample?.setup ?? MemberSetup()
+            add(.listHeld, setup.isListHeld == true ? sender.listHeld(row.name) : nil, isKnown: setup.isListHeld != nil)
+            let expiring: Alert? = setup.certificateExpiry.map { sender.certificateEnds(row.name, setup.certificate, at: $0, now: moment.wall) }
+            add(.ownCertificateEnds, expiring, isKnown: setup.isReported)
+        }
+        return results
     }
 
     private func targets(_ titles: [String], at moment: Moment) -> [Result] {

@@ -74,16 +74,22 @@ struct AlertmanagerModelTests {
                     }
                     for id in plan.endings { _ = try curl("-X", "DELETE", url.replacing("alerts", with: "silence/\(ids[id] ?? "")")) }
                 }
-                try send(Alert(labels: [Target.Label(name: "alertname", value: "QuorumWatchdog")], annotations: []), endsAt: now + 3_600_000)
+                try send(
+                    Alert(labels: [Target.Label(name: "alertname", value: "QuorumWatchdog")], annotations: []), endsAt: now + 3_600_000)
                 for step in 0..<50 {
-                    let (alert, existing, before) = (alerts[Int(random.number(below: 4))], model.notifier.silences, model.notifier.sent.count)
+                    let (alert, existing, before) = (
+                        alerts[Int(random.number(below: 4))], model.notifier.silences, model.notifier.sent.count
+                    )
                     switch random.number(below: 8) {
                     case 0:
                         let wanted = Silence(author: "", comment: "", end: Timestamp(milliseconds: 0))
                         try change(SilencePlan(silencing: [alert], as: wanted, sender: sender, existing: existing))
                     case 1, 2:
                         let scope = SilenceScope([alert["member"]], in: ClusterHealthView())
-                        try change(SilencePlan(unsilencing: scope, due: DueAlerts(ClusterHealthView(), sender: sender), existing: existing) { _ in nil })
+                        try change(
+                            SilencePlan(unsilencing: scope, due: DueAlerts(ClusterHealthView(), sender: sender), existing: existing) { _ in
+                                nil
+                            })
                     case 3:
                         model.notifier.failing = model.notifier.failing.isEmpty ? ["pager"] : []
                         try receiver.setPager(fails: !model.notifier.failing.isEmpty)

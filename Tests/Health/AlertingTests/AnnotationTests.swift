@@ -27,7 +27,8 @@ struct AnnotationTests {
         recorder = ClusterHealthView(
             membership: nil, rows: NodeMap(), clusterTime: recorder.clusterTime, wallTime: recorder.wallTime, transitions: [],
             roster: try #require(roster), uptime: recorder.uptime)
-        var round = HealthRound(clusterTime: time(seconds), wallTime: wall(seconds + clockAhead), ruleVersion: 0, settings: VerdictSettings())
+        var round = HealthRound(
+            clusterTime: time(seconds), wallTime: wall(seconds + clockAhead), ruleVersion: 0, settings: VerdictSettings())
         round.roster = RosterRound()
         _ = recorder.apply(round)
         rules.evaluate(recorder, titles: targets.map(\.name))

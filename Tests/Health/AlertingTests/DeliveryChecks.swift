@@ -153,7 +153,8 @@ struct DeliveryChecks {
         guard isAnyAble, isSettled, world.now - world.leaderSince > 45_000 else { return }
         for (position, server) in world.servers.enumerated() where server.condition.accepts("") {
             reached.insert(.noLeader)
-            expect(!server.model.list(only: [.noLeader], at: world.clock(of: position)).isEmpty, "nobody says that there is no leader", world)
+            expect(
+                !server.model.list(only: [.noLeader], at: world.clock(of: position)).isEmpty, "nobody says that there is no leader", world)
         }
     }
 

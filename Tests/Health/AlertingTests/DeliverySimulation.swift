@@ -182,7 +182,9 @@ struct DeliverySimulation {
     }
 
     private mutating func disturb() {
-        for member in members where now - member.changedAt > 5_000 && chance(once: 120) { set(member.name, isDown: member.downSince == nil) }
+        for member in members where now - member.changedAt > 5_000 && chance(once: 120) {
+            set(member.name, isDown: member.downSince == nil)
+        }
         for position in targets.indices where now - targets[position].changedAt > 5_000 {
             if chance(once: 30) { targets[position].reason = pick(["refused", "silent", "closed"]) }
             // Slowly enough not to count as flapping.
@@ -226,7 +228,8 @@ struct DeliverySimulation {
         let isLeader = leader == node || deposed.map { $0.node == node && now < $0.until } ?? false
         nodes[node].delivery.observe(
             Delivery.Standing(
-                sender: sender, isLeader: isLeader, hasView: without < 3_000, unreachedWithoutView: without < 20_000 ? nil : [], lastView: view ?? ClusterHealthView()),
+                sender: sender, isLeader: isLeader, hasView: without < 3_000, unreachedWithoutView: without < 20_000 ? nil : [],
+                lastView: view ?? ClusterHealthView()),
             at: instant)
         guard leader == node, let view else { return }
         let (instant, titles) = (instant, targets.filter(\.isListed).map(\.name))

@@ -46,7 +46,8 @@ struct DeliveryStoryTests {
             for isDown in [false, true] { for name in ["t1", "m0"] { world.set(name, isDown: isDown, for: 2) } }
             world.wait(30)
             let present = world.stored(.serverDown) + world.stored(.nodeDown)
-            #expect(present.count == 3 && present.filter { one in former.contains { $0.labels == one.labels } }.map { $0["member"] } == ["t0"])
+            #expect(
+                present.count == 3 && present.filter { one in former.contains { $0.labels == one.labels } }.map { $0["member"] } == ["t0"])
         }
     }
 
@@ -141,7 +142,9 @@ struct DeliveryStoryTests {
 
     @Test func countersThatCannotBeReadAreOnlyANote() {
         calm { world in
-            for position in world.servers.indices { (world.servers[position].condition, world.servers[position].changedAt) = (.refusesReads, world.now) }
+            for position in world.servers.indices {
+                (world.servers[position].condition, world.servers[position].changedAt) = (.refusesReads, world.now)
+            }
             world.set("pager", isBroken: true)
             world.set("t0", isDown: true, for: 60)
             let report = world.nodes[0].delivery.reports(at: world.instant)[0]

@@ -105,7 +105,8 @@ struct NotifierModel {
         let isNews =
             log[group.route.key].map { old in
                 !new.firing.isSubset(of: old.firing)
-                    || (firing.isEmpty ? !old.firing.isEmpty : !new.resolved.isSubset(of: old.resolved) || old.at < now - group.route.repeats)
+                    || (firing.isEmpty
+                        ? !old.firing.isEmpty : !new.resolved.isSubset(of: old.resolved) || old.at < now - group.route.repeats)
             } ?? !firing.isEmpty
         guard isNews, let integration = integrations[group.route.receiver] else { return true }
         counts[integration, default: (0, 0)].requests += 1

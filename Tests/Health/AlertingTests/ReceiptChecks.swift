@@ -40,7 +40,9 @@ struct ReceiptChecks {
         storedSince = stored
     }
 
-    private mutating func look(at alert: Alert, named name: String, since start: Int64, age: Int64, _ position: Int, _ world: DeliverySimulation) {
+    private mutating func look(
+        at alert: Alert, named name: String, since start: Int64, age: Int64, _ position: Int, _ world: DeliverySimulation
+    ) {
         let server = world.servers[position]
         let recent = server.model.notifier.sent.reversed().prefix { $0.at >= world.clock(of: position) - (world.now - start) }
         if recent.contains(where: { $0.firing.contains { $0.name == alert.name && $0["member"] == alert["member"] } }) {

@@ -39,7 +39,8 @@ struct ReceiverTests {
     @Test func damagedMetricsNeverCountMoreIntegrationsThanTheyHaveLines() {
         var random = RandomSource(seed: 61)
         let parts = [
-            "alertmanager_notification_requests_total", "{", "}", #"integration=""#, "\"", ",", " ", "\n", "1", "-1", "NaN", "1e99", "+Inf", "ü",
+            "alertmanager_notification_requests_total", "{", "}", #"integration=""#, "\"", ",", " ", "\n", "1", "-1", "NaN", "1e99", "+Inf",
+            "ü",
         ]
         for _ in 0..<3_000 {
             let text = parts[0] + (0..<12).map { _ in parts[Int(random.number(below: UInt64(parts.count)))] }.joined()
@@ -49,13 +50,15 @@ struct ReceiverTests {
 
     @Test(arguments: [true, false]) func aRequestThatIsRetriedCountsOnlyIfItGoesOnFailing(recovers: Bool) throws {
         var watch = ReceiverWatch(alertmanagers: 1, at: instant(0))
-        for (step, read) in [try counters(7, 7, abandoned: 7), try counters(8, 8, abandoned: 7), try counters(9, recovers ? 8 : 9, abandoned: 7)]
-            .enumerated()
-        {
+        for (step, read) in [
+            try counters(7, 7, abandoned: 7), try counters(8, 8, abandoned: 7), try counters(9, recovers ? 8 : 9, abandoned: 7),
+        ]
+        .enumerated() {
             watch.take(Inspection(counters: .success(read), roles: roles), from: 0, isSteady: true, at: instant(5 * Int64(step)))
             #expect(watch.failing(at: 0, instant(5 * Int64(step))) == [])
         }
-        #expect(watch.failing(at: 0, instant(15)).isEmpty == recovers && watch.findings(among: [0], at: instant(15)).doAllPagesFail != recovers)
+        #expect(
+            watch.failing(at: 0, instant(15)).isEmpty == recovers && watch.findings(among: [0], at: instant(15)).doAllPagesFail != recovers)
     }
 
     @Test func missingPeersAreNamedUnlessAnAlertmanagerWantsNone() throws {
@@ -70,7 +73,9 @@ struct ReceiverTests {
 
     @Test(arguments: [(1, 0, AlertingDocument.TestResult.sent), (2, 1, .sent), (3, 3, .failed), (0, 0, .missing)])
     func aTestEndsWithTheResultOfOnePeer(requests: Int, failures: Int, result: AlertingDocument.TestResult) throws {
-        let before = try ["a", "b"].map { Inspection(counters: .success(try counters(0)), roles: roles, gossip: Gossip(name: $0, peers: ["a", "b"])) }
+        let before = try ["a", "b"].map {
+            Inspection(counters: .success(try counters(0)), roles: roles, gossip: Gossip(name: $0, peers: ["a", "b"]))
+        }
         var outcome = TestOutcome(before, receivers: [["pager"], ["pager"]])
         for seconds in [5, 15] { outcome.take(try counters(requests, failures), from: 0, after: .seconds(seconds)) }
         var document = AlertingDocument(alertmanagers: ["a", "b"].map { .init(url: $0) }, settingsDiffer: false)

@@ -18,7 +18,9 @@ import Testing
         ].filter { !$0.value.isEmpty }.map { Target.Label(name: $0, value: $1) }
     }
 
-    private func due(_ alerts: [[Target.Label]]) -> DueAlerts { DueAlerts(alerts.map { Alert(labels: $0, annotations: []) }, sender: sender) }
+    private func due(_ alerts: [[Target.Label]]) -> DueAlerts {
+        DueAlerts(alerts.map { Alert(labels: $0, annotations: []) }, sender: sender)
+    }
 
     private func covered(_ silence: Silence, _ alerts: [[Target.Label]]) -> [Alert] {
         SilenceFilter(silence, compile: compile).covered(among: due(alerts))

@@ -89,7 +89,10 @@ public struct Delivery: Sendable {
             }
         }
         let findings: ReceiverFindings = findings(at: now)
-        guard let found = leader?.confirm(check, findings, at: now, evaluate: evaluate), let leader, let firing = leader.firing else { return }
+        let pulses: [Courier.Routine] = couriers.map(\.pulse)
+        guard let found = leader?.confirm(check, findings, pulses: pulses, at: now, evaluate: evaluate), let leader, let firing = leader.firing else {
+            return
+        }
         for position in couriers.indices {
             for one in found { couriers[position].poster.outbox.hold(one.alerts, haveArrived: one.alertmanager == position, at: now) }
             couriers[position].poster.outbox.update(firing, at: now) { leader.rules.resolved($0) }
@@ -190,7 +193,8 @@ public struct Delivery: Sendable {
         }
         guard let clock = couriers[position].clock?.time(0, from: now) else { return }
         let since: String = alarm.identity(listed: listed, isWanted: standing.identifiesOutages, clock: clock, at: now)
-        let own: Alert = standing.sender.noLeader(unreached: unreached, canRead: couriers[position].read.trouble == nil).identified(by: since)
+        let own: Alert = standing.sender.noLeader(unreached: unreached, canRead: couriers[position].read.trouble == nil).identified(
+            by: since)
         guard !standIns[position].contains(own) else { return }
         standIns[position] = LeaderAlerts.distinct([own] + standIns[position].filter { $0.labels != own.labels })
         couriers[position].poster.outbox.update(standIns[position], at: now) { $0 }

@@ -53,7 +53,8 @@ public struct DeliveryReport: Equatable, Sendable {
         (errors, sent, queued) = (courier.errors, courier.sent, UInt64(records.count { $0.need != nil }))
         let site: ReceiverWatch.Site = receivers.sites[position]
         (failingReceivers, missingPeers) = (receivers.failing(at: position, now), receivers.missingPeers(at: position, now))
-        integrations = ((site.counters == nil ? [] : site.roles?.all.flatMap(\.integrations) ?? []) + failingReceivers.map(\.integration)).distinct
+        integrations =
+            ((site.counters == nil ? [] : site.roles?.all.flatMap(\.integrations) ?? []) + failingReceivers.map(\.integration)).distinct
         countersError = error == nil ? site.unread?.lasting(at: now) : nil
         configurationHash = site.unread == nil ? site.counters?.configurationHash : nil
     }

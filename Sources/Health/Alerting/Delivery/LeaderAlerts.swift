@@ -6,6 +6,7 @@ struct LeaderAlerts: Sendable {
     let term: Term
     private(set) var rules: AlertRules
     private var receivers: ReceiverRules
+    private var failures: AlertmanagerRules
     /// Sorted by identity. Nil until the Alertmanagers have had their chance to say which alerts a former leader has left.
     private(set) var firing: [Alert]?
     private(set) var confirmedAt: MonotonicInstant
@@ -27,7 +28,7 @@ struct LeaderAlerts: Sendable {
 
     init(term: Term, sender: AlertSender, alertmanagers: Int, at now: MonotonicInstant) {
         (self.term, rules, receivers, unread) = (term, AlertRules(sender), ReceiverRules(sender), Array(0..<alertmanagers))
-        (confirmedAt, waitsUntil) = (now, now + DeliveryRequest.timeout)
+        (failures, confirmedAt, waitsUntil) = (AlertmanagerRules(sender), now, now + DeliveryRequest.timeout)
     }
 
     mutating func take(_ listing: Courier.Listing, from alertmanager: Int, at now: MonotonicInstant) {
@@ -45,7 +46,8 @@ struct LeaderAlerts: Sendable {
     ///
     /// - Returns: what it has decided about, or nil if the outboxes need no update.
     mutating func confirm(
-        _ check: LeadershipCheck, _ findings: ReceiverFindings, at now: MonotonicInstant, evaluate: (inout AlertRules) -> Void
+        _ check: LeadershipCheck, _ findings: ReceiverFindings, pulses: [Courier.Routine], at now: MonotonicInstant,
+        evaluate: (inout AlertRules) -> Void
     ) -> [Found]? {
         confirmedAt = now
         let ripe: [Found] = found.filter { $0.readAt <= check.startedAt }
@@ -59,17 +61,21 @@ struct LeaderAlerts: Sendable {
             let latest: [Alert] = Self.latestOfEachSubject(others)
             rules.adopt(latest)
             receivers.adopt(latest)
+            failures.adopt(latest)
         }
         let former: [Alert] = rules.firing
         evaluate(&rules)
         let own: [Alert] = rules.firing
-        if own != former, own.contains(where: { $0.isCritical && former.position(of: $0.subject, by: \.subject) == nil }) { newestPageAt = now }
+        if own != former, own.contains(where: { $0.isCritical && former.position(of: $0.subject, by: \.subject) == nil }) {
+            newestPageAt = now
+        }
         twins = Self.distinct(twins + others).compactMap { twin in
             rules.counterpart(of: twin).flatMap { $0.labels == twin.labels ? nil : Alert(labels: twin.labels, annotations: $0.annotations) }
         }
         var further: [Alert] = twins
         if case let view = rules.annotator.view, view.identifiesOutages, let wall = view.wallTime {
             further += receivers.evaluate(findings, newestPageAt: newestPageAt, wall: wall, at: now)
+            further += failures.evaluate(pulses, at: now)
         }
         let all: [Alert] = further.isEmpty ? own : Self.distinct(own + further)
         guard all != firing || !ripe.isEmpty else { return nil }

@@ -53,7 +53,9 @@ struct ReceiverWatch: Sendable {
         switch inspection.counters {
         case .failure(let cause):
             sites[position].unread = Trouble(cause.text, since: now, after: sites[position].unread)
-            if isSteady, sites[position].unread?.lasting(at: now) != nil { (sites[position].counters, sites[position].failures) = (nil, []) }
+            if isSteady, sites[position].unread?.lasting(at: now) != nil {
+                (sites[position].counters, sites[position].failures) = (nil, [])
+            }
         case .success(let counters):
             for change in sites[position].counters.map(counters.changes) ?? [] {
                 if change.successes > 0 { succeeded(change.integration, at: position, now) }

@@ -1,4 +1,4 @@
-public import ClusterHealth
+import ClusterHealth
 
 /// The routes and receivers of one Alertmanager.
 ///
@@ -41,7 +41,9 @@ public struct Routing: Sendable {
     public init(root: Route, receivers: [Receiver]) { (self.root, self.receivers) = (root, receivers) }
 
     /// The longest time between two notifications about one of these alerts, if nothing changes.
-    public func repeatInterval(of alerts: [Alert]) -> Duration? { alerts.flatMap { root.leaves(for: $0.labels) }.map(\.repeatInterval).max() }
+    public func repeatInterval(of alerts: [Alert]) -> Duration? {
+        alerts.flatMap { root.leaves(for: $0.labels) }.map(\.repeatInterval).max()
+    }
 
     /// What it does with this cluster's alerts.
     public func roles(for sender: AlertSender) -> ReceiverRoles {

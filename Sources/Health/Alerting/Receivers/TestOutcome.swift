@@ -61,10 +61,13 @@ public struct TestOutcome: Sendable {
             one.missingPeers = missing.isEmpty ? nil : missing.map { document.alertmanagers[$0].url }
             if case .failure(let cause) = before[position].counters, one.error == nil { one.countersError = cause.text }
             if let site = sites[position] {
-                let failing: [FailingReceiver] = site.failing.map { FailingReceiver(integration: $0, receivers: site.roles.receivers(with: $0)) }
+                let failing: [FailingReceiver] = site.failing.map {
+                    FailingReceiver(integration: $0, receivers: site.roles.receivers(with: $0))
+                }
                 let isSent: Bool = site.integrations.allSatisfy(site.mayHaveWorked.contains)
                 one.failingReceivers = failing.isEmpty ? nil : failing
-                one.testResult = !failing.isEmpty ? .failed : !site.hasResult && peer(of: position) != nil ? .peer : isSent ? .sent : .missing
+                one.testResult =
+                    !failing.isEmpty ? .failed : !site.hasResult && peer(of: position) != nil ? .peer : isSent ? .sent : .missing
                 let shared: [String] = site.integrations.filter(site.roles.isShared)
                 one.sharedIntegrations = shared.isEmpty ? nil : shared
             }
@@ -73,6 +76,8 @@ public struct TestOutcome: Sendable {
     }
 
     private func peer(of position: Int) -> Int? {
-        sites.indices.first { $0 != position && sites[$0]?.hasResult == true && before[position].gossip?.reaches(before[$0].gossip) == true }
+        sites.indices.first {
+            $0 != position && sites[$0]?.hasResult == true && before[position].gossip?.reaches(before[$0].gossip) == true
+        }
     }
 }

@@ -17,7 +17,8 @@ public struct SilenceSummary: Sendable {
 
     public init() {}
 
-    public init(_ listings: [(url: String, silences: [Silence])], due: DueAlerts, compile: LabelFilter.Compiler, title: (String) -> String) {
+    public init(_ listings: [(url: String, silences: [Silence])], due: DueAlerts, compile: LabelFilter.Compiler, title: (String) -> String)
+    {
         // Peers list the same silences, and each is matched once.
         var known: [(matchers: [Silence.Matcher], subjects: [Alert.Subject])] = []
         func subjects(of silence: Silence) -> [Alert.Subject] {
@@ -48,7 +49,8 @@ public struct SilenceSummary: Sendable {
             let owners: [String] = subjects.map(\.owner).filter { !$0.isEmpty }.distinct
             (document.alerts, document.count) = (subjects.map(\.name).distinct, owners.count)
             document.titles = owners.prefix(Self.maximumTitles).map(title)
-            let missing: [String] = zip(listings, silenced).filter { _, own in subjects.contains { own.position(of: $0) == nil } }.map(\.0.url)
+            let missing: [String] = zip(listings, silenced).filter { _, own in subjects.contains { own.position(of: $0) == nil } }.map(
+                \.0.url)
             if !missing.isEmpty { document.missingIn = missing }
             documents.append(document)
             members.append(owners)

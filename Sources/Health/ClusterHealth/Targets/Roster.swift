@@ -256,7 +256,8 @@ public struct Roster: Equatable, Sendable {
         guard let list = change.list else { return [] }
         self.list = list
         checksum.add(list.digest.checksum)
-        var event: RosterEvent = RosterEvent(kind: .list, count: UInt32(rows.count { !$0.isImported }), clusterTime: time, wallTime: wallTime)
+        var event: RosterEvent = RosterEvent(
+            kind: .list, count: UInt32(rows.count { !$0.isImported }), clusterTime: time, wallTime: wallTime)
         event.removed = UInt32(clamping: former.count - change.added.count { former.position(of: $0.name, by: \.name) != nil })
         return [event]
     }
