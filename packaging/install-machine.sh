@@ -328,11 +328,13 @@ divert() {
 	dpkg-divert --quiet --package quorum-exporter --no-rename --add "$1"
 }
 
-copy_files() {
-	mkdir "$staged/former"
+keep_former_files() {
 	for file in $changed $record $remembered; do
-		[ ! -e "$file" ] || cp -p --parents "$file" "$staged/former" || return
+		if [ -e "$file" ]; then mkdir -p "$staged/former${file%/*}" && cp -p "$file" "$staged/former$file" || return; fi
 	done
+}
+
+copy_files() {
 	echo "$plan" >$pending || return
 	if has_alertmanager; then divert $flags && divert /etc/prometheus/alertmanager.yml || return; fi
 	for file in $edited; do cp -p "$file" "$file.edited" || return; done
@@ -418,6 +420,7 @@ change() {
 	for unit in $alertmanager quorum-exporter; do
 		if is_active "$unit"; then were_active="$were_active $unit"; fi
 	done
+	keep_former_files || refuse "The former files cannot be copied to $staged."
 	copy_files || roll_back "The files cannot be written."
 	permit_pings
 	if has_alertmanager; then update_alertmanager || roll_back "$alertmanager does not run with the new files:" $alertmanager; fi

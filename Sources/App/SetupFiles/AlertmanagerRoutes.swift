@@ -51,7 +51,7 @@ struct AlertmanagerRoutes: Sendable {
     var whole: String {
         """
         # Written by `quorum-exporter init`. The receivers' URLs are secrets. Keep this file the same on all machines.
-        # After a change: amtool check-config /etc/prometheus/alertmanager.yml && systemctl reload prometheus-alertmanager
+        # To change it, edit setup.yml, run `quorum-exporter init --update`, and install again.
 
         templates:
           - alertmanager.tmpl

@@ -59,7 +59,7 @@ extension SetupGenerator {
         guard let port = plan.allSettings(machine).texts("web.listen-address").first?.split(separator: ":").last else {
             return machine.address(.web)
         }
-        return machine.address(.web).dropLast("\(Port.web.rawValue)".count) + port
+        return String(machine.address(.web).dropLast("\(Port.web.rawValue)".count) + port)
     }
 
     private var prometheusAlertmanagers: String {

@@ -54,8 +54,10 @@ struct InitCommand: ParsableCommand {
 
     @Flag(
         help: ArgumentHelp(
-            "Writes the machines' directories again, from setup.yml. It keeps the CAs, and issues the certificates that are missing or "
-                + "near their end. In a directory of version 0.3, it first writes setup.yml."))
+            """
+            Writes the machines' directories again, from setup.yml. It keeps the CAs, and issues the certificates that are missing or \
+            near their end. In a directory of version 0.3, it first writes setup.yml.
+            """))
     var update: Bool = false
 
     func validate() throws {

@@ -149,7 +149,8 @@ def test_three_machines_of_the_former_release_are_taken_over(start_site):
     for machine in site.machines.values():
         install_former(machine)
     a.sh(f"""cd; quorum-exporter init a.example b.example c.example --notify https://{NOTIFY}
-        for name in a b c; do scp -r setup/$name $name.example: && ssh $name.example ./$name/install; done; cat >{TARGETS}""", input=LIST)
+        for name in a b c; do scp -r setup/$name $name.example: && ssh $name.example ./$name/install; done""")
+    a.sh(f"cat >{TARGETS}", input=LIST)
     site.webhook.wait_for("firing", "QuorumServerDown", DOWN, seconds=PAGE_SECONDS)
     for machine in site.machines.values():
         machine.sh(PACKAGES)

@@ -6,7 +6,8 @@ extension Takeover {
     mutating func carryRoutes() throws(SetupError) {
         let paths: [String] = plain.runsAlertmanager ? present.map { $0.name + Takeover.routesPath } : [Takeover.mergedPath]
         guard let path = paths.first(where: directory.has), var edited = try directory.yaml(path) else { return }
-        for other in paths where try directory.has(other) && directory.yaml(other) != edited {
+        for other in paths where directory.has(other) {
+            guard try directory.yaml(other) != edited else { continue }
             try edits.compare(other, with: try directory.text(path) ?? "")
             edits.add(other, "differs from \(directory.shown(path))")
         }
