@@ -14,7 +14,8 @@
 #
 # ALERTS FROM THE CLUSTER. With --alert.alertmanager, the nodes post QuorumNoLeader, QuorumNodeDown, QuorumServerDown,
 # QuorumMostServersDown, QuorumServersUnwatched and QuorumProbersMissing themselves, and with --alert.warnings also QuorumProberImpaired
-# and the warnings of targets. While they deliver, these rules start none of those, and end none early.
+# and the warnings of targets, held lists, certificates and Alertmanagers. While they deliver, these rules start none of those, and end none
+# early.
 #
 # MISSING DATA RESOLVES NOTHING. Only the leader serves the view, so its `instance` changes, and at times there is none. The records drop
 # `instance`, and a record that reads itself holds its last value while the data is missing.
@@ -654,6 +655,11 @@ groups:
         expr: |
           max without (metric) (instance:quorum_node_metric:last{metric="quorum_tls_certificate_expiry_timestamp_seconds"})
           - time() < 14 * 86400
+          unless on (cluster, job, member)
+          (
+            quorum_node_info and on (cluster, job) job:quorum_setup_warnings:delivering
+            unless on (cluster, job, member) ALERTS{alertname="QuorumCertificateEnds",alertstate="firing"}
+          )
         for: 10m
         labels:
           severity: warning
@@ -924,6 +930,11 @@ groups:
       - alert: QuorumWatchListHeld
         expr: |
           max without (metric) (instance:quorum_node_metric:last{metric="quorum_target_list_held"}) == 1
+          unless on (cluster, job, member)
+          (
+            quorum_node_info and on (cluster, job) job:quorum_setup_warnings:delivering
+            unless on (cluster, job, member) ALERTS{alertname="QuorumWatchListHeld",alertstate="firing"}
+          )
         for: 5m
         labels:
           severity: warning
@@ -1033,7 +1044,15 @@ groups:
 
       # --- Alerts from the cluster.
       - alert: QuorumAlertmanagerFailing
-        expr: min by (cluster, job, alertmanager) (last_over_time(quorum_alertmanager_up[2m])) == 0
+        # The leader warns only of its own failures.
+        expr: |
+          min by (cluster, job, alertmanager) (last_over_time(quorum_alertmanager_up[2m])) == 0
+          unless on (cluster, job, alertmanager)
+          (
+            quorum_alertmanager_up == 0 and on (cluster, job, instance) instance:quorum_servers:view
+            and on (cluster, job) job:quorum_setup_warnings:delivering
+            unless on (cluster, job, alertmanager) ALERTS{alertname="QuorumAlertmanagerFailing",alertstate="firing"}
+          )
         for: 5m
         labels:
           severity: warning
@@ -1124,6 +1143,10 @@ groups:
             )
           )
           and job:quorum_servers:delivering == 1
+
+      # --- Present while the leader also warns of held lists, certificates and Alertmanagers. That needs version 0.4.0 on all members.
+      - record: job:quorum_setup_warnings:delivering
+        expr: job:quorum_warnings:delivering == 1 unless on (cluster, job) quorum_build_info{version=~"0[.][0-3][.].*"}
 
       # --- Whether too few probers are ready for a verdict. Held while no node serves the view.
       - record: job:quorum_servers:blind

@@ -1,11 +1,13 @@
 """`status` and the cluster's own warnings name the machine that differs, and what expires. No Prometheus runs."""
 
 import json
+import re
 import subprocess
 
 import pytest
 
-from programs import Cluster, eventually
+from alertmanagers import HURRIED, Alertmanager, Webhook
+from programs import Cluster, eventually, fetch
 
 PASSWORD = "basic_auth_users: {alice: '$2y$04$abcdefghijklmnopqrstuu2r9OfJnfCsdneAXAGHnS4UpFFP8WIrW'}"
 
@@ -28,7 +30,20 @@ def wait_for(cluster, expected, name="b"):
 
 
 @pytest.fixture(scope="module")
-def cluster(stack, tmp_path_factory, binary):
+def webhook(stack):
+    return Webhook(stack)
+
+
+@pytest.fixture(scope="module")
+def alertmanagers(stack, tmp_path_factory, webhook):
+    """The last one sends its pages elsewhere."""
+    directory, changes = tmp_path_factory.mktemp("alertmanagers"), HURRIED | {"group_wait: 1m": "group_wait: 1s"}
+    hooks = [webhook, webhook, Webhook(stack)]
+    return [Alertmanager(stack, directory / name, hook, changes, receivers=["tickets"]) for name, hook in zip("abc", hooks, strict=True)]
+
+
+@pytest.fixture(scope="module")
+def cluster(stack, tmp_path_factory, binary, alertmanagers):
     """Machine c is a replacement from an old directory: it has the files of version 0.3, and no password."""
     directory = tmp_path_factory.mktemp("drift")
     (directory / "web.yml").write_text(PASSWORD)
@@ -41,12 +56,40 @@ def cluster(stack, tmp_path_factory, binary):
             "# Written by `quorum-exporter init`. All options: man quorum-exporter\n"
             f"cluster: {{tls-certificate: {name}.pem, tls-key: {name}.key, tls-authority: authority.pem}}\n"
             f"setup.certificate: [api-{name}.pem]\n" + ("" if name == "c" else "setup.version: 0.4.0\nweb.config.file: web.yml\n"))
-    return Cluster(stack, directory, binary, launcher=lambda name: ["env", f"QUORUM_CONFIG_FILE={name}.yml"])
+    flags = ["--alert.warnings", "--alert.for=0s", *(f"--alert.alertmanager={one.url}" for one in alertmanagers)]
+    return Cluster(stack, directory, binary, *flags, launcher=lambda name: ["env", f"QUORUM_CONFIG_FILE={name}.yml"])
 
 
 def test_status_names_the_machine_that_differs(cluster):
     shown = wait_for(cluster, {"outdated_files": [{"member": "c", "version": "0.3"}], "without_password": ["c"]})
     assert "The generated files of c are outdated." in shown and "The web port of c has no password." in shown
+
+
+def test_status_names_the_alertmanager_that_differs_and_the_cluster_warns_of_its_death(cluster, alertmanagers, webhook):
+    last = alertmanagers[2]
+    assert f"configuration of {last.url} differs" in wait_for(cluster, {"differing_alertmanagers": [last.url]})
+    digits = re.search(r"(?m)^alertmanager_config_hash \d\.(\d{8})", fetch(f"{last.url}/metrics"))[1]
+    assert digits not in cluster.log("c") + cluster.get("/metrics", "c") + cluster.get("/api/v1/status", "c")
+    last.stop()
+    webhook.wait_for("firing", "QuorumAlertmanagerFailing")
+    assert [alert["labels"]["alertmanager"] for alert in alertmanagers[0].alerts("QuorumAlertmanagerFailing")] == [last.url]
+    wait_for(cluster, {"differing_alertmanagers": None})
+    last.start()
+
+    def is_resolved():
+        assert alertmanagers[0].alerts("QuorumAlertmanagerFailing") == []
+    eventually(is_resolved, pause=0.3)
+
+
+def test_the_cluster_warns_of_a_certificate_and_a_held_list(cluster, webhook):
+    webhook.wait_for("firing", "QuorumCertificateEnds", "a")
+    (cluster.directory / "active.yml").write_text("- {targets: ['127.0.0.1:1'], labels: {module: tcp_connect}}")
+    (cluster.directory / "stale.yml").write_text("# The template.")
+    cluster.succeed("watch", "apply", "active.yml")
+    cluster.kill("b")
+    cluster.start("b", "--watch.file=stale.yml", "--watch.protect")
+    webhook.wait_for("firing", "QuorumWatchListHeld", "b")
+    assert not webhook.about("QuorumCertificateEnds", "b")
 
 
 def test_status_names_a_certificate_30_days_ahead_until_it_is_renewed(cluster):

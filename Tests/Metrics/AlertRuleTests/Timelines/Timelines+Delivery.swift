@@ -65,6 +65,14 @@ extension Timeline {
             for alert in alerts { $0.fires(alert) }
             $0.moments = [(490, warnings), (700, alerts)]
         },
+        Timeline("set-up-delivered", "The cluster warns of its machines, but not of an Alertmanager that only b misses.", delivering) {
+            $0.at(0) { $0.change { $0.further["quorum_alert_warnings_enabled"] = 1 } }
+            $0.at(60) { $0.change { $0.further.merge(["quorum_target_list_held": 1, "quorum_alertmanager_up": 0]) { $1 } } }
+            $0.at(60) { $0.change { $0.further["quorum_tls_certificate_expiry_timestamp_seconds"] = 86_400 } }
+            $0.at(480) { $0.change({ $0.name != "b" }) { $0.further["quorum_alertmanager_up"] = 1 } }
+            $0.fires(Alert("QuorumAlertmanagerFailing"))
+            $0.moments = [(470, [])]
+        },
         Timeline("survivor-cannot-deliver", "The quorum is lost, and the survivor reaches no Alertmanager.", minutes: 10, delivering) {
             $0.at(120) {
                 $0.kill("a", "b")
