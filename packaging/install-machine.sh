@@ -148,6 +148,17 @@ check_edits() {
 	refuse "$advice"
 }
 
+# Beside a store, a missing list or the template would count as an edit that removes all targets. Sets `fetched`.
+fetch_list() {
+	fetched=
+	if ! has_list || [ ! -e $store/quorum.sqlite ] || ! is_template; then return 0; fi
+	if runuser -u quorum-exporter -- quorum-exporter watch export --storage.path $store >"$staged/list" 2>"$staged/said"; then
+		if [ -n "$(settings "$staged/list" | head -n 1)" ]; then mv "$staged/list" "$staged$targets" && fetched=yes; fi
+	elif [ -z "$had_list" ] && ! grep -qE 'knows no target list|has no data' "$staged/said"; then
+		refuse "$targets is missing, and the active list cannot be read:" "$(cat "$staged/said")"
+	fi
+}
+
 # Checks the node's files as they will be, beside those that only this machine has.
 check_files() {
 	cp -Rs $etc "$staged/trial"
@@ -296,7 +307,8 @@ announce() {
 }
 
 report() {
-	[ -n "$changed$plan" ] || echo "$member is up to date."
+	[ -n "$changed$plan$fetched" ] || echo "$member is up to date."
+	[ -z "$fetched" ] || echo "fill     $targets with the active list"
 	if [ -e $record ] || [ -n "$dry_run" ]; then
 		for file in $changed; do
 			if [ -e "$file" ]; then echo "replace  $file"; else echo "add      $file"; fi
@@ -343,7 +355,7 @@ copy_files() {
 	done
 	# The node watches when these expire.
 	if has_alertmanager; then chmod 644 /etc/prometheus/alertmanager-tls/*.pem || return; fi
-	if has_list && [ ! -e $targets ]; then put "$staged$targets" $targets || return; fi
+	if [ -n "$fetched" ] || { has_list && [ ! -e $targets ]; }; then put "$staged$targets" $targets || return; fi
 	echo "$host $given" >$remembered
 }
 
@@ -442,7 +454,8 @@ fill_list() {
 		[ -z "$had_list" ] && [ -n "$peer" ] && within 3 is_held || return 0
 	fi
 	if ! is_back; then
-		echo "If the cluster has targets already, fetch them once $member has joined: quorum-exporter watch export --output $targets"
+		echo "Add your targets to $targets. If the cluster has some already, fetch those first, once $member has joined:"
+		echo "  quorum-exporter watch export --output $targets"
 	elif [ -z "$(ask watch export 2>/dev/null | settings | head -n 1)" ]; then
 		echo "Add your targets to $targets."
 	elif ask watch export --output $targets >/dev/null; then
@@ -467,7 +480,7 @@ describe_cluster() {
 			"quorum-exporter members remove $member"
 	else
 		echo "$member is running, and waits for the other machines. 'quorum-exporter status' says for which."
-		echo "If most machines of a running cluster are lost for good, 'quorum-exporter recover --help' has the way back."
+		echo "If they are lost for good, 'quorum-exporter recover --help' has the way back."
 	fi
 	for name in $(member_rows | awk '{ print $1 }'); do
 		case " $members " in *" $name "*) ;; *) echo "$name is not in setup.yml. To remove it: quorum-exporter members remove $name" ;; esac
@@ -518,6 +531,7 @@ recall_address
 [ -z "$peer" ] || use_address
 compare
 check_edits
+fetch_list
 check_files
 make_plan
 if is_active quorum-exporter && has_quorum; then had_quorum=yes; fi

@@ -6,7 +6,7 @@ import re
 import socketserver
 
 from containers import GATEWAY, wait_for_targets
-from programs import eventually, request, serve
+from programs import eventually, fetch, request, serve
 from guided_site import NOTIFY, PAGE_SECONDS, TARGETS, blocks, expect_refusal, section_of
 
 MANUAL, UPDATE = "docs/changing.md", "Update and install"
@@ -61,17 +61,19 @@ def test_the_first_year(start_site, cleanup):
         expect_voters(machines[names[0]], names)
         for name in names:
             wait_for_targets(site.hosts[name].address, states, LOGIN)
+            assert outage_starts(name) == starts
 
-    def outage():
-        targets = json.loads(machines["a"].sh("quorum-exporter watch list --json"))["targets"]
-        return next(target["since"] for target in targets if target["name"] == DOWN)
+    def outage_starts(name):
+        detail = json.loads(fetch(f"http://{site.hosts[name].address}:10310/api/v1/target?name={DOWN}", headers=LOGIN))
+        return [outage["start"] for outage in detail["history"]["outages"]]
 
     for name in ["admin", "a"]:
         install_former(machines[name])
     admin.sh(f"cd; quorum-exporter init a.example --notify https://{NOTIFY}; scp -r setup/a a.example:; ssh a.example ./a/install")
     machines["a"].sh(f"cat >{TARGETS}", input=LIST)
     site.webhook.wait_for("firing", "QuorumServerDown", DOWN, seconds=PAGE_SECONDS)
-    since = outage()
+    starts = outage_starts("a")
+    assert len(starts) == 1
 
     for machine in machines.values():
         machine.sh(PACKAGES)
@@ -114,7 +116,6 @@ def test_the_first_year(start_site, cleanup):
     site.follow(MANUAL, "Replacing a machine under a new name")
     check("abd")
     site.check_secrets("a", "b", "d")
-    assert outage() == since
 
     # One page and one resolve for each of the two receivers. Only the machines that died may have paged too.
     serve(cleanup, socketserver.TCPServer((GATEWAY, 5432), socketserver.BaseRequestHandler))

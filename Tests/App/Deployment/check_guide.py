@@ -10,7 +10,7 @@ from guided_site import PAGE_SECONDS, TARGETS, blocks, expect_refusal
 
 GUIDE = "docs/getting-started.md"
 # Columns of the tables of members: why one is down, and its maintenance.
-SILENT_WHEN_HEALTHY = ["Members B", "Machines C"]
+SILENT_WHEN_HEALTHY = ["Members B", "Machines C", "Machines D"]
 
 
 def silent_panels(prometheus):
@@ -78,6 +78,9 @@ def test_one_machine(start_site):
     assert "quorum_build_info" in fetch(f"http://{site.hosts['a'].address}:10310/metrics")
     site.machines["a"].sh("systemctl is-enabled quorum-exporter prometheus-alertmanager")
     assert "a is up to date" in site.machines["a"].sh("~/setup/a/install")
+    # A lost target file comes back from the node, and is no edit that removes all targets.
+    listed = site.machines["a"].sh("quorum-exporter watch export")
+    assert "targets:" in listed and site.machines["a"].sh(f"rm {TARGETS}; ~/setup/a/install >&2; cat {TARGETS}") == listed
     site.machines["a"].sh("cd; quorum-exporter init a.example --output other")
     expect_refusal(site.machines["a"], "other/a/install", "already has a store")
 
