@@ -15,7 +15,7 @@ import Testing
                 let (process, pipe): (Process, Pipe) = (Process(), Pipe())
                 process.executableURL = URL(filePath: try #require(Programs.path(of: "amtool")))
                 process.arguments = ["config", "routes", "test", "--config.file=\(folder.path)/routes.yml"] + labels
-                (process.standardOutput, process.standardError) = (pipe, pipe)
+                (process.standardOutput, process.standardError) = (pipe, FileHandle.nullDevice)
                 try process.run()
                 let output: String = String(decoding: try pipe.fileHandleForReading.readToEnd() ?? Data(), as: UTF8.self)
                 process.waitUntilExit()
