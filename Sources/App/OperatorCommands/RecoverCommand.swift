@@ -69,7 +69,7 @@ public struct RecoverCommand: ParsableCommand {
                 "Former members\(members.count > 1 ? " (\(others))" : "") must stay off until their storage paths are empty.",
             ])
         let clusterID = ClusterID(high: .random(in: 1 ... .max), low: .random(in: 1 ... .max))
-        let snapshot = state.snapshot(for: member, at: address, clusterID: clusterID)
+        let snapshot = state.snapshot(for: member, at: address, clusterID: clusterID, isFromBackup: restored != nil)
         let kept = try store.replace(with: snapshot, cluster: state.clusterName, member: member)
         print("\nRecovered, with the identity \(clusterID)." + (kept.map { " The old store is in \($0)." } ?? ""))
         print("Start \(name). Then start the others with an empty storage path and --cluster.join \(address)".printable)

@@ -46,13 +46,15 @@ public struct SavedState: Equatable, Sendable {
     /// - Parameters:
     ///   - member: keeps its incarnation, because its history and the digest of its target files belong to that.
     ///   - clusterID: random. It alone keeps former members out.
-    public func snapshot(for member: Membership.Member, at address: String, clusterID: ClusterID) -> Snapshot {
+    ///   - isFromBackup: whether the member's files may be others than those of this state.
+    public func snapshot(for member: Membership.Member, at address: String, clusterID: ClusterID, isFromBackup: Bool = false) -> Snapshot {
         let voter = Membership.Member(
             id: member.id, name: member.name, role: .voter, address: address, webURL: member.webURL, maintenance: member.maintenance,
             extra: member.extra)
         let membership = Membership(clusterID: clusterID, members: [voter])
         var view = view
         view.apply(membership)
+        if isFromBackup { view.distrustFiles(of: member.id) }
         let next = LogPosition(index: position.index.next, term: position.term.next)
         return Snapshot(position: next, membership: membership, membershipIndex: next.index, bytes: SnapshotCoding.encode(view))
     }

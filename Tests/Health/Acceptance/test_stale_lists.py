@@ -1,6 +1,7 @@
 """The active list can be had back, and a stale copy of it deletes nothing."""
 
 import json
+import shutil
 import subprocess
 
 from programs import HOST, eventually, request
@@ -83,7 +84,8 @@ def test_an_export_gives_the_active_list_from_a_node_its_store_and_a_backup(tmp_
     for text in [SIXTY, ONE_MORE]:
         (tmp_path / "list.yml").write_text(text)
         cluster.succeed("watch", "apply", "list.yml")
-    assert [event.get("removed") for event in json.loads(cluster.get("/api/v1/events"))["targets"] if event["event"] == "list"] == [None, 60]
+    events = json.loads(cluster.get("/api/v1/events"))["targets"]
+    assert [event.get("removed") for event in events if event["event"] == "list"] == [None, 60]
     cluster.succeed("backup", "backup")
     cluster.kill("a")
     stopped = export("--storage.path=a", "--output=store.json")
@@ -100,3 +102,20 @@ def test_an_export_gives_the_active_list_from_a_node_its_store_and_a_backup(tmp_
     for name in ["node.yml", "store.json", "backup.yml"]:
         assert cluster.succeed("watch", "apply", name) == "changes nothing\n"
     assert cluster.succeed("watch", "apply", "--dry-run", "list.yml") != "changes nothing\n"
+
+
+def test_the_template_on_a_restored_machine_deletes_nothing(tmp_path, start_cluster, binary):
+    file = tmp_path / "targets.yml"
+    file.write_text(SIXTY)
+    cluster = start_cluster("--watch.interval=1h", "--watch.file=targets.yml", "--watch.protect", names="a")
+    wait_for_count(cluster, 60)
+    cluster.succeed("backup", "backup")
+    cluster.kill("a")
+    shutil.rmtree(tmp_path / "a")
+    file.write_text("# The template.\n")
+    subprocess.run([binary, "recover", "--storage.path=a", "--from=backup", "--yes"], cwd=tmp_path, check=True, capture_output=True)
+    cluster.start("a")
+
+    def is_held():
+        assert status(cluster).get("target_list_held") == {"files": [str(file)], "would_remove": 60}
+    eventually(is_held, pause=0.2)

@@ -13,3 +13,8 @@ extension Roster {
     /// How many targets of the active list another one lacks.
     public func countMissing(in other: TargetList) -> Int { listedTargets.count { !other.contains($0.name) } }
 }
+
+extension ClusterHealthView {
+    /// For a member whose machine may be new: its files were not in the backup, so they can be the template or an old copy.
+    public mutating func distrustFiles(of node: NodeID) { roster.forgetFile(ifActive: node) }
+}

@@ -148,6 +148,12 @@ public struct Roster: Equatable, Sendable {
 
     private mutating func groupByProbers() { groupsByProbers = ProberGroups(targets, isSetting: requiredLevel >= FeatureLevel.probers) }
 
+    /// Other content of that node is then no edit of the active list. Nothing changes for the same content.
+    mutating func forgetFile(ifActive node: NodeID) {
+        guard let active = list?.digest else { return }
+        files.keep { other, digest in other != node || digest.differs(from: active) }
+    }
+
     /// Forgets the files of nodes that are no members any more, and the trouble of those that no longer probe.
     mutating func keepNodes(of membership: Membership) {
         files.keep { node, _ in membership.member(node) != nil }
