@@ -103,5 +103,6 @@ def test_status_names_a_certificate_30_days_ahead_until_it_is_renewed(cluster):
 
 def test_a_certificate_that_cannot_be_watched_is_a_warning(binary, tmp_path):
     (tmp_path / "empty.pem").write_text("")
-    result = subprocess.run([binary, "check-config", "--setup.certificate=empty.pem,gone.pem"], cwd=tmp_path, capture_output=True, text=True)
+    command = [binary, "check-config", "--setup.certificate=empty.pem,gone.pem"]
+    result = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True)
     assert result.returncode == 0 and "empty.pem has no certificate" in result.stdout and "gone.pem cannot be read" in result.stdout
