@@ -128,7 +128,7 @@ test-prometheus3: .build-prometheus3/usr/bin/promtool test-bundle
 	PATH="$(abspath $(<D)):$$PATH" $(RUN_TESTS) '^AlertRuleTests\.|/ServerNotifications/'
 
 CHECK_RECEIVERS = $(PYTHON) -B -m pytest -q --binary=$(DEBUG)/quorum-exporter \
-	Tests/App/Acceptance/{test_receivers,test_notify_flag,check_peers}.py
+	Tests/App/Acceptance/{test_receivers,test_notify_flag,test_receiver_failures,check_peers}.py
 
 # Most of its time goes to the waits of seven peers.
 test-receivers: servers test-bundle .build-prometheus3/usr/bin/promtool $(PYTHON_READY)
@@ -137,6 +137,7 @@ test-receivers: servers test-bundle .build-prometheus3/usr/bin/promtool $(PYTHON
 
 .build-prometheus3/usr/bin/promtool:
 	Tests/Support/unpack-debian-packages.sh .build-prometheus3 sid prometheus promtool prometheus-alertmanager
+	for program in prometheus-alertmanager amtool; do Tests/Support/relocate-program.sh .build-prometheus3 usr/bin $$program; done
 	$@ --version | grep 'version 3\.'
 
 test-c-ares: servers test-bundle $(PYTHON_READY)

@@ -6,6 +6,7 @@
 set -euo pipefail
 
 directory=$(realpath -m "$1")
+support=$(realpath "$(dirname "$0")")
 missing=()
 for program in prometheus promtool prometheus-alertmanager amtool prometheus-blackbox-exporter nginx; do
     PATH=$PATH:$directory/bin command -v $program >/dev/null || missing+=("$program")
@@ -43,15 +44,7 @@ cd "$directory"
 for program in "${missing[@]}"; do
     case $program in
     nginx) ln -sf ../usr/sbin/nginx bin/ ;;
-    prometheus | prometheus-alertmanager | amtool)
-        # Debian compiles in the path of Alertmanager's templates, and no flag changes it. The new path must be as long as the old one.
-        LC_ALL=C sed 's|/usr/share/prometheus|/proc/self/fd/9/././.|g' "usr/bin/$program" >"$work/program"
-        install -D "$work/program" "libexec/$program"
-        install /dev/stdin "bin/$program" <<'END'
-#!/bin/sh
-exec "${0%/*}/../libexec/${0##*/}" "$@" 9<"${0%/*}/../usr/share/prometheus"
-END
-        ;;
+    prometheus | prometheus-alertmanager | amtool) "$support/relocate-program.sh" . bin "$program" ;;
     *) ln -sf "../usr/bin/$program" bin/ ;;
     esac
 done
