@@ -40,7 +40,7 @@ struct AlertmanagerModel {
 
     func list(only names: [Alert.Name]? = nil, at now: Int64) -> [ListedAlert] {
         firing(at: now).filter { one in names?.contains { $0 == one.alert.name } ?? true }.map {
-            ListedAlert($0.alert, startsAt: WallTime(milliseconds: $0.startsAt))
+            ListedAlert($0.alert, startsAt: WallTime(milliseconds: $0.startsAt), endsAt: WallTime(milliseconds: $0.endsAt))
         }
     }
 

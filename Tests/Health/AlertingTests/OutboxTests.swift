@@ -83,7 +83,9 @@ struct OutboxTests {
         var delivery = Delivery(alertmanagers: 1, at: at(0))
         let sender = AlertSender(clusterName: "c", clusterID: "1f", member: "a", url: "")
         for second in stride(from: 0.0, through: 15, by: 1) {
-            delivery.observe(.init(sender: sender, isLeader: true, hasView: true, unreachedWithoutView: nil), at: at(second))
+            delivery.observe(
+                .init(sender: sender, isLeader: true, hasView: true, unreachedWithoutView: nil, lastView: ClusterHealthView()),
+                at: at(second))
             #expect((delivery.reports(at: at(second))[0].error != nil) == (second == 15))
         }
     }

@@ -56,11 +56,12 @@ struct AlertmanagerClient {
         let query: String = matchers.map { "filter=" + Words.percentEncoded($0) }.joined(separator: "&")
         let body: [UInt8] = try await request(Self.path + "?" + query)
         func labels(_ values: [String: String]?) -> [Target.Label] { values?.map { Target.Label(name: $0, value: $1) } ?? [] }
+        func time(_ text: String?) -> WallTime? { text.flatMap { Timestamp($0) }.map { WallTime(milliseconds: $0.milliseconds) } }
         do {
             return try JSONDecoder().decode([Document].self, from: Data(body)).map { document in
                 var listed: ListedAlert = ListedAlert(
                     Alert(labels: labels(document.labels), annotations: labels(document.annotations)),
-                    startsAt: document.startsAt.flatMap { Timestamp($0) }.map { WallTime(milliseconds: $0.milliseconds) })
+                    startsAt: time(document.startsAt), endsAt: time(document.endsAt))
                 (listed.receivers, listed.isSuppressed) = (document.receivers?.map(\.name) ?? [], document.status?.state == "suppressed")
                 return listed
             }

@@ -8,12 +8,14 @@ public struct AlertmanagerClock: Sendable {
     private let date: WallTime
     private let readAt: MonotonicInstant
 
+    static let heartbeatSeconds: Int64 = 20
+
     /// - Parameter date: of a response that has just arrived, so up to a second early.
     public init(_ date: WallTime, at now: MonotonicInstant) { (self.date, readAt) = (date, now) }
 
     /// It fires until it expires, unless it is sent again.
     public func firing(_ alert: Alert, at now: MonotonicInstant) -> Posting {
-        let seconds: Int64 = alert.name == .heartbeat ? 20 : alert.name == .test ? 60 : 3_600
+        let seconds: Int64 = alert.name == .heartbeat ? Self.heartbeatSeconds : alert.name == .test ? 60 : 3_600
         return Posting(alert, startsAt: time(1, from: now), endsAt: time(1 + seconds, from: now))
     }
 

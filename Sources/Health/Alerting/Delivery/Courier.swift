@@ -51,7 +51,9 @@ struct Courier: Sendable {
     struct Heartbeat: Sendable {
         /// As the last read that succeeded has shown it.
         var listed: ListedAlert?
-        /// Until when that read counts as a sign of a leader. It outlasts one request that times out.
+        /// When the newest one that a read has shown was posted, by Alertmanager's clock. All nodes that read there agree on it.
+        var newest: LeaderlessAlarm.Sign?
+        /// Until when the last read counts as a sign of a leader. It outlasts one request that times out.
         var countsUntil: MonotonicInstant?
         /// Since when reads succeed without one, while this node has a view.
         var missingSince: MonotonicInstant?
@@ -190,6 +192,9 @@ struct Courier: Sendable {
         // The next heartbeat may have come before this read, but then it has another start.
         if duty == .lead, let former = heartbeat.listed, former.startsAt != seen?.startsAt { mayHaveRestarted = true }
         heartbeat.listed = seen
+        if let end = seen?.endsAt {
+            heartbeat.newest = (WallTime(milliseconds: end.milliseconds - AlertmanagerClock.heartbeatSeconds * 1_000), now)
+        }
         watched = listed.map(\.alert).filter { $0.isLasting && $0.name.map(Alert.Name.watched.contains) == true }
         heartbeat.missingSince = seen == nil && duty == .follow ? heartbeat.missingSince ?? now : nil
         if seen != nil {

@@ -90,7 +90,9 @@ public struct Delivery: Sendable {
         }
         let findings: ReceiverFindings = findings(at: now)
         let pulses: [Courier.Routine] = couriers.map(\.pulse)
-        guard let found = leader?.confirm(check, findings, pulses: pulses, at: now, evaluate: evaluate), let leader, let firing = leader.firing else {
+        guard let found = leader?.confirm(check, findings, pulses: pulses, at: now, evaluate: evaluate), let leader,
+            let firing = leader.firing
+        else {
             return
         }
         for position in couriers.indices {
@@ -192,7 +194,9 @@ public struct Delivery: Sendable {
             couriers[position].readAgain()
         }
         guard let clock = couriers[position].clock?.time(0, from: now) else { return }
-        let since: String = alarm.identity(listed: listed, isWanted: standing.identifiesOutages, clock: clock, at: now)
+        let since: String = alarm.identity(
+            listed: listed, heartbeats: couriers.compactMap(\.heartbeat.newest), isWanted: standing.identifiesOutages, clock: clock, at: now
+        )
         let own: Alert = standing.sender.noLeader(unreached: unreached, canRead: couriers[position].read.trouble == nil).identified(
             by: since)
         guard !standIns[position].contains(own) else { return }

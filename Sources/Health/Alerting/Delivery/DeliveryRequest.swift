@@ -37,11 +37,14 @@ public struct ListedAlert: Equatable, Sendable {
     public let alert: Alert
     /// The earliest start that this process of Alertmanager has been told.
     public let startsAt: WallTime?
+    public let endsAt: WallTime?
     public var receivers: [String] = []
     /// Silenced or inhibited.
     public var isSuppressed: Bool = false
 
-    public init(_ alert: Alert, startsAt: WallTime?) { (self.alert, self.startsAt) = (alert, startsAt) }
+    public init(_ alert: Alert, startsAt: WallTime?, endsAt: WallTime? = nil) {
+        (self.alert, self.startsAt, self.endsAt) = (alert, startsAt, endsAt)
+    }
 }
 
 /// How a request has ended.
