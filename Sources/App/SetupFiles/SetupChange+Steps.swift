@@ -4,7 +4,8 @@ extension SetupChange {
         let steps: [String] = occasion == .creation ? firstSteps : laterSteps
         let numbered: [String] = steps.enumerated().map { "\($0.offset + 1). \($0.element)" }
         let paragraphs: [[String]] =
-            occasion == .creation ? [[heading], numbered, [plan.ports], firstNotes] : [[heading], numbered, notes]
+            occasion == .creation
+            ? [[heading], numbered, requirement, [plan.ports], firstNotes] : [[heading], numbered, requirement, notes]
         return paragraphs.filter { !$0.isEmpty }.map { $0.joined(separator: "\n") }.joined(separator: "\n\n")
     }
 
@@ -63,12 +64,10 @@ extension SetupChange {
 
     private var merging: [String] {
         guard !plan.runsAlertmanager, hasChanged("alertmanager") else { return [] }
-        let requirement: AlertmanagerRequirement = plan.routes.requirement
-        return [
-            "Merge \(directory.shown("alertmanager/routes.yml")) into the configuration of each Alertmanager, and reload it."
-                + (requirement > .base ? " " + requirement.reason : "")
-        ]
+        return ["Merge \(directory.shown("alertmanager/routes.yml")) into the configuration of each Alertmanager, and reload it."]
     }
+
+    private var requirement: [String] { plan.routes.requirement > .base ? [plan.routes.requirement.reason] : [] }
 
     private var installing: [String] {
         guard let first = changedMachines.first else { return [] }
