@@ -135,7 +135,7 @@ def test_a_deploy_a_rack_and_a_failing_website_overlap(cleanup, tmp_path, start_
     timed_out = "Check the machine and the network, including a shared uplink of the probers."
     of_rack = [any_order(RACK, ", "), "Cause: the probe timed out",
                f"(Down since|The first is down since {TIME}, the last since) {TIME}",
-               timed_out, "More than half of the 5 targets in rack r7 are down."]
+               timed_out, "All 5 targets in rack r7 are down."]
     chat.expect("5 targets are down, 4 of them in rack r7", *of_rack[:-1], f"{refused('api-3')}, since {TIME}", "Start the service.",
                 of_rack[-1] + r"(\napi-\d recovered .*)*")
     chat.expect(f"db-1 at http://{rack.address}/db-1 is down: the probe timed out", f"Down since {TIME}", timed_out,
@@ -163,6 +163,8 @@ def test_a_deploy_a_rack_and_a_failing_website_overlap(cleanup, tmp_path, start_
     for receiver, message in chat.messages:
         print(f"\n[{receiver}] {message}")
         title, *text = words(message)
+        starts = re.findall(rf", since ({TIME})", message.partition("\n\n")[0])
+        assert starts == sorted(starts, reverse=True), message
         named = set(re.findall(NAME, "\n".join([title, *text])))
         assert named and any(named <= share for share in shares) and (receiver == "db-pager") == (named <= {"Old", "db-1"}), message
         assert "sw1" not in title and "Resolved" not in message, message

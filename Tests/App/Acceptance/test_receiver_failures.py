@@ -3,7 +3,10 @@
 import json
 import re
 
+import pytest
+
 from alertmanagers import HURRIED, Alertmanager, Target, Webhook, watch
+from generated import alertmanager_minor
 from programs import eventually, fetch, free_addresses
 
 QUICK = ["--alert.for=0s", "--watch.interval=1s"]
@@ -20,9 +23,9 @@ class Receiver(Webhook):
                 self.server.notifications.append(body)
             self.send_response(status)
             self.end_headers()
-            self.wfile.write(b"ok")
+            self.wfile.write(self.server.reply)
 
-    status = 200
+    status, reply = 200, b"ok"
 
     def wait_for_text(self, text):
         def check():
@@ -60,7 +63,9 @@ def start_site(cleanup, directory, start_cluster, pager):
 
 
 def test_a_dead_pager_stops_the_heartbeat_and_a_dead_switch_is_told_to_people(cleanup, tmp_path, start_cluster):
-    node, chat, switch, expect = start_site(cleanup, tmp_path, start_cluster, "slack_configs: [{{api_url: '{}', channel: x}}]")
+    # One read of the counters can have both the last failure and the first success. The resolve is then the success that follows.
+    pager = "slack_configs: [{{api_url: '{}', channel: x, send_resolved: true}}]"
+    node, chat, switch, expect = start_site(cleanup, tmp_path, start_cluster, pager)
     chat.status = 404
     result = node.run("alerts", "test")
     assert (result.returncode, "the notification to pager or tickets (slack) fails" in result.stdout) == (1, True), result.stdout
@@ -84,6 +89,16 @@ def test_a_pager_that_shares_the_counters_of_the_switch_is_named_and_the_switch_
     node.run("alerts", "test")
     assert "Notifications to pager, tickets or heartbeat (webhook) fail." in expect("webhook")
     switch.wait_for_more()
+
+
+def test_a_chat_that_does_not_reply_ok_is_named(cleanup, tmp_path, start_cluster):
+    if alertmanager_minor() < 26:
+        pytest.skip("Alertmanager reads the reply from version 0.26; `make test-receivers` runs the newest one")
+    node, chat, _, expect = start_site(cleanup, tmp_path, start_cluster, "slack_configs: [{{api_url: '{}', channel: x}}]")
+    chat.reply = b"thanks"
+    result = node.run("alerts", "test")
+    assert (result.returncode, "the notification to pager or tickets (slack) fails" in result.stdout) == (1, True), result.stdout
+    assert "Notifications to pager or tickets (slack) fail" in expect("slack", pages_fail=1)
 
 
 def test_alertmanagers_that_do_not_reach_their_peers_are_named(cleanup, tmp_path, start_cluster):

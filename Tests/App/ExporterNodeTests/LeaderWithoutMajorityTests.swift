@@ -7,6 +7,7 @@ import TestSupport
 import Testing
 
 @testable import ExporterNode
+@testable import ViewDocuments
 
 /// A leader whose followers are gone. It leads until its election timeout is over, and cannot prove it.
 @Suite(.idlePool, .timeLimit(.minutes(5))) struct LeaderWithoutMajorityTests {

@@ -33,9 +33,9 @@ public struct NotificationCounters: Equatable, Sendable {
             switch String(decoding: name, as: UTF8.self) {
             case "process_start_time_seconds": startedAt = value
             case "alertmanager_config_hash": configurationHash = value
-            case Self.prefix + "_requests_total": add(value, to: \.requests, labels)
-            case Self.prefix + "_requests_failed_total": add(value, to: \.failures, labels)
-            case Self.prefix + "s_failed_total": add(value, to: \.abandoned, labels)
+            case Self.prefix + "_requests_total": add(value, labels) { $0.requests &+= $1 }
+            case Self.prefix + "_requests_failed_total": add(value, labels) { $0.failures &+= $1 }
+            case Self.prefix + "s_failed_total": add(value, labels) { $0.abandoned &+= $1 }
             default: break
             }
         }
@@ -55,7 +55,7 @@ public struct NotificationCounters: Equatable, Sendable {
     }
 
     /// Later versions split a counter by further labels, which are added up.
-    private mutating func add(_ value: String, to counter: WritableKeyPath<Count, UInt64>, _ labels: ArraySlice<UInt8>) {
+    private mutating func add(_ value: String, _ labels: ArraySlice<UInt8>, with sum: (inout Count, UInt64) -> Void) {
         let key: [UInt8] = Array(#"integration=""#.utf8)
         guard let number = Double(value).flatMap({ UInt64(exactly: $0) }),
             let label = labels.dropFirst().split(separator: UInt8(ascii: ",")).first(where: { $0.starts(with: key) })
@@ -64,6 +64,6 @@ public struct NotificationCounters: Equatable, Sendable {
         if !counts.contains(where: { $0.integration == integration }), counts.count < Self.maximumIntegrations {
             counts.append(Count(integration: integration))
         }
-        if let position = counts.firstIndex(where: { $0.integration == integration }) { counts[position][keyPath: counter] &+= number }
+        if let position = counts.firstIndex(where: { $0.integration == integration }) { sum(&counts[position], number) }
     }
 }
