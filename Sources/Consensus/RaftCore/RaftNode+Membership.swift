@@ -61,7 +61,7 @@ extension RaftNode {
     /// Whether a learner could be promoted now, as far as its log goes.
     public func hasCaughtUp(_ node: NodeID) -> Bool {
         guard let state = role.leading, let progress = state.progress[node] else { return false }
-        return isInContact(node, state) && isCaughtUp(progress)
+        return keepsUp(node, state) && isCaughtUp(progress)
     }
 
     // MARK: Its effect

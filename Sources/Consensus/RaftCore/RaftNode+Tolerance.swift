@@ -9,13 +9,13 @@ extension RaftNode {
         role.leading.map { max(0, countKeepingUp(voters, $0) - Quorum.majority(of: voters.count)) }
     }
 
+    func countKeepingUp(_ nodes: [NodeID], _ state: LeaderState) -> Int { nodes.count { keepsUp($0, state) } }
+
     /// A new leader counts a peer only once it has stored an entry of this term, because its lag is unknown until then.
-    func countKeepingUp(_ nodes: [NodeID], _ state: LeaderState) -> Int {
-        nodes.count { node in
-            guard node != id else { return isRecent(writesInFlight.first?.since) }
-            guard let progress = state.progress[node], isOfUse(node, state) else { return false }
-            return progress.match >= state.firstIndex && isRecent(progress.behindSince)
-        }
+    func keepsUp(_ node: NodeID, _ state: LeaderState) -> Bool {
+        guard node != id else { return isRecent(writesInFlight.first?.since) }
+        guard let progress = state.progress[node], isOfUse(node, state) else { return false }
+        return progress.match >= state.firstIndex && isRecent(progress.behindSince)
     }
 
     private func isRecent(_ waitingSince: MonotonicInstant?) -> Bool {

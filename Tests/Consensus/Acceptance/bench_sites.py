@@ -183,6 +183,30 @@ def apply(run):
     return disturb(nodes, action)
 
 
+def narrow_leader(run):
+    """100 → 15,000 targets by `watch apply`; the leader alone has 200 kbit/s"""
+    nodes = Nodes(run, 100, sites=run.sites(round_trip=0.02))
+    nodes.write(15_000, file="long.json")
+    leader = eventually(nodes.cluster.leader)
+    nodes.sites.change(only_site="abc".index(leader) + 1, bits_per_second=2e5)
+
+    def action():
+        began = time.monotonic()
+        result = nodes.cluster.run("watch", "apply", "long.json", name=leader)
+        return f"exit status {result.returncode} {after(time.monotonic() - began)} ({(result.stderr or result.stdout).strip()})"
+    return disturb(nodes, action)
+
+
+def narrow_all(run):
+    """100 → 5,000 targets; all have 200 kbit/s"""
+    nodes = Nodes(run, 100, sites=run.sites(round_trip=0.02, bits_per_second=2e5))
+
+    def action():
+        nodes.write(5000)
+        return f"active {after(nodes.time_until(None, 5000))}"
+    return disturb(nodes, action)
+
+
 def grow_etcd(run):
     """etcd: a value of 350 kB; 2 Mbit/s, 150 ms"""
     etcd = Etcd(run, **NARROW)
@@ -333,7 +357,8 @@ def probes(run):
 
 
 ROWS = {row.__name__.replace("_", "-"): row for row in [
-    grow, apply, grow_etcd, add, snapshot, failure, lossy, lossy_etcd, stalls, stalls_etcd, idle, idle_slower, idle_etcd, probes]}
+    grow, apply, narrow_leader, narrow_all, grow_etcd, add, snapshot, failure, lossy, lossy_etcd, stalls, stalls_etcd, idle, idle_slower,
+    idle_etcd, probes]}
 
 
 class Run:

@@ -52,7 +52,7 @@ final class TestOwner: Sendable {
             if let sender = connections[connection]?.hello.incarnation { events.record(.frame(from: sender, frame)) }
         case .contact(let connection, let roundTrip):
             if let sender = connections[connection]?.hello.incarnation { events.record(.contact(sender, roundTrip: roundTrip)) }
-        case .progress(let connection):
+        case .progress(let connection, _):
             if let sender = connections[connection]?.hello.incarnation { events.record(.progress(sender)) }
         case .dialFailed(let peer, let problem, let isRefused):
             events.record(isRefused ? .dialRefused(peer) : .dialFailed(peer, problem: problem))

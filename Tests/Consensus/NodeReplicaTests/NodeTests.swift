@@ -131,7 +131,7 @@ import WireFormat
         node.pass(.seconds(3))
         let connection = node.meet(guest)
         // It answers heartbeats and appends, so that it is level.
-        for _ in 1...20 {
+        for _ in 1...60 {
             for frame in node.pass(.milliseconds(50)).frames(to: NodeID(9)) {
                 if let answer = frame.answer { node.take(.network(.frame(answer, on: connection))) }
             }

@@ -88,7 +88,7 @@ import WireFormat
         let connection = node.meet(hello)
         node.take(
             .network(.frame(.raft(Message(term: Term(1), body: .heartbeat(Heartbeat(commit: .zero, round: 1))), nil), on: connection)))
-        let isTold = node.take(.network(.progress(connection))).contains { if case .send = $0 { true } else { false } }
+        let isTold = node.take(.network(.progress(connection, nil))).contains { if case .send = $0 { true } else { false } }
         #expect(isTold == (level == FeatureLevel.own))
     }
 }

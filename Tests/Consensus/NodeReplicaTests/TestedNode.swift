@@ -95,6 +95,7 @@ struct TestedNode {
             switch effect {
             case .setDeadline(let instant): deadline = instant
             case .write(let batch): take(.written(batch.number, duration: .zero))
+            case .run(let job): take(.finished(job.run()))
             default: break
             }
         }

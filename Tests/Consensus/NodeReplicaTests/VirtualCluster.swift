@@ -11,6 +11,9 @@ struct VirtualCluster {
     let limits: RaftConfiguration.Limits
     /// Pairs (from, to) whose messages are lost, without any connection noticing.
     var cut: [(NodeID, NodeID)] = []
+    var jobDelay = Duration.milliseconds(1)
+    /// In milliseconds, on all nodes.
+    var wallAhead: Int64 = 0
     private(set) var transitions: [(node: NodeID, transition: ClusterHealthView.Transition)] = []
     private(set) var divergences: [String] = []
     private var queue: [Event] = []
@@ -77,7 +80,7 @@ struct VirtualCluster {
     }
 
     private var moment: Moment {
-        Moment(monotonic: now, wall: WallTime(milliseconds: 1_700_000_000_000 + now.nanoseconds / 1_000_000))
+        Moment(monotonic: now, wall: WallTime(milliseconds: 1_700_000_000_000 + wallAhead + now.nanoseconds / 1_000_000))
     }
 
     // MARK: Life and death
@@ -260,6 +263,7 @@ struct VirtualCluster {
             case .transition(let transition): transitions.append((id, transition))
             case .diverged(let reason): divergences.append(reason)
             case .encodeSnapshot(let request): deliver(.snapshotEncoded(request.encoded()), to: id, after: VirtualCluster.syncDelay)
+            case .run(let job): deliver(.finished(job.run()), to: id, after: jobDelay)
             case .answerRequest(let ticket, let outcome): nodes[id]?.outcomes[ticket] = outcome
             case .removed: nodes[id]?.isRemoved = true
             case .connect(let members): nodes[id]?.connected = members.map(\.id)

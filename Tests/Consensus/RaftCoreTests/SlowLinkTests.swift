@@ -49,6 +49,18 @@ import Testing
         #expect(bench.node.currentLeader == nil, "the transfer has stopped")
     }
 
+    @Test func aFollowerThatAbandonsItsLeaderVotesForOthersAndKeepsItsQuorumMeanwhile() {
+        var bench = follower()
+        bench.receiving(from: 2)
+        bench.node.abandonLeader(now: bench.now)
+        bench.sent = []
+        bench.receiving(from: 2)
+        #expect(bench.takeSent().to(2).contains { $0.body == .heartbeatReply(HeartbeatReply(round: 0)) })
+        #expect(bench.node.currentLeader == nil && refusal(of: &bench) == nil)
+        bench.hear(2, term: 2)
+        #expect(refusal(of: &bench) == .leaderAlive, "the message has arrived")
+    }
+
     @Test func afterATransferTheUsualTimeoutHolds() {
         var bench = follower()
         bench.receiving(from: 2)

@@ -133,7 +133,9 @@ enum Examples {
         HealthAttachment(sample: emptySample, report: ObserverReport(observer: NodeID(0))),
         HealthAttachment(digest: ViewDigest(index: LogIndex(WireLimits.counter), format: .max, value: .max)),
         HealthAttachment(sample: sample, report: report, digest: ViewDigest(index: LogIndex(1), format: 1, value: 0)),
-        HealthAttachment(targets: targetReport),
+        HealthAttachment(targets: targetReport), HealthAttachment(tolerance: FailureTolerance(ofQuorum: 0)),
+        HealthAttachment(
+            tolerance: FailureTolerance(ofQuorum: 2, ofTargets: TargetTolerance(probers: 0, dependent: 9, indispensable: [NodeID(0)]))),
     ]
 
     static let chunks: [SnapshotChunk] = [
@@ -228,7 +230,7 @@ enum Examples {
             .joinReply(JoinReply(sequence: 5, outcome: .refused("never", retry: false))),
             .joinReply(JoinReply(sequence: 6, outcome: .removed("you were removed"))),
             .measurementRequest(sequence: 1, TargetID(7)), .measurementReply(sequence: 1, TargetMeasurement()),
-            .measurementReply(sequence: .max, measurement),
+            .measurementReply(sequence: .max, measurement), .padding(0), .padding(300),
             .operatorReply(OperatorReply(sequence: 1, refusal: "no leader", index: .zero)),
             .operatorReply(OperatorReply(sequence: 2, refusal: "no leader", index: .zero, isUnavailable: true)),
             .operatorReply(OperatorReply(sequence: .max, refusal: nil, index: LogIndex(WireLimits.counter))),

@@ -85,7 +85,7 @@ import Testing
         var cluster = RosterFixture(targets: 20)
         cluster.reportAll()
         cluster.decide()
-        for (silence, down) in [(90, []), (RosterFixture.longestSilenceTenths, ["t1"])] {
+        for (silence, down) in [(150, []), (160, ["t1"])] as [(UInt32, [String])] {
             for prober in 0...1 { cluster.report(prober, [cluster.lost("t1", .silent, silence: silence)]) }
             #expect(cluster.decide() == down)
         }

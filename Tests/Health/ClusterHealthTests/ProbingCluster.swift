@@ -16,6 +16,8 @@ struct ProbingCluster {
     private(set) var warningRounds = 0
     /// Targets whose probes end without a result.
     var withoutResult: Set<Int> = []
+    /// The probers that this applies to; nil for all.
+    var lacking: Set<Int>?
     /// Whether the leader drops what 5d63a4d does not know of a report.
     var ignoresProvisional = false
     /// What any view has shown so far.
@@ -84,7 +86,8 @@ struct ProbingCluster {
             let timeout = timings?[Int(target.rawValue) - 1].timeout ?? .zero
             return (failure, failure == .silent ? timeout.wholeNanoseconds / 1_000_000 : 1)
         }
-        probers[number].isPermitted = { [withoutResult] target, _ in !withoutResult.contains(Int(target.rawValue)) }
+        let refused = lacking?.contains(number) ?? true ? withoutResult : []
+        probers[number].isPermitted = { target, _ in !refused.contains(Int(target.rawValue)) }
         probers[number].run(seconds: 0.25)
         var report = probers[number].report
         (report.observer, report.timing) = (leader.voters[number], settings)

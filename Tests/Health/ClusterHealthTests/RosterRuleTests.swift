@@ -21,7 +21,7 @@ import Testing
         cluster.decide()
         cluster.report(0, [cluster.lost("t2")])
         #expect(cluster.decide().isEmpty)
-        cluster.report(1, [cluster.lost("t2", .silent, silence: 150)])
+        cluster.report(1, [cluster.lost("t2", .silent, silence: 160)])
         #expect(cluster.decide() == ["t2"])
         let row = cluster.view.roster.rows[1]
         #expect(row.isUp == false)

@@ -56,6 +56,17 @@ import Testing
         (3, "All 3 members are up. 1 of them may fail without harm."), (7, "All 7 members are up. 3 of them may fail without harm."),
     ]) func `when all are up it says how many may fail`(count: Int, line: String) { Situation(count).expect("ok", line) }
 
+    @Test func `a follower says what the leader knows of voters that do not keep up, and of probers without results`() {
+        var situation = Situation(5)
+        situation.status.tolerance = ToleranceDocument(quorum: 1)
+        situation.expect("ok", "All 5 members are up. 1 of them may fail without harm.")
+        situation.status.tolerance = ToleranceDocument(quorum: 2, targets: 1)
+        situation.expect("ok", "All 5 members are up. 1 of them may fail without harm.")
+        situation.status.tolerance = ToleranceDocument(quorum: 2, targets: 0, dependent: 3, indispensable: ["a", "b"])
+        let line = HeadlineDocument(situation.status, situation.view).line
+        #expect(line.hasSuffix("but 3 targets depend on one node: a or b, because another prober has no results."))
+    }
+
     @Test func `members that are down are named, with why and what is left`() {
         var three = Situation()
         three.set("c", "down", reason: "refused")

@@ -86,6 +86,22 @@ extension Timeline {
             timeline.firing(at: 300)
             timeline.firing(at: 900, Alert("QuorumLeaderFlapping"))
         },
+        Timeline(
+            "rolling-restarts", "Five handovers and one dead leader are no flapping. Five elections later on are.",
+            World(voters: ["a", "b", "c"])
+        ) { timeline in
+            timeline.at(30) { $0.handovers = 0 }
+            for number in 1...6 {
+                timeline.at(240 + 30 * number) {
+                    $0.elect(["a", "b", "c"][number % 3], term: 1 + number)
+                    $0.handovers = min(number, 5)
+                }
+            }
+            for number in 1...5 { timeline.at(720 + 20 * number) { $0.elect(["a", "b", "c"][number % 3], term: 7 + number) } }
+            timeline.fires(Alert("QuorumLeaderFlapping"))
+            timeline.firing(at: 720)
+            timeline.firing(at: 1_020, Alert("QuorumLeaderFlapping"))
+        },
         Timeline("two-leaders", "Two nodes of one cluster call themselves leader for ten minutes.", World(voters: ["a", "b", "c"])) {
             $0.at(300) {
                 $0.change({ $0.name == "a" }) {

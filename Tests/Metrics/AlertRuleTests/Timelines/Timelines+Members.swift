@@ -145,6 +145,16 @@ extension Timeline {
             $0.firing(at: 840, Alert("QuorumMemberBehind", member: "c"))
             $0.firing(at: 1_020)
         },
+        Timeline("dead-member-lags", "The lag of a dead voter rises, which is no second alert.", World(voters: ["a", "b", "c", "d", "e"])) {
+            timeline in
+            timeline.at(300) {
+                $0.kill("c")
+                $0.set(.down, "c")
+            }
+            for minute in 0...10 { timeline.at(300 + 60 * minute) { $0.further["quorum_member_raft_lag_seconds"] = ["c": 60 * minute] } }
+            timeline.fires(Alert("QuorumNodeDown", member: "c"))
+            timeline.firing(at: 1_020, Alert("QuorumNodeDown", member: "c"))
+        },
         Timeline(
             "member-degraded", "The data of one member are deleted while it runs, and the disk of another one hangs.",
             World(voters: ["a", "b", "c"], others: ["d"])

@@ -8,7 +8,7 @@ extension World {
         servers.advance(to: wall)
         let (members, index) = (members, indexAhead + seconds)
         let view = View(
-            term: 0, states: standings, failureTolerance: failureTolerance, unwatched: unwatched, further: further,
+            term: 0, states: standings, failureTolerance: failureTolerance, unwatched: unwatched, handovers: handovers, further: further,
             servers: servers)
         change({ $0.follows }) { node in
             node.applied = index
@@ -67,6 +67,7 @@ extension World {
             "quorum_view_term{\(target)}": view.term, "quorum_raft_failure_tolerance{\(target)}": view.failureTolerance,
             "quorum_unwatched_seconds_total{\(target)}": view.unwatched,
         ]
+        series["quorum_view_handovers_total{\(target)}"] = view.handovers
         for (member, standing) in view.states {
             let labels = target + ",member=\"" + member + "\""
             if let up = standing.state.up { series["quorum_member_up{\(labels)}"] = up }

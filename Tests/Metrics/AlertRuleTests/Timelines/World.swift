@@ -40,6 +40,7 @@ struct World {
         var states: [String: Standing]
         var failureTolerance: Int
         var unwatched: Int
+        var handovers: Int?
         /// Further series of members: by name, then by member.
         var further: [String: [String: Int]]
         var servers: Servers
@@ -82,6 +83,8 @@ struct World {
     var failsEvery = 0
     /// Seconds without a view that the cluster has recorded.
     var unwatched = 0
+    /// Terms that began with a handover; nil under a leader before 0.4.0.
+    var handovers: Int?
     /// Voters that the leader cannot count on although they are up.
     var unreliable = 0
     /// Further series of members in the view: by name, then by member.
