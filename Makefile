@@ -5,7 +5,7 @@ SHELL := /bin/bash
 .PHONY: demo test test-bundle scenarios simulate mutants bench bench-watch soak lab build package container test-package lint
 .PHONY: test-tools docs test-notifications test-upgrade screenshots protobuf dashboard bench-dashboard bench-page test-outage test-prometheus3
 .PHONY: kubernetes test-deploy test-c-ares check-release bench-slow-disks bench-sites bench-public-page test-leaks fuzz
-.PHONY: servers test-plain test-some
+.PHONY: servers test-plain test-some bench-long-list
 
 # What the build needs, and what the tests need beside it: Debian's packages.
 BUILD_PACKAGES := git zlib1g-dev libcrypt-dev libsqlite3-dev libc-ares-dev libre2-dev libssl-dev libnghttp2-dev libyaml-dev libboost-dev
@@ -288,6 +288,10 @@ bench: lab
 bench-slow-disks: $(if $(BINARY),,build)
 	@$(call require,python3 strace etcd-server)
 	python3 -B Tests/Consensus/Acceptance/bench_slow_disks.py $(PROGRAM)
+
+bench-long-list: $(if $(BINARY),,build)
+	@$(call require,python3)
+	python3 -B Tests/Consensus/Acceptance/bench_long_list.py $(PROGRAM)
 
 bench-sites: $(if $(BINARY),,build)
 	@$(call require,python3 iproute2 util-linux etcd-server)

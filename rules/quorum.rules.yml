@@ -250,7 +250,7 @@ groups:
         expr: |
           job:quorum_raft_term:max - min_over_time(job:quorum_raft_term:max[15m])
           - (
-            max_over_time(job:quorum_view_handovers:max[15m]) - min_over_time(job:quorum_view_handovers:max[15m])
+            last_over_time(job:quorum_view_handovers:max[15m]) - min_over_time(job:quorum_view_handovers:max[15m])
             or 0 * job:quorum_raft_term:max
           )
 

@@ -27,8 +27,9 @@ actor NodeDriver {
     var polls: [UInt64: MeasurementPoll] = [:]
     private var timer: IOLoop.Timer?
     private let snapshotQueue = DispatchQueue(label: "snapshot")
-    /// Apart from the snapshots, because the view waits for jobs.
     private let jobQueue: DispatchQueue = DispatchQueue(label: "jobs")
+    /// The view waits for these jobs, so they wait for no other.
+    private let applyQueue: DispatchQueue = DispatchQueue(label: "apply")
     private var sleep: SleepWatch = SleepWatch()
     private(set) var askers = Askers()
     private let published: Mutex<ReplicaSnapshot>
@@ -196,7 +197,7 @@ actor NodeDriver {
     }
 
     private func run(_ job: Job) {
-        jobQueue.async {
+        (job.kind == .apply ? applyQueue : jobQueue).async {
             let outcome: Job.Outcome = job.run()
             self.executor.execute {
                 self.assumeIsolated { $0.perform(.finished(outcome)) }

@@ -14,7 +14,7 @@ public struct Job: Equatable, Sendable {
         case compare(position: Int, SourcePoll, by: NodeID, ClusterHealthView)
     }
 
-    /// A replica has at most one job of each kind outstanding. Numbers of the recording's format.
+    /// A replica has at most one job that applies, and one that drafts. Numbers of the recording's format.
     public enum Kind: UInt8, Sendable {
         case apply = 1
         case draft, compare

@@ -44,6 +44,7 @@ extension RaftNode {
     mutating func startElection(transfer: Bool) {
         follow(leader: nil)
         setTerm(term.next, votedFor: id)
+        if transfer { handoverTerm = term }
         counters.electionsStarted += 1
         output.facts.append(.startedElection(term: term))
         role = .candidate(CandidateState(transfer: transfer))
@@ -233,9 +234,7 @@ extension RaftNode {
         lastLedTerm = term
         leaderCrashed = false
         output.facts.append(.becameLeader(term: term))
-        var state = LeaderState(since: now, firstIndex: log.lastIndex.next, progress: NodeMap(), nextHeartbeat: now)
-        if case .candidate(let campaign) = role { state.isByHandover = campaign.transfer }
-        role = .leader(state)
+        role = .leader(LeaderState(since: now, firstIndex: log.lastIndex.next, progress: NodeMap(), nextHeartbeat: now))
         follow(leader: id)
         trackMembers()
         let uncommitted = uncommittedBytes()

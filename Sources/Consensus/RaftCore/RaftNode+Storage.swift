@@ -17,6 +17,7 @@ extension RaftNode {
     /// The oldest writes, through this one, are durable.
     mutating func noteSpeed(through number: WriteNumber) {
         guard let first = writesInFlight.first, writesInFlight.contains(where: { $0.number <= number && $0.hasData }) else { return }
+        lastWriteDuration = now - first.since
         if now < first.since + configuration.electionTimeout / 2 { noteDisk(isSlow: false) }
     }
 

@@ -1,8 +1,8 @@
 // Which voters a leader can count on when others fail. Heartbeats need no disk, so a response alone says too little.
 
 extension RaftNode {
-    /// The longest lag of a voter that keeps up, in election timeouts. A majority of disks that slow still gives a view.
-    private static let mostTimeoutsOfLag: Int = 10
+    /// The longest lag of a voter that keeps up. An entry may wait for one write before its own, and disks as slow as this one are no fault.
+    private var longestLag: Duration { max(configuration.electionTimeout * 10, lastWriteDuration * 3) }
 
     /// Voters beyond a majority that keep up; 0 when too few are left to commit. Nil unless this node leads.
     public var failureTolerance: Int? {
@@ -19,6 +19,6 @@ extension RaftNode {
     }
 
     private func isRecent(_ waitingSince: MonotonicInstant?) -> Bool {
-        waitingSince.map { now < $0 + configuration.electionTimeout * RaftNode.mostTimeoutsOfLag } ?? true
+        waitingSince.map { now < $0 + longestLag } ?? true
     }
 }

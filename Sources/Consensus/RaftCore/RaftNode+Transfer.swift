@@ -13,7 +13,7 @@ extension RaftNode {
     public var isTransferring: Bool { role.leading?.transfer != nil }
 
     /// Whether this node leads because its predecessor handed over.
-    public var leadsByHandover: Bool { role.leading?.isByHandover ?? false }
+    public var leadsByHandover: Bool { role.isLeader && handoverTerm == term }
 
     mutating func beginTransfer(to wanted: NodeID?) throws(TransferRefusal) {
         guard let state = role.leading else { throw .notLeader }

@@ -37,6 +37,8 @@ public struct RaftNode: Sendable {
     var pendingWrite = PendingWrite()
     /// Writes handed out and not yet confirmed, ascending.
     var writesInFlight: [WriteInFlight] = []
+    /// Of the last write with data.
+    var lastWriteDuration: Duration = .zero
     /// The oldest of them has been under way for longer than an election timeout.
     var isWriteLate = false
     var isDiskSlow = false
@@ -56,6 +58,8 @@ public struct RaftNode: Sendable {
     var leaderContact: MonotonicInstant?
     /// The leader's process is known to be gone; any message of its cancels that.
     var leaderCrashed = false
+    /// The last term in which this node campaigned on its leader's order.
+    var handoverTerm: Term?
     /// A leader whose message this node no longer waits for.
     var abandonedLeader: (id: NodeID, term: Term)?
     var electionDeadline: MonotonicInstant

@@ -59,8 +59,6 @@ struct LeaderState: Equatable, Sendable {
     /// Every other node of the configuration.
     var progress: NodeMap<Progress>
     var nextHeartbeat: MonotonicInstant
-    /// The former leader ordered its campaign.
-    var isByHandover: Bool = false
     /// The newest proof round; 0 before the first.
     var round: UInt64 = 0
     /// When recent rounds were sent, ascending, so that an acknowledgement proves contact at the time of sending.

@@ -184,7 +184,7 @@ struct RunPlan: Sendable {
             verdict: VerdictSettings(upAfterMilliseconds: UInt32(timing.heartbeat * 20 / RunPlan.millisecond)),
             roster: try TargetPlan(self).timing)
         // A view that was changed by hand would be replaced by the outcome of a job.
-        if (1...3).contains(seed % 7), !isCalm { configuration.inlineTargets = 0 }
+        if seed % 7 >= 4, !isCalm { configuration.inlineTargets = 0 }
         return configuration
     }
 

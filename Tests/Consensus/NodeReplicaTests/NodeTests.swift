@@ -131,10 +131,10 @@ import WireFormat
         node.pass(.seconds(3))
         let connection = node.meet(guest)
         // It answers heartbeats and appends, so that it is level.
+        var frames: [Frame] = []
         for _ in 1...60 {
-            for frame in node.pass(.milliseconds(50)).frames(to: NodeID(9)) {
-                if let answer = frame.answer { node.take(.network(.frame(answer, on: connection))) }
-            }
+            frames += node.pass(.milliseconds(50)).frames(to: NodeID(9))
+            frames = frames.compactMap(\.answer).flatMap { node.take(.network(.frame($0, on: connection))).frames(to: NodeID(9)) }
         }
         let replies = node.take(.network(.frame(join(guest), on: connection))).joinReplies(to: NodeID(9))
         if provesNames {

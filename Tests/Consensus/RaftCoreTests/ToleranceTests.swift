@@ -42,6 +42,22 @@ import Testing
         #expect(bench.node.failureTolerance == 2)
     }
 
+    @Test func `a lag counts against the leader's own writes`() throws {
+        var bench = leader(of: 3)
+        for _ in 0..<4 {
+            let former = bench.node.lastLogIndex
+            _ = try bench.propose()
+            for _ in 0..<120 {
+                bench.pass(heartbeatInterval)
+                bench.answerHeartbeat([2, 3])
+            }
+            bench.confirm()
+            bench.acknowledge([2, 3], through: former)
+            #expect(bench.node.failureTolerance == 1)
+            bench.acknowledge([2, 3])
+        }
+    }
+
     @Test func `a new leader does not count a voter before it has stored something`() {
         var bench = Bench()
         bench.lead(with: [2, 3])

@@ -21,8 +21,21 @@ import Testing
         }
     }
 
+    @Test(arguments: [1.0, 2, 4, 6, 10, 20]) func `a returning uplink waits for a slow target among quick ones`(outage: Double) {
+        var cluster = ProbingCluster(
+            targets: 6, phase: 5, adjust: { (_, target) in (target.probe, target.intervalMilliseconds) = (.http, 1_000) },
+            response: { target, _ in (nil, target == 1 ? 4_500 : 1) })
+        cluster.cutOff = [0, 1]
+        cluster.run(seconds: outage)
+        cluster.cutOff = []
+        cluster.run(seconds: 30)
+        #expect(cluster.everDown.isEmpty && cluster.targets(.up).count == 6)
+    }
+
     /// Intervals and timeouts are in seconds. The outages reach from one probe to beyond the moment when a prober knows of its isolation.
-    @Test(arguments: [(1.0, 0.5), (1, 3), (2, 2), (5, 1), (5, 5), (5, 9.5), (10, 9.5), (15, 4)], [TargetProblem.silent, TargetProblem(.unreachable)])
+    @Test(
+        arguments: [(1.0, 0.5), (1, 3), (2, 2), (5, 1), (5, 5), (5, 9.5), (10, 9.5), (15, 4)],
+        [TargetProblem.silent, TargetProblem(.unreachable)])
     func `a returning uplink takes no target down`(timing: (interval: Double, timeout: Double), failure: TargetProblem) {
         var settled = ProbingCluster(
             targets: 6, failure: failure, phase: 2 * timing.interval, moduleTimeout: .seconds(timing.timeout),

@@ -8,7 +8,9 @@ import Testing
 @Suite struct RecordingTests {
     /// Leaders, followers, snapshots and proofs must have been among them: seeds are run until they were.
     @Test func everyProcessOfANodeReplaysToTheLetter() throws {
-        var missing: Set = ["write", "send", "setDeadline", "answerProof", "publish", "connect", "log", "transition", "encodeSnapshot", "run"]
+        var missing: Set = [
+            "write", "send", "setDeadline", "answerProof", "publish", "connect", "log", "transition", "encodeSnapshot", "run",
+        ]
         for seed in UInt64(1)...30 where seed <= 4 || !missing.isEmpty {
             let recordings = try RecordingTests.recordings(seed: seed, events: 3_000)
             #expect(!recordings.isEmpty)

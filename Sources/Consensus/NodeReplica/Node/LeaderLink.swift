@@ -1,23 +1,22 @@
 import RaftCore
 import WireFormat
 
-/// A large frame that is arriving from the leader. No view exists until it is there, so a follower asks whether it is worth the wait.
+/// A large frame that is arriving from the leader. The view may wait for it, so a follower asks whether it is worth the wait.
 ///
 /// When the rest will take long, the follower sends padding to the other voters. If a majority without the leader gets that clearly faster,
 /// the leader's link is to blame, and the follower abandons it. On links that are all narrow, a successor would be just as slow.
 struct LeaderLink: Equatable, Sendable {
     let connection: ConnectionID
     let term: Term
-    private let first: PartialFrame
-    private let since: MonotonicInstant
-    private(set) var state: State = .measuring
+    private var state: State
+    private var racesLeft: Int = 3
 
-    enum State: Equatable, Sendable {
-        case measuring
-        /// The padding is clearly faster if it has arrived by the deadline.
-        case comparing(sentAt: MonotonicInstant, deadline: MonotonicInstant)
-        case staying
-        case abandoned
+    /// `received`: of the frame, when the state began.
+    private enum State: Equatable, Sendable {
+        case measuring(since: MonotonicInstant, received: Int)
+        /// The padding is clearly faster if it arrives before the frame has reached `goal`.
+        case racing(since: MonotonicInstant, received: Int, goal: Int)
+        case decided
     }
 
     enum Step: Equatable {
@@ -31,7 +30,7 @@ struct LeaderLink: Equatable, Sendable {
     private static let (paddingDivisor, mostPaddingBytes): (Int, Int) = (4, 1 << 20)
 
     init(_ part: PartialFrame, on connection: ConnectionID, term: Term, at now: MonotonicInstant) {
-        (first, self.connection, self.term, since) = (part, connection, term, now)
+        (self.connection, self.term, state) = (connection, term, .measuring(since: now, received: part.received))
     }
 
     /// - Parameters:
@@ -40,24 +39,27 @@ struct LeaderLink: Equatable, Sendable {
     mutating func received(
         _ part: PartialFrame, followers: Int, electionTimeout: Duration, at now: MonotonicInstant, isDelivered: (MonotonicInstant) -> Bool
     ) -> Step? {
+        func isFarOff(since: MonotonicInstant, received: Int) -> Bool {
+            (now - since) * (part.length - part.received) > electionTimeout * LeaderLink.tolerableWait * (part.received - received)
+        }
+        // Twice what the leader's whole uplink carries.
+        let clearly: Int = 2 * followers
         switch state {
-        case .measuring:
-            let (elapsed, bytes): (Duration, Int) = (now - since, part.received - first.received)
-            guard elapsed >= electionTimeout * LeaderLink.measuringTime, bytes > 0 else { return nil }
-            guard elapsed * (part.length - part.received) / bytes > electionTimeout * LeaderLink.tolerableWait else { return nil }
-            // Twice what the leader's whole uplink has carried.
-            let clearlyMore: Int = 2 * followers * bytes
-            let padding: Int = min(clearlyMore, part.length / LeaderLink.paddingDivisor, LeaderLink.mostPaddingBytes)
-            state = .comparing(sentAt: now, deadline: now + elapsed * padding / clearlyMore)
+        case .measuring(let since, let received):
+            guard now - since >= electionTimeout * LeaderLink.measuringTime, part.received > received else { return nil }
+            guard isFarOff(since: since, received: received) else { return nil }
+            let padding: Int = min(
+                clearly * (part.received - received), part.length / LeaderLink.paddingDivisor, LeaderLink.mostPaddingBytes)
+            state = .racing(since: now, received: part.received, goal: part.received + padding / clearly)
+            racesLeft -= 1
             return .pad(bytes: padding)
-        case .comparing(let sentAt, let deadline):
-            if isDelivered(sentAt) {
-                state = .abandoned
-                return .abandon
-            }
-            if now >= deadline { state = .staying }
-            return nil
-        case .staying, .abandoned: return nil
+        case .racing(let since, let received, let goal):
+            guard isDelivered(since) else { return nil }
+            let isLeaving: Bool = part.received <= goal && isFarOff(since: since, received: received)
+            // A lost packet may have cost the padding its lead.
+            state = isLeaving || racesLeft == 0 ? .decided : .measuring(since: since, received: received)
+            return isLeaving ? .abandon : nil
+        case .decided: return nil
         }
     }
 }

@@ -111,7 +111,7 @@ extension Node {
 
     private mutating func ownListNeeded() {
         guard let content = ownList.content, content.digest == ownList.sent else { return tellOwnList() }
-        let isShort: Bool = content.targets.reduce(0) { $0 + $1.size } <= OwnList.shortListBytes
+        let isShort: Bool = content.size <= OwnList.shortListBytes
         guard !isShort, !ownList.awaitsLeadersFiles else { return tellOwnList(isNeeded: true) }
         ownList.awaitsLeadersFiles = true
         timers.set(.tellOwnList, at: now + OwnList.leadersFilesDelay)

@@ -16,6 +16,8 @@ extension ClusterHealthView {
     /// - Returns: whether it did.
     @discardableResult
     public mutating func keepOlderHistory(of earlier: ClusterHealthView) -> Bool {
+        // A leader before 0.4.0 leaves the count out of its snapshots.
+        handovers = max(handovers, earlier.handovers)
         guard var history = earlier.uptime, history.nodes.timeline.now > uptime?.nodes.timeline.now ?? -1, let clusterTime, let wallTime
         else { return false }
         history.skip(wallTime.milliseconds &- (earlier.wallTime ?? wallTime).milliseconds)

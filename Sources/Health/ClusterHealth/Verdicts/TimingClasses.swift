@@ -13,7 +13,7 @@ struct TimingClasses {
         let cycle: UInt32
         let interval: UInt32
         /// In nanoseconds, because rounding errors would add up over many intervals.
-        private let exact: (interval: Int64, connectTimeout: Int64)
+        private let exact: (interval: Int64, connectTimeout: Int64, timeout: Int64)
         /// After this silence a lost target no longer waits for others: when its probes fail quickly, and when they take long.
         let together: UInt32
         let togetherWhenSlow: UInt32
@@ -26,31 +26,32 @@ struct TimingClasses {
             let margin: Duration = Limits.margin
             cycle = (timing.interval + timing.connectTimeout).tenths
             interval = timing.interval.tenths
-            exact = (timing.interval.wholeNanoseconds, timing.connectTimeout.wholeNanoseconds)
+            exact = (timing.interval.wholeNanoseconds, timing.connectTimeout.wholeNanoseconds, timing.timeout.wholeNanoseconds)
             together =
                 (timing.interval + timing.pace + timing.confirmation + min(timing.connectTimeout, timing.confirmation) + margin).tenths
             togetherWhenSlow = (timing.interval + timing.pace + timing.timeout * 2 + margin).tenths
-            recovery = (timing.interval + max(timing.interval, timing.connectTimeout) + second).tenths
+            recovery = (timing.interval + max(timing.interval, timing.connectTimeout) + max(second, timing.timeout)).tenths
         }
 
         /// The longest silence that a lost uplink can cause without the prober noticing its isolation.
         ///
-        /// Such an outage lasts up to a cycle. A probe that begins at its end times out, and the next one waits for its slot.
+        /// Such an outage lasts up to a cycle. It breaks a slow probe that has almost ended. A probe that begins at its end times out, and
+        /// the next one waits for its slot.
         ///
         /// - Parameter witnessCycle: of the prober, if its other targets are slower to show an isolation.
         func disputed(witnessCycle: UInt32) -> UInt32 {
             let outage: Int64 = witnessCycle > cycle ? (Int64(witnessCycle) + 1) * 100_000_000 : exact.interval + exact.connectTimeout
-            let slots: Int64 = (outage + exact.connectTimeout) / exact.interval + 1
-            // The last response was an interval before the first failure.
-            return (Duration.nanoseconds((1 + slots) * exact.interval) + Limits.margin).tenths
+            let slots: Int64 = (exact.timeout + outage + exact.connectTimeout) / exact.interval + 1
+            // The last response was an interval before the first failure, or the next one takes longer than that.
+            return (Duration.nanoseconds(slots * exact.interval + max(exact.interval, exact.timeout)) + Limits.margin).tenths
         }
 
         static func == (lhs: Limits, rhs: Limits) -> Bool { lhs.order == rhs.order }
 
         static func < (lhs: Limits, rhs: Limits) -> Bool { lhs.order < rhs.order }
 
-        private var order: (UInt32, Int64, Int64, UInt32, UInt32, UInt32) {
-            (cycle, exact.interval, exact.connectTimeout, together, togetherWhenSlow, recovery)
+        private var order: (UInt32, Int64, Int64, Int64, UInt32, UInt32) {
+            (cycle, exact.interval, exact.connectTimeout, exact.timeout, together, recovery)
         }
     }
 
