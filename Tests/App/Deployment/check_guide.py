@@ -27,7 +27,7 @@ TARGETS = "/etc/quorum-exporter/targets.yml"
 NOTIFY = "hooks.example/pager"
 PAGE_SECONDS = 90
 # Columns of the tables of members: why one is down, and its maintenance.
-SILENT_WHEN_HEALTHY = ["Members B", "Machines C"]
+SILENT_WHEN_HEALTHY = ["Members B", "Machines C", "Machines D"]
 
 
 def blocks(document, heading):
