@@ -8,8 +8,8 @@ from grafana_foundation_sdk.cog.encoder import JSONEncoder
 from grafana_foundation_sdk.models import dashboard as model
 
 import variables
-from panels import DATASOURCE, Panel, with_origin
-from promql import apart
+from panels import DATASOURCE, Panel
+from promql import ORIGIN, apart
 
 
 class Event(model.AnnotationQuery):
@@ -17,10 +17,11 @@ class Event(model.AnnotationQuery):
 
     def __init__(self, name: str, colour: str, query: str, title: str) -> None:
         super().__init__(name, DATASOURCE, icon_color=colour, expr=apart(query))
-        self.title = with_origin(title)
+        self.title = title
 
     def to_json(self) -> dict[str, object]:
-        return {**super().to_json(), "step": "60s", "titleFormat": self.title}
+        # The cluster is a tag, because in a title Grafana replaces a missing label with its name.
+        return {**super().to_json(), "step": "60s", "titleFormat": self.title, "tagKeys": ORIGIN}
 
 
 def line(height: int, *panels: tuple[int, int, Panel]) -> list[Panel]:

@@ -18,6 +18,8 @@ STATES = {
 CODES = {state: code for code, state in enumerate(STATES)}
 NO_RESPONSE = -4
 WORDS = {**dict(enumerate(STATES.values())), NO_DATA: ("◌ no verdict", "purple")}
+# With the default election timeout, the failure tolerance leaves out a voter that lags more.
+LAGGING_SECONDS = 10
 # As in the alert QuorumMemberBehind.
 BEHIND_SECONDS = 60
 REASONS = {"refused": "connection refused", "silent": "timed out", "closed": "connections closed", "stopped": "shut down gracefully"}
@@ -43,8 +45,14 @@ def in_state(state: str) -> str:
     return "(" + each("quorum_member_state", f'state="{state}"', NOT_TARGET) + " == 1)"
 
 
-def behind() -> str:
-    return f"({each('quorum_member_raft_lag_seconds')} > {BEHIND_SECONDS})"
+def behind(seconds: int = BEHIND_SECONDS) -> str:
+    return f"({each('quorum_member_raft_lag_seconds')} > {seconds})"
+
+
+def heard() -> str:
+    """Whether each node hears from each peer. The connection with a frozen peer stays up."""
+    links, received = series("quorum_link_up"), series("quorum_transport_received_bytes_total")
+    return f"(0 * {links} and irate({received}[3m]) == 0 unless rate({received}[15s]) > 0 or {links})"
 
 
 def worst_state(*matchers: str) -> str:
@@ -61,9 +69,10 @@ def worst_state(*matchers: str) -> str:
 def down() -> Panel:
     # A tile that shows names is blank without a series, so "no data" is a series too.
     none = when(complete(f"{VIEW} unless on () {in_state('unknown')}"), 0)
+    faults = f"{in_state('down')} or {labelled(f'{NO_DATA} * {WITHOUT_VIEW}', 'no data')}"
     return tile(
         "Members down", "Members that a majority of the voters has lost. Good: none. The table 'Members' says why.",
-        {with_origin("{{member}}"): first(apart(in_state("down")), labelled(none, "none"), labelled(f"vector({NO_DATA})", "no data"))},
+        {with_origin("{{member}}"): first(apart(faults), labelled(none, "none"), labelled(f"vector({NO_DATA})", "no data"))},
         {0: "green", 1: "red"}, text=NAME,
     )
 
@@ -91,8 +100,8 @@ def table() -> Panel:
     return listing(
         "Members",
         "The state is a majority's verdict. Without one, 'Why' and 'Since' tell what Prometheus and the remaining nodes see, "
-        "which a faulty network can also cause. A member that does not respond may have no 'Lag'. "
-        "The name links to the member's status page.",
+        "which a faulty network can also cause. The leader has no 'Lag', nor has a member that was down before it stored "
+        "anything from this leader. The name links to the member's status page.",
         Column("State", state, width=140,
                style={"mappings": mappings(words), "custom.displayMode": "color-background-solid", "custom.align": "left"}),
         Column("Member", label="member", style=link("Open its page", "${__data.fields.url:raw}")), CLUSTER_COLUMN,
@@ -136,10 +145,10 @@ def _reasons() -> str:
     def chosen(texts: dict[str, str]) -> str:
         return f" or on ({MEMBER}) ".join(labelled(query, text, "reason") for text, query in texts.items())
 
-    links = f"max by ({MEMBER}) ({copied(series('quorum_link_up'), 'peer', 'member')})"
+    links = f"max by ({MEMBER}) ({copied(heard(), 'peer', 'member')})"
     of_view = chosen({
-        "its disk hangs, or its data was deleted": in_state("degraded"), "is more than a minute behind": behind(),
-        "some voters have lost it": in_state("suspect"), "has never reported": in_state("unknown"),
+        "its disk hangs, or its data was deleted": in_state("degraded"), "some voters have lost it": in_state("suspect"),
+        "has never reported": in_state("unknown"), f"is more than {LAGGING_SECONDS} s behind": behind(LAGGING_SECONDS),
     })
     without_view = chosen({
         "responds to Prometheus, has no leader": f"{_SCRAPED} and on ({MEMBER}) {named(series('quorum_raft_has_leader'))} == 0",

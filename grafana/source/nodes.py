@@ -3,7 +3,7 @@
 from grafana_foundation_sdk.builders.timeseries import Panel as Graph
 
 from board import line
-from members import NOT_TARGET, VOTERS, behind, each
+from members import NOT_TARGET, VOTERS, behind, each, heard
 from panels import NAME_AND_VALUE, TEXT_WIDTH, Column, Panel, graph, mappings, matrix, tile, timeline, with_origin
 from promql import (
     CLUSTER, MEMBER, NO_DATA, NODE, RUNNING, VIEW, WITHOUT_VIEW, apart, coded, complete, copied, first, interrupted, labelled, latest,
@@ -29,13 +29,13 @@ def leader() -> Panel:
 
 
 def failure_tolerance() -> Panel:
-    # A leader may count a voter that responds and stores nothing.
+    # A leader of an earlier release counts a voter that responds and stores nothing.
     able = f"count by ({CLUSTER}) ({VOTERS} and {each('quorum_member_up', NOT_TARGET)} == 1 unless {behind()})"
     limit = f"clamp_min({able} - floor(count by ({CLUSTER}) ({VOTERS}) / 2) - 1, 0) and on ({CLUSTER}) {behind()}"
     return tile(
         "Failure tolerance",
-        "Voters that can fail before the quorum is lost, in the worst cluster. A voter that is a minute behind counts as failed. "
-        "One or two voters always have 0. At 0, restart no node.",
+        "Voters that can fail before the quorum is lost, in the worst cluster. A voter counts as failed if it lags more than "
+        "ten election timeouts (10 s by default) or a minute. One or two voters always have 0. At 0, restart no node.",
         first(when(LEADERLESS, -1), complete(f"min({view('quorum_raft_failure_tolerance')} or {limit})")),
         {0: "red", 1: "green"}, {-1: ("quorum lost", "red")},
     )
@@ -87,7 +87,8 @@ def elections() -> Panel:
 def lag() -> Panel:
     return graph(
         "Replication lag",
-        "The age of the oldest log entry that a follower lacks. Good: below a second. One that does not respond may have no value.",
+        "The age of the oldest log entry that a follower lacks. Good: below a second. It rises while a follower is down, "
+        "unless that was down before it stored anything from this leader.",
         {"{{member}}": f"max by ({MEMBER}) {view_peak('quorum_member_raft_lag_seconds')}"}, "s", "max",
     ).axis_soft_max(1)
 
@@ -109,9 +110,9 @@ def consensus() -> list[Panel]:
 
 def links() -> Panel:
     members = copied(series("quorum_member_info"), "member", "to")
-    own = copied(copied(named(series("quorum_link_up")), "member", "from"), "peer", "to")
+    own = copied(copied(named(heard()), "member", "from"), "peer", "to")
     known = f"{view('quorum_cluster_link_up')} or 2 + {own} unless on ({CLUSTER}) {VIEW}"
-    words = {0: ("✕ lost", "red"), 1: ("✓ reached", "green"), 2: ("not connected", "orange"), 3: ("connected", "purple")}
+    words = {0: ("✕ lost", "red"), 1: ("✓ reached", "green"), 2: ("no response", "orange"), 3: ("responds", "purple")}
     return matrix(
         "Who reaches whom",
         "A lost column is a faulty member, a lost row a faulty observer, a lost cell a faulty link. "

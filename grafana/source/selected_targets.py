@@ -6,7 +6,8 @@ from panels import (
     properties, tile, timeline, wording,
 )
 from promql import (
-    MEMBER, NO_TARGETS, NODE, REPLICAS, TARGET, VIEW, complete, copied, first, labelled, latest, of_highest, peak, series, view, when,
+    MEMBER, NO_TARGETS, NODE, REPLICAS, TARGET, VIEW, WITHOUT_VIEW, complete, copied, first, labelled, latest, of_highest, peak, series,
+    view, when,
 )
 from selection import GRAPHED, MOST_GRAPHED, STEADY, in_state, maybe_unknown, selected
 from targets import NONE_LISTED, SOME_UNKNOWN, none_down
@@ -20,6 +21,7 @@ REASONS = {
 WARNINGS = {"partial": "lost by some probers", "unreliable": "unreliable", "slow": "slow", "certificate": "certificate expiring"}
 LATENCY = "quorum_target_latency_seconds"
 NAME = Column("Target", label="member", style=link("Open its page", "${page:raw}/?target=${__value.raw:percentencode}"))
+NO_VIEW = "no view: see Quorum cluster"
 ONLY_GRAPHED = f"It covers the targets under 'In graphs': by default the worst {MOST_GRAPHED} of the selection."
 
 
@@ -80,7 +82,8 @@ def down_list() -> Panel:
     rows = labelled(copied(scraped, "exported_$column_label", "$column_label"), "", "exported_$column_label")
     # Under "Target", the text would be a link.
     placeholder = copied(none_down(f"count(group by ({MEMBER}) {UNKNOWN})"), "member", "reason")
-    explained = labelled(f'label_replace({placeholder}, "reason", "no view: see Quorum cluster", "member", "no data")', "")
+    explained = labelled(f'label_replace({placeholder}, "reason", "{NO_VIEW}", "member", "no data")', "")
+    unseen = labelled(f"0 * {WITHOUT_VIEW}", NO_VIEW, "reason")
     return listing(
         "Down now",
         "The last 200 selected targets that went down, with their labels. The name links to the target's page. "
@@ -88,7 +91,7 @@ def down_list() -> Panel:
         "or replaces the leader's if it is the 'Target label'.",
         # The labels share the rest.
         NAME._replace(width=TEXT_WIDTH + 20), CLUSTER_COLUMN, Column("Why", label="reason", style=wording(REASONS), width=280),
-        Column("Since", first(rows, explained), style=SINCE, width=TIME_WIDTH), order=["-Since", "Target"],
+        Column("Since", first(f"{rows} or {unseen}", explained), style=SINCE, width=TIME_WIDTH), order=["-Since", "Target"],
     )
 
 
@@ -100,13 +103,16 @@ def warnings() -> Panel:
     warned = f"group by ({MEMBER}, kind) {of_highest(selected('quorum_target_warning', TARGET), VIEW)}"
     ranks = " or ".join(labelled(f"vector({rank})", kind, "kind") for rank, kind in enumerate(WARNINGS, 4))
     ranked = f"{probers} or 2 * {lost} ^ 0 or on ({MEMBER}) 3 * {unknown} or {warned} * on (kind) group_left () ({ranks}) or 99 * {warned}"
+    # "Down now" has these rows last, below the targets of other clusters.
+    unseen = labelled(labelled(f"0 * {WITHOUT_VIEW}", "all targets"), NO_VIEW, "kind")
     rows = first(
-        f"bottomk(200, min by ({MEMBER}, kind) ({ranked}))", labelled(when(complete(VIEW), 0), "none"), labelled("vector(0)", "no data"),
+        f"bottomk(200, min by ({MEMBER}, kind) ({unseen} or {ranked}))", labelled(when(complete(VIEW), 0), "none"),
+        labelled("vector(0)", "no data"),
     )
     return listing(
         "Warnings",
-        "Impaired probers, up to 20 unknown targets, and those that are lost by or short of probers, unreliable, slow, "
-        "or near their certificate's expiry. The filters do not apply to probers, or to targets without probers.",
+        "Clusters without a view, impaired probers, up to 20 unknown targets, and those that are lost by or short of probers, unreliable, "
+        "slow, or near their certificate's expiry. The filters do not apply to clusters, probers, or targets without probers.",
         Column("Name", label="member"), CLUSTER_COLUMN,
         Column("Warning", rows, "kind", wording({**WARNINGS, "not_ready": "not ready"})), order=["Warning", "Name"],
     )

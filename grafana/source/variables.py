@@ -4,7 +4,7 @@ from grafana_foundation_sdk.builders import dashboard
 from grafana_foundation_sdk.models import dashboard as model
 
 from panels import DATASOURCE
-from promql import BOTH, CLUSTER, NODE, REPLICAS, RESPONDING, RUNNING, TARGET, copied, first, labelled, series
+from promql import BOTH, CLUSTER, NODE, REPLICAS, RESPONDING, RUNNING, TARGET, WITHOUT_VIEW, copied, first, labelled, series
 
 
 def datasource() -> dashboard.DatasourceVariable:
@@ -31,7 +31,7 @@ def page() -> dashboard.QueryVariable:
 
 def origin_label() -> dashboard.QueryVariable:
     """The label that tells the selected clusters apart. For a single cluster it is one that no series has."""
-    clusters = f"group by ({CLUSTER}) (last_over_time({RUNNING}[$__range]))"
+    clusters = f"group by ({CLUSTER}) (last_over_time({RUNNING}[$__range]) or {WITHOUT_VIEW})"
     unique = (labelled(f"max(count by ({label}) ({clusters})) == 1", label, "name") for label in ["unset", "cluster", "job"])
     return _derived("origin_label", first(*unique, labelled("vector(1)", BOTH, "name")))
 

@@ -25,7 +25,10 @@ class Phase:
     isolated: Sequence[str] = ""
     members: Sequence[str] = "abc"  # One name per instance.
     dead: Sequence[str] = ""
+    frozen: Sequence[str] = ""  # Those of the dead that keep their connections, and whose log the leader knows.
     behind: Sequence[str] = ""
+    lag: int = 265  # Of those behind, in seconds.
+    counts_behind: bool = False  # In the failure tolerance, as earlier releases do.
     unscraped: Sequence[str] = ""  # They run, but do not respond to Prometheus.
     leader: str = "a"
     term: int = 1
@@ -61,7 +64,9 @@ class Phase:
         yield "quorum_http_requests_total", {"handler": "other", "code": "404"}, float
         for histogram in ["quorum_raft_commit_duration_seconds", "quorum_storage_sync_duration_seconds"]:
             yield from ((f"{histogram}_bucket", {"le": bound}, float) for bound in ["0.01", "+Inf"])
-        yield from (("quorum_link_up", {"peer": other}, other not in self.dead) for other in self.members if other != member)
+        for peer in sorted(set(self.members) - {member}):
+            yield "quorum_link_up", {"peer": peer}, peer not in self.dead or peer in self.frozen
+            yield "quorum_transport_received_bytes_total", {"peer": peer}, since if peer in self.dead else float
         yield "quorum_node_info", {"member": member}, 1
         yield "quorum_web_info", {"url": f"http://node{number}:10310"}, 1
         yield "quorum_raft_role", {"role": "leader" if member == self.leader else "follower" if self.leader else "precandidate"}, 1
@@ -81,7 +86,8 @@ class Phase:
 
     def _member_view(self, since):
         yield "quorum_view_term", {}, self.term
-        yield "quorum_raft_failure_tolerance", {}, (len(self.members) - 1) // 2 - len(self.dead)
+        failed = {*self.dead, *(self.behind if self.lag > 10 and not self.counts_behind else [])}
+        yield "quorum_raft_failure_tolerance", {}, max(0, (len(self.members) - 1) // 2 - len(failed))
         yield "quorum_unwatched_seconds_total", {}, self.unwatched
         for member in self.members:
             own, alive = {"member": member}, member not in self.dead
@@ -94,13 +100,16 @@ class Phase:
             if state == "maintenance":
                 yield "quorum_member_maintenance_info", own | {"reason": "new disk"}, 1
                 yield "quorum_member_maintenance_end_timestamp_seconds", own, since + 3600
+            if member in self.frozen:
+                yield "quorum_member_raft_lag_seconds", own, lambda at: at - since
+            elif alive and member != self.leader:
+                yield "quorum_member_raft_lag_seconds", own, self.lag if member in self.behind else 0
             if alive:
-                yield "quorum_member_raft_lag_seconds", own, 265 if member in self.behind else 0
                 yield "quorum_member_cpu_usage_ratio", own, 0.9
                 for other in sorted(set(self.members) - {member}):
                     yield "quorum_cluster_link_up", {"from": member, "to": other}, other not in self.dead
             else:
-                yield "quorum_member_down_info", own | {"reason": "refused"}, 1
+                yield "quorum_member_down_info", own | {"reason": "silent" if member in self.frozen else "refused"}, 1
 
     def _target_view(self, since):
         counts = dict.fromkeys(["up", "down", "unknown", "maintenance"], 0)

@@ -81,8 +81,13 @@ class Screen:
         return sorted({found for line in lines for found in re.findall(pattern, line)[:None if "g" in flags else 1]})
 
     def annotations(self):
+        """Each title, followed by its tags. Unlike a legend, a title shows the name of a label that is missing."""
+        def text(event, labels):
+            title = re.sub(r"\{\{(\w+)\}\}", lambda match: labels.get(match[1], match[1]), event["titleFormat"])
+            return " ".join([title, *(labels[key] for key in event.get("tagKeys", "").split(",") if key in labels)])
+
         events = self.json["annotations"].get("list", [])
-        return [legend(event["titleFormat"], labels) for event in events for labels, values in self.series(event) if any(values)]
+        return [text(event, labels) for event in events for labels, values in self.series(event) if any(values)]
 
     def legend(self, title, figure=None):
         """A graph's legend from the top: the figure that sorts it, or another one."""

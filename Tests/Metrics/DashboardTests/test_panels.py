@@ -41,7 +41,11 @@ SPECIAL = {
     "young with a gap": [Phase(12, 1), Phase(8, dead="abc", leader=""), Phase(6, 1)],
     "gap at the start": [Phase(75, 1), Phase(70, members=""), Phase(50, 1)],
     "late targets": [Phase(12, 0), Phase(6, 1)],
-    "behind": [Phase(1, 0, behind="c")],
+    "behind": [Phase(1, 0, behind="c", counts_behind=True)],
+    "lagging": [Phase(1, 0, behind="c", lag=20)],
+    "frozen": [Phase(6, 0, members="abcde"), Phase(3, 0, members="abcde", dead="d", frozen="d")],
+    "frozen majority": [Phase(3, 0, members="abcde"), Phase(1, 0, members="abcde", dead="abc", frozen="abc", leader="")],
+    "frozen and behind": [Phase(3, 0, members="abcde", dead="d", frozen="d", behind="c", counts_behind=True)],
     "leader unscraped": [Phase(1, 0, unscraped="a")],
     "four of five": [Phase(1, 1, members="abcde", dead="e")],
     "warned": [Phase(1, 0, alerts={"QuorumA": "info", "QuorumB": "warning"})],
@@ -147,9 +151,19 @@ def test_a_healthy_cluster_is_green(show):
 @pytest.mark.parametrize("lost", ["quorum lost", "all nodes gone", "long gone"])
 def test_one_cluster_does_not_hide_the_trouble_of_another(show, lost):
     screen = show(f"healthy|{lost}")
-    assert screen["Targets down"] == screen["Members down"] == screen["Probers ready"] == NO_DATA
+    assert screen["Targets down"] == screen["Probers ready"] == NO_DATA
     assert screen["Failure tolerance"] == TILES[lost]["Failure tolerance"]
     assert show(f"rack down|{lost}")["Targets down"] == (24, "red")
+
+
+@pytest.mark.parametrize("lost", ["quorum lost", "all nodes gone", "long gone"])
+@pytest.mark.parametrize("other", ["healthy", "leader dead"])
+def test_the_first_screens_name_the_cluster_without_a_view(show, lost, other):
+    named, tile = (f"no data {lost}", GREY), show(f"{other}|{lost}")["Members down"]
+    assert tile == named if other == "healthy" else set(tile) == {("a leader dead", "red"), named}
+    targets, text = show(f"{other}|{lost}", dashboard=TARGETS), "no view: see Quorum cluster"
+    assert targets["Warnings"][0] == {"Name": "all targets", "Cluster": lost, "Warning": text}
+    assert targets.column("Down now", "Cluster", "Why") == {lost: text} | ({} if other == "healthy" else {other: "timed out"})
 
 
 def test_no_graph_has_a_present_value_when_all_nodes_are_gone(show):
@@ -186,11 +200,21 @@ def test_only_a_gap_after_the_first_scrape_is_a_fault(show, cluster, shown):
     assert show(cluster)["Time without a view"]["Prometheus"] == show(cluster, dashboard=TARGETS)["Time without target data"] == expected
 
 
-def test_a_voter_that_is_behind_comes_first_and_adds_no_tolerance(show):
-    screen = show("behind")
-    assert [screen["Members"][0][column] for column in ["Member", "Why", "Lag"]] == ["c", "is more than a minute behind", (265, "red")]
-    assert list(screen.legend("Replication lag")) == ["c", "a", "b"]
+@pytest.mark.parametrize(("cluster", "lag"), [("behind", (265, "red")), ("lagging", (20, "orange"))])
+def test_a_voter_that_is_behind_comes_first_and_adds_no_tolerance(show, cluster, lag):
+    screen = show(cluster)
+    assert [screen["Members"][0][column] for column in ["Member", "Why", "Lag"]] == ["c", "is more than 10 s behind", lag]
+    assert list(screen.legend("Replication lag")) == ["c", "b"]
     assert screen["Failure tolerance"] == (0, "red")
+
+
+def test_a_dead_follower_has_a_rising_lag_and_counts_once(show):
+    screen = show("frozen")
+    assert [screen["Members"][0][column] for column in ["Member", "State", "Why", "Lag"]] == ["d", DOWN, "timed out", (179, "red")]
+    assert next(iter(screen.legend("Replication lag").items())) == ("d", 179)
+    (line,) = (values for labels, values in screen.series(screen.panels["Replication lag"]["targets"][0]) if labels["member"] == "d")
+    assert line[-13:] == [0, *range(14, 180, 15)]
+    assert (screen["Failure tolerance"], show("frozen and behind")["Failure tolerance"]) == ((1, "green"), (0, "red"))
 
 
 def test_probers_are_green_only_if_all_are_ready(show):
@@ -209,7 +233,16 @@ def test_without_a_view_the_members_say_what_is_known(show):
     ]
     screen = show("quorum lost")
     assert screen["Members"][0]["Since"] == 1000 * (screen.end - 360)
-    assert screen["Who reaches whom"] == [{"Observer": "c", **dict.fromkeys("ab", ("not connected", "orange"))}]
+    assert screen["Who reaches whom"] == [{"Observer": "c", **dict.fromkeys("ab", ("no response", "orange"))}]
+
+
+def test_a_frozen_node_does_not_respond_to_its_peers_although_it_is_connected(show):
+    screen = show("frozen majority")
+    assert screen.column("Members", "Member", "Why") == {
+        **dict.fromkeys("abc", "no response to Prometheus or peers"), **dict.fromkeys("de", "responds to Prometheus, has no leader"),
+    }
+    row = screen["Who reaches whom"][0]
+    assert (row["Observer"], row["a"], row["e"]) == ("d", ("no response", "orange"), ("responds", "purple"))
 
 
 def test_critical_alerts_come_first_and_alone_are_red(show):
@@ -254,7 +287,7 @@ def test_a_dead_member_comes_first_with_its_reason(show):
     }
     assert screen["Machines"][0] == {"Member": "a", "Uptime": (approx(0.9, abs=0.001), "red"), "CPU": ("–", GREY)}
     assert screen["Machines"][1]["CPU"] == (0.9, "orange")
-    assert screen["Replication lag"] == {"a": None, "b": 0, "c": 0}
+    assert screen["Replication lag"] == {"b": None, "c": 0}
     assert next(iter(screen.legend("Term"))) == "a"
     assert show("healthy|leader dead").column("Who reaches whom", "Observer", "a") == {
         "a healthy": ("", "transparent"), "b healthy": ("✓ reached", "green"), "c healthy": ("✓ reached", "green"),

@@ -123,7 +123,7 @@ def test_certificates_that_expire_first_come_first(show):
 
 @pytest.mark.parametrize("cluster, filters, names", [
     ("unwell", {}, ["prober c", "db5", "db23", "db24"]), ("unwell", {"value": "r1"}, ["prober c", "db24"]),
-    ("healthy", {}, ["none"]), ("quorum lost", {}, ["no data"]),
+    ("healthy", {}, ["none"]), ("quorum lost", {}, ["all targets"]), ("never scraped", {}, ["no data"]),
 ])
 def test_warnings_are_listed_worst_first(show, cluster, filters, names):
     assert [row["Name"] for row in show(cluster, **filters)["Warnings"]] == names
