@@ -39,7 +39,7 @@ extension Catalog {
 
     /// The connections between members.
     static let transport: [Metric<NodeFacts>] = [
-        .gauge("quorum_link_up", help: "Whether this node has a connection with the peer and hears from it", .perPeer { $0.isUp }),
+        .gauge("quorum_link_up", help: "Whether this node has a connection with the peer, which may be frozen", .perPeer { $0.isUp }),
         .gauge("quorum_link_rtt_seconds", help: "Latest round-trip time between this node and the peer", .perPeer { $0.roundTrip }),
         .counter("quorum_transport_sent_bytes_total", help: "Bytes sent to the peer", .perPeer { $0.sentBytes }),
         .counter("quorum_transport_received_bytes_total", help: "Bytes received from the peer", .perPeer { $0.receivedBytes }),
