@@ -26,6 +26,20 @@ import Testing
         #expect(refusal(path) == .cannotOpen(file: path + "/" + name, reason: "it is not a regular file"))
     }
 
+    /// The disk may still hold its header, and a power loss would then play back a mixture of two transactions.
+    @Test func theJournalOfAFormerProcessIsNeverWrittenOver() async throws {
+        let (store, _) = try openStore(path)
+        try await store.append(1...3, term: 1)
+        try store.close()
+        let former = URL(filePath: temporary.folder("former-journal"))
+        try FileManager.default.linkItem(atPath: path + "/" + journalName, toPath: former.path)
+        let bytes = try Data(contentsOf: former)
+        let (again, _) = try openStore(path)
+        try await again.append(4...6, term: 2)
+        try again.close()
+        #expect(try Data(contentsOf: former) == bytes)
+    }
+
     @Test func onlyItsOwnerCanReadAStoreWhateverItsFolderAllows() async throws {
         let (store, _) = try openStore(path)
         try await store.append(1...3, term: 1)
