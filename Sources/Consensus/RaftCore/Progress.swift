@@ -21,6 +21,8 @@ struct Progress: Equatable, Sendable {
     var acknowledgedRound: UInt64 = 0
     /// When the oldest entry it lacks was appended here; nil when it is level.
     var behindSince: MonotonicInstant?
+    /// How far behind it was when it last stored something.
+    var lastWait: Duration = .zero
     /// Set for a node that a change has removed: it is told of that, then forgotten.
     var departure: Departure?
 

@@ -18,7 +18,9 @@ extension RaftNode {
             throw .tooManyVoters
         }
         if changed.voters != membership.voters {
-            guard countKeepingUp(changed.voters, state) >= Quorum.majority(of: changed.voters.count) else { throw .quorumAtRisk }
+            guard changed.voters.count(where: { isReliable($0, state) }) >= Quorum.majority(of: changed.voters.count) else {
+                throw .quorumAtRisk
+            }
         }
         return changed
     }
@@ -61,7 +63,7 @@ extension RaftNode {
     /// Whether a learner could be promoted now, as far as its log goes.
     public func hasCaughtUp(_ node: NodeID) -> Bool {
         guard let state = role.leading, let progress = state.progress[node] else { return false }
-        return keepsUp(node, state) && isCaughtUp(progress)
+        return isReliable(node, state) && isCaughtUp(progress)
     }
 
     // MARK: Its effect

@@ -52,6 +52,7 @@ extension RaftNode {
                 return reject(from: sender, "acknowledged \(match), beyond the log's end \(log.lastIndex)")
             }
             let transfer = progress.transfer
+            if match > progress.match, let since = progress.behindSince { progress.lastWait = now - since }
             _ = progress.acknowledged(through: match)
             if transfer != nil, progress.transfer == nil { counters.snapshotsSent += 1 }
             progress.behindSince = role.leading?.behindSince(of: progress, last: log.lastIndex)

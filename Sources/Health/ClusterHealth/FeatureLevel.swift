@@ -23,7 +23,7 @@ public enum FeatureLevel {
     /// The same level: a leader compares lists by their SHA-256, takes offers of them, and decides what `maintenance off` ends.
     public static let decisions: UInt32 = warningAlerts
 
-    /// The same level: operators may add notices. The first one ends the way back.
+    /// The same level: operators may add notices. The first one prevents a downgrade.
     public static let notices: UInt32 = warningAlerts
 
     /// A leader continues alerts about members that have the label `since`, and those about receivers. No entry needs it.

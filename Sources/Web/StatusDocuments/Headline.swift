@@ -199,7 +199,7 @@ private struct Headline {
         case (2, _): return FindingDocument(level: "ok", title: title, detail: "Both are needed: two voters have no failure tolerance.")
         case (_, 0):
             return FindingDocument(
-                level: "warning", title: title, detail: "No failure tolerance left: too few of them hold the log.", runbook: "QuorumNoSpare"
+                level: "warning", title: title, detail: "No failure tolerance left: too few of them keep up.", runbook: "QuorumNoSpare"
             )
         default:
             let limited: String? = dependence.map { "The cluster survives the loss of \(spare) of them, but \($0)." }

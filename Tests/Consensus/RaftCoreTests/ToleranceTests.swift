@@ -40,6 +40,7 @@ import Testing
         var bench = leader(of: 5)
         try work(&bench, seconds: 40, voters: 5, storing: [2, 3, 4, 5], late: 4)
         #expect(bench.node.failureTolerance == 2)
+        _ = try bench.change(.remove(NodeID(5)))
     }
 
     @Test func `a lag counts against the leader's own writes`() throws {
@@ -68,9 +69,9 @@ import Testing
         #expect(bench.node.failureTolerance == 1)
     }
 
-    @Test func `a stuck voter can be removed, and the one that keeps up cannot`() throws {
+    @Test(arguments: [3, 12]) func `a stuck voter can be removed, and the one that keeps up cannot`(seconds: Int) throws {
         var bench = leader(of: 3)
-        try work(&bench, seconds: 12, voters: 3, storing: [2])
+        try work(&bench, seconds: seconds, voters: 3, storing: [2])
         #expect(throws: MembershipRefusal.quorumAtRisk) { try bench.change(.remove(NodeID(2))) }
         #expect(throws: MembershipRefusal.quorumAtRisk) { try bench.change(.demote(NodeID(2))) }
         _ = try bench.change(.remove(NodeID(3)))

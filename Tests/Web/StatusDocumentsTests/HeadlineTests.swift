@@ -142,7 +142,7 @@ import Testing
     @Test func `a leader that has lost contact with a voter has no spare, whatever the view says`() {
         var situation = Situation()
         situation.status.failureTolerance = 0
-        situation.expect("warning", "All 3 members are up. No failure tolerance left: too few of them hold the log.")
+        situation.expect("warning", "All 3 members are up. No failure tolerance left: too few of them keep up.")
     }
 
     @Test func `without a leader it says who does not answer and what to start`() {

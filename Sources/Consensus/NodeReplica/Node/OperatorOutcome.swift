@@ -105,7 +105,7 @@ public struct OperatorWords: Equatable, Sendable {
         case .tooManyVoters: "the cluster already has \(Membership.maximumVoters) voters, the maximum; \(name) stays a learner"
         case .tooManyMembers: "the cluster has \(Membership.maximumMembers) members, the most there can be"
         case .quorumAtRisk:
-            "after this change too few voters would be in contact for a quorum, or keep up with the log. Bring one back first"
+            "after this change too few voters would be in contact for a quorum, or keep up with the log. 'status' names those that do not"
         case .notInMaintenance: "\(name) is not in maintenance"
         case .overloaded: "the leader's disk or its followers do not keep up; try again later"
         }

@@ -124,8 +124,7 @@ struct ChangeGuards {
         case .quorumAtRisk:
             var voters = leader.membership.voters.filter { $0 != target }
             if case .promote(let node) = change { voters.append(node) }
-            // Disks that take a few election timeouts are no reason.
-            let working: [NodeID] = voters.filter { voter in leader.lags[voter].map { $0 < electionTimeout * 7 } ?? false }
+            let working: [NodeID] = voters.filter { voter in leader.lags[voter].map { $0 < electionTimeout * 3 / 2 } ?? false }
             let sure = contacts(among: working.filter { !leader.lost.contains($0) }, of: leader, rounds)
             return sure < Quorum.majority(of: voters.count)
         case .overloaded: return leader.standing.last > leader.standing.commit || leader.isWriting
