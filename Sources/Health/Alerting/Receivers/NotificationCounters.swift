@@ -28,7 +28,8 @@ public struct NotificationCounters: Equatable, Sendable {
         for line in metrics.split(separator: UInt8(ascii: "\n")) where line.first != UInt8(ascii: "#") {
             let name: ArraySlice<UInt8> = line.prefix { $0 != UInt8(ascii: "{") && $0 > 32 }
             // The labels of these series have no braces in their values, except for the name of a receiver.
-            let labels: ArraySlice<UInt8> = line[name.endIndex..<(line.lastIndex(of: UInt8(ascii: "}")).map { $0 + 1 } ?? name.endIndex)]
+            let rest: ArraySlice<UInt8> = line[name.endIndex...]
+            let labels: ArraySlice<UInt8> = rest[..<(rest.lastIndex(of: UInt8(ascii: "}")).map { $0 + 1 } ?? rest.startIndex)]
             let value: String = String(decoding: line[labels.endIndex...].drop { $0 <= 32 }.prefix { $0 > 32 }, as: UTF8.self)
             switch String(decoding: name, as: UTF8.self) {
             case "process_start_time_seconds": startedAt = value
