@@ -21,9 +21,10 @@ struct ReceiptChecks {
     mutating func silenced(_ name: String, at now: Int64) { silencedAt[name] = now }
 
     mutating func look(at world: DeliverySimulation) {
-        hasPagerFailed = hasPagerFailed || world.broken["pager"] != nil
+        // The counters do not tell these two apart. The alarm then arrives, which ends it.
+        hasPagerFailed = hasPagerFailed || world.servers.allSatisfy { !$0.model.notifier.failing.isDisjoint(with: ["pager", "tickets"]) }
         var stored: [String: Int64] = [:]
-        for (position, server) in world.servers.enumerated() {
+        for (position, server) in world.servers.enumerated() where server.condition != .stopped {
             for alert in server.model.firing(at: world.clock(of: position)).map(\.alert) {
                 expect(alert.name != .pagesFailing || hasPagerFailed, "pages are said to fail", world)
                 let name = alert.name == .noLeader ? alert["alertname"] : alert["member"]
@@ -61,7 +62,9 @@ struct ReceiptChecks {
                 expect(isSaid || !server.condition.isReadable, "the receiver refuses \(name) in silence", world)
             }
         } else {
-            expect(world.now - world.receiversChangedAt <= Self.waits, "nobody is notified of \(name) by Alertmanager \(position)", world)
+            expect(
+                world.now - world.receiversChangedAt <= Self.waits,
+                "nobody is notified of \(name) by Alertmanager \(position), which \(server.condition)", world)
         }
     }
 
