@@ -54,7 +54,8 @@ def start_site(cleanup, directory, start_cluster, pager):
             gauges = {re.findall('integration="(.*)"', name)[0]: value for name, value in metrics.items() if "_receiver_failing{" in name}
             assert gauges and [name for name, value in gauges.items() if value] == ([integration] if integration else [])
             assert (metrics["quorum_alert_pages_failing"], metrics["quorum_alerts_delivering"]) == (pages_fail, 1)
-            assert [one["labels"]["integration"] for one in alertmanager.alerts("QuorumReceiverFailing")] == [integration] * bool(integration)
+            warned = [one["labels"]["integration"] for one in alertmanager.alerts("QuorumReceiverFailing")]
+            assert warned == ([integration] if integration else [])
             assert [bool(one["status"]["inhibitedBy"]) for one in alertmanager.alerts("QuorumLeaderAlive")] == [bool(pages_fail)]
         eventually(check)
         return node.run("status").stdout

@@ -19,7 +19,7 @@ def test_the_event_counts_its_causes_and_the_headline_links_to_the_common_runboo
     node = start_cluster("--watch.file=http=targets.json", "--watch.interval=1s", names="a")
 
     def check():
-        events = [one for one in json.loads(node.get("/api/v1/events"))["targets"] if one["event"] == "down"]
+        events = [one for one in json.loads(node.get("/api/v1/events")).get("targets", []) if one["event"] == "down"]
         assert [one.get("causes") for one in events] == [[{"reason": "refused", "count": 3}, {"reason": "status 503", "count": 2}]]
     eventually(check)
     status = json.loads(node.get("/api/v1/status"))
