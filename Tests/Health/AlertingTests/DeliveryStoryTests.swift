@@ -137,6 +137,7 @@ struct DeliveryStoryTests {
             world.set("t2", isDown: true, for: 60)
             world.wait(600)
             #expect(world.notified(.pagesFailing).count == 1 && world.stored(.pagesFailing) == [])
+            #expect(world.failing == ["to pager or tickets (slack)"])
         }
     }
 

@@ -61,7 +61,8 @@ struct ReceiptChecks {
                 if isSaid { reached.insert(.receiverIsReported) }
                 expect(isSaid || !server.condition.isReadable, "the receiver refuses \(name) in silence", world)
             }
-        } else {
+        } else if alert["severity"] == "critical" || !server.model.notifier.failing.contains("tickets") {
+            // Only a story breaks `tickets` alone. Each page that succeeds then ends the report, until the next warning is tried.
             expect(
                 world.now - world.receiversChangedAt <= Self.waits,
                 "nobody is notified of \(name) by Alertmanager \(position), which \(server.condition)", world)
