@@ -95,6 +95,11 @@ extension SetupChange {
     private var notes: [String] {
         var notes: [String] = generator.authorities.warnings + (plan.notifiesSomebody ? [] : [nobodyIsNotified])
         notes += generator.authorities.created.filter { $0.path.hasSuffix(".pem") }.map { "Created the CA \(directory.shown($0.path))." }
+        if occasion == .takeover, written.contains(where: { $0.path == SetupDescription.fileName && $0.hasWebhook }) {
+            notes.append(
+                "Webhooks stay as they were. For today's settings, write their plain URLs under notify and heartbeat in \(plan.path). "
+                    + "A redirect is then a failure, and the heartbeat stops while pages fail.")
+        }
         let issued: [String] = generator.authorities.issued
         if !issued.isEmpty { notes.append("Issued \(issued.count == 1 ? directory.shown(issued[0]) : "\(issued.count) certificates").") }
         if !plan.bootstraps, Set(formerMachines) != Set(plan.machines.map(\.name)) {
@@ -107,4 +112,8 @@ extension SetupChange {
         let isPlain: Bool = text.allSatisfy { $0.isLetter || $0.isNumber || "/._-".contains($0) }
         return isPlain ? text : "'" + text.replacing("'", with: #"'\''"#) + "'"
     }
+}
+
+extension SetupFile {
+    fileprivate var hasWebhook: Bool { String(decoding: bytes, as: UTF8.self).contains("webhook_configs") }
 }

@@ -52,6 +52,7 @@ public struct SetupChange {
         let files: [SetupFile] = try generator.files()
         try check(files, generator)
         try SetupChange.refuseEdits(in: directory, recorded: recorded, generated: files)
+        if occasion == .update, recorded.isEmpty { try SetupChange.refuseUnrecorded(in: directory, generated: files) }
         // A list in the directory is the user's, for the first install.
         let lists: [SetupFile] = plan.machines.filter(plan.hasTargets)
             .map { SetupFile($0.name + SetupPlan.targetsPath, SetupPlan.targetsTemplate) }
@@ -75,6 +76,17 @@ public struct SetupChange {
                 && !row[1].contains { "*?[".contains($0) }
         }
         return Dictionary(safe.map { (String($0[1]), String($0[0])) }) { $1 }
+    }
+
+    /// Without the record, any file that would change may be an edit.
+    private static func refuseUnrecorded(in directory: SetupDirectory, generated: [SetupFile]) throws(SetupError) {
+        var lines: [String] = []
+        for file in generated where !["/install", ".pem", ".key"].contains(where: { file.path.hasSuffix($0) }) {
+            if let bytes = try directory.read(file.path), bytes != file.bytes { lines.append("  " + directory.shown(file.path)) }
+        }
+        guard !lines.isEmpty else { return }
+        let heading: String = "\(directory.shown(recordName)) is missing, so these files may have edits that an update would lose:"
+        throw SetupError(([heading] + lines + ["Put it back, or delete them. Nothing was written."]).joined(separator: "\n"))
     }
 
     private static func refuseEdits(in directory: SetupDirectory, recorded: [String: String], generated: [SetupFile]) throws(SetupError) {

@@ -168,3 +168,19 @@ def test_a_former_directory_keeps_its_receivers_routes_settings_and_cas(former):
 def test_an_edit_that_cannot_be_carried_over_is_shown(former, pattern, old, text, message):
     former.edit(pattern, old, text)
     assert re.search(message, former.refusal())
+
+
+def test_a_former_webhook_and_its_heartbeat_get_what_they_got(former):
+    for path in former.path.glob(f"*/{ROUTES}"):
+        path.write_text(re.sub(r"(?m)^    slack_configs:\n(      .*\n)+", "    webhook_configs: [{url: 'https://hooks.example/s3cret'}]\n",
+                               path.read_text()))
+    assert "Webhooks stay as they were" in former.update()
+    routes = former.text(f"a/{ROUTES}")
+    assert "hooks.example/s3cret" in routes and "switch.example/s3cret" in routes and routes.count("webhook_configs") == 3
+    assert not any(word in routes for word in ["max_alerts", "follow_redirects", "discord"])
+
+
+def test_without_its_record_an_update_overwrites_nothing(new):
+    (new.path / ".generated").unlink()
+    new.edit(f"a/{ROUTES}", "group_wait: 7s", "group_wait: 2s")
+    assert f"a/{ROUTES}" in new.refusal()

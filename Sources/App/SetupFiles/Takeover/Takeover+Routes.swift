@@ -43,10 +43,13 @@ extension Takeover {
     }
 
     private mutating func carryPeople(from receivers: inout [YAMLValue]) {
+        // Beside another webhook, the key `heartbeat` would send another body.
+        let hasWebhook: Bool = receivers.contains { $0["name"]?.text != "heartbeat" && $0["webhook_configs"] != nil }
         let pages: YAMLValue = Takeover.destinations(Takeover.take("pager", from: &receivers))
         let warnings: YAMLValue = Takeover.destinations(Takeover.take("tickets", from: &receivers))
         description.parts["notify"] = pages
         if warnings != pages { description.parts["warnings"] = warnings }
+        guard !hasWebhook || !plain.runsAlertmanager else { return }
         guard let heartbeat = receivers.first(where: { $0["name"]?.text == "heartbeat" }), heartbeat.entries.count == 2,
             let hooks = heartbeat["webhook_configs"]?.items, hooks.count == 1, let url = hooks[0]["url"]?.text,
             hooks[0].entries.count == 2, hooks[0]["send_resolved"]?.text == "false",
@@ -109,7 +112,8 @@ extension Takeover {
         receivers.firstIndex { $0["name"]?.text == name }.map { receivers.remove(at: $0) } ?? .nothing
     }
 
-    /// A URL for what version 0.3 generated, so that it gets today's settings. Anything else stays in Alertmanager's syntax.
+    /// A URL for Slack itself, so that it gets today's settings. Anything else stays in Alertmanager's syntax, because it may need a
+    /// redirect, or all alerts.
     private static func destinations(_ receiver: YAMLValue) -> YAMLValue {
         .list(
             receiver.entries.filter { $0.key != "name" }.flatMap { entry in
@@ -120,20 +124,15 @@ extension Takeover {
     }
 
     private static func url(of item: YAMLValue, under key: String) -> String? {
-        let isSlack: Bool = key == "slack_configs"
-        let urlKey: String = isSlack ? "api_url" : "url"
-        guard isSlack || key == "webhook_configs", let url = item[urlKey]?.text else { return nil }
+        guard key == "slack_configs", let url = item["api_url"]?.text else { return nil }
         var generated: YAMLValue = .nothing
-        generated[urlKey] = .text(url)
-        if isSlack {
-            generated["send_resolved"] = .text("true")
-            for (key, name) in [("title", "title"), ("title_link", "link"), ("text", "text")] {
-                generated[key] = .text("{{ template \"quorum.\(name)\" . }}")
-            }
+        generated["api_url"] = .text(url)
+        generated["send_resolved"] = .text("true")
+        for (key, name) in [("title", "title"), ("title_link", "link"), ("text", "text")] {
+            generated[key] = .text("{{ template \"quorum.\(name)\" . }}")
         }
-        guard item == generated, case .success(let receiver) = Result(catching: { try Receiver(url, format: isSlack ? .slack : .webhook) })
-        else { return nil }
-        return receiver.text
+        guard item == generated, case .success(let receiver) = Result(catching: { try Receiver(url, format: .slack) }) else { return nil }
+        return receiver.text == url ? url : nil
     }
 
     /// The routes to merge, in the form of a whole configuration.
