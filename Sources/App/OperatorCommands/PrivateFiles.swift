@@ -26,10 +26,18 @@ package enum PrivateFiles {
         for file in files { try write(Array(file.text.utf8), to: file.path, mode: file.mode) }
     }
 
-    /// Replaces the content of a file in one step. It keeps its owner and mode, and a link to it stays. A new file is private.
+    /// Replaces the content of a file in one step. It keeps its owner and mode, and a link to it stays. A new file is private, or
+    /// for the group to which its directory is limited.
     static func replace(_ path: String, by bytes: [UInt8]) throws(CommandFailure) {
         var former: stat = stat()
-        guard unsafe stat(path, &former) == 0 else { return try write(bytes, to: path, mode: 0o600) }
+        guard unsafe stat(path, &former) == 0 else {
+            // As in /etc/quorum-exporter, which only root and the node's group may enter.
+            let folder: String = path.lastIndex(of: "/").map { String(path[...$0]) } ?? "."
+            let exists: Bool = unsafe stat(folder, &former) == 0
+            let isForGroup: Bool = exists && geteuid() == 0 && former.st_mode & 0o017 == 0o010
+            former.st_mode = 0o640
+            return try write(bytes, to: path, mode: 0o600, like: isForGroup ? former : nil)
+        }
         guard former.st_mode & S_IFMT == S_IFREG else { throw CommandFailure(description: "\(path): is not a regular file") }
         try write(bytes, to: URL(filePath: path).resolvingSymlinksInPath().path, mode: 0o600, like: former)
     }
