@@ -93,7 +93,9 @@ check_identity() {
 	fi
 	again="To start again without its targets and history, stop quorum-exporter and delete that directory."
 	certificates "$staged$etc/authority.pem" >"$staged/authorities"
-	if [ ! -e $etc/authority.pem ] || ! certificates $etc/authority.pem | grep -qxFf "$staged/authorities"; then
+	[ -e $etc/authority.pem ] || refuse "This machine already has a store in $store, but no $etc/authority.pem that tells its cluster." \
+		"If the store is $member's, in this cluster: install -m 640 -g quorum-exporter $directory$etc/authority.pem $etc/" "$again"
+	if ! certificates $etc/authority.pem | grep -qxFf "$staged/authorities"; then
 		refuse "This machine already has a store in $store, of a cluster with another CA." "$again"
 	fi
 	found=$(identity $etc/member.pem)
@@ -161,7 +163,8 @@ fetch_list() {
 
 # Checks the node's files as they will be, beside those that only this machine has.
 check_files() {
-	cp -Rs $etc "$staged/trial"
+	# Directories behind links are copied too, or the trial would write through them.
+	(cd $etc && find -L . -type d -exec mkdir -p "$staged/trial/{}" \; -o -type f -exec ln -s "$etc/{}" "$staged/trial/{}" \;) || true
 	for file in $files; do
 		case $file in $etc/*) install -D -m 600 "$staged$file" "$staged/trial${file#"$etc"}" ;; esac
 	done
@@ -238,12 +241,14 @@ is_voter() { member_rows | awk -v own="$member" '$1 == own && $2 == "voter" { fo
 
 # Maintenance hides a member's state, so the connection to it counts too.
 survives_restart() {
-	member_rows | awk -v own="$member" -v links="$(ask status 2>/dev/null | grep '^Connections:')" '
+	# The node also knows of voters that are up, and do not keep up.
+	tolerance=$(ask status --json 2>/dev/null | sed -n '/"tolerance" *:/,/}/s/^ *"quorum" *: *\([0-9]*\).*/\1/p')
+	member_rows | awk -v own="$member" -v tolerance="$tolerance" -v links="$(ask status 2>/dev/null | grep '^Connections:')" '
 		$2 != "voter" { next }
 		{ voters++ }
 		$1 == own { votes = 1; next }
 		$3 ~ /^(up|degraded|maintenance)$/ && !index(links, " " $1 " none") { others++ }
-		END { exit votes && voters >= 3 && 2 * others <= voters }'
+		END { exit votes && voters >= 3 && (2 * others <= voters || tolerance == "0") }'
 }
 
 # within SECONDS COMMAND...: repeats the command until it succeeds.
@@ -259,7 +264,7 @@ within() {
 check_quorum() {
 	needs restart-node && [ -n "$had_quorum" ] && [ -z "$force" ] || return 0
 	# A member that was restarted just now takes a moment to count as up.
-	within 5 survives_restart || refuse "Restarting $member would end the quorum, because too few of the other voters are up:" \
+	within 15 survives_restart || refuse "Restarting $member would end the quorum, because too few voters are up and keep up:" \
 		"$(member_rows | awk '{ print "  " $1, $2, $3 }')" \
 		"Bring them back, or remove one that is gone for good: quorum-exporter members remove NAME" \
 		"To restart anyway, without verdicts meanwhile: $0 --force"
@@ -349,7 +354,7 @@ keep_former_files() {
 copy_files() {
 	echo "$plan" >$pending || return
 	if has_alertmanager; then divert $flags && divert /etc/prometheus/alertmanager.yml || return; fi
-	for file in $edited; do cp -p "$file" "$file.edited" || return; done
+	for file in $edited; do cp -p --backup=numbered "$file" "$file.edited" || return; done
 	for file in $changed; do
 		(umask 077 && echo "$(checksum "$staged$file")  $file" >>$record) && put "$staged$file" "$file" || return
 	done
@@ -362,7 +367,7 @@ copy_files() {
 permit_pings() {
 	sysctl --quiet --load /etc/sysctl.d/60-quorum-exporter.conf || true
 	if ! sysctl --values net.ipv4.ping_group_range | awk -v group="$(id -g quorum-exporter)" '{ exit !($1 <= group && group <= $2) }'; then
-		echo "Warning: net.ipv4.ping_group_range cannot be set on this machine, so ICMP targets will be unknown." >&2
+		echo "Warning: net.ipv4.ping_group_range cannot be set on this machine, so ICMP targets will be unknown." >&2 || true
 	fi
 }
 
@@ -408,10 +413,18 @@ update_node() {
 
 # roll_back REASON [UNIT]
 roll_back() {
+	# Also when nobody reads the output any more.
+	set +e
+	trap '' INT TERM
 	echo "$1" >&2
 	[ $# = 1 ] || journalctl --quiet --no-pager --output=cat --lines=8 --unit="$2" | sed 's|\(://[^/ ]*/\)[^ "]*|\1…|g; s/^/  /' >&2
 	for file in $changed $record $remembered; do
-		if [ -e "$staged/former$file" ]; then cp -p "$staged/former$file" "$file.new" && mv "$file.new" "$file"; else rm -f "$file"; fi
+		if [ -e "$staged/former$file" ]; then
+			cp -p "$staged/former$file" "$file.new" && mv "$file.new" "$file"
+		elif [ ! -e $store/quorum.sqlite ] || { [ "$file" != $etc/authority.pem ] && [ "$file" != $etc/member.pem ]; }; then
+			# Those two tell the next run whose store it is.
+			rm -f "$file"
+		fi
 	done
 	rm -f $pending
 	systemctl daemon-reload
@@ -433,6 +446,7 @@ change() {
 		if is_active "$unit"; then were_active="$were_active $unit"; fi
 	done
 	keep_former_files || refuse "The former files cannot be copied to $staged."
+	trap 'roll_back Interrupted.' INT TERM
 	copy_files || roll_back "The files cannot be written."
 	permit_pings
 	if has_alertmanager; then update_alertmanager || roll_back "$alertmanager does not run with the new files:" $alertmanager; fi
@@ -441,6 +455,7 @@ change() {
 	systemctl --quiet enable quorum-exporter
 	for file in $files; do echo "$(checksum "$staged$file")  $file"; done >$record
 	rm $pending
+	trap 'exit 130' INT TERM
 }
 
 # --- Afterwards
@@ -534,7 +549,8 @@ check_edits
 fetch_list
 check_files
 make_plan
-if is_active quorum-exporter && has_quorum; then had_quorum=yes; fi
+# An election takes a moment.
+if needs restart-node && is_active quorum-exporter && within 5 has_quorum; then had_quorum=yes; fi
 report
 check_quorum
 if [ -n "$dry_run" ]; then

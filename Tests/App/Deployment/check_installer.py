@@ -50,6 +50,21 @@ def test_a_second_run_changes_only_what_it_is_told_to(start_site):
     before = a.sh("cat /etc/quorum-exporter/config.yml")
     assert "The former files are back" in a.sh("! ~/setup/a/install 2>&1")
     assert a.sh("systemctl --quiet is-active quorum-exporter; cat /etc/quorum-exporter/config.yml") == before
+    # The SSH connection is lost after the report.
+    a.sh("~/setup/a/install 2>&1 | head -n 2")
+    assert a.sh("systemctl --quiet is-active quorum-exporter; cat /etc/quorum-exporter/config.yml") == before
+
+
+def test_a_failed_or_interrupted_first_run_can_be_repeated(start_site):
+    a = start_site("a").machines["a"]
+    a.sh(f"{INIT} a.example; mv /etc/quorum-exporter /etc/linked; ln -s linked /etc/quorum-exporter")
+    before = a.sh("ls /etc/linked; cat /etc/linked/config.yml")
+    assert a.sh("~/setup/a/install --dry-run >&2; ls /etc/linked; cat /etc/linked/config.yml") == before
+    said = a.sh("""cd; setup/a/install 2>&1 & timeout 120 sh -c 'until [ -e /etc/linked/member.key ]
+        do sleep 0.01; done'; kill $!; ! wait $!""")
+    assert "Interrupted" in said and "The former files are back" in said
+    a.sh("cd; sed -i 's/^settings:/&\\n  web.listen-address: \":22\"/' setup/setup.yml; quorum-exporter init --update; ! setup/a/install")
+    a.sh("cd; sed -i '/:22/d' setup/setup.yml; quorum-exporter init --update; setup/a/install")
 
 
 def test_an_old_alertmanager_is_refused_and_an_open_one_is_searched(start_site):
