@@ -49,7 +49,8 @@ package enum PrivateFiles {
         _ = unsafe unlink(new)
         let descriptor = unsafe open(new, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode)
         guard descriptor >= 0 else { throw failure(new) }
-        let isOwned: Bool = former.map { fchown(descriptor, $0.st_uid, $0.st_gid) == 0 && fchmod(descriptor, $0.st_mode & 0o777) == 0 } ?? true
+        let isOwned: Bool =
+            former.map { fchown(descriptor, $0.st_uid, $0.st_gid) == 0 && fchmod(descriptor, $0.st_mode & 0o777) == 0 } ?? true
         let isWritten = isOwned && SystemCalls.write(bytes, to: descriptor) && fsync(descriptor) == 0
         let problem = isWritten ? nil : failure(new)
         close(descriptor)

@@ -132,7 +132,9 @@ struct WarningRules: Sendable {
             }
             let setup: MemberSetup = row.sample?.setup ?? MemberSetup()
             add(.listHeld, setup.isListHeld == true ? sender.listHeld(row.name) : nil, isKnown: setup.isListHeld != nil)
-            let expiring: Alert? = setup.certificateExpiry.map { sender.certificateEnds(row.name, setup.certificate, at: $0, now: moment.wall) }
+            let expiring: Alert? = setup.certificateExpiry.map {
+                sender.certificateEnds(row.name, setup.certificate, at: $0, now: moment.wall)
+            }
             add(.ownCertificateEnds, expiring, isKnown: setup.isReported)
         }
         return results

@@ -78,7 +78,9 @@ final class SetupWatch: Service {
         var all: [(name: String, seconds: Int64)] = []
         if let end = transport.certificateExpirySeconds { all.append(("the member certificate", end)) }
         all += certificates.withLock(\.expiries)
-        if let end = security?.certificateExpirySeconds, end - now < Self.webWarningSeconds { all.append(("the web port's certificate", end)) }
+        if let end = security?.certificateExpirySeconds, end - now < Self.webWarningSeconds {
+            all.append(("the web port's certificate", end))
+        }
         return all.filter { $0.seconds - now < Self.warningSeconds }
     }
 }
