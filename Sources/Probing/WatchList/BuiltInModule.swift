@@ -47,7 +47,8 @@ public struct BuiltInModule: Sendable {
 
     /// For `builtin:NAME`, which no module of a module file shadows.
     init?(prefixed written: String) {
-        guard written.hasPrefix(Target.builtInPrefix), let known = BuiltInModule(named: String(written.dropFirst(Target.builtInPrefix.count))),
+        guard written.hasPrefix(Target.builtInPrefix),
+            let known = BuiltInModule(named: String(written.dropFirst(Target.builtInPrefix.count))),
             known.isExact
         else { return nil }
         self = known

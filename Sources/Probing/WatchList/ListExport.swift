@@ -28,7 +28,8 @@ public struct ListExport: Sendable {
 
     /// A group can be appended to it, also when it has none.
     public var yaml: String {
-        groups.reduce(into: "# Written by `quorum-exporter watch export`, in the format of Prometheus's file_sd_configs.\n") { text, group in
+        groups.reduce(into: "# Written by `quorum-exporter watch export`, in the format of Prometheus's file_sd_configs.\n") {
+            text, group in
             let targets: [String] = group.targets.map(Self.quoted)
             text += "- targets:" + (targets.count == 1 ? " [\(targets[0])]" : targets.map { "\n    - " + $0 }.joined())
             text += "\n  labels: {\(group.labels.map { "\(Self.word($0.name)): \(Self.word($0.value))" }.joined(separator: ", "))}\n"
@@ -46,7 +47,8 @@ public struct ListExport: Sendable {
     /// Without quotes where every reader of YAML takes that for a string.
     private static func word(_ text: String) -> String {
         func isLetter(_ byte: UInt8) -> Bool { (0x61...0x7A).contains(byte | 0x20) || byte == UInt8(ascii: "_") }
-        let isPlain: Bool = text.utf8.first.map(isLetter) == true && text.utf8.allSatisfy { isLetter($0) || "0123456789-.".utf8.contains($0) }
+        let isPlain: Bool =
+            text.utf8.first.map(isLetter) == true && text.utf8.allSatisfy { isLetter($0) || "0123456789-.".utf8.contains($0) }
         return isPlain && !["null", "true", "false", "yes", "no", "on", "off", "y", "n"].contains(text.lowercased()) ? text : quoted(text)
     }
 

@@ -38,7 +38,9 @@ public struct SetupDocument: Codable, Equatable, Sendable {
         }
 
         /// Such as `On a, the member certificate expires on 2027-03-01`.
-        public var summary: String { "On \(member), \(certificate) \(isExpired ? "expired" : "expires") on \(expires.description.prefix(10))" }
+        public var summary: String {
+            "On \(member), \(certificate) \(isExpired ? "expired" : "expires") on \(expires.description.prefix(10))"
+        }
     }
 
     enum CodingKeys: String, CodingKey {

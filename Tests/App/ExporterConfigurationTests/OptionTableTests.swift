@@ -14,10 +14,12 @@ import Testing
                 "cluster.advertise-address", "cluster.initial-members", "cluster.join", "cluster.tls-certificate", "cluster.tls-key",
                 "cluster.tls-authority", "cluster.allow-plaintext", "storage.path", "raft.heartbeat-interval", "raft.election-timeout",
                 "raft.snapshot-entries", "health.interval", "health.down-after", "health.up-after", "health.resource-metrics",
-                "watch.file", "watch.protect", "watch.interval", "watch.timeout", "watch.latency-metrics", "watch.unreliable-failures", "watch.slow-above",
+                "watch.file", "watch.protect", "watch.interval", "watch.timeout", "watch.latency-metrics", "watch.unreliable-failures",
+                "watch.slow-above",
                 "watch.partial-after", "watch.certificate-within", "watch.prometheus", "watch.prometheus-job",
                 "watch.prometheus-config-file", "watch.prometheus-interval", "probe.config-file", "maintenance.file",
-                "alert.alertmanager", "alert.alertmanager-config-file", "alert.for", "alert.label", "alert.warnings", "setup.version", "setup.certificate", "log.level",
+                "alert.alertmanager", "alert.alertmanager-config-file", "alert.for", "alert.label", "alert.warnings", "setup.version",
+                "setup.certificate", "log.level",
                 "log.format", "debug.record", "config.file",
             ])
     }

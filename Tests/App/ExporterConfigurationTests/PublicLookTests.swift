@@ -28,7 +28,8 @@ import Testing
 
     @Test(arguments: [
         ("<svg viewBox='0 0 1 1'><g xmlns='x'/></svg>", 1), ("<svg xmlns:xlink='http://www.w3.org/1999/xlink'/>", 1),
-        ("<?xml version='1.0'?><svg\n  xmlns = 'http://www.w3.org/2000/svg'/>", 0), ("<svg:svg xmlns:svg='http://www.w3.org/2000/svg'/>", 0),
+        ("<?xml version='1.0'?><svg\n  xmlns = 'http://www.w3.org/2000/svg'/>", 0),
+        ("<svg:svg xmlns:svg='http://www.w3.org/2000/svg'/>", 0),
     ])
     func `an SVG logo that browsers would not show gets a warning`(logo: String, count: Int) throws {
         let disk: ConfigurationFiles = ConfigurationFiles(read: { _ in Array(logo.utf8) }, folderProblem: { _ in nil })

@@ -7,14 +7,17 @@ import WireFormat
 
 /// With `--watch.protect`, only an edit of the active list replaces it.
 @Suite struct HeldListTests {
-    private static func list(_ numbers: Range<Int>) -> TargetList { TargetList(numbers.map { Target(name: "t\($0)", address: "t\($0):80") }) }
+    private static func list(_ numbers: Range<Int>) -> TargetList {
+        TargetList(numbers.map { Target(name: "t\($0)", address: "t\($0):80") })
+    }
 
     private struct Lone {
         var tested: TestedNode
         var active: TargetList { TargetList(tested.node.published.view.roster.targets) }
 
         init(protects: Bool = true) throws {
-            tested = try TestedNode(stored: [Membership(clusterID: TestedNode.clusterID, members: [TestedNode.own])], protectsList: protects)
+            tested = try TestedNode(
+                stored: [Membership(clusterID: TestedNode.clusterID, members: [TestedNode.own])], protectsList: protects)
             tested.take(.sample(HealthSample(measuredAt: WallTime(milliseconds: 1), version: "test")))
             tested.pass(.seconds(3))
         }

@@ -10,24 +10,30 @@ import WatchList
         var random: RandomSource
 
         static let addresses: [String] = [
-            "db1", "db1:5432", "DB2.example.", "10.0.0.7:22", "[::1]:80", "[fe80::1%eth0]:80", "bücher.example", "https://bücher.example/ü?q=ä",
-            "http://web", "HTTPS://web:8443/probe", "https://web/a b#c", "https://web/?token=s3cret&x=%2F", "http://[fe80::1%25eth0]/", "null",
+            "db1", "db1:5432", "DB2.example.", "10.0.0.7:22", "[::1]:80", "[fe80::1%eth0]:80", "bücher.example",
+            "https://bücher.example/ü?q=ä",
+            "http://web", "HTTPS://web:8443/probe", "https://web/a b#c", "https://web/?token=s3cret&x=%2F", "http://[fe80::1%25eth0]/",
+            "null",
         ]
         static let modules: [String] = [
             "tcp", "tcp_connect", "http_2xx", "https", "http_post", "icmp", "ping", "ssh_banner", "tls_connect", "own", "builtin:icmp",
             "builtin:http_2xx", "builtin:tls_connect",
         ]
         static let texts: [String] = [
-            "r7", "~", "no", "007", "a, b: {c}", "\"quoted\" \\ 'too'", " edge ", "two\nlines\t\u{0}\u{7F}", "\u{85}\u{A0}\u{2028}\u{FEFF}\u{FFFF}",
+            "r7", "~", "no", "007", "a, b: {c}", "\"quoted\" \\ 'too'", " edge ", "two\nlines\t\u{0}\u{7F}",
+            "\u{85}\u{A0}\u{2028}\u{FEFF}\u{FFFF}",
             "caf\u{E9}", "cafe\u{301}", "😀", "*star &and #hash", "db1#icmp",
         ]
         static let labels: [(name: String, values: [String])] =
             [
-                ("module", modules), ("module", modules), ("__param_module", modules), ("member", texts), ("__scheme__", ["https", "HTTP"]),
+                ("module", modules), ("module", modules), ("__param_module", modules), ("member", texts),
+                ("__scheme__", ["https", "HTTP"]),
                 ("__metrics_path__", ["/health", "probe", "/probe", "/a b/é", "/x#y"]), ("__param_target", addresses),
-                ("__param_hostname", ["www.example"]), ("__watch_interval__", ["200ms", "1.5s", "1h"]), ("__watch_timeout__", ["10ms", "90s"]),
+                ("__param_hostname", ["www.example"]), ("__watch_interval__", ["200ms", "1.5s", "1h"]),
+                ("__watch_timeout__", ["10ms", "90s"]),
                 ("quorum_probers", ["a,b"]),
-            ] + ["rack", "role", "exported_role", "data-center", "data_center", "--x", "9lives", "null", "quorum_title"].map { ($0, texts) }
+            ]
+            + ["rack", "role", "exported_role", "data-center", "data_center", "--x", "9lives", "null", "quorum_title"].map { ($0, texts) }
 
         mutating func pick<Item>(_ items: [Item]) -> Item { items[Int(random.number(below: UInt64(items.count)))] }
 
