@@ -20,6 +20,11 @@ struct AlertTestText {
         let listing: [AlertingDocument.Alertmanager] = document.alertmanagers.filter { $0.testReceivers != nil }
         var notes: [String] = document.alertmanagers.compactMap { one in one.warning.map { "\(one.url): \($0)." } }
         notes += document.notes
+        let waiting: [String] = listing.filter { $0.testResult == .missing }.map(\.url)
+        if !waiting.isEmpty {
+            notes.append(
+                "No notification has left \(Words.list(waiting)) yet. Check the route's group_wait, group_interval and time intervals.")
+        }
         if let missing = document.missingPeers { notes.append("Alertmanagers are no peers, so each sends every notification: " + missing) }
         if let shared = listing.compactMap(\.sharedIntegrations).first {
             notes.append(
@@ -46,7 +51,6 @@ struct AlertTestText {
             return "nobody is told: " + (receivers.count == 1 ? "the receiver \(names) is empty" : "the receivers \(names) are empty")
         }
         if one.isTestSuppressed == true { return "nobody is told: the alert is silenced or inhibited" }
-        if one.testResult == .missing { return "it has sent no notification in time; check group_wait and the route's time intervals" }
         return one.failingReceivers.map { "the notification \(Words.list($0.map(\.words))) fails; its log has the receiver's response" }
     }
 

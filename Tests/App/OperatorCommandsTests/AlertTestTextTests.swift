@@ -17,6 +17,13 @@ struct AlertTestTextTests {
         #expect(!text(test: ["pager"], empty: [], isSuppressed: true).hasPassed)
     }
 
+    @Test func aWaitThatRunsOutIsANote() {
+        var document = text(test: ["pager"], empty: []).document
+        document.alertmanagers[0].testResult = .missing
+        let result = AlertTestText(document: document)
+        #expect(result.hasPassed && result.lines.last?.hasPrefix("No notification has left http://a:9093 yet.") == true)
+    }
+
     @Test(arguments: [(nil, "cannot be read"), (["heartbeat"], "dead man's switch")] as [([String]?, String)])
     func anUnreadableConfigurationOrAnEmptyHeartbeatIsANote(empty: [String]?, note: String) {
         let result = text(test: ["pager"], empty: empty)

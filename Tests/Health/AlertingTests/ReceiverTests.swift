@@ -71,6 +71,12 @@ struct ReceiverTests {
         #expect(all.indices.map { watch.missingPeers(at: $0, instant(15)) } == [[2], [2], [0, 1], []])
     }
 
+    @Test func aSuccessBeforeTheTestCanHaveLeftDoesNotPassIt() throws {
+        var outcome = TestOutcome([Inspection(counters: .success(try counters(0)), roles: roles)], receivers: [["pager"]])
+        outcome.take(try counters(1), from: 0, after: .seconds(1))
+        #expect(outcome.awaited == [0])
+    }
+
     @Test(arguments: [(1, 0, AlertingDocument.TestResult.sent), (2, 1, .sent), (3, 3, .failed), (0, 0, .missing)])
     func aTestEndsWithTheResultOfOnePeer(requests: Int, failures: Int, result: AlertingDocument.TestResult) throws {
         let before = try ["a", "b"].map {

@@ -14,7 +14,7 @@ public struct TestOutcome: Sendable {
         let roles: ReceiverRoles
         let integrations: [String]
         var worked: [String] = []
-        /// Successes that came too early to be sure that they were no heartbeats.
+        /// Successes that came too early to be sure that they were the test's.
         var mayHaveWorked: [String] = []
         var failures: [(integration: String, countsFrom: Duration)] = []
         var elapsed: Duration = .zero
@@ -46,7 +46,7 @@ public struct TestOutcome: Sendable {
             if change.failures > 0 { site.failures.append((change.integration, elapsed + (change.abandoned > 0 ? .zero : Self.retrying))) }
             guard change.successes > 0 else { continue }
             site.mayHaveWorked.append(change.integration)
-            if site.roles.isShared(change.integration), elapsed < site.roles.pageWait { continue }
+            if elapsed < site.roles.pageWait { continue }
             site.worked.append(change.integration)
             if change.abandoned == 0 { site.failures.removeAll { $0.integration == change.integration && elapsed < $0.countsFrom } }
         }
