@@ -75,6 +75,7 @@ struct DeliverySimulation {
     private(set) var members = (0..<2).map { Subject(name: "m\($0)", isCritical: true) }
     /// The `FeatureLevel` of the members.
     var level = FeatureLevel.own
+    var sendsWarnings = false
     /// The receivers that fail, and since when.
     var broken: [String: Int64] = [:]
     var receiversChangedAt: Int64 = 0
@@ -160,7 +161,8 @@ struct DeliverySimulation {
 
     func sender(_ node: Int) -> AlertSender {
         var sender = AlertSender(clusterName: "c", clusterID: "1f", member: "n\(node)", url: "http://n\(node)")
-        sender.hold = .milliseconds(Self.hold)
+        sender.alertmanagers = ["one", "two"]
+        (sender.hold, sender.sendsWarnings) = (.milliseconds(Self.hold), sendsWarnings)
         return sender
     }
 

@@ -138,6 +138,31 @@ struct DeliveryStoryTests {
             world.wait(600)
             #expect(world.notified(.pagesFailing).count == 1 && world.stored(.pagesFailing) == [])
             #expect(world.failing == ["to pager or tickets (slack)"])
+            world.set("t0", isDown: true, for: 120)
+            #expect(world.notified(.pagesFailing).count == 1 && world.notified(.serverDown).count == 1)
+        }
+    }
+
+    @Test func warningsThatArriveOnThePagersIntegrationDoNotFeedTheSwitchForLong() {
+        calm { world in
+            world.set("pager", isBroken: true)
+            for position in world.servers.indices { world.servers[position].model.notifier.failing = ["pager"] }
+            world.set("t0", isDown: true, for: 240)
+            let heartbeats = world.notified(.heartbeat).count
+            world.wait(900)
+            #expect(!world.notified(.receiverFailing).isEmpty && world.notified(.heartbeat).count == heartbeats)
+        }
+    }
+
+    @Test func anAlertmanagerThatTakesPostsAndRefusesAPageIsAWarning() {
+        calm { world in
+            world.sendsWarnings = true
+            world.loseLeader(for: 1_000)
+            (world.servers[1].condition, world.servers[1].changedAt) = (.refusesOneTarget, world.now)
+            world.set("t0", isDown: true, for: 150)
+            #expect(world.stored(.alertmanagerFailing).map { $0["alertmanager"] } == ["two"])
+            world.set("t0", isDown: false, for: 60)
+            #expect(world.stored(.alertmanagerFailing) == [])
         }
     }
 

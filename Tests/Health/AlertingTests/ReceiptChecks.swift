@@ -54,7 +54,9 @@ struct ReceiptChecks {
         } else if let brokenAt = world.broken["pager"] {
             // A node needs two reads of the counters, with an attempt between them.
             let span = Self.waits + Self.reporting
-            guard min(age, world.now - brokenAt) > span else { return }
+            // A warning that arrives has the pager's counters, and so ends the report until that attempt.
+            let warned = server.model.notifier.sent.last { $0.receiver == "tickets" }.map { world.clock(of: position) - $0.at }
+            guard min(age, world.now - brokenAt, warned ?? .max) > span else { return }
             for node in world.nodes where !node.isCutOff && world.now - node.changedAt > span && server.condition != .loses {
                 let report = node.delivery.reports(at: world.instant)[position]
                 let isSaid = !report.failingReceivers.isEmpty

@@ -88,6 +88,9 @@ extension AdminRoutes {
         var notes: [String] = Self.notes(onSilencing: alerts)
         let interval: Duration? = session.alertmanagers.compactMap { $0.routing?.repeatInterval(of: alerts) }.max()
         if let end = ends.first { notes.append(Self.reminder(after: end, of: seconds, repeatInterval: interval)) }
+        if alerts.contains(where: { $0.name == .pagesFailing }) {
+            notes.append("The heartbeat stays paused until a notification succeeds, so run 'alerts test' after the repair.")
+        }
         if firing.leavesMass {
             notes.append("QuorumMostServersDown still notifies, until every target that is down is silenced: use --all.")
         }

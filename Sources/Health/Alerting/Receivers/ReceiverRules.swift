@@ -7,13 +7,17 @@ import RaftCore
 struct ReceiverRules: Sendable {
     private let sender: AlertSender
     private var alarm: Alert?
-    /// When a success has last ended the alarm.
+    /// When the first attempt to send the alarm has its result. Nil for a former leader's.
+    private var triedAt: MonotonicInstant?
+    /// When the alarm has last arrived at its first attempt. Any later success may be a warning's, or a repair.
     private var refutedAt: MonotonicInstant?
     /// From a former leader, about failures that this node has not seen.
     private var inherited: [Alert] = []
 
     /// Warnings can share the pager's counters. If only they fail, the alarm arrives, and must not page again at each of their retries.
     private static let pause: Duration = .seconds(4 * 3_600)
+    /// From the end of `group_wait` until the counters have been read.
+    private static let attemptShows: Duration = .seconds(25)
 
     init(_ sender: AlertSender) { self.sender = sender }
 
@@ -26,13 +30,14 @@ struct ReceiverRules: Sendable {
     mutating func evaluate(_ findings: ReceiverFindings, newestPageAt: MonotonicInstant?, wall: WallTime, at now: MonotonicInstant)
         -> [Alert]
     {
-        let isPageOwed: Bool = newestPageAt.map { page in findings.pagedAt.map { $0 < page } ?? true } ?? false
+        let attempt: Duration = findings.pageWait + Self.attemptShows
+        let isPageOwed: Bool = newestPageAt.map { page in page + attempt <= now && findings.pagedAt.map { $0 < page } ?? true } ?? false
         if alarm != nil, !findings.doSomePagesFail {
-            (alarm, refutedAt) = (nil, findings.pagedAt)
+            (alarm, refutedAt, triedAt) = (nil, triedAt.flatMap { now <= $0 ? findings.pagedAt : nil }, nil)
         } else if alarm == nil, findings.doSomePagesFail, let former = inherited.first(where: { $0.name == .pagesFailing }) {
             alarm = sender.pagesFailing.identified(by: former.labels["since"])
         } else if alarm == nil, findings.doAllPagesFail, isPageOwed || refutedAt.map({ $0 + Self.pause <= now }) ?? true {
-            alarm = sender.pagesFailing.identified(by: wall.alertLabel)
+            (alarm, triedAt) = (sender.pagesFailing.identified(by: wall.alertLabel), now + attempt)
         }
         let own: [Alert] = findings.failures.map(sender.receiverFailing) + (alarm.map { [$0] } ?? [])
         inherited.removeAll { alert in

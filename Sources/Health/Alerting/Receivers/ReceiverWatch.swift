@@ -120,7 +120,8 @@ struct ReceiverWatch: Sendable {
         // An empty receiver tells nobody either.
         let areAllLosing: Bool = present.allSatisfy { losesPages(sites[$0], at: now) || sites[$0].paging == [] }
         return ReceiverFindings(
-            failures: failures, doAllPagesFail: isAnyLosing && areAllLosing, doSomePagesFail: isAnyLosing,
+            failures: failures, pageWait: sites.compactMap { $0.roles?.pageWait }.max() ?? .zero,
+            doAllPagesFail: isAnyLosing && areAllLosing, doSomePagesFail: isAnyLosing,
             pagedAt: successes.filter { paging.contains($0.integration) }.map(\.at).max(), working: successes.map(\.integration),
             mayHaveMissed: now - startedAt < Self.lasts && sites.contains { $0.unread?.lasting(at: now) == nil })
     }
@@ -136,6 +137,8 @@ struct ReceiverWatch: Sendable {
 /// What a node knows of the receivers of all Alertmanagers.
 struct ReceiverFindings: Sendable {
     let failures: [ReceiverFailure]
+    /// The longest `group_wait` of a page.
+    let pageWait: Duration
     /// Whether every page fails at every Alertmanager, and at any.
     let doAllPagesFail: Bool
     let doSomePagesFail: Bool
