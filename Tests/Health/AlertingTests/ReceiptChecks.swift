@@ -54,14 +54,17 @@ struct ReceiptChecks {
         } else if let brokenAt = world.broken["pager"] {
             // A node needs two reads of the counters, with an attempt between them.
             let span = Self.waits + Self.reporting
-            guard min(age, world.now - brokenAt) > span else { return }
+            // A warning that arrives has the pager's counters, and so ends the report until that attempt.
+            let warned = server.model.notifier.sent.last { $0.receiver == "tickets" }.map { world.clock(of: position) - $0.at }
+            guard min(age, world.now - brokenAt, warned ?? .max) > span else { return }
             for node in world.nodes where !node.isCutOff && world.now - node.changedAt > span && server.condition != .loses {
                 let report = node.delivery.reports(at: world.instant)[position]
                 let isSaid = !report.failingReceivers.isEmpty
                 if isSaid { reached.insert(.receiverIsReported) }
                 expect(isSaid || !server.condition.isReadable, "the receiver refuses \(name) in silence", world)
             }
-        } else {
+        } else if alert["severity"] == "critical" || !server.model.notifier.failing.contains("tickets") {
+            // Only a story breaks `tickets` alone. Each page that succeeds then ends the report, until the next warning is tried.
             expect(
                 world.now - world.receiversChangedAt <= Self.waits,
                 "nobody is notified of \(name) by Alertmanager \(position), which \(server.condition)", world)
