@@ -8,6 +8,7 @@ import subprocess
 from contextlib import suppress
 
 import pytest
+from hellos import DHE_SUITES, ECDHE_SUITES, offered_suites
 from programs import serve
 
 NAMED = "-addext subjectAltName=DNS:db.lab.test"
@@ -105,10 +106,17 @@ def test_old_and_rare_algorithms_work_on_both_sides(issue, start_server, expect,
     expect(start_server(f"{flags} -Verify 1", key), None, min_version="TLS10", cert_file="leaf.pem", key_file=f"{key}.key")
 
 
-@pytest.mark.parametrize("ciphers", ["aNULL", "eNULL", "kDHE"])
+@pytest.mark.parametrize("ciphers", ["aNULL", "eNULL"])
 def test_other_ciphers_are_not_offered(issue, start_server, expect, ciphers):
     issue()
     expect(start_server(f"-tls1_2 -cipher {ciphers}:@SECLEVEL=0"), "no cipher in common", insecure_skip_verify=True)
+
+
+def test_no_dhe_suite_is_offered(cleanup, expect):
+    offered = set()
+    server = serve(cleanup, socketserver.ThreadingTCPServer(("127.0.0.1", 0), lambda line, *_: offered.update(offered_suites(line))))
+    expect(server.server_address[1], "TLS", insecure_skip_verify=True)
+    assert offered >= ECDHE_SUITES and not offered & DHE_SUITES
 
 
 @pytest.mark.parametrize("version, usage, problem", [

@@ -15,6 +15,7 @@ import pytest
 from cryptography import x509
 from cryptography.hazmat.primitives.hashes import SHA256
 from cryptography.hazmat.primitives.serialization import Encoding, load_pem_private_key
+from hellos import DHE_SUITES, ECDHE_SUITES, HANDSHAKE_FAILURE, response_to
 from programs import eventually, samples
 
 pytestmark = pytest.mark.filterwarnings("ignore:ssl.TLSVersion")
@@ -186,8 +187,11 @@ def test_other_versions_and_anonymous_or_null_ciphers_are_refused(start_port, se
         # An alert shows that the server refused, and not the client's own library.
         assert visit.response if version in admitted else visit.error == "TLSV1_ALERT_PROTOCOL_VERSION", version
     for version in set(admitted) - {TLS13}:
-        for ciphers in ("aNULL", "eNULL", "kDHE"):
+        for ciphers in ("aNULL", "eNULL"):
             assert port.visit(port.client(None, version, ciphers)).error == "SSLV3_ALERT_HANDSHAKE_FAILURE", (version, ciphers)
+        for suites, alert in ((DHE_SUITES, HANDSHAKE_FAILURE), (ECDHE_SUITES, None)):
+            with port.connect() as line:
+                assert response_to(line, version, suites) == alert, version
 
 
 def test_only_the_listed_suites_and_curves_are_used(start_port):
