@@ -106,7 +106,7 @@ extension Receiver.Format {
             self = .pagerduty
         } else if isIn("ntfy.sh"), !url.parameterNames.contains(where: ServiceSettings.ntfyTemplateNames.contains) {
             self = .ntfy
-        } else if isIn("logic.azure.com", "api.powerplatform.com", "webhook.office.com") {
+        } else if isIn("api.powerplatform.com", "webhook.office.com") {
             self = .teams
         } else {
             return nil

@@ -12,7 +12,7 @@ from programs import bundled
 ROUTES = "etc/prometheus/alertmanager.yml"
 MAIL = "smtp://me@shop.example:s3cret@mail.example?to=ann@shop.example"
 TELEGRAM = "https://api.telegram.org/bot1:s3cret/sendMessage?chat_id=-100"
-TEAMS = "https://prod-1.westeurope.logic.azure.com:443/workflows/1/triggers/manual/paths/invoke?sig=s3cret"
+TEAMS = "https://default1.environment.api.powerplatform.com:443/workflows/1/triggers/manual/paths/invoke?sig=s3cret"
 
 
 def attempt(directory, *command):
