@@ -100,6 +100,10 @@ extension SetupChange {
                 "Webhooks stay as they were. For today's settings, write their plain URLs under notify and heartbeat in \(plan.path). "
                     + "A redirect is then a failure, and the heartbeat stops while pages fail.")
         }
+        for machine in plan.machines
+        where occasion == .update && written.contains(where: { $0.path == machine.name + SetupPlan.targetsPath }) {
+            notes.append("Edit \(SetupPlan.targetsPath) on \(machine.host). If it is missing there, install fills it from the cluster.")
+        }
         let issued: [String] = generator.authorities.issued
         if !issued.isEmpty { notes.append("Issued \(issued.count == 1 ? directory.shown(issued[0]) : "\(issued.count) certificates").") }
         if !plan.bootstraps, Set(formerMachines) != Set(plan.machines.map(\.name)) {

@@ -51,6 +51,12 @@ struct SetupPlan: Sendable {
         let added: [String] = additions["receivers"]?.items.compactMap { $0["name"]?.text } ?? []
         notifiesSomebody = document["notify"]?.isEmpty == false || added.contains("pager")
         hasHeartbeat = document["heartbeat"]?.isEmpty == false || added.contains("heartbeat")
+        // A second integration for the switch could be the pager's, and would keep it fed while pages fail.
+        if document["heartbeat"]?.isEmpty == false,
+            let second = additions["receivers"]?.items.first(where: { $0["name"]?.text == "heartbeat" })
+        {
+            throw reader.error(second, "the key heartbeat already makes this receiver. Remove one of the two")
+        }
         settings = try reader.settings(document, of: machines)
     }
 

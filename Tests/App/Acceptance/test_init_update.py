@@ -178,6 +178,13 @@ def test_a_former_webhook_and_its_heartbeat_get_what_they_got(former):
     routes = former.text(f"a/{ROUTES}")
     assert "hooks.example/s3cret" in routes and "switch.example/s3cret" in routes and routes.count("webhook_configs") == 3
     assert not any(word in routes for word in ["max_alerts", "follow_redirects", "discord"])
+    former.edit("setup.yml", "\nmachines:", "\nheartbeat: https://switch.example/s3cret\nmachines:")
+    assert "Remove one of the two" in former.refusal()
+
+
+def test_the_machine_that_gets_the_target_file_is_named(new):
+    new.edit("setup.yml", "\nmachines:\n", "\nmachines:\n  y: y.example\n  z: z.example\n")
+    assert "targets.yml on y.example" in new.update()
 
 
 def test_without_its_record_an_update_overwrites_nothing(new):
