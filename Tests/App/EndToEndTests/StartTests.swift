@@ -145,7 +145,8 @@ extension EndToEnd {
             let files = try certificates.issue("a", uri: "quorum://test/node/a", by: "ours")
             try await withCluster(of: 1, flags: files.flags) { cluster in
                 let node = cluster.nodes[0]
-                let options = OptionTable.all.filter { ["FILE", "DIRECTORY"].contains($0.placeholder) }
+                // A node only watches the expiry of `setup.certificate`, and warns if it cannot.
+                let options = OptionTable.all.filter { ["FILE", "DIRECTORY"].contains($0.placeholder) && $0.key != "setup.certificate" }
                 #expect(options.count >= 8)
                 for option in options {
                     // A file is no folder.

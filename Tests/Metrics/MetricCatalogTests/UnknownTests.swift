@@ -81,7 +81,7 @@ import Testing
         #expect(all.filter { !fewer.contains($0) } == ["quorum_cluster_link_up"])
     }
 
-    @Test func `Of a member that is down only that is left, not its last numbers`() {
+    @Test func `Of a member that is down only that and its lag are left, not its last numbers`() {
         var facts = ExampleFacts.view()
         let before = lines(Catalog.viewFamilies(facts)).filter { $0.contains(#"member="beta""#) }.map { $0.prefix { $0 != "{" } }
         var rows = facts.view.rows
@@ -98,6 +98,7 @@ import Testing
                 "quorum_member_up", "quorum_member_state", "quorum_member_state_since_timestamp_seconds",
                 "quorum_member_observers_reaching", "quorum_member_transitions_total", "quorum_member_down_info", "quorum_member_flapping",
                 "quorum_member_last_contact_timestamp_seconds", "quorum_heartbeats_total", "quorum_heartbeat_failures_total",
+                "quorum_member_raft_match_index", "quorum_member_raft_lag_entries", "quorum_member_raft_lag_seconds",
             ])
     }
 
