@@ -165,7 +165,7 @@ test-notifications: servers test-bundle .build-prometheus3/usr/bin/promtool $(PY
 	QUORUM_MEASURE_NOTIFICATIONS=1 $(RUN_TESTS) aNotificationArrivesWithin90Seconds
 
 # The last commit that users may run. Before you change a format, name the commit before your change.
-FORMER ?= d78ec2b
+FORMER ?= 93d83ac
 FORMER_FOLDER = .build-former/$(shell git rev-parse --verify --quiet $(FORMER)^0)
 
 # A finished program takes the place of FORMER, for example the installed one.
