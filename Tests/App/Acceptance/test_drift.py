@@ -47,6 +47,7 @@ def cluster(stack, tmp_path_factory, binary, alertmanagers):
     """Machine c is a replacement from an old directory: it has the files of version 0.3, and no password."""
     directory = tmp_path_factory.mktemp("drift")
     (directory / "web.yml").write_text(PASSWORD)
+    version = re.match(r"[\d.]+", subprocess.check_output([binary, "--version"], text=True))[0]
     for name, days in zip("abc", [29, 31, 31], strict=True):
         authority = [] if name != "a" else [["create-authority"]]
         for words in [*authority, ["issue", name, "--days", str(days)]]:
@@ -55,7 +56,7 @@ def cluster(stack, tmp_path_factory, binary, alertmanagers):
         (directory / f"{name}.yml").write_text(
             "# Written by `quorum-exporter init`. All options: man quorum-exporter\n"
             f"cluster: {{tls-certificate: {name}.pem, tls-key: {name}.key, tls-authority: authority.pem}}\n"
-            f"setup.certificate: [api-{name}.pem]\n" + ("" if name == "c" else "setup.version: 0.4.0\nweb.config.file: web.yml\n"))
+            f"setup.certificate: [api-{name}.pem]\n" + ("" if name == "c" else f"setup.version: {version}\nweb.config.file: web.yml\n"))
     flags = ["--alert.warnings", "--alert.for=0s", *(f"--alert.alertmanager={one.url}" for one in alertmanagers)]
     return Cluster(stack, directory, binary, *flags, launcher=lambda name: ["env", f"QUORUM_CONFIG_FILE={name}.yml"])
 

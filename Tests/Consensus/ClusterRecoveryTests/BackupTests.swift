@@ -63,6 +63,13 @@ import WireFormat
         #expect(BackupFile.encode(state) == released)
     }
 
+    /// Release 0.4.0 made it.
+    @Test func aReleasedBackupOpensWithItsChecksAndCauses() throws {
+        let view: ClusterHealthView = try BackupFile.decode(try Self.fixture("backup-93d83ac.txt")).view
+        #expect(view.roster.targets.flatMap(\.labels).map(\.name).sorted() == ["quorum_body", "quorum_status"])
+        #expect(view.roster.events.flatMap(\.causes).map(\.reason) == ["refused", "body mismatch"] && view.handovers == 1)
+    }
+
     @Test func aRecoveredClusterHasOneVoterANewIdentityAndAllData() throws {
         let state = try BackupFile.decode(bytes)
         let former = try #require(state.view.membership)

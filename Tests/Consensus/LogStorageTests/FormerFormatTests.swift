@@ -166,6 +166,16 @@ import Zlib
         #expect(roster.notices.kept(at: try #require(view.wallTime)).map(\.text) == ["frozen notice"])
     }
 
+    /// Of format 7, with a backup likewise. Release 0.4.0 was killed while it ran.
+    @Test func aStoreWithChecksOpensWithThemAndItsHandover() throws {
+        let view: ClusterHealthView = try lastView(in: "store-93d83ac.gz.txt")
+        let targets: [String] = zip(view.roster.targets, view.roster.rows).map { target, row in
+            ([target.name, row.problem?.label ?? "up"] + target.labels.map(\.value)).joined(separator: ", ")
+        }
+        #expect(targets.sorted() == ["checked, up, 404", "dead, refused", "wrong, body mismatch, never"])
+        #expect(view.handovers == 1 && view.roster.requiredLevel == FeatureLevel.checks && view.roster.events.last?.removed == 1)
+    }
+
     @Test(.enabled(if: ProcessInfo.processInfo.environment["QUORUM_WRITE_FIXTURES"] != nil, "only with QUORUM_WRITE_FIXTURES=version"))
     func thePresentBuildsStoreIsWrittenDown() async throws {
         let version = try #require(ProcessInfo.processInfo.environment["QUORUM_WRITE_FIXTURES"])

@@ -90,6 +90,7 @@ class Cluster:
             {"targets": [self.closed], "labels": {"member": "private", "rack": "down", "module": "port", "quorum_probers": "a"}},
             {"targets": [self.closed], "labels": {"member": "orphan", "quorum_probers": "nobody"}},
         ]
+        groups[4]["labels"]["quorum_status"] = "200"
         for name in "abc":
             (directory / f"{name}.yml").write_text(f"modules: {{port: {{prober: tcp, timeout: {2 if name == 'c' else 1}s}}}}")
             window = {"reason": f"patching {name == 'c'}", "labels": {"rack": "up"}, "time_intervals": [{"months": [LATER.strftime("%m")]}]}
@@ -108,7 +109,7 @@ class Cluster:
         if name == "d":
             (self.program.directory / "d").mkdir()
             (self.program.directory / "d/diverged").write_text("2026-01-01T00:00:00.000Z entry 9\n")
-            flags += ["--web.config.file=web.yml", "--health.interval=100ms", "--watch.file=https.json"]
+            flags += ["--web.config.file=web.yml", "--health.interval=100ms", "--watch.file=https.json", "--watch.protect"]
             # Without a CA it cannot probe its targets, and its status says so.
             self.program.start(name, *flags, SSL_CERT_FILE="absent.pem", SSL_CERT_DIR="absent")
         else:
@@ -118,7 +119,7 @@ class Cluster:
             flags += [f"--maintenance.file={name}-windows.yml", f"--alert.alertmanager=http://{self.web['alertmanager']},http://{self.closed}"]
             if name == "a":
                 flags += [f"--web.public-listen-address={self.web['public']}", "--web.public-name=Shops", "--web.public-logo=logo.svg"]
-                flags += ["--web.public-link=https://shop.example/", "--web.public-degraded"]
+                flags += ["--web.public-link=https://shop.example/", "--web.public-degraded", "--setup.version=0.3.0"]
             self.program.start(name, *flags, SSL_CERT_FILE="authority.pem")
 
     def administer(self) -> None:

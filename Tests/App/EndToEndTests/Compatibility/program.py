@@ -30,7 +30,8 @@ class Program:
 
     def start_alertmanager(self, address: str, webhook: str) -> None:
         receiver = {"name": "pager", "webhook_configs": [{"url": webhook}]}
-        (self.directory / "alertmanager.yml").write_text(json.dumps({"route": {"receiver": "pager"}, "receivers": [receiver]}))
+        route = {"receiver": "pager", "group_wait": "1s"}
+        (self.directory / "alertmanager.yml").write_text(json.dumps({"route": route, "receivers": [receiver]}))
         flags = ["--config.file=alertmanager.yml", "--storage.path=alerts", "--cluster.listen-address=", f"--web.listen-address={address}"]
         with (self.directory / "alertmanager.log").open("a") as log:
             self.alertmanager = subprocess.Popen(["prometheus-alertmanager", *flags], cwd=self.directory, stdout=log, stderr=log)
