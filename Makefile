@@ -6,7 +6,7 @@ SHELL := /bin/bash
 .PHONY: demo test test-bundle scenarios simulate mutants bench bench-watch soak lab build package container test-package lint
 .PHONY: test-tools docs test-notifications test-upgrade screenshots protobuf dashboard bench-dashboard bench-page test-outage test-prometheus3
 .PHONY: kubernetes test-deploy test-c-ares check-release bench-slow-disks bench-sites bench-public-page test-leaks fuzz
-.PHONY: servers test-plain test-some test-receivers bench-long-list test-conditions
+.PHONY: servers test-plain test-some test-receivers bench-long-list test-conditions test-openssl
 
 # What the build needs, and what the tests need beside it: Debian's packages.
 BUILD_PACKAGES := git zlib1g-dev libcrypt-dev libsqlite3-dev libc-ares-dev libre2-dev libssl-dev libnghttp2-dev libyaml-dev libboost-dev
@@ -71,7 +71,7 @@ test: test-tools lint test-bundle
 
 # Each runs even if an earlier one has failed.
 check-release:
-	$(MAKE) --keep-going test-plain simulate test-upgrade test-package test-deploy
+	$(MAKE) --keep-going test-plain simulate test-upgrade test-package test-openssl test-deploy
 
 # SwiftPM as it is used without this file: no flags, and none of the variables above that change the build.
 test-plain: test-tools $(PYTHON_READY)
@@ -295,6 +295,11 @@ test-package: package container .build-release/unicode.flags $(PYTHON_READY) $(i
 	packaging/tests/compare-foundation $$(cat .build-release/unicode.flags) && \
 	$(CHECK_DEPLOYMENT) Tests/App/Deployment/check_packages.py; \
 	status=$$?; wait $$! && exit $$status
+
+# The program of the Debian package, which uses the system's OpenSSL. A BINARY without that twin beside it is run itself.
+test-openssl: servers $(if $(BINARY),,build) $(PYTHON_READY)
+	program=$(PROGRAM); [ ! -e $$program-system-openssl ] || program+=-system-openssl; \
+	$(PYTHON) -B -m pytest -v --tb=short --binary=$$program Tests/App/Deployment/check_openssl.py
 
 DEPLOY_TOOLS ?= .build-deploy
 

@@ -44,7 +44,7 @@ BIO *quorum_session_new_bio(quorum_session *session);
 
 int quorum_use_ticket_key(SSL *ssl, uint8_t *name, uint8_t *iv, EVP_CIPHER_CTX *cipher, EVP_MAC_CTX *mac, int is_issuing);
 
-/// Threads may share it, and it is never freed. After a failure it is NULL, which means the default library context.
+/// Threads may share it, and it is never freed. It is NULL, which means the default context, after a failure and beyond OpenSSL 3.0.
 OSSL_LIB_CTX *quorum_lean_library(void);
 
 #endif

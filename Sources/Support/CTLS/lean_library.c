@@ -2,11 +2,15 @@
 //
 // For each certificate, OpenSSL 3.0 walks through all decoders and algorithms. This context's only provider is OpenSSL's default one
 // with three lists shortened. It reads no private key: those come from the default context.
+//
+// Later series get the default context, because this one leans on 3.0's internals. In 3.5, for example, the random generator looks for
+// its provider in the default context, where ours is missing.
 #include "internal.h"
 
 #include <openssl/core_dispatch.h>
 #include <openssl/crypto.h>
 #include <openssl/provider.h>
+#include <openssl/rand.h>
 
 enum { MAXIMUM_KEPT = 16 };
 
@@ -77,15 +81,29 @@ static int start(const OSSL_CORE_HANDLE *core, const OSSL_DISPATCH *offered, con
     return 1;
 }
 
+static int can_begin_handshakes(OSSL_LIB_CTX *library) {
+    unsigned char byte;
+    SSL_CTX *trial = SSL_CTX_new_ex(library, NULL, TLS_client_method());
+    EVP_PKEY *key = EVP_PKEY_Q_keygen(library, NULL, "X25519");
+    int works = trial != NULL && key != NULL && RAND_bytes_ex(library, &byte, 1, 0) == 1;
+    EVP_PKEY_free(key);
+    SSL_CTX_free(trial);
+    return works;
+}
+
 static void make(void) {
+    // These ask the library that is loaded, which can be newer than the headers.
+    if (OPENSSL_version_major() != 3 || OPENSSL_version_minor() != 0) return;
     OSSL_LIB_CTX *made = OSSL_LIB_CTX_new();
     complete = OSSL_PROVIDER_load(NULL, "default");
     int is_ready = made != NULL && complete != NULL;
     for (int index = 0; is_ready && index < LIST_COUNT; index++) is_ready = fill(&lists[index]);
-    if (is_ready && OSSL_PROVIDER_add_builtin(made, "lean", start) && OSSL_PROVIDER_load(made, "lean") != NULL) {
+    is_ready = is_ready && OSSL_PROVIDER_add_builtin(made, "lean", start) && OSSL_PROVIDER_load(made, "lean") != NULL;
+    if (is_ready && can_begin_handshakes(made)) {
         lean = made;
     } else {
         OSSL_LIB_CTX_free(made);
+        ERR_clear_error();
     }
 }
 

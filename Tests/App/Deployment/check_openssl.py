@@ -1,0 +1,62 @@
+"""The program with each OpenSSL that its Debian package accepts. For `make test-openssl`; it needs `micromamba`."""
+
+import json
+import ssl
+import subprocess
+import urllib.request
+from pathlib import Path
+
+import pytest
+
+from alertmanagers import Alertmanager, Webhook
+from programs import HOST, ROOT, eventually, free_addresses, start
+
+
+def versions():
+    """The oldest and the newest of each 3.x series that conda-forge has."""
+    found = json.loads(subprocess.check_output(["micromamba", "search", "--channel=conda-forge", "--json", "openssl=3"], timeout=600))
+    numbers = {tuple(map(int, one["version"].split("."))) for one in found["result"]["pkgs"]}
+    ends = {end(one for one in numbers if one[1] == minor) for _, minor, _ in numbers for end in (min, max)}
+    assert {0, 5} <= {minor for _, minor, _ in ends}, "the series of Debian 12 and 13 are missing"
+    return [".".join(map(str, one)) for one in sorted(ends)]
+
+
+@pytest.fixture(params=versions())
+def libraries(request):
+    prefix = ROOT / ".build-openssl" / request.param
+    if not (prefix / "lib/libssl.so.3").exists():
+        subprocess.run(["micromamba", "create", "--yes", "--quiet", "--no-deps", f"--prefix={prefix}", "--channel=conda-forge",
+                        f"openssl=={request.param}"], check=True, timeout=600)
+    return (prefix / "lib").resolve()
+
+
+def test_two_nodes_meet_serve_probe_and_page_over_tls(cleanup, tmp_path, binary, libraries):
+    program = ["env", f"LD_LIBRARY_PATH={libraries}", "SSL_CERT_FILE=authority.pem", binary]
+    for words in [["create-authority"], *(["issue", name, f"--address={HOST}"] for name in "ab")]:
+        subprocess.run([*program, "certificates", *words], cwd=tmp_path, check=True, timeout=150)
+    own = {"cert_file": f"{tmp_path}/a.pem", "key_file": f"{tmp_path}/a.key"}
+    mutual = {"client_auth_type": "RequireAndVerifyClientCert", "client_ca_file": f"{tmp_path}/authority.pem"}
+    web, peers = (dict(zip("ab", free_addresses(2), strict=True)) for _ in range(2))
+    targets = [{"targets": [f"https://{web['b']}/-/{name}"], "labels": {"member": name}} for name in ["healthy", "absent"]]
+    for name, content in {"web": {"tls_server_config": own}, "api": {"tls_server_config": own | mutual}, "targets": targets,
+                          "client": {"tls_config": own | {"ca_file": f"{tmp_path}/authority.pem"}}}.items():
+        (tmp_path / f"{name}.yml").write_text(json.dumps(content))
+    webhook, flags = Webhook(cleanup), ["--cluster.listen-address=", "--web.config.file=../api.yml"]
+    alertmanager = Alertmanager(cleanup, tmp_path / "alertmanager", webhook, flags=flags)
+    nodes = [start(
+        cleanup, tmp_path, name, *program, "serve", f"--cluster.member={name}", f"--storage.path={name}", f"--admin.socket={name}.socket",
+        f"--web.listen-address={web[name]}", "--web.config.file=web.yml", f"--cluster.listen-address={peers[name]}",
+        "--cluster.initial-members=" + ",".join(map("=".join, peers.items())), f"--cluster.tls-certificate={name}.pem",
+        f"--cluster.tls-key={name}.key", "--cluster.tls-authority=authority.pem", "--watch.file=targets.yml", "--watch.interval=1s",
+        f"--alert.alertmanager=https://{alertmanager.address}", "--alert.alertmanager-config-file=client.yml", "--alert.for=0s",
+    ) for name in "ab"]
+    trust = urllib.request.HTTPSHandler(context=ssl.create_default_context(cafile=tmp_path / "authority.pem"))
+    client = urllib.request.build_opener(urllib.request.ProxyHandler({}), trust)
+
+    def has_verdicts():
+        with client.open(f"https://{web['a']}/api/v1/targets", timeout=30) as response:
+            found = {one["name"]: (one["state"], one.get("reason")) for one in json.load(response)["targets"]}
+        assert found == {"healthy": ("up", None), "absent": ("down", "status 404")}, (tmp_path / "a.log").read_text()
+    eventually(has_verdicts, seconds=60)
+    webhook.wait_for("firing", "QuorumServerDown", "absent")
+    assert f"{libraries}/libssl.so.3" in Path(f"/proc/{nodes[0].pid}/maps").read_text(), "this program has another OpenSSL"
