@@ -14,7 +14,8 @@ static int check_peer(X509_STORE_CTX *check, void *argument) {
     SSL *ssl = X509_STORE_CTX_get_ex_data(check, SSL_get_ex_data_X509_STORE_CTX_idx());
     if (context->role == QUORUM_ROLE_PROBER) {
         const quorum_session *session = SSL_get_app_data(ssl);
-        if (session->verdict == VERDICT_PENDING) return SSL_set_retry_verify(ssl);
+        // Before 3.0.2, OpenSSL does not know this call, and suspends the handshake for a result of -1.
+        if (session->verdict == VERDICT_PENDING) return SSL_set_retry_verify(ssl) ? 1 : -1;
         if (session->verdict == VERDICT_REFUSED) X509_STORE_CTX_set_error(check, X509_V_ERR_CERT_REJECTED);
         return session->verdict == VERDICT_ACCEPTED;
     }
