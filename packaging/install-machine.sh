@@ -231,6 +231,32 @@ use_address() {
 	if has_alertmanager; then sed -i "s|^ARGS=\"|&--cluster.advertise-address=$gossip \\\\\\n  |" "$staged$flags"; fi
 }
 
+# --- Alertmanager
+
+# With this feature, the nodes can tell which receiver fails. An Alertmanager that lacks it would not start with the flag.
+count_by_receiver() {
+	feature='receiver-name-in-metrics'
+	if ! $alertmanager --help 2>&1 | grep -qF $feature || grep -qF $feature "$staged$flags"; then return 0; fi
+	if grep -qF -e --enable-feature= "$staged$flags"; then
+		sed -i "s/--enable-feature=\([a-z]\)/--enable-feature=$feature,\1/" "$staged$flags"
+	else
+		sed -i "s|^ARGS=\"|&--enable-feature=$feature \\\\\\n  |" "$staged$flags"
+	fi
+}
+
+# request_alertmanager PATH OPTION: succeeds if a probe with this option of a module does. amtool cannot make such a request.
+request_alertmanager() {
+	{
+		printf '%s\n' 'modules:' ' own:' '  prober: http' '  timeout: 60s' '  http:' '   preferred_ip_protocol: ip4' "   $2"
+		sed 's/^/   /' $etc/alertmanager-client.yml
+	} >"$staged/request.yml" &&
+		quorum-exporter probe "https://localhost:9093$1" --module own --probe.config-file "$staged/request.yml" --timeout 60s >/dev/null 2>&1
+}
+
+# Unlike a signal, this fails when Alertmanager refuses the files, for example because a receiver's ca_file is missing.
+reload_alertmanager() { request_alertmanager /-/reload 'method: POST'; }
+has_refused_reload() { request_alertmanager /metrics "fail_if_body_not_matches_regexp: ['config_last_reload_successful 0']" 2>/dev/null; }
+
 # --- The cluster
 
 # A line for each member, with its name, role and state.
@@ -300,6 +326,7 @@ make_plan() {
 	if [ "$(read_at_start $etc/config.yml)" != "$(read_at_start "$staged$etc/config.yml")" ]; then plan="$plan restart-node"; fi
 	is_active quorum-exporter || plan="$plan restart-node"
 	if has_alertmanager && ! is_active $alertmanager; then plan="$plan restart-alertmanager"; fi
+	if has_alertmanager && has_refused_reload; then plan="$plan reload-alertmanager"; fi
 }
 
 # announce STEP UNIT
@@ -390,8 +417,8 @@ update_alertmanager() {
 		touched=$alertmanager
 		systemctl daemon-reload && restart $alertmanager && wait_for_alertmanager
 	elif needs reload-alertmanager; then
-		touched=$alertmanager
-		wait_for_alertmanager && systemctl reload $alertmanager && wait_for_alertmanager
+		reloaded=yes
+		wait_for_alertmanager && reload_alertmanager
 	fi
 }
 
@@ -428,6 +455,8 @@ roll_back() {
 	done
 	rm -f $pending
 	systemctl daemon-reload
+	# Not a restart, which Alertmanager would not survive if the former files are bad too.
+	[ -z "$reloaded" ] || reload_alertmanager || echo "$alertmanager does not load its former files either. See: journalctl -u $alertmanager" >&2
 	for unit in $touched; do
 		case $were_active in
 		*"$unit"*) restart "$unit" || echo "$unit does not start with its former files either. See: journalctl -u $unit" >&2 ;;
@@ -441,7 +470,7 @@ roll_back() {
 change() {
 	# A lost SSH connection must not leave a service stopped.
 	trap '' HUP PIPE
-	touched='' were_active=''
+	touched='' reloaded='' were_active=''
 	for unit in $alertmanager quorum-exporter; do
 		if is_active "$unit"; then were_active="$were_active $unit"; fi
 	done
@@ -544,6 +573,7 @@ check_identity
 check_services
 recall_address
 [ -z "$peer" ] || use_address
+if has_alertmanager; then count_by_receiver; fi
 compare
 check_edits
 fetch_list

@@ -66,6 +66,24 @@ def test_an_alertmanager_that_does_not_start_gets_its_former_files_back(start_si
     eventually(lambda: a.sh("amtool cluster show"))
 
 
+def test_a_refused_reload_fails_and_leaves_alertmanager_running(start_site):
+    a = start_site("a").machines["a"]
+    a.sh(f"{INIT} a.example; setup/a/install")
+    state = f"cat /etc/prometheus/alertmanager.yml; amtool config show; systemctl show --property=MainPID {ALERTMANAGER}"
+    before = a.sh(state)
+    a.sh("cd; cat >>setup/setup.yml; quorum-exporter init --update",
+         input="alertmanager: {global: {http_config: {tls_config: {ca_file: /etc/ssl/own.pem}}}}\n")
+    said = a.sh("! ~/setup/a/install 2>&1")
+    assert "own.pem" in said and "The former files are back" in said and a.sh(state) == before
+    a.sh("cp /etc/ssl/certs/ca-certificates.crt /etc/ssl/own.pem; ~/setup/a/install; amtool config show | grep own.pem")
+
+    # As an earlier installer could leave it: the files are in place, and Alertmanager has refused them.
+    before = a.sh(state)
+    a.sh(f"rm /etc/ssl/own.pem; systemctl reload {ALERTMANAGER}")
+    a.expect("~/setup/a/install --dry-run", f"reload +{ALERTMANAGER}")
+    assert "does not load its former files either" in a.sh("! ~/setup/a/install 2>&1") and a.sh(state) == before
+
+
 def test_a_failed_or_interrupted_first_run_can_be_repeated(start_site):
     a = start_site("a").machines["a"]
     a.sh(f"{INIT} a.example; mv /etc/quorum-exporter /etc/linked; ln -s linked /etc/quorum-exporter")
