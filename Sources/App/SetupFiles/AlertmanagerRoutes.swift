@@ -7,6 +7,8 @@ import DocumentFiles
 struct AlertmanagerRoutes: Sendable {
     /// The highest of all receivers.
     let requirement: AlertmanagerRequirement
+    /// For the user: each receiver's format, and what is unlikely to work.
+    let notes: [String]
     private let route: [String]
     private let owners: [OwnerRoute]
     /// Each with the indented lines below its name.
@@ -18,33 +20,57 @@ struct AlertmanagerRoutes: Sendable {
     /// A peer waits this long for each earlier one, and then sends the alerts as they were before. The last of seven must be done within
     /// the routes' `group_interval`, or it fires again what the first has resolved.
     static let peerFlags: [String] = ["--cluster.peer-timeout=5s"]
+    /// Alertmanager saves which notifications it has sent only this often, and at an orderly stop. Without that, it sends no resolve.
+    static let savingFlag: String = "--data.maintenance-interval=15s"
 
+    private static let targetWarnings: String = #"alertname=~"QuorumServer(Flapping|Unreliable|Slow|Partial|CertificateEnds)""#
+    /// It follows the route of targets with a lower severity.
+    private static let ownersHeading: String = "# Add a route for each owner"
     private static let maximumDestinations: Int = 16
     private static let ownersExample: String = #"# - {matchers: [team="db"], receiver: db-pager}"#
 
     /// - Parameter warnings: by default the same as `pages`.
-    init(pages: [Receiver], warnings: [Receiver]? = nil, owners: [OwnerRoute] = [], heartbeat: ReceiverURL? = nil) throws(SetupError) {
+    init(
+        pages: [Receiver], warnings: [Receiver]? = nil, owners: [OwnerRoute] = [], heartbeat: ReceiverURL? = nil,
+        defaults: ReceiverDefaults = ReceiverDefaults()
+    ) throws(SetupError) {
         let example: [String] = Bundled.routes.split(separator: "\n").map(String.init)
         route = try Self.block(under: "route:", in: example)
         inhibitRules = try Self.block(under: "inhibit_rules:", in: example)
         guard route.contains(where: { $0.hasSuffix(Self.ownersExample) }) else { throw SetupError("the bundled routes lack the owners") }
         self.owners = owners
-        let people: [Receiver] = pages + (warnings ?? []) + owners.flatMap(\.receivers)
+        let people: [Receiver] = pages + (warnings ?? []) + owners.flatMap { $0.receivers + ($0.warnings ?? []) }
         if let heartbeat, people.contains(where: { $0.posts(to: heartbeat) }) {
             throw SetupError("--heartbeat is the same as --notify; it gets a request every minute, so give it a dead man's switch")
         }
         requirement = people.map(\.requirement).max() ?? .base
         var receivers: [(name: String, lines: [String])] = [
-            ("pager", try Self.lines(pages, isUrgent: true)), ("tickets", try Self.lines(warnings ?? pages, isUrgent: false)),
-            ("watchdog", []), ("heartbeat", Self.lines(heartbeat: heartbeat, apartFrom: people)), ("nobody", []),
+            ("pager", try Self.lines(pages, isUrgent: true, defaults)),
+            ("tickets", try Self.lines(warnings ?? pages, isUrgent: false, defaults)),
+            ("watchdog", []), ("heartbeat", Self.lines(heartbeat: heartbeat, apartFrom: people, defaults)), ("nobody", []),
         ]
-        for (position, owner) in owners.enumerated() where !owners[..<position].contains(where: { Self.sharesReceiver($0, owner) }) {
-            guard !receivers.contains(where: { $0.name == owner.name }) else {
-                throw SetupError("\(owner.name.quoted) cannot name this owner, because another receiver has that name")
+        let builtIn: Int = receivers.count
+        var audiences: [(title: String, receivers: [Receiver])] = [
+            (warnings == nil ? "Pages and warnings" : "Pages", pages), ("Warnings", warnings ?? []),
+        ]
+        for owner in owners {
+            for (name, list, isUrgent) in [(owner.name, Optional(owner.receivers), true), (owner.warningsReceiver, owner.warnings, false)] {
+                guard let list else { continue }
+                let lines: [String] = try Self.lines(list, isUrgent: isUrgent, defaults)
+                // An owner can be listed again, with other matchers.
+                if receivers[builtIn...].contains(where: { $0 == (name, lines) }) { continue }
+                guard !receivers.contains(where: { $0.name == name }) else {
+                    throw SetupError("\(name.quoted) cannot name this owner, because another receiver has that name")
+                }
+                receivers.append((name, lines))
+                audiences.append(("\(isUrgent ? "Pages" : "Warnings") for \(owner.name)", list))
             }
-            receivers.append((owner.name, try Self.lines(owner.receivers, isUrgent: true)))
         }
         self.receivers = receivers
+        let formats: [String] = audiences.filter { !$0.receivers.isEmpty }.map {
+            "\($0.title) go to: \($0.receivers.map(\.summary).joined(separator: ", "))"
+        }
+        notes = formats + Set(people.compactMap(\.warning)).sorted() + owners.indices.flatMap { owners[$0].notes(after: owners[..<$0]) }
     }
 
     /// The whole configuration of an Alertmanager that serves only this cluster.
@@ -72,13 +98,13 @@ struct AlertmanagerRoutes: Sendable {
         """
         # Add each of these four lists to the same list in your Alertmanager's configuration, and copy the template beside it.
         # The receivers' URLs are secrets. Their http_config replaces your global one, so copy a proxy or a CA into it.
+        # Put the route first, because the first one that matches wins. For mail, set a full name as the global smtp_hello.
 
         templates:
           - \(Self.mergedTemplateName)
 
         route:
           routes:
-            # Put it first, because the first route that matches wins.
             - matchers: [alertname=~"Quorum.+"]
         \(routeLines(prefix: "quorum-").map { "    " + $0 }.joined(separator: "\n"))
 
@@ -91,11 +117,18 @@ struct AlertmanagerRoutes: Sendable {
     }
 
     private func routeLines(prefix: String) -> [String] {
-        route.flatMap { line -> [String] in
-            let own: String = line.replacing(" receiver: ", with: " receiver: " + prefix)
-            guard line.hasSuffix(Self.ownersExample) else { return [own] }
-            return [own] + owners.map { line.prefix { $0 == " " } + $0.line(receiverPrefix: prefix) }
+        // The first match wins for warnings too, so an earlier owner without the key keeps its targets' warnings from a later one.
+        let warned: ArraySlice<OwnerRoute> = owners.prefix(owners.lastIndex { $0.warnings != nil }.map { $0 + 1 } ?? 0)
+        let lines: [String] = route.flatMap { line -> [String] in
+            let (own, indent): (String, String) = (
+                line.replacing(" receiver: ", with: " receiver: " + prefix), String(line.prefix { $0 == " " })
+            )
+            if line.hasSuffix(Self.ownersExample) { return [own] + owners.map { indent + $0.line(receiver: prefix + $0.name) } }
+            guard line.hasPrefix(indent + Self.ownersHeading), !warned.isEmpty else { return [own] }
+            let children: [String] = warned.map { "\(indent)    " + $0.line(receiver: prefix + $0.warningsReceiver) }
+            return ["\(indent)  routes:"] + children + [own]
         }
+        return lines + warned.map { "    " + $0.line(receiver: prefix + $0.warningsReceiver, alsoMatching: [Self.targetWarnings]) }
     }
 
     private func receiverLines(prefix: String) -> [String] {
@@ -106,12 +139,8 @@ struct AlertmanagerRoutes: Sendable {
         }
     }
 
-    private static func sharesReceiver(_ one: OwnerRoute, _ other: OwnerRoute) -> Bool {
-        one.name == other.name && one.receivers == other.receivers
-    }
-
     /// A list for each integration.
-    private static func lines(_ receivers: [Receiver], isUrgent: Bool) throws(SetupError) -> [String] {
+    private static func lines(_ receivers: [Receiver], isUrgent: Bool, _ defaults: ReceiverDefaults) throws(SetupError) -> [String] {
         guard receivers.count <= maximumDestinations else {
             throw SetupError("\(receivers.count) receivers get the same notifications; allowed: at most \(maximumDestinations)")
         }
@@ -120,18 +149,20 @@ struct AlertmanagerRoutes: Sendable {
             guard !receivers[..<position].contains(receiver) else { throw SetupError("receiver number \(position + 1) is given twice") }
             guard !receivers[..<position].contains(where: { $0.integration == receiver.integration }) else { continue }
             lines.append("\(receiver.integration)_configs:")
-            lines += receivers.filter { $0.integration == receiver.integration }.flatMap { $0.lines(isUrgent: isUrgent) }.map { "  " + $0 }
+            lines += receivers.filter { $0.integration == receiver.integration }.flatMap { $0.lines(isUrgent: isUrgent, defaults) }.map {
+                "  " + $0
+            }
         }
         return lines
     }
 
     /// Alertmanager counts failures by integration. Only with one of its own can a node tell a dead switch from a dead pager.
     /// Each of these posts JSON to any URL, and takes any response with a status of 2xx.
-    private static func lines(heartbeat: ReceiverURL?, apartFrom people: [Receiver]) -> [String] {
+    private static func lines(heartbeat: ReceiverURL?, apartFrom people: [Receiver], _ defaults: ReceiverDefaults) -> [String] {
         let url: String = yamlText(heartbeat?.text ?? "https://switch.example/quorum")
         let choices: [(integration: String, settings: String)] = [
             ("webhook", "url: \(url)"), ("discord", "webhook_url: \(url)"), ("pagerduty", "url: \(url), routing_key: none"),
-            ("webex", "api_url: \(url), room_id: none, http_config: {authorization: {credentials: none}}"),
+            ("webex", "api_url: \(url), room_id: none, \(defaults.webexHTTP)"),
         ]
         let position: Int = choices.firstIndex { choice in !people.contains { $0.integration == choice.integration } } ?? 0
         let line: String = "\(choices[position].integration)_configs: [{\(choices[position].settings), send_resolved: false}]"

@@ -32,7 +32,9 @@ struct Machine: Equatable, Sendable {
     }
 
     /// `host:port`, an IPv6 address in brackets.
-    func address(_ port: Port) -> String { (host.contains(":") ? "[\(host)]" : host) + ":\(port.rawValue)" }
+    func address(_ port: Port) -> String { address(port: port.rawValue) }
+
+    func address(port: Int) -> String { (host.contains(":") ? "[\(host)]" : host) + ":\(port)" }
 
     var isLoopback: Bool {
         let isNumeric: Bool = host.allSatisfy { $0.isNumber || $0 == "." }

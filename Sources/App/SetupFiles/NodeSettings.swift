@@ -24,6 +24,14 @@ struct NodeSettings: Equatable, Sendable {
 
     func texts(_ key: String) -> [String] { values[key]?.items.compactMap(\.text) ?? [] }
 
+    /// Of a repeatable option, which takes a list, or one text with commas.
+    func elements(_ key: String) -> [String] {
+        values[key]?.text?.split(separator: ",").map { $0.replacing(/^\s+|\s+$/, with: "") }.map { String($0) } ?? texts(key)
+    }
+
+    /// Of an option that has an address.
+    func port(_ key: String) -> Int? { texts(key).first?.split(separator: ":").last.flatMap { Int($0) } }
+
     func overridden(by other: NodeSettings) -> NodeSettings {
         var result: NodeSettings = self
         result.values.merge(other.values) { $1 }

@@ -1,38 +1,52 @@
 import Addresses
 import DocumentFiles
 
-/// Sends the pages about some targets to their owners, instead of the receiver `pager`.
+/// Sends the pages about some targets to their owners instead of the receiver `pager`, and on request their warnings too.
 struct OwnerRoute: Equatable, Sendable {
     /// Of the receiver in Alertmanager.
     let name: String
-    /// In Alertmanager's syntax, with quoted values. A target must match all of them.
-    let matchers: [String]
     let receivers: [Receiver]
+    /// Nil leaves the warnings with the receiver `tickets`.
+    let warnings: [Receiver]?
+    /// A target must match all of them.
+    private let matchers: [OwnerMatcher]
+    private let written: [OwnerMatcher]
 
-    /// - Parameter matchers: such as `team=db`, `team="db"` or `team=~"db|web"`.
-    init(name: String, matchers: [String], receivers: [Receiver]) throws(SetupError) {
+    /// - Parameter fixedLabels: those of all alerts, each as `NAME=VALUE`.
+    init(name: String, matchers: [String], receivers: [Receiver], warnings: [Receiver]? = nil, fixedLabels: [String] = [])
+        throws(SetupError)
+    {
         guard (1...63).contains(name.utf8.count), name.utf8.allSatisfy({ $0.isLetter || $0.isDigit || "._-".utf8.contains($0) }) else {
             throw SetupError("\(name.quoted) cannot name an owner; allowed: 1 to 63 of the characters A-Z a-z 0-9 . _ -")
         }
         guard !matchers.isEmpty else { throw SetupError("the owner \(name.quoted) has no matcher, and would get all pages about targets") }
-        self.name = name
-        self.matchers = try matchers.map { text throws(SetupError) in try OwnerRoute.matcher(text) }
-        self.receivers = receivers
+        (self.name, self.receivers, self.warnings) = (name, receivers, warnings)
+        written = try matchers.map { text throws(SetupError) in try OwnerMatcher(text) }
+        self.matchers = written.map { $0.exported(beside: fixedLabels) }
     }
+
+    var warningsReceiver: String { warnings == nil ? "tickets" : name + "-warnings" }
 
     /// The item of a list `routes`, without indentation.
-    func line(receiverPrefix: String) -> String {
-        "- {matchers: [\(matchers.map(yamlText).joined(separator: ", "))], receiver: \(yamlText(receiverPrefix + name))}"
+    func line(receiver: String, alsoMatching further: [String] = []) -> String {
+        "- {matchers: [\((further + matchers.map(\.text)).map(yamlText).joined(separator: ", "))], receiver: \(yamlText(receiver))}"
     }
 
-    private static func matcher(_ text: String) throws(SetupError) -> String {
-        let pattern = /\ *([A-Za-z_][A-Za-z0-9_]*)\ *(=~|!~|!=|=)\ *(?:("(?:[^"\\]|\\.)*")|([^",\ =~](?:[^",]*[^",\ ])?))\ */
-        guard text.utf8.count <= 4_096, !text.unicodeScalars.contains(where: { $0.properties.generalCategory == .control }),
-            let match = text.wholeMatch(of: pattern.matchingSemantics(.unicodeScalar))
-        else {
-            throw SetupError(#"\#(text.quoted) is not a matcher; allowed: one label with =, !=, =~ or !~ and a value, such as team="db""#)
+    /// What `init` says about the matchers.
+    func notes(after earlier: ArraySlice<OwnerRoute>) -> [String] {
+        var notes: [String] = zip(written, matchers).filter { $0 != $1 }.map {
+            "The owner \(name) matches \($1.text), because alerts have a target's label \($0.name) under that name."
         }
-        let value: String = match.3.map(String.init) ?? "\"" + (match.4 ?? "").replacing("\\", with: "\\\\") + "\""
-        return "\(match.1)\(match.2)\(value)"
+        for matcher in matchers {
+            let start: String = "Warning: the matcher \(matcher.text) of the owner \(name)"
+            if let doubt = matcher.doubt(among: matchers) { notes.append("\(start) will not match as meant: \(doubt).") }
+            if warnings != nil, ["address", "reason"].contains(matcher.name) {
+                notes.append("\(start) does not select warnings, because they lack this label.")
+            }
+        }
+        if let first = earlier.first(where: { $0.name != name && $0.matchers.allSatisfy(matchers.contains) }) {
+            notes.append("Warning: the owner \(name) gets nothing, because \(first.name) comes first and matches all of its targets.")
+        }
+        return notes
     }
 }

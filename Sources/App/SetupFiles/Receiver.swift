@@ -5,11 +5,8 @@
 struct Receiver: Equatable, Sendable {
     /// The text from which `init` makes the same receiver again. Nil for one in Alertmanager's own words.
     let text: String?
-    /// Alertmanager's name, as in `NAME_configs` and in the label of its counters.
-    let integration: String
-    let requirement: AlertmanagerRequirement
-    /// Lines of a YAML mapping.
-    private let settings: [String]
+    private let format: Format?
+    private let service: ServiceSettings
 
     /// What a receiver understands.
     enum Format: String, CaseIterable, Sendable {
@@ -26,9 +23,9 @@ struct Receiver: Equatable, Sendable {
         guard let chosen = format ?? prefix ?? told ?? (rest.hasPrefix("http") ? .webhook : nil) else {
             throw SetupError("\(flag) is not a URL; allowed: https://…, http://…, smtp://…, smtps://… or pagerduty:KEY")
         }
-        let service: ServiceSettings = try ServiceSettings(rest, format: chosen, flag: flag)
+        service = try ServiceSettings(rest, format: chosen, flag: flag)
         self.text = chosen == told ?? .webhook ? rest : "\(chosen.rawValue)+\(rest)"
-        (integration, requirement, settings) = (service.integration, service.requirement, service.lines)
+        self.format = chosen
     }
 
     /// A receiver in Alertmanager's own words. `amtool check-config` judges them.
@@ -41,7 +38,7 @@ struct Receiver: Equatable, Sendable {
         guard settings.hasPrefix("{"), settings.hasSuffix("}"), !settings.contains(where: \.isNewline) else {
             throw SetupError("\(flag) has no settings of a receiver; allowed: a mapping")
         }
-        (text, self.integration, requirement, self.settings) = (nil, integration, .base, [settings])
+        (text, format, service) = (nil, nil, ServiceSettings(integration: integration, lines: [settings]))
     }
 
     /// The values of the repeated `--notify` and `--notify-format`.
@@ -67,13 +64,41 @@ struct Receiver: Equatable, Sendable {
         return receivers
     }
 
+    /// Alertmanager's name, as in `NAME_configs` and in the label of its counters.
+    var integration: String { service.integration }
+    var requirement: AlertmanagerRequirement { service.requirement }
+
+    /// Such as `slack at hooks.slack.com`, without secrets.
+    var summary: String { (format?.rawValue ?? integration + "_configs") + (url.map { " at " + $0.host } ?? "") }
+
+    /// What to tell the user if the URL is unlikely to take this format.
+    var warning: String? {
+        guard let url, let format, let advice = format.doubt(about: url) else { return nil }
+        return "Warning: \(url.host) is unlikely to take the format \(format.rawValue). \(advice)"
+    }
+
     func posts(to url: ReceiverURL) -> Bool { text.map { Format.split($0).rest == url.text } ?? false }
 
-    /// The item of its list, without indentation.
-    func lines(isUrgent: Bool) -> [String] {
+    /// The items of its list, without indentation.
+    func lines(isUrgent: Bool, _ defaults: ReceiverDefaults) -> [String] {
+        func item(_ further: String?...) -> [String] {
+            (service.lines + further.compactMap(\.self)).enumerated().map { ($0.offset == 0 ? "- " : "  ") + $0.element }
+        }
+        guard let format else { return item() }
         // PagerDuty can derive an incident's urgency from it.
-        let severity: [String] = integration == "pagerduty" && text != nil ? ["severity: \(isUrgent ? "critical" : "warning")"] : []
-        return (settings + severity).enumerated().map { ($0.offset == 0 ? "- " : "  ") + $0.element }
+        let severity: String? = format == .pagerduty ? "severity: \(isUrgent ? "critical" : "warning")" : nil
+        guard let domain = service.senderDomain else { return item(defaults.http, severity) }
+        // Alertmanager gives a mail up when the server refuses one of its recipients.
+        return service.recipients.flatMap { item(defaults.hello(senderDomain: domain), "to: " + yamlText($0)) }
+    }
+
+    /// Nil for a key of PagerDuty, and for Alertmanager's own words.
+    private var url: ReceiverURL? {
+        do throws(SetupError) {
+            return try ReceiverURL(Format.split(text ?? "").rest, flag: "", schemes: ["https", "http", "smtp", "smtps"])
+        } catch {
+            return nil
+        }
     }
 }
 
@@ -95,19 +120,43 @@ extension Receiver.Format {
     }
 
     private init?(toldBy url: ReceiverURL) {
-        func isIn(_ domains: String...) -> Bool { domains.contains { url.host == $0 || url.host.hasSuffix("." + $0) } }
-        if isIn("hooks.slack.com", "hooks.slack-gov.com") {
+        if url.isIn("hooks.slack.com", "hooks.slack-gov.com") {
             self = .slack
-        } else if isIn("discord.com", "discordapp.com") {
+        } else if url.isIn("discord.com", "discordapp.com") {
             self = url.path.last == "slack" ? .slack : .discord
-        } else if isIn("api.telegram.org") {
+        } else if url.isIn("api.telegram.org") {
             self = .telegram
-        } else if isIn("events.pagerduty.com", "events.eu.pagerduty.com") {
+        } else if url.isIn("events.pagerduty.com", "events.eu.pagerduty.com") {
             self = .pagerduty
-        } else if isIn("ntfy.sh"), !url.parameterNames.contains(where: ServiceSettings.ntfyTemplateNames.contains) {
+        } else if url.isIn("ntfy.sh"), !url.parameterNames.contains(where: ServiceSettings.ntfyTemplateNames.contains) {
             self = .ntfy
-        } else if isIn("api.powerplatform.com", "webhook.office.com") {
+        } else if url.isIn("api.powerplatform.com", "webhook.office.com") {
             self = .teams
+        } else {
+            return nil
+        }
+    }
+
+    /// Advice for a URL that looks like another service's. These signs choose no format, because such a URL can be a real webhook.
+    fileprivate func doubt(about url: ReceiverURL) -> String? {
+        if url.isIn("hooks.slack.com"), ["triggers", "workflows"].contains(url.path.first) {
+            return "That is a workflow of Slack. Use the URL of an incoming webhook."
+        }
+        if url.isIn("chat.googleapis.com", "api.pushover.net", "opsgenie.com", "webexapis.com", "victorops.com") {
+            return "Write its receiver in Alertmanager's own syntax, or use a bridge."
+        }
+        guard let likely = Self(toldBy: url) ?? (self == .webhook ? Self(suggestedBy: url) : nil), likely != self else { return nil }
+        return "It looks like \(likely.rawValue). If so, write \(likely.rawValue)+ before the URL."
+    }
+
+    private init?(suggestedBy url: ReceiverURL) {
+        let isMattermost: Bool = url.path.count == 2 && url.path[0] == "hooks" && url.path[1].count == 26
+        if url.isIn("logic.azure.com", "logic.azure.us") {
+            self = .teams
+        } else if isMattermost {
+            self = .slack
+        } else if url.host.hasPrefix("ntfy."), !url.parameterNames.contains(where: ServiceSettings.ntfyTemplateNames.contains) {
+            self = .ntfy
         } else {
             return nil
         }

@@ -27,6 +27,8 @@ struct ReceiverURL: Equatable, Sendable {
 
     var host: String { address.host.lowercased() }
 
+    func isIn(_ domains: String...) -> Bool { domains.contains { host == $0 || host.hasSuffix("." + $0) } }
+
     /// Without the query and the fragment.
     var withoutQuery: String { String(text.prefix { $0 != "?" && $0 != "#" }) }
 

@@ -38,10 +38,13 @@ extension ServiceSettings {
         // It stands for STARTTLS, which a connection that began with TLS does not offer.
         lines.append("require_tls: \(!isPlain && port != tlsPort)")
         lines += [
-            "from: \(yamlText(senders[0]))", "to: \(yamlText(recipients.joined(separator: ", ")))", "send_resolved: true",
+            "from: \(yamlText(senders[0]))", "send_resolved: true",
             "headers: {Subject: '\(title)'}", "text: '\(text)'", #"html: """#,
         ]
-        return ServiceSettings(integration: "email", lines: lines)
+        var seen: Set<String> = []
+        return ServiceSettings(
+            integration: "email", lines: lines, recipients: recipients.filter { seen.insert($0).inserted },
+            senderDomain: String(senders[0].drop { $0 != "@" }.dropFirst()))
     }
 
     private static func login(_ url: ReceiverURL, flag: String) throws(SetupError) -> (user: String, password: String)? {

@@ -1,11 +1,14 @@
 import Addresses
 
 /// How Alertmanager is told to serve each format. The templates are those of `rules/alertmanager.tmpl`.
-struct ServiceSettings {
+struct ServiceSettings: Equatable, Sendable {
     let integration: String
     /// Of a YAML mapping.
     let lines: [String]
     var requirement: AlertmanagerRequirement = .base
+    /// Only of mail.
+    var recipients: [String] = []
+    var senderDomain: String?
 
     static let pagerDutyPrefix: String = "pagerduty:"
     /// The parameters with which a URL tells ntfy how to read the body.
@@ -16,8 +19,6 @@ struct ServiceSettings {
     private static let link: String = #"{{ template "quorum.link" . }}"#
     /// Makes the template after it escape Markdown.
     private static let markdown: String = #"{{ define "quorum.escape" }}{{ template "quorum.markdown" . }}{{ end }}"#
-    /// A client that follows 301 or 302 drops the body, and Alertmanager would count that as sent.
-    private static let noRedirects: String = "http_config: {follow_redirects: false}"
     /// An alert has about 1 kB, and many servers take 100 kB. `truncatedAlerts` counts the rest.
     private static let maximumWebhookAlerts: Int = 50
 }
@@ -45,18 +46,18 @@ extension ServiceSettings {
             integration: "slack",
             lines: [
                 "api_url: \(yamlText(url.text))", "send_resolved: true", "title: '\(title)'", "title_link: '\(link)'", "text: '\(text)'",
-                "fallback: '\(title)'", "mrkdwn_in: [pretext]", noRedirects,
+                "fallback: '\(title)'", "mrkdwn_in: [pretext]",
             ])
     }
 
     private static func webhook(_ url: ReceiverURL) -> ServiceSettings {
-        ServiceSettings(integration: "webhook", lines: ["url: \(yamlText(url.text))", "max_alerts: \(maximumWebhookAlerts)", noRedirects])
+        ServiceSettings(integration: "webhook", lines: ["url: \(yamlText(url.text))", "max_alerts: \(maximumWebhookAlerts)"])
     }
 
     private static func discord(_ url: String, escape: String) -> ServiceSettings {
         ServiceSettings(
             integration: "discord",
-            lines: ["webhook_url: \(yamlText(url))", "title: '\(escape)\(title)'", "message: '\(escape)\(text)'", noRedirects])
+            lines: ["webhook_url: \(yamlText(url))", "title: '\(escape)\(title)'", "message: '\(escape)\(text)'"])
     }
 
     private static func telegram(_ url: ReceiverURL, flag: String) throws(SetupError) -> ServiceSettings {
@@ -74,7 +75,7 @@ extension ServiceSettings {
         }
         var lines: [String] = ["api_url: \(yamlText(String(match.1)))", "bot_token: \(yamlText(String(match.2)))", "chat_id: \(chat)"]
         if let thread { lines.append("message_thread_id: \(thread)") }
-        lines += [#"parse_mode: """#, #"message: '\#(title){{ "\n" }}\#(text)'"#, noRedirects]
+        lines += [#"parse_mode: """#, #"message: '\#(title){{ "\n" }}\#(text)'"#]
         return ServiceSettings(integration: "telegram", lines: lines, requirement: thread == nil ? .base : .telegramTopic)
     }
 
@@ -98,7 +99,7 @@ extension ServiceSettings {
         // Newer Alertmanagers run a detail as a template again if it reads as YAML. No YAML begins with a tab.
         lines += [
             "description: '\(title)'", "client: quorum-exporter", "client_url: '\(link)'",
-            #"details: {firing: '{{ "\t" }}\#(text)', resolved: ""}"#, noRedirects,
+            #"details: {firing: '{{ "\t" }}\#(text)', resolved: ""}"#,
         ]
         return ServiceSettings(integration: "pagerduty", lines: lines)
     }
@@ -124,7 +125,7 @@ extension ServiceSettings {
         }
         return ServiceSettings(
             integration: "msteamsv2",
-            lines: ["webhook_url: \(yamlText(url.text))", "title: '\(markdown)\(title)'", "text: '\(markdown)\(text)'", noRedirects],
+            lines: ["webhook_url: \(yamlText(url.text))", "title: '\(markdown)\(title)'", "text: '\(markdown)\(text)'"],
             requirement: .teams)
     }
 }

@@ -5,7 +5,8 @@ extension SetupChange {
         let numbered: [String] = steps.enumerated().map { "\($0.offset + 1). \($0.element)" }
         let paragraphs: [[String]] =
             occasion == .creation
-            ? [[heading], numbered, requirement, [plan.ports], firstNotes] : [[heading], numbered, requirement, notes]
+            ? [[heading], numbered, requirement, [plan.ports], firstNotes, plan.routes.notes]
+            : [[heading], numbered, requirement, notes, plan.routes.notes + plan.overrideWarnings]
         return paragraphs.filter { !$0.isEmpty }.map { $0.joined(separator: "\n") }.joined(separator: "\n\n")
     }
 
@@ -98,7 +99,7 @@ extension SetupChange {
         if occasion == .takeover, written.contains(where: { $0.path == SetupDescription.fileName && $0.hasWebhook }) {
             notes.append(
                 "Webhooks stay as they were. For today's settings, write their plain URLs under notify and heartbeat in \(plan.path). "
-                    + "A redirect is then a failure, and the heartbeat stops while pages fail.")
+                    + "A redirect is then a failure, and the heartbeat's failures are counted apart.")
         }
         for machine in plan.machines
         where occasion == .update && written.contains(where: { $0.path == machine.name + SetupPlan.targetsPath }) {

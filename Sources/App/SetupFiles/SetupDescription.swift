@@ -53,7 +53,8 @@ public struct SetupDescription: Sendable {
         \(part("warnings", example: ["- https://hooks.slack.com/services/T0/B0/TOKEN"], isAlwaysThere: parts["warnings"] != nil))
 
         # A team gets the pages about its targets instead, by any label of the target list. The first match wins.
-        \(part("owners", example: ["- name: db", "  matchers: [team=db]", "  notify: [https://hooks.example/db]"]))
+        # With the key warnings, it gets the warnings about them too.
+        \(part("owners", example: SetupDescription.exampleOwner))
 
         # A dead man's switch, which tells you when all machines die. It gets a request every minute.
         \(parts["heartbeat"].map { "heartbeat: " + $0.flow } ?? "#heartbeat: https://switch.example/quorum")
@@ -78,6 +79,10 @@ public struct SetupDescription: Sendable {
 
     private static let exampleReceivers: [String] = [
         "- smtp://USER:PASSWORD@mail.example:587?from=quorum@example.com&to=ops@example.com", "- opsgenie_configs: [{api_key: KEY}]",
+    ]
+
+    private static let exampleOwner: [String] = [
+        "- name: db", "  matchers: [team=db]", "  notify: [https://hooks.example/db]", "  warnings: [https://hooks.example/db-chat]",
     ]
 
     private static let exampleSettings: [String] = [

@@ -15,7 +15,7 @@ extension SetupGenerator {
             files.append(try authorities.trusted(.gossip, as: "\(tls)/gossip-authority.pem"))
             files.append(SetupFile("\(tls)/gossip.yml", SetupGenerator.gossip(authority: "gossip-authority.pem")))
         }
-        let routes: String = try plan.routeChanges.applied(to: plan.routes.whole, path: plan.path)
+        let routes: String = try SeparateReceivers.applied(to: try plan.routeChanges.applied(to: plan.routes.whole, path: plan.path))
         let own: [SetupFile] = [
             SetupFile("alertmanager.yml", routes), SetupFile("alertmanager.tmpl", Bundled.template),
             SetupFile("amtool.yml", SetupGenerator.amtool),
@@ -50,7 +50,9 @@ extension SetupGenerator {
 
     private func defaults(_ machine: Machine) -> String {
         let generated: [String] =
-            SetupGenerator.flags(machine, among: plan.machines) + (plan.machines.count > 1 ? AlertmanagerRoutes.peerFlags : [])
+            SetupGenerator.flags(machine, among: plan.machines) + (plan.machines.count > 1 ? AlertmanagerRoutes.peerFlags : []) + [
+                AlertmanagerRoutes.savingFlag
+            ]
         // Alertmanager refuses a flag that is given twice, except for its peers.
         let replaced: [Substring] = plan.alertmanagerFlags.map { $0.prefix { $0 != "=" } }.filter { $0 != "--cluster.peer" }
         let flags: [String] = generated.filter { !replaced.contains($0.prefix { $0 != "=" }) } + plan.alertmanagerFlags

@@ -56,10 +56,7 @@ extension SetupGenerator {
     }
 
     private func scrapeAddress(_ machine: Machine) -> String {
-        guard let port = plan.allSettings(machine).texts("web.listen-address").first?.split(separator: ":").last else {
-            return machine.address(.web)
-        }
-        return String(machine.address(.web).dropLast("\(Port.web.rawValue)".count) + port)
+        machine.address(port: plan.allSettings(machine).port("web.listen-address") ?? Port.web.rawValue)
     }
 
     private var prometheusAlertmanagers: String {

@@ -25,7 +25,7 @@ struct SetupGenerator {
             files += own + [installer(machine, of: own)]
         }
         if !plan.runsAlertmanager {
-            files.append(SetupFile("alertmanager/routes.yml", plan.routes.toMerge))
+            files.append(SetupFile("alertmanager/routes.yml", try SeparateReceivers.applied(to: plan.routes.toMerge, prefix: "quorum-")))
             files.append(SetupFile("alertmanager/" + AlertmanagerRoutes.mergedTemplateName, Bundled.template, mode: 0o644))
         }
         return files + (try prometheusFiles())

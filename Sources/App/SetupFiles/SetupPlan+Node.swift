@@ -12,15 +12,15 @@ extension SetupPlan {
             "cluster.listen-address": .text((machine.host.contains(":") ? "[::]" : "") + ":\(Port.cluster.rawValue)"),
             "cluster.tls-certificate": .text("\(directory)/member.pem"), "cluster.tls-key": .text("\(directory)/member.key"),
             "cluster.tls-authority": .text("\(directory)/authority.pem"), "watch.protect": .text("true"),
-            "alert.alertmanager": .texts(alertmanagerURLs), "alert.label": .texts(["job=quorum", "cluster=" + cluster]),
+            "alert.alertmanager": .texts(alertmanagerURLs), "alert.label": .texts(SetupPlan.alertLabels(cluster: cluster)),
             "alert.warnings": .text("true"),
         ]
         if bootstraps {
-            settings.values["cluster.initial-members"] = .texts(machines.map { "\($0.name)=\($0.address(.cluster))" })
+            settings.values["cluster.initial-members"] = .texts(machines.map { "\($0.name)=\(clusterAddress($0))" })
         } else {
-            settings.values["cluster.advertise-address"] = .text(machine.address(.cluster))
+            settings.values["cluster.advertise-address"] = .text(clusterAddress(machine))
         }
-        if machines.count > 1 { settings.values["cluster.join"] = .texts(machines.map { $0.address(.cluster) }) }
+        if machines.count > 1 { settings.values["cluster.join"] = .texts(machines.map(clusterAddress)) }
         // The cluster passes the list on. Copies on the other machines would go stale.
         if machine == machines.first { settings.values["watch.file"] = .text(SetupPlan.targetsPath) }
         if runsAlertmanager {
@@ -31,8 +31,24 @@ extension SetupPlan {
         return settings
     }
 
+    static func alertLabels(cluster: String) -> [String] { ["job=quorum", "cluster=" + cluster] }
+
+    /// Further labels and certificates join the generated ones. Any other value of setup.yml replaces the generated one.
     func allSettings(_ machine: Machine) -> NodeSettings {
-        generatedSettings(machine).overridden(by: settings[machine.name] ?? NodeSettings())
+        let (generated, own): (NodeSettings, NodeSettings) = (generatedSettings(machine), settings[machine.name] ?? NodeSettings())
+        var all: NodeSettings = generated.overridden(by: own)
+        for key in ["alert.label", "setup.certificate"] {
+            let names: [Substring] = own.elements(key).map { $0.prefix { $0 != "=" } }
+            let kept: [String] = generated.texts(key).filter { !names.contains($0.prefix { $0 != "=" }) }
+            if !names.isEmpty { all.values[key] = .texts(kept + own.elements(key)) }
+        }
+        return all
+    }
+
+    /// Where the others dial a node. The host stays, because its certificate names it.
+    private func clusterAddress(_ machine: Machine) -> String {
+        let own: NodeSettings? = settings[machine.name]
+        return machine.address(port: own?.port("cluster.advertise-address") ?? own?.port("cluster.listen-address") ?? Port.cluster.rawValue)
     }
 
     func hasTargets(_ machine: Machine) -> Bool { allSettings(machine).texts("watch.file").contains(SetupPlan.targetsPath) }
@@ -54,9 +70,12 @@ extension SetupPlan {
         let isSecured: Bool = machines.allSatisfy { !allSettings($0).texts("web.config.file").isEmpty }
         let readers: String =
             isSecured ? "read-only, as web.config.file permits" : "open to anyone who reaches it: read-only, without TLS or a password"
+        func numbers(_ key: String, _ usual: Port) -> String {
+            Set(machines.map { allSettings($0).port(key) ?? usual.rawValue }).sorted().map { String($0) }.joined(separator: ", ")
+        }
         var lines: [String] = [
-            "These TCP ports listen on all addresses:", "  \(Port.web.rawValue)  status page and metrics   \(readers)",
-            "  \(Port.cluster.rawValue)  cluster                   only members, by mutual TLS",
+            "These TCP ports listen on all addresses:", "  \(numbers("web.listen-address", .web))  status page and metrics   \(readers)",
+            "  \(numbers("cluster.listen-address", .cluster))  cluster                   only members, by mutual TLS",
         ]
         if runsAlertmanager {
             lines.append(

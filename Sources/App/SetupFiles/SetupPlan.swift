@@ -39,7 +39,11 @@ struct SetupPlan: Sendable {
         existingAlertmanagers = try SetupPlan.parse(
             alertmanagers: try reader.texts(document["existing-alertmanagers"], "existing-alertmanagers"),
             flag: "\(path): existing-alertmanagers")
-        routes = try reader.routes(document)
+        settings = try reader.settings(document, of: machines)
+        let global: YAMLValue? = existingAlertmanagers.isEmpty ? document["alertmanager"]?["global"] ?? .nothing : nil
+        routes = try reader.routes(
+            document, defaults: ReceiverDefaults(global: global, hosts: machines.map(\.host)),
+            fixedLabels: SetupPlan.alertLabels(cluster: cluster) + settings.values.flatMap { $0.elements("alert.label") })
         var additions: YAMLValue = document["alertmanager"] ?? .nothing
         try reader.check(additions, hasOnly: RouteChanges.keys + ["flags"])
         guard additions.isEmpty || existingAlertmanagers.isEmpty else {
@@ -57,7 +61,6 @@ struct SetupPlan: Sendable {
         {
             throw reader.error(second, "the key heartbeat already makes this receiver. Remove one of the two")
         }
-        settings = try reader.settings(document, of: machines)
     }
 
     var runsAlertmanager: Bool { existingAlertmanagers.isEmpty }

@@ -43,16 +43,17 @@ struct SetupReader {
         return try located(value) { () throws(SetupError) in try Machine.all(arguments) }
     }
 
-    func routes(_ document: YAMLValue) throws(SetupError) -> AlertmanagerRoutes {
+    /// - Parameter fixedLabels: those of all alerts, each as `NAME=VALUE`.
+    func routes(_ document: YAMLValue, defaults: ReceiverDefaults, fixedLabels: [String]) throws(SetupError) -> AlertmanagerRoutes {
         let pages: [Receiver] = try receivers(document["notify"], "notify")
         let warnings: [Receiver]? = document["warnings"] == nil ? nil : try receivers(document["warnings"], "warnings")
-        let owners: [OwnerRoute] = try (document["owners"]?.items ?? []).map(owner)
+        let owners: [OwnerRoute] = try (document["owners"]?.items ?? []).map { item throws(SetupError) in try owner(item, fixedLabels) }
         var heartbeat: ReceiverURL?
         if let value = document["heartbeat"], !value.isEmpty {
             heartbeat = try ReceiverURL(try text(value, "heartbeat"), flag: "\(path):\(value.line): heartbeat")
         }
         do throws(SetupError) {
-            return try AlertmanagerRoutes(pages: pages, warnings: warnings, owners: owners, heartbeat: heartbeat)
+            return try AlertmanagerRoutes(pages: pages, warnings: warnings, owners: owners, heartbeat: heartbeat, defaults: defaults)
         } catch {
             throw SetupError("\(path): " + error.description.replacing("--", with: ""))
         }
@@ -85,14 +86,17 @@ struct SetupReader {
         return settings
     }
 
-    private func owner(_ value: YAMLValue) throws(SetupError) -> OwnerRoute {
-        try check(value, hasOnly: ["name", "matchers", "notify"])
+    private func owner(_ value: YAMLValue, _ fixedLabels: [String]) throws(SetupError) -> OwnerRoute {
+        try check(value, hasOnly: ["name", "matchers", "notify", "warnings"])
         guard let name = value["name"]?.text, value["notify"] != nil else {
             throw error(value, "an owner needs name, matchers and notify. To tell nobody, write notify: []")
         }
         let matchers: [String] = try texts(value["matchers"], "matchers")
+        let warnings: [Receiver]? = value["warnings"] == nil ? nil : try self.receivers(value["warnings"], "warnings")
         let receivers: [Receiver] = try receivers(value["notify"], "notify")
-        return try located(value) { () throws(SetupError) in try OwnerRoute(name: name, matchers: matchers, receivers: receivers) }
+        return try located(value) { () throws(SetupError) in
+            try OwnerRoute(name: name, matchers: matchers, receivers: receivers, warnings: warnings, fixedLabels: fixedLabels)
+        }
     }
 
     private func receivers(_ value: YAMLValue?, _ key: String) throws(SetupError) -> [Receiver] {

@@ -49,7 +49,7 @@ class Setup:
 
     def receivers(self, *labels):
         command = ["amtool", "config", "routes", "test", f"--config.file=a/{ROUTES}", *labels]
-        return subprocess.check_output(command, cwd=self.path, text=True).strip()
+        return subprocess.check_output(command, cwd=self.path, text=True).strip().removeprefix("nobody,")
 
 
 @pytest.fixture

@@ -20,7 +20,8 @@ def attempt(directory, *command):
 
 
 def pager(machine):
-    return re.search(r"(?s)  - name: pager\n(.*?)  - name: ", (machine / ROUTES).read_text())[1]
+    """With its parts for mail and Telegram."""
+    return re.search(r"(?s)  - name: pager\n(.*?)  - name: tickets", (machine / ROUTES).read_text())[1]
 
 
 def test_a_service_is_known_by_its_url(binary, tmp_path):
@@ -30,20 +31,28 @@ def test_a_service_is_known_by_its_url(binary, tmp_path):
         "https://ntfy.sh/s3cret?template=alertmanager", "https://notdiscord.com/"]))
     lists = re.findall(r"(?m)^    (\w+)_configs:\n((?:      .*\n)+)", pager(machine))
     assert [(name, items.count("      - ")) for name, items in lists] == [
-        ("email", 1), ("discord", 2), ("telegram", 1), ("pagerduty", 2), ("slack", 1), ("webhook", 2)]
+        ("discord", 2), ("pagerduty", 2), ("slack", 1), ("webhook", 2), ("email", 1), ("telegram", 1)]
     for line in ['smarthost: "mail.example:587"', 'api_url: "https://api.telegram.org"', '"https://ntfy.sh/s3cret?tpl=1&',
-                 'routing_key: "other"\n        url: "https://events.eu.pagerduty.com/v2/enqueue"']:
+                 'routing_key: other\n        url: "https://events.eu.pagerduty.com/v2/enqueue"']:
         assert line in pager(machine)
     assert attempt(machine, "amtool", "check-config", ROUTES).returncode == 0
 
 
 @pytest.mark.parametrize(("words", "integrations"), [
-    (f"--notify {MAIL} --notify https://chat.example/ --notify-format slack", "email slack"),
+    (f"--notify {MAIL} --notify https://chat.example/ --notify-format slack", "slack email"),
     ("--notify https://a.example/ --notify-format slack --notify https://b.example/t --notify-format ntfy", "slack discord"),
     ("--notify https://hooks.slack.com/x --notify-format webhook", "webhook"),
 ])
 def test_a_format_finds_its_url(binary, tmp_path, words, integrations):
     assert re.findall(r"(\w+)_configs:", pager(init(binary, tmp_path, "a", *words.split()))) == integrations.split()
+
+
+def test_each_format_is_printed_and_an_unlikely_one_is_a_warning(binary, tmp_path):
+    flow = "https://prod-1.westus.logic.azure.com/workflows/1?sig=s3cret"
+    for text, name in [(flow, "webhook"), ("teams+" + flow, "teams")]:
+        said = attempt(tmp_path, binary, "init", "a", "--output", name, "--notify", text, "--notify", MAIL, "--notify=pagerduty:s3cret").stdout
+        assert f"go to: {name} at prod-1.westus.logic.azure.com, mail at mail.example, pagerduty\n" in said and "s3cret" not in said
+        assert ("unlikely to take the format webhook. It looks like teams" in said) == ("Warning" in said) == (name == "webhook")
 
 
 def test_the_example_has_the_same_settings(binary, tmp_path):

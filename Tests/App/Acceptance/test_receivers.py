@@ -11,7 +11,8 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
-from generated import PAGE, GeneratedAlertmanager, alert, alertmanager_minor, down, init, slow
+from alertmanagers import Webhook
+from generated import PAGE, GeneratedAlertmanager, alert, alertmanager_minor, down, init, init_with, slow
 from programs import HOST, eventually
 from receivers import USER, MailServer, Services
 
@@ -65,7 +66,7 @@ def test_each_service_gets_the_page_and_its_resolve(everybody):
     assert {one.text.strip() for one in pages.values()} == {"\n".join([
         *(f"db_{number} is down: connection refused, since 2026-03-01 02:00:00 UTC" for number in (1, 2)), "Start the service.",
         f"Details: {PAGE}?target=db_1", f"Details: {PAGE}?target=db_2", f"What to do: {PAGE}runbooks#quorumserverdown"])}
-    assert pages["mail"].raw == {"from": USER, "to": ["ann+pager@shop.example", "bob@shop.example"], "type": "text/plain"}
+    assert (pages["mail"].raw["from"], pages["mail"].raw["type"]) == (USER, "text/plain")
     assert pages["ntfy"].raw["priority"] == "5"
     assert pages["ntfy"].raw["authorization"] == "Basic " + base64.b64encode(b":tk_s3cret").decode()
     assert pages["discord"].raw["embeds"][0]["title"] == "2 targets are down: db_1, db_2"
@@ -181,6 +182,36 @@ def test_mail_servers_of_each_kind_and_a_wrong_password(cleanup, tmp_path, binar
         assert all(server.messages and server.messages[0].title == "db1 is down: connection refused" for server in servers.values())
         assert alertmanager.failing() == {"email"} and not other.messages
     eventually(check, pause=0.1)
+
+
+def test_neither_a_refused_address_nor_a_server_that_hangs_holds_up_the_others(cleanup, tmp_path, binary):
+    services, mail, hanging = Services(cleanup), MailServer(cleanup, tmp_path), MailServer(cleanup, tmp_path)
+    hanging.failing["mail"] = services.failing["telegram"] = "hang"
+    texts = [hanging.notify(), mail.notify() + ",gone@shop.example", services.notify("telegram"), services.notify("slack")]
+    machine = init(binary, tmp_path, "a.example", *(f"--notify={text}" for text in texts))
+    alertmanager = GeneratedAlertmanager(cleanup, machine, authority=mail.authority)
+    for name in ["db1", "db2"]:
+        def has_arrived(name=name):
+            assert any(name in one.title for one in services.messages["slack"])
+            reached = {to for one in mail.messages if name in one.title for to in one.raw["to"]}
+            assert reached == {"ann+pager@shop.example", "bob@shop.example"}
+        alertmanager.post([down("hang", name)])
+        eventually(has_arrived, pause=0.1)
+    assert mail.greetings == {"a.example"}
+
+
+def test_receivers_keep_the_global_settings(cleanup, tmp_path, binary):
+    proxy, services, mail = Webhook(cleanup), Services(cleanup), MailServer(cleanup, tmp_path)
+    machine, _ = init_with(
+        binary, tmp_path, notify=[*map(services.notify, ["webhook", "discord", "pagerduty"]), mail.notify()],
+        heartbeat=services.url + "/switch", alertmanager={"global": {"http_config": {"proxy_url": proxy.url}, "smtp_hello": "own.example"}})
+    alertmanager = GeneratedAlertmanager(cleanup, machine, authority=mail.authority)
+    alertmanager.post([down("proxy", "db1"), alert("QuorumLeaderAlive", "proxy", {"severity": "none"})])
+
+    def check():
+        assert {"alerts", "embeds", "routing_key", "roomId"} <= {key for body in proxy.notifications for key in body} and mail.messages
+    eventually(check, pause=0.1)
+    assert not any(services.messages.values()) and mail.greetings == {"own.example"}
 
 
 @pytest.mark.parametrize(("people", "own"), [

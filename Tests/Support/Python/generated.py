@@ -23,14 +23,21 @@ def init(binary, directory, *words):
     return directory / "setup/a"
 
 
+def init_with(binary, directory, names="a", **keys):
+    """From a setup.yml with these keys. Returns the directory of the machine `a`, and what the update has said."""
+    machine = init(binary, directory, *names)
+    (directory / "setup/setup.yml").write_text(json.dumps({"machines": {name: name for name in names}, "initial-members": [*names]} | keys))
+    return machine, subprocess.check_output([binary, "init", "--update"], cwd=directory, text=True, timeout=150)
+
+
 class GeneratedAlertmanager:
     def __init__(self, stack, machine, name="alertmanager", flags=("--cluster.listen-address=",), is_hurried=True, authority=None):
         directory, (address,) = machine / "etc/prometheus", free_addresses(1)
         routes = (directory / "alertmanager.yml").read_text()
         (directory / f"{name}.run.yml").write_text(re.sub(r"(group_wait|group_interval): \w+", r"\1: 1s", routes) if is_hurried else routes)
         trust = ["env", f"SSL_CERT_FILE={authority}"] if authority else []
-        start(stack, directory, name, *trust, "prometheus-alertmanager", f"--config.file={name}.run.yml", f"--storage.path={name}.data",
-              f"--web.listen-address={address}", *flags)
+        self.process = start(stack, directory, name, *trust, "prometheus-alertmanager", f"--config.file={name}.run.yml",
+                             f"--storage.path={name}.data", f"--web.listen-address={address}", *flags)
         self.url = f"http://{address}"
         eventually(lambda: fetch(f"{self.url}/-/ready"), pause=0.1)
 

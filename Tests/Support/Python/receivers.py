@@ -8,6 +8,7 @@ import json
 import re
 import socketserver
 import ssl
+import time
 import urllib.parse
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
@@ -97,6 +98,18 @@ def switch(request, body):
     return Message("", "", body), 200, b"OK"
 
 
+def fault(failing, name):
+    """The status with which a service refuses now, or None. `failing` has a status, "once", or "hang" for as long as that stays there."""
+    for _ in range(900):
+        if failing.get(name) != "hang":
+            break
+        time.sleep(1)
+    status = failing.get(name)
+    if status == "once":
+        return 429 if failing.pop(name, None) else None
+    return status
+
+
 class Services(http.server.ThreadingHTTPServer):
     """Each at `/NAME`. One that has a status in `failing` responds with that, and redirects to a page that takes anything."""
 
@@ -105,8 +118,8 @@ class Services(http.server.ThreadingHTTPServer):
     class Handler(http.server.BaseHTTPRequestHandler):
         def do_POST(self):
             name, data = re.match(r"/(\w+)", self.path)[1], self.rfile.read(int(self.headers["Content-Length"]))
-            if status := self.server.failing.get(name):
-                return self.respond(status, b"")
+            if status := fault(self.server.failing, name):
+                return self.respond(status, json.dumps({"ok": False, "error_code": status}).encode())
             try:
                 assert self.headers["Content-Type"] == "application/json"
                 message, status, response = Services.CHECKS[name](self, json.loads(data))
@@ -148,6 +161,8 @@ class MailServer(socketserver.ThreadingTCPServer):
         def handle(self):
             self.lines, self.is_secure, self.is_known = self.request.makefile("rb"), False, not self.server.mechanism
             self.recipients = []
+            if fault(self.server.failing, "mail"):
+                return self.say("421 not now")
             if self.server.server_address[1] == 465:
                 self.secure()
             self.say("220 stand-in")
@@ -160,6 +175,12 @@ class MailServer(socketserver.ThreadingTCPServer):
             self.request.close()
 
         def obey(self, command, rest):
+            if command in ("EHLO", "HELO"):
+                self.server.greetings.add(rest)
+                if "." not in rest:
+                    return "504 give a full name"
+            if command == "RCPT" and "<gone@" in rest:
+                return "550 no such user"
             if command == "EHLO" and self.server.mechanism:
                 return "250-stand-in\r\n250 " + (f"AUTH {self.server.mechanism}" if self.is_secure else "STARTTLS")
             if command == "STARTTLS":
@@ -209,6 +230,7 @@ class MailServer(socketserver.ThreadingTCPServer):
     def __init__(self, stack, directory, mechanism="PLAIN", port=0):
         super().__init__((HOST, port), self.Session)
         self.mechanism, self.messages, self.refusals, self.authority = mechanism, [], [], directory / "mail.pem"
+        self.failing, self.greetings = {}, set()
         if not self.authority.exists():
             self.authority.write_bytes(self_signed(HOST))
         self.context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)

@@ -1,0 +1,75 @@
+import ClusterHealth
+import DocumentFiles
+import RegularExpressions
+
+/// One matcher of an owner. Users write it for the labels of their target list, and Alertmanager applies it to those of an alert.
+struct OwnerMatcher: Equatable, Sendable {
+    private(set) var name: String
+    /// `=`, `!=`, `=~` or `!~`.
+    private let comparison: String
+    /// With its quotes and escapes.
+    private let quoted: String
+
+    /// - Parameter text: such as `team=db`, `team="db"` or `team=~"db|web"`.
+    init(_ text: String) throws(SetupError) {
+        let pattern = /\ *([A-Za-z_][A-Za-z0-9_]*)\ *(=~|!~|!=|=)\ *(?:("(?:[^"\\]|\\.)*")|([^",\ =~](?:[^",]*[^",\ ])?))\ */
+        guard text.utf8.count <= 4_096, !text.unicodeScalars.contains(where: { $0.properties.generalCategory == .control }),
+            let match = text.wholeMatch(of: pattern.matchingSemantics(.unicodeScalar))
+        else {
+            throw SetupError(#"\#(text.quoted) is not a matcher; allowed: one label with =, !=, =~ or !~ and a value, such as team="db""#)
+        }
+        (name, comparison) = (String(match.1), String(match.2))
+        quoted = match.3.map(String.init) ?? "\"" + (match.4 ?? "").replacing("\\", with: "\\\\") + "\""
+    }
+
+    /// In Alertmanager's syntax.
+    var text: String { name + comparison + quoted }
+
+    /// With the name that a target's label has in alerts. A matcher that fits a label of all alerts is meant for that label, and stays.
+    ///
+    /// - Parameter fixed: the labels of all alerts, each as `NAME=VALUE`.
+    func exported(beside fixed: [String]) -> OwnerMatcher {
+        let renamed: [String] = Target.Label.reservedNames.filter { !["address", "member", "reason"].contains($0) } + ["job", "instance"]
+        let own: [String] = fixed.filter { $0.hasPrefix(name + "=") }.map { String($0.dropFirst(name.count + 1)) }
+        guard renamed.contains(name), !own.contains(where: { fits($0) == true }) else { return self }
+        var result: OwnerMatcher = self
+        result.name = Target.Label.prefix + name
+        return result
+    }
+
+    /// Why it is unlikely to match what the user means.
+    func doubt(among all: [OwnerMatcher]) -> String? {
+        if let first = value.first, "'`‘“„".contains(first) {
+            return "its quotes are part of the value. Use straight double quotes, or none"
+        }
+        if fits("") == nil { return "its value is no regular expression, so Alertmanager refuses it" }
+        if !isPattern, value.contains(where: "*|".contains) { return "it compares * and | as text. A regular expression needs =~ or !~" }
+        if isPattern, value.wholeMatch(of: /[\w\-]+\*/) != nil { return "* repeats only the character before it. For any text, write .*" }
+        if name.hasPrefix("__") || Target.Check(rawValue: name) != nil { return "no alert has this label" }
+        if name == "alertname", !["QuorumServerDown", "QuorumMostServersDown"].contains(where: accepts) {
+            return "an owner gets only the pages about targets"
+        }
+        if name == "severity", comparison == "=", ["warning", "info", "none"].contains(value) {
+            return "no page has this severity. Warnings go to the owner's key warnings"
+        }
+        return all.first { $0.name == name && $0.comparison == "=" && !accepts($0.value) }.map {
+            "a target must also match \($0.text). For one of several values, write \(name)=~\"one|other\""
+        }
+    }
+
+    private var isPattern: Bool { comparison.hasSuffix("~") }
+
+    private var value: String { String(quoted.dropFirst().dropLast()).replacing(/\\([\\"])/) { String($0.1) } }
+
+    private func accepts(_ label: String) -> Bool { fits(label) == comparison.hasPrefix("=") }
+
+    /// Whether its value describes this one. Nil for an invalid pattern.
+    private func fits(_ label: String) -> Bool? {
+        guard isPattern else { return label == value }
+        do {
+            return try RegularExpression("^(?:\(value))$").matches(label)
+        } catch {
+            return nil
+        }
+    }
+}

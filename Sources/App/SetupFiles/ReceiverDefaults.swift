@@ -1,0 +1,30 @@
+/// What the generated receivers take from the rest of the set-up. In Alertmanager, a receiver's setting replaces the global one whole.
+struct ReceiverDefaults: Sendable {
+    /// Alertmanager's `global`. Nil for the user's own Alertmanager, whose settings `init` cannot see.
+    var global: YAMLValue?
+    var hosts: [String] = []
+
+    /// A client that follows 301 or 302 drops the body, and Alertmanager would count that as sent.
+    var http: String {
+        var settings: YAMLValue = global?["http_config"] ?? .nothing
+        settings["follow_redirects"] = .text("false")
+        return "http_config: " + settings.flow
+    }
+
+    /// Webex needs `authorization`, and Alertmanager allows only one kind of credentials.
+    var webexHTTP: String {
+        var settings: YAMLValue = global?["http_config"] ?? .nothing
+        for key in ["basic_auth", "oauth2", "bearer_token", "bearer_token_file"] { settings[key] = nil }
+        settings["authorization"] = settings["authorization"] ?? .map([YAMLValue.Entry(key: "credentials", value: .text("none"))])
+        return "http_config: " + settings.flow
+    }
+
+    /// Many relays refuse Alertmanager's greeting `localhost`. All machines have the same file, and so greet with the same full name.
+    ///
+    /// - Returns: nil where a global one may apply.
+    func hello(senderDomain: String) -> String? {
+        guard let global, global["smtp_hello"] == nil else { return nil }
+        let name: String? = hosts.first { $0.contains(".") && $0.last?.isLetter == true && !$0.contains("localhost") }
+        return "hello: " + yamlText(name ?? senderDomain)
+    }
+}

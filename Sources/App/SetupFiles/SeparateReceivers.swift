@@ -1,0 +1,98 @@
+/// Gives each server of mail or Telegram a receiver and routes of its own, such as `pager-email` beside `pager`.
+///
+/// Alertmanager sets no deadline for these two, and a group's next notification waits for all integrations of its receiver. So a server
+/// that hangs would stop the pages beside it.
+///
+/// The copy of a route goes before it, with `continue`. The route thus keeps its group keys, by which a pager knows its open incidents.
+struct SeparateReceivers {
+    private var receivers: [YAMLValue] = []
+    /// The names of the new receivers, by that of the receiver which they were part of.
+    private var parts: [String: [String]] = [:]
+    private let nobody: String
+
+    /// With the setting that names the server. Source: Alertmanager 0.25 to 0.34, notify/email and notify/telegram.
+    private static let withoutDeadline: [(integration: String, server: String)] = [("email", "smarthost"), ("telegram", "api_url")]
+
+    /// - Parameter prefix: of the generated receivers. With one, the routes are those to merge, which lie one level deeper.
+    static func applied(to configuration: String, prefix: String = "") throws(SetupError) -> String {
+        var whole: YAMLValue = try YAMLValue.read(Array(configuration.utf8), path: "the generated routes")
+        let separate: SeparateReceivers = SeparateReceivers(whole["receivers"]?.items ?? [], nobody: prefix + "nobody")
+        guard !separate.parts.isEmpty, let root = whole["route"] else { return configuration }
+        if prefix.isEmpty {
+            whole["route"] = separate.top(root)
+        } else {
+            whole["route"]?["routes"] = .list(root.children.map(separate.top))
+        }
+        whole["receivers"] = .list(separate.receivers)
+        let heading: [String] = configuration.split(separator: "\n").prefix { $0.hasPrefix("#") }.map(String.init)
+        let reason: String = "# Mail and Telegram have receivers and routes of their own, so that a server that hangs holds up nobody else."
+        return (heading + [reason] + whole.lines).joined(separator: "\n")
+    }
+
+    private init(_ all: [YAMLValue], nobody: String) {
+        self.nobody = nobody
+        var taken: Set<String> = Set(all.compactMap { $0["name"]?.text })
+        for receiver in all {
+            var (rest, servers): (YAMLValue, [(integration: String, items: [YAMLValue])]) = (receiver, Self.servers(of: receiver))
+            for one in servers { rest[one.integration + "_configs"] = nil }
+            if !servers.isEmpty, !rest.entries.contains(where: { $0.key.hasSuffix("_configs") && !$0.value.isEmpty }) {
+                let first: (integration: String, items: [YAMLValue]) = servers.removeFirst()
+                rest[first.integration + "_configs"] = .list(first.items)
+            }
+            receivers.append(rest)
+            let name: String = receiver["name"]?.text ?? ""
+            for (integration, items) in servers {
+                var (own, number): (String, Int) = ("\(name)-\(integration)", 2)
+                while !taken.insert(own).inserted { (own, number) = ("\(name)-\(integration)-\(number)", number + 1) }
+                var part: YAMLValue = .nothing
+                (part["name"], part[integration + "_configs"]) = (.text(own), .list(items))
+                receivers.append(part)
+                parts[name, default: []].append(own)
+            }
+        }
+    }
+
+    private static func servers(of receiver: YAMLValue) -> [(integration: String, items: [YAMLValue])] {
+        withoutDeadline.flatMap { integration, key -> [(integration: String, items: [YAMLValue])] in
+            let items: [YAMLValue] = receiver[integration + "_configs"]?.items ?? []
+            var seen: Set<String?> = []
+            return items.map { $0[key]?.text }.filter { seen.insert($0).inserted }.map { server in
+                (integration, items.filter { $0[key]?.text == server })
+            }
+        }
+    }
+
+    /// The top route can have no copy beside it, so a last child takes what it would have kept.
+    private func top(_ route: YAMLValue) -> YAMLValue {
+        let name: String = route["receiver"]?.text ?? ""
+        var (result, last): (YAMLValue, YAMLValue) = (route, .nothing)
+        last["receiver"] = .text(name)
+        last.children = route.children.filter { $0["continue"] != nil }.map(discarding)
+        result.children = (route.children + (parts[name] == nil ? [] : [last])).flatMap { withCopies($0, inheriting: name) }
+        return result
+    }
+
+    private func withCopies(_ route: YAMLValue, inheriting inherited: String) -> [YAMLValue] {
+        let name: String = route["receiver"]?.text.flatMap { $0.isEmpty ? nil : $0 } ?? inherited
+        var (original, copy): (YAMLValue, YAMLValue) = (route, route)
+        original.children = route.children.flatMap { withCopies($0, inheriting: name) }
+        (copy["continue"], copy.children) = (.text("true"), route.children.map(discarding))
+        return parts[name, default: []].map { part -> YAMLValue in
+            copy["receiver"] = .text(part)
+            return copy
+        } + [original]
+    }
+
+    /// A route that takes the same alerts, and tells nobody.
+    private func discarding(_ route: YAMLValue) -> YAMLValue {
+        .map(route.entries.filter { ["matchers", "match", "match_re"].contains($0.key) } + [.init(key: "receiver", value: .text(nobody))])
+    }
+}
+
+extension YAMLValue {
+    /// Of a route.
+    fileprivate var children: [YAMLValue] {
+        get { self["routes"]?.items ?? [] }
+        set { self["routes"] = newValue.isEmpty ? nil : .list(newValue) }
+    }
+}
