@@ -42,7 +42,8 @@ struct DeliveryChecks {
     /// A new leader that can read causes no second page.
     mutating func started(_ request: DeliveryRequest, in world: DeliverySimulation) {
         guard case .post(let postings) = request.action else { return }
-        for alert in postings.map(\.alert) where alert.name == .serverDown && sent[alert.labels.map(\.value)] == nil {
+        for alert in postings.map(\.alert)
+        where alert.name == .serverDown && alert.annotations["outcome"].isEmpty && sent[alert.labels.map(\.value)] == nil {
             sent[alert.labels.map(\.value)] = [:]
             guard let leader = world.leader else { continue }
             for (server, left) in zip(world.servers, inherited)
@@ -131,7 +132,9 @@ struct DeliveryChecks {
     ) {
         let server = world.servers[position]
         let isDateRight = server.dateAhead < 5_000
-        guard world.now - target.changedAt > (isDateRight ? Self.prompt : 30_000), world.now - world.leaderSince > Self.settling else {
+        // The resolve of a target that is down again waits for the hold, so that it can tell how that ended.
+        let dueAt: Int64 = target.changedAt + (target.downSince == nil ? 0 : DeliverySimulation.hold)
+        guard world.now - dueAt > (isDateRight ? Self.prompt : 30_000), world.now - world.leaderSince > Self.settling else {
             return
         }
         if target.downSince == nil { reached.insert(server.condition.isReadable ? .resolveArrives : .resolveArrivesUnread) }
