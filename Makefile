@@ -128,9 +128,9 @@ test-prometheus3: .build-prometheus3/usr/bin/promtool test-bundle
 	PATH="$(abspath $(<D)):$$PATH" $(RUN_TESTS) '^AlertRuleTests\.|/ServerNotifications/'
 
 CHECK_RECEIVERS = $(PYTHON) -B -m pytest -q --binary=$(DEBUG)/quorum-exporter \
-	Tests/App/Acceptance/{test_receivers,test_notify_flag,test_receiver_failures,check_peers}.py
+	Tests/App/Acceptance/{test_receivers,test_notify_flag,test_receiver_failures,test_setup_routes,check_peers,check_receiver_faults}.py
 
-# Most of its time goes to the waits of seven peers.
+# Most of its time goes to waiting: for seven peers, and for failures to last.
 test-receivers: servers test-bundle .build-prometheus3/usr/bin/promtool $(PYTHON_READY)
 	$(CHECK_RECEIVERS)
 	PATH="$(abspath .build-prometheus3/usr/bin):$$PATH" $(CHECK_RECEIVERS)

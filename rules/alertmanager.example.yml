@@ -1,5 +1,5 @@
 # An Alertmanager configuration to copy from: each problem is one notification, and none waits behind one of another kind.
-# Fill in the receivers. With peers, start each Alertmanager with --cluster.peer-timeout=5s.
+# Fill in the receivers. Start each Alertmanager with --data.maintenance-interval=15s, and peers with --cluster.peer-timeout=5s.
 
 # A title and a text for receivers that have their own layout, such as chat and mail.
 templates:
@@ -40,6 +40,9 @@ route:
       routes: *owners
     # QuorumNodeDown has said it already, or the voter is in maintenance.
     - matchers: [alertname="QuorumAtRisk"]
+      receiver: nobody
+    # It only inhibits the heartbeat. QuorumReceiverFailing tells people.
+    - matchers: [alertname="QuorumPagesAtRisk"]
       receiver: nobody
     # Somebody has to look now. Alertmanager retries QuorumPagesFailing here at each group_interval, which tests the pager.
     - matchers: [severity="critical"]
@@ -93,6 +96,10 @@ receivers:
 inhibit_rules:
   # While no page arrives, the dead man's switch has to say so.
   - source_matchers: [alertname="QuorumPagesFailing"]
+    target_matchers: [alertname="QuorumLeaderAlive"]
+    equal: [quorum_cluster_id]
+  # The same while one of several pagers, or an owner's, keeps failing.
+  - source_matchers: [alertname="QuorumPagesAtRisk"]
     target_matchers: [alertname="QuorumLeaderAlive"]
     equal: [quorum_cluster_id]
   # The rules keep quiet about mere consequences. These cover warnings that began before their cause was known.

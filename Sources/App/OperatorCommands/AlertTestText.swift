@@ -28,7 +28,7 @@ struct AlertTestText {
         if let missing = document.missingPeers { notes.append("Alertmanagers are no peers, so each sends every notification: " + missing) }
         if let shared = listing.compactMap(\.sharedIntegrations).first {
             notes.append(
-                "The heartbeat uses \(Words.list(shared)) too, so this result may be a heartbeat's, and a failing pager does not stop it.")
+                "The heartbeat uses \(Words.list(shared)) too, so this result may be a heartbeat's.")
         }
         let unread: [String] = listing.filter { $0.emptyReceivers == nil }.map(\.url)
         if !unread.isEmpty { notes.append("The configuration of \(Words.list(unread)) cannot be read, so its receivers may be empty.") }
@@ -51,7 +51,7 @@ struct AlertTestText {
             return "nobody is told: " + (receivers.count == 1 ? "the receiver \(names) is empty" : "the receivers \(names) are empty")
         }
         if one.isTestSuppressed == true { return "nobody is told: the alert is silenced or inhibited" }
-        return one.failingReceivers.map { "the notification \(Words.list($0.map(\.words))) fails; its log has the receiver's response" }
+        return one.failingReceivers.map { "the notification \(Words.list($0.map(\.words))) fails or hangs; its log has any response" }
     }
 
     private static func success(of one: AlertingDocument.Alertmanager) -> String {

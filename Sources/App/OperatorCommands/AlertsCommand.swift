@@ -15,7 +15,7 @@ public struct AlertsCommand: ParsableCommand {
             discussion: """
                 The alert is critical, so it pages, and resolves after a minute. Prints where each Alertmanager routes it and the \
                 leader's heartbeat, and waits up to 90 s for the notification. Exits with 1 if one does not list it, would tell nobody, \
-                fails at the receiver, or lacks the heartbeat.
+                fails or hangs at the receiver, or lacks the heartbeat.
                 """)
 
         @OptionGroup var options: NodeOptions

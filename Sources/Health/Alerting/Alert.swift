@@ -1,4 +1,5 @@
 public import ClusterHealth
+import StatusDocuments
 
 /// An alert as Alertmanager keeps it. Its labels are its identity.
 public struct Alert: Equatable, Sendable {
@@ -26,6 +27,7 @@ public struct Alert: Equatable, Sendable {
         case alertmanagerFailing = "QuorumAlertmanagerFailing"
         case noLeader = "QuorumNoLeader"
         case pagesFailing = "QuorumPagesFailing"
+        case pagesAtRisk = "QuorumPagesAtRisk"
         case receiverFailing = "QuorumReceiverFailing"
         case heartbeat = "QuorumLeaderAlive"
         case test = "QuorumTest"
@@ -64,6 +66,10 @@ public struct Alert: Equatable, Sendable {
     /// When its outage began. In a mass failure, the label `since` is the incident's start.
     var start: String? { annotations.value(of: "down_since") ?? labels.value(of: "since") }
 
+    var startWall: WallTime? {
+        start.flatMap { Timestamp("\($0.prefix(10))T\($0.dropFirst(11).prefix(8))Z") }.map { WallTime(milliseconds: $0.milliseconds) }
+    }
+
     /// The alert of one outage, which Alertmanager tells from those of others. An empty text adds no label.
     func identified(by since: String) -> Alert {
         Alert(labels: labels.filter { $0.name != "since" } + [Target.Label(name: "since", value: since)], annotations: annotations)
@@ -82,7 +88,8 @@ extension Alert.Name {
 
     /// Those whose labels no view tells. They are few, so every node reads them from Alertmanager.
     static let watched: [Alert.Name] = [
-        .heartbeat, .noLeader, .serversUnwatched, .probersMissing, .pagesFailing, .receiverFailing, .alertmanagerFailing,
+        .heartbeat, .noLeader, .serversUnwatched, .probersMissing, .pagesFailing, .pagesAtRisk, .receiverFailing, .test,
+        .alertmanagerFailing,
     ]
 }
 

@@ -4,7 +4,7 @@ import StatusDocuments
 // Why an alert has ended. Alertmanager replaces an alert's annotations by those of its resolve.
 extension AlertAnnotator {
     /// The values of the annotation `outcome`.
-    private enum Outcome: String {
+    enum Outcome: String {
         case recovered, maintenance, removed, down, unknown
     }
 
@@ -68,7 +68,7 @@ extension AlertAnnotator {
     private func ending(ofTarget alert: Alert, successor: Alert?) -> Ending {
         let name: String = title(of: alert)
         guard let position = position(of: alert) else { return Ending(.removed, "\(name) was removed from the targets") }
-        let (row, start): (TargetRow, WallTime?) = (view.roster.rows[position], start(of: alert))
+        let (row, start): (TargetRow, WallTime?) = (view.roster.rows[position], alert.startWall)
         guard let isUp = row.isUp, !row.hasNoData, !view.roster.isBlind else {
             return Ending(.unknown, "\(name) \(states[position] == .maintenance ? "is in maintenance, and " : "")has no data")
         }
@@ -85,9 +85,9 @@ extension AlertAnnotator {
         guard let row = member(of: alert) else { return Ending(.removed, "\(name) was removed from the cluster") }
         return switch row.state {
         case .up, .suspect, .degraded:
-            Ending(recoveryOf: name, from: start(of: alert), to: row.sinceWall, history: course(of: alert)?.history ?? [])
+            Ending(recoveryOf: name, from: alert.startWall, to: row.sinceWall, history: course(of: alert)?.history ?? [])
         case .maintenance: Ending(.maintenance, "\(name) is in maintenance")
-        case .down: Ending(.down, "\(name) is down")
+        case .down: Ending(.down, "\(name) is \(Self.isLater(row.sinceWall, than: alert.startWall) ? "down again" : "down")")
         case .unknown: Ending(.unknown, "\(name) has no data")
         }
     }
@@ -113,14 +113,13 @@ extension AlertAnnotator {
         }
     }
 
-    private func start(of alert: Alert) -> WallTime? {
-        alert.start.flatMap { text in
-            Timestamp("\(text.prefix(10))T\(text.dropFirst(11).prefix(8))Z").map { WallTime(milliseconds: $0.milliseconds) }
-        }
-    }
-
     /// An alert has its start to the second.
     private static func isLater(_ time: WallTime, than start: WallTime?) -> Bool {
         start.map { time.milliseconds >= $0.milliseconds + 1_000 } ?? false
     }
+}
+
+extension Alert {
+    /// Of a resolve.
+    var outcome: AlertAnnotator.Outcome? { AlertAnnotator.Outcome(rawValue: annotations["outcome"]) }
 }

@@ -13,7 +13,7 @@ struct AlertAnnotator: Sendable {
     private(set) var view: ClusterHealthView = ClusterHealthView()
     /// At the positions of the targets. Empty before the first round.
     private(set) var states: [TargetState] = []
-    private var titles: [String] = []
+    private(set) var titles: [String] = []
     /// The positions of the targets, ascending by name.
     private var byName: [Int] = []
     /// Made when an outage first needs it.

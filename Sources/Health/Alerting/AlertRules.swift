@@ -54,6 +54,14 @@ public struct AlertRules: Sendable {
     /// An alert that no longer fires, with the same labels and the annotations of its end, by the latest view.
     public func resolved(_ alert: Alert) -> Alert { annotator.resolved(alert, successor: entry(about: alert.subject)?.alert) }
 
+    /// The same, or nil while its target or member is down again and has no alert yet. If that outage ends within its hold, no further
+    /// notification follows, and the last one must not say that it is down.
+    func finalResolve(_ alert: Alert) -> Alert? {
+        let resolve: Alert = resolved(alert)
+        let isAboutOne: Bool = alert.name == .serverDown || alert.name == .nodeDown
+        return isAboutOne && resolve.outcome == .down && entry(about: alert.subject) == nil ? nil : resolve
+    }
+
     /// The alert that fires about the same outage as another one, which a leader that could not read may have made with other labels.
     func counterpart(of alert: Alert) -> Alert? {
         guard let own = entry(about: alert.subject)?.alert else { return nil }

@@ -123,15 +123,29 @@ extension AlertSender {
             ])
     }
 
-    /// Without its `since`. It arrives once the pager works again, or at once if only another receiver has failed.
+    /// For the resolve of a `noLeader` whose sender has forgotten it.
+    var formerNoLeader: Alert {
+        alert(.noLeader, ["severity": "critical"], texts: ["summary": "Cluster \(title) has no leader", "page_url": url + "/"])
+    }
+
+    /// The bundled routes send it to nobody, and let it inhibit the heartbeat.
+    var pagesAtRisk: Alert {
+        alert(
+            .pagesAtRisk, ["severity": "warning"],
+            texts: [
+                "summary": "A receiver that may get the pages of cluster \(title) fails at every Alertmanager", "page_url": url + "/",
+                "description": "QuorumReceiverFailing names it. With the routes of version 0.5 or later, the heartbeat pauses.",
+            ])
+    }
+
+    /// Without its `since`. It arrives once the pager works again.
     public var pagesFailing: Alert {
         alert(
             .pagesFailing, ["severity": "critical"],
             texts: [
                 "summary": "Notifications of cluster \(title) have failed at every Alertmanager", "page_url": url + "/",
                 "description": """
-                Pages may have been lost, so look at the status page. The heartbeat pauses until a notification succeeds.
-                If this arrives at once, another receiver of the same integration fails. The log of Alertmanager has its response.
+                Pages may have been lost, so look at the status page. The log of Alertmanager has the receiver's response.
                 """,
             ])
     }
@@ -142,7 +156,10 @@ extension AlertSender {
             .receiverFailing, ["severity": "warning", "integration": failure.receiver.integration],
             texts: [
                 "summary": "Notifications of cluster \(title) \(failure.receiver.words) fail".plain, "page_url": url + "/",
-                "description": "They fail at \(Words.list(urls)). The log of Alertmanager has the receiver's response.",
+                "description": """
+                They fail or hang at \(Words.list(urls)). The log of Alertmanager has the receiver's response.
+                This warning ends after ten minutes without a failure.
+                """,
             ])
     }
 
@@ -158,6 +175,9 @@ extension AlertSender {
 }
 
 extension WallTime {
+    /// In milliseconds: 0 for a later time, and at most a year, so that a wrong clock overflows nothing.
+    func age(at now: WallTime) -> Int64 { min(max(0, now.milliseconds &- milliseconds), 365 * 86_400_000) }
+
     /// Such as `2026-03-01 12:30:05 UTC`. Later times sort later.
     var alertLabel: String {
         let text: String = Timestamp(milliseconds: milliseconds).description

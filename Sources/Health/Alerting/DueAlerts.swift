@@ -41,6 +41,8 @@ public struct DueAlerts: Sendable {
         groups = zip(starts, starts.dropFirst() + [sorted.count]).map { sorted[$0..<$1] }
     }
 
+    public func alerts(in scope: SilenceScope) -> [Alert] { all.filter { scope.includes($0.subject) } }
+
     func alert(about subject: Alert.Subject) -> Alert? { all.position(of: subject, by: \.subject).map { all[$0] } }
 
     /// Whether the alert that fires about this outage may have such a `since` or `incident`.

@@ -1,7 +1,9 @@
-"""The last step, from a real Alertmanager to the receiver, and the identity of each outage."""
+"""The last step, from a real Alertmanager to the receiver, and the identity of each outage.
+
+check_receiver_faults.py has the failures that must last for minutes before they count.
+"""
 
 import json
-import re
 
 import pytest
 
@@ -10,96 +12,34 @@ from generated import alertmanager_minor
 from programs import eventually, fetch, free_addresses
 
 QUICK = ["--alert.for=0s", "--watch.interval=1s"]
-BEATING = {"group_interval: 30s": "group_interval: 1s", "repeat_interval: 45s": "repeat_interval: 1s"}
 
 
-class Receiver(Webhook):
-    """A chat in Slack's format, or a dead man's switch."""
+class Chat(Webhook):
+    """In Slack's format."""
 
     class Handler(Webhook.Handler):
         def do_POST(self):
-            body, status = self.rfile.read(int(self.headers["Content-Length"])).decode(), self.server.status
-            if status == 200:
-                self.server.notifications.append(body)
-            self.send_response(status)
+            self.rfile.read(int(self.headers["Content-Length"]))
+            self.send_response(self.server.status)
             self.end_headers()
-            self.wfile.write(self.server.reply)
-
-    status, reply = 200, b"ok"
-
-    def wait_for_text(self, text):
-        def check():
-            assert any(text in body for body in self.notifications)
-        eventually(check)
-
-    def wait_for_more(self):
-        self.notifications.clear()
-        self.wait_for_text("QuorumLeaderAlive")
+            self.wfile.write(b"thanks")
 
 
-def start_site(cleanup, directory, start_cluster, pager):
-    chat, switch = Receiver(cleanup), Receiver(cleanup)
-    people = f"    {pager.format(chat.url)}\n"
-    receivers = {"  - name: pager\n": f"  - name: pager\n{people}", "  - name: tickets\n": f"  - name: tickets\n{people}",
-                 "  - name: heartbeat\n": f"  - name: heartbeat\n    webhook_configs: [{{url: '{switch.url}'}}]\n"}
-    changes = HURRIED | BEATING | {"group_wait: 1m": "group_wait: 1s"} | receivers
-    alertmanager = Alertmanager(cleanup, directory / "alertmanager", None, changes, receivers=[])
-    node = start_cluster(f"--alert.alertmanager={alertmanager.url}", names="a")
-    switch.wait_for_more()
-
-    def expect(integration, pages_fail=0):
-        """Waits until only this integration fails, and returns what `status` prints."""
-        def check():
-            metrics = node.metrics()
-            gauges = {re.findall('integration="(.*)"', name)[0]: value for name, value in metrics.items() if "_receiver_failing{" in name}
-            assert gauges and [name for name, value in gauges.items() if value] == ([integration] if integration else [])
-            assert (metrics["quorum_alert_pages_failing"], metrics["quorum_alerts_delivering"]) == (pages_fail, 1)
-            warned = [one["labels"]["integration"] for one in alertmanager.alerts("QuorumReceiverFailing")]
-            assert warned == ([integration] if integration else [])
-            assert [bool(one["status"]["inhibitedBy"]) for one in alertmanager.alerts("QuorumLeaderAlive")] == [bool(pages_fail)]
-        eventually(check)
-        return node.run("status").stdout
-    expect(None)
-    return node, chat, switch, expect
-
-
-def test_a_dead_pager_stops_the_heartbeat_and_a_dead_switch_is_told_to_people(cleanup, tmp_path, start_cluster):
-    # One read of the counters can have both the last failure and the first success. The resolve is then the success that follows.
-    pager = "slack_configs: [{{api_url: '{}', channel: x, send_resolved: true}}]"
-    node, chat, switch, expect = start_site(cleanup, tmp_path, start_cluster, pager)
-    chat.status = 404
-    result = node.run("alerts", "test")
-    assert (result.returncode, "the notification to pager or tickets (slack) fails" in result.stdout) == (1, True), result.stdout
-    assert expect("slack", pages_fail=1).startswith("Pages may reach nobody. Notifications to pager or tickets (slack) fail")
-    assert json.loads(node.get("/api/v1/status"))["headline"]["runbook"] == "QuorumPagesFailing"
-
-    chat.status = 200
-    chat.wait_for_text("QuorumPagesFailing")
-    expect(None)
-    switch.wait_for_more()
-
-    switch.status = 404
-    assert "Notifications to heartbeat (webhook) fail." in expect("webhook")
-    result = node.run("alerts", "test")
-    assert (result.returncode, "accepted and sent" in result.stdout, "to heartbeat (webhook) fail" in result.stdout) == (0, True, True)
-
-
-def test_a_pager_that_shares_the_counters_of_the_switch_is_named_and_the_switch_stays_fed(cleanup, tmp_path, start_cluster):
-    node, chat, switch, expect = start_site(cleanup, tmp_path, start_cluster, "webhook_configs: [{{url: '{}'}}]")
-    chat.status = 404
-    node.run("alerts", "test")
-    assert "Notifications to pager, tickets or heartbeat (webhook) fail." in expect("webhook")
-    switch.wait_for_more()
-
-
-def test_a_chat_that_does_not_reply_ok_is_named(cleanup, tmp_path, start_cluster):
-    if alertmanager_minor() < 26:
+@pytest.mark.parametrize("status", [404, 200])
+def test_a_chat_that_refuses_or_does_not_reply_ok_fails_the_test(cleanup, tmp_path, start_cluster, status):
+    if status == 200 and alertmanager_minor() < 26:
         pytest.skip("Alertmanager reads the reply from version 0.26; `make test-receivers` runs the newest one")
-    node, chat, _, expect = start_site(cleanup, tmp_path, start_cluster, "slack_configs: [{{api_url: '{}', channel: x}}]")
-    chat.reply = b"thanks"
+    chat = Chat(cleanup)
+    chat.status = status
+    people = {line: f"{line}    slack_configs: [{{api_url: '{chat.url}', channel: x}}]\n" for line in ["name: pager\n", "name: tickets\n"]}
+    alertmanager = Alertmanager(cleanup, tmp_path / "alertmanager", None, HURRIED | people, receivers=[])
+    node = start_cluster(f"--alert.alertmanager={alertmanager.url}", names="a")
+
+    def is_leading():
+        assert alertmanager.alerts("QuorumLeaderAlive")
+    eventually(is_leading)
     result = node.run("alerts", "test")
     assert (result.returncode, "the notification to pager or tickets (slack) fails" in result.stdout) == (1, True), result.stdout
-    assert "Notifications to pager or tickets (slack) fail" in expect("slack", pages_fail=1)
 
 
 def test_alertmanagers_that_do_not_reach_their_peers_are_named(cleanup, tmp_path, start_cluster):
@@ -156,5 +96,6 @@ def test_a_member_that_dies_again_pages_again_and_each_of_its_alerts_can_be_sile
     for what in ["--all", "QuorumProbersMissing"]:
         assert silence(what).startswith("QuorumProbersMissing: silenced")
         expect_silenced(names[1:], [names[1:]])
-        assert cluster.succeed("alerts", "unsilence", what) == "ended the silence of QuorumProbersMissing\n"
+        ended, reminder = cluster.succeed("alerts", "unsilence", what).splitlines()
+        assert ended == "ended the silence of QuorumProbersMissing" and "comes only 4 h 0 min after the last one: by 2" in reminder
         expect_silenced([], [])

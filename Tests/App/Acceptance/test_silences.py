@@ -200,7 +200,7 @@ def test_a_group_is_one_silence_from_which_a_target_can_leave(night):
         assert [len(ids) for ids in night.ids()] == [1, 1, 1]
     night.with_timely_gossip(silence_twice)
     night.expect_silenced(*RACK)
-    assert night.alerts("unsilence", "db.2") == "ended the silence of db.2\n"
+    assert night.alerts("unsilence", "db.2").startswith("ended the silence of db.2\nThe cause of QuorumServerDown remains. The next ")
     night.expect_silenced("db1", "db|3")
     night.expect_shown((["db1", "db|3"], "no power", []))
     night.alerts("unsilence", "--label=rack=r7")
@@ -263,7 +263,7 @@ def test_a_silence_with_all_labels_of_the_clusters_own_warning_is_shown_and_ende
     def is_shown():
         assert re.search(r"\nshop +QuorumServerSlow .* known\n", node.run("status").stdout)
     eventually(is_shown)
-    assert node.run("alerts", "unsilence", "shop").stdout == "ended the silence of shop\n"
+    assert node.run("alerts", "unsilence", "shop").stdout.startswith("ended the silence of shop\n")
 
 
 def test_a_mass_failure_is_silenced_with_the_last_of_its_targets(night, cleanup):

@@ -16,12 +16,15 @@ struct RoutingTests {
           - {receiver: archive, continue: true, match_re: {alertname: "Quorum.*Failing"}}
           - matchers: ['alertname=~"Quorum\\w+"', '"a b"!="\""']
             routes:
+            - {receiver: db, match: {team: db}, group_interval: 10m}
             - {receiver: pager, match: {severity: critical}, group_wait: 1m500ms, repeat_interval: 4h}
             - {receiver: switch, matchers: ['alertname="QuorumLeaderAlive"']}
           - {receiver: never, matchers: ['severity="critical"']}
         receivers:
         - {name: tickets, email_configs: [{}]}
-        - {name: archive, webhook_configs: []}
+        - {name: archive, sns_configs: [{}], webhook_configs: []}
+        - {name: db, slack_configs: [{send_resolved: true}]}
+        - {name: never, slack_configs: [{}]}
         - {name: pager, slack_configs: [{}], email_configs: [{}]}
         - {name: switch, webhook_configs: [{}]}
         """#
@@ -30,7 +33,10 @@ struct RoutingTests {
         let routing: Routing = try #require(Routing(configuration: configuration))
         let roles: ReceiverRoles = routing.roles(for: sender)
         #expect(roles.paging == ["archive", "pager"] && roles.switches == ["switch"] && roles.pageWait == .seconds(60))
-        #expect(roles.integrations(of: roles.paging) == ["email", "slack"] && !roles.isShared("webhook"))
+        #expect(
+            roles.keys(of: roles.paging).map(\.integration) == ["sns", "slack", "email"] && !roles.isShared(.init(integration: "webhook")))
+        #expect(roles.owners == ["db", "never", "pager"] && roles.pageInterval == .seconds(600))
+        #expect(roles.finishesAll(.init(integration: "slack", receiver: "db")) && !roles.finishesAll(.init(integration: "slack")))
         #expect(routing.repeatInterval(of: [sender.test(at: WallTime(milliseconds: 0))]) == .seconds(4 * 3_600))
         #expect(routing.repeatInterval(of: [sender.heartbeat]) == .seconds(36 * 3_600))
     }

@@ -49,6 +49,10 @@ struct DeliverySimulation {
         var changedAt: Int64 = 0
         var reason = "refused"
         var incident: Int64?
+        /// The start of its last outage that has outlasted the hold.
+        var lastPagedOutage: Int64 = -1
+        /// When it last came up and died again between two views.
+        var crashedAt: Int64 = -1
     }
 
     struct Flight {
@@ -93,6 +97,10 @@ struct DeliverySimulation {
     private var flights: [Flight] = []
     var checks = DeliveryChecks()
     var receipts = ReceiptChecks()
+    private(set) var resolves: ResolveChecks = ResolveChecks()
+    private(set) var rebootedAt: Int64?
+    private var events: [RosterEvent] = []
+    private var unwatched: [Unwatched] = []
 
     /// - Parameter seed: nil for a world in which only the test changes anything.
     init(seed: UInt64?, bug: NotifierModel.PlantedBug? = nil) {
@@ -104,7 +112,7 @@ struct DeliverySimulation {
         nodes = (0..<3).map { _ in Node(delivery: Delivery(alertmanagers: 2, at: instant)) }
     }
 
-    var violations: [String] { checks.violations + receipts.violations }
+    var violations: [String] { checks.violations + receipts.violations + resolves.violations }
 
     var instant: MonotonicInstant { MonotonicInstant(nanoseconds: now * 1_000_000) }
 
@@ -135,6 +143,9 @@ struct DeliverySimulation {
             var looked = receipts
             looked.look(at: self)
             receipts = looked
+            var judged = resolves
+            judged.look(at: self)
+            resolves = judged
         }
     }
 
@@ -145,11 +156,36 @@ struct DeliverySimulation {
         let latest = targets.filter { $0.downSince != nil }.max { $0.changedAt < $1.changedAt }
         let open = latest.flatMap { now - $0.changedAt <= 60_000 ? $0.incident : nil }.flatMap { now - $0 <= 300_000 ? $0 : nil }
         if let position = targets.firstIndex(where: { $0.name == name }) {
+            // As in `Roster`, a target that has come back since the last event gets a new one.
+            if isDown, open == nil || events.last.map({ $0.wallTime <= wall(targets[position].changedAt) }) == true {
+                events.append(RosterEvent(kind: .down, count: 1, clusterTime: time(now), wallTime: wall(now)))
+            }
             (targets[position].downSince, targets[position].changedAt) = (isDown ? now : nil, now)
             targets[position].incident = isDown ? open ?? now : nil
         } else if let position = members.firstIndex(where: { $0.name == name }) {
             (members[position].downSince, members[position].changedAt) = (isDown ? now : nil, now)
         }
+    }
+
+    /// It is up for so short a time that only the history shows it.
+    mutating func crash(_ name: String) {
+        for isDown in [false, true] {
+            set(name, isDown: isDown)
+            record()
+        }
+        for position in targets.indices where targets[position].name == name { targets[position].crashedAt = now }
+        for position in members.indices where members[position].name == name { members[position].crashedAt = now }
+    }
+
+    /// All nodes and Alertmanagers lose their memory at once, as on a single machine.
+    mutating func reboot(recovering names: [String]) {
+        for node in nodes.indices { restart(node) }
+        for position in servers.indices {
+            servers[position].model.restart()
+            servers[position].changedAt = now
+        }
+        for name in names { set(name, isDown: false) }
+        (rebootedAt, flights) = (now, [])
     }
 
     mutating func restart(_ node: Int) {
@@ -172,18 +208,35 @@ struct DeliverySimulation {
             disturbPeople()
         }
         if let electionAt, electionAt <= now { elect(pick([0, 1, 2])) }
+        record()
+        if leader != nil { view = currentView }
+    }
+
+    private mutating func record() {
+        func aged(_ subject: Subject) -> Subject {
+            var aged: Subject = subject
+            if let since = subject.downSince, now - since >= Self.hold { aged.lastPagedOutage = since }
+            return aged
+        }
+        (targets, members) = (targets.map(aged), members.map(aged))
         // A target that has left the list counts as up, so that its outage ends.
         guard let all = roster(of: Array(targets.enumerated())) else { return }
         recorder = ClusterHealthView(
-            membership: nil, rows: NodeMap(), clusterTime: recorder.clusterTime, wallTime: recorder.wallTime, transitions: [], roster: all,
+            membership: nil, rows: memberRows, clusterTime: recorder.clusterTime, wallTime: recorder.wallTime, transitions: [], roster: all,
             uptime: recorder.uptime)
         var round = HealthRound(clusterTime: time(now), wallTime: wall(now), ruleVersion: 0, settings: VerdictSettings())
         round.roster = RosterRound()
         _ = recorder.apply(round)
-        if leader != nil { view = currentView }
     }
 
     private mutating func disturb() {
+        let down: [Subject] = (targets + members).filter { $0.downSince != nil && now - $0.changedAt > 2_000 }
+        if chance(once: 900) { return reboot(recovering: down.map(\.name).filter { _ in chance(once: 2) }) }
+        for subject in down {
+            let isLooping: Bool = subject.crashedAt == subject.changedAt
+            guard chance(once: isLooping ? 5 : 400) else { continue }
+            if isLooping, chance(once: 2) { set(subject.name, isDown: false) } else { crash(subject.name) }
+        }
         for member in members where now - member.changedAt > 5_000 && chance(once: 120) {
             set(member.name, isDown: member.downSince == nil)
         }
@@ -220,6 +273,7 @@ struct DeliverySimulation {
     mutating func loseLeader(for span: Int64) { (leader, leaderSince, electionAt) = (nil, now, now + span) }
 
     private mutating func elect(_ node: Int) {
+        if leader == nil, let gap = Unwatched(from: wall(leaderSince), to: wall(now)) { unwatched.append(gap) }
         (leader, leaderSince, electionAt, term) = (node, now, nil, term + 1)
         check { $0.elected(in: $1) }
     }
@@ -246,7 +300,7 @@ struct DeliverySimulation {
 
     private func wall(_ at: Int64) -> WallTime { WallTime(milliseconds: Self.epoch + at) }
 
-    private var currentView: ClusterHealthView? {
+    private var memberRows: NodeMap<MemberRow> {
         var rows = NodeMap<MemberRow>()
         for (number, one) in (nodes.indices.map { Subject(name: "n\($0)", isCritical: true) } + members).enumerated() {
             var row = MemberRow(name: one.name, role: number < nodes.count ? .voter : .learner, address: "", webURL: "")
@@ -256,11 +310,17 @@ struct DeliverySimulation {
             (row.since, row.sinceWall) = (time(one.changedAt), wall(one.changedAt))
             rows[NodeID(UInt64(number + 1))] = row
         }
+        return rows
+    }
+
+    private var currentView: ClusterHealthView? {
+        let rows = memberRows
         let listed = rows.map { Membership.Member(id: $0, name: $1.name, role: $1.role, address: "", webURL: "") }
         let membership = Membership(clusterID: ClusterID(high: 1, low: 1), members: listed)
         return roster(of: targets.enumerated().filter(\.element.isListed)).map {
             ClusterHealthView(
-                membership: membership, rows: rows, clusterTime: time(now), wallTime: wall(now), transitions: [], roster: $0,
+                membership: membership, rows: rows, clusterTime: time(now), wallTime: wall(now), transitions: [], unwatched: unwatched,
+                roster: $0,
                 uptime: recorder.uptime)
         }
     }
@@ -280,7 +340,7 @@ struct DeliverySimulation {
         }
         return Roster(
             rows: rows, targets: definitions, lastID: TargetID(UInt32(targets.count)), list: nil, files: NodeMap(), maintained: [],
-            isBlind: false, events: [], revision: 0, chain: 0)
+            isBlind: false, events: events, revision: 0, chain: 0)
     }
 
     // MARK: The network
@@ -325,7 +385,10 @@ struct DeliverySimulation {
         case .inspect: return condition.isReadable ? (now, .inspected(servers[position].model.notifier.inspection)) : status(503)
         case .read(_, let name):
             if condition == .refusesReads || condition == .redirectsAndRefusesReads { return status(503) }
-            return (now + (condition == .hasSlowReads ? 34_000 : 0), .listed(servers[position].model.list(only: name, at: clock)))
+            return (
+                now + (condition == .hasSlowReads ? 34_000 : 0),
+                .listed(servers[position].model.list(only: name, at: clock).map(servers[position].model.notifier.routed))
+            )
         case .post(let postings):
             if condition == .redirects || condition == .redirectsAndRefusesReads { return status(200) }
             if condition == .refusesLargePosts, postings.count > 2 { return status(413) }

@@ -6,14 +6,17 @@ struct DeliverySimulationTests {
     @Test func aPageArrivesOrIsReportedMissing() {
         let seeds = ProcessInfo.processInfo.environment["QUORUM_DELIVERY_SEEDS"].flatMap(UInt64.init) ?? 20
         var (reached, receipts) = (Set<DeliveryChecks.Premise>(), Set<ReceiptChecks.Premise>())
+        var resolves: Set<ResolveChecks.Premise> = []
         for seed in 1...seeds {
             var simulation = DeliverySimulation(seed: seed)
             simulation.wait(1_200)
             #expect(simulation.violations == [], "seed \(seed)")
             reached.formUnion(simulation.checks.reached)
+            resolves.formUnion(simulation.resolves.reached)
             receipts.formUnion(simulation.receipts.reached)
         }
         #expect(Set(DeliveryChecks.Premise.allCases).subtracting(reached) == [])
+        #expect(Set(ResolveChecks.Premise.allCases).subtracting(resolves) == [])
         #expect(Set(ReceiptChecks.Premise.allCases).subtracting(receipts) == [])
     }
 

@@ -87,7 +87,7 @@ struct DeliveryStoryTests {
     @Test func aDeadPagerStopsTheHeartbeatThroughRestartsUntilOneSuccess() {
         calm { world in
             world.set("pager", isBroken: true)
-            world.set("t0", isDown: true, for: 30)
+            world.set("t0", isDown: true, for: 110)
             #expect(world.failing == ["to pager or tickets (slack)"])
             world.set("t0", isDown: false, for: 30)
             let (alarm, heartbeats) = (world.stored(.pagesFailing), world.notified(.heartbeat).count)
@@ -96,34 +96,117 @@ struct DeliveryStoryTests {
             #expect(alarm.count == 1 && world.stored(.pagesFailing).map(\.labels) == alarm.map(\.labels))
             #expect(world.notified(.heartbeat).count == heartbeats && world.stored(.heartbeat).count == 1)
             world.set("pager", isBroken: false)
-            world.wait(100)
-            #expect(world.failing == [] && world.stored(.pagesFailing) == [] && world.notified(.heartbeat).count > heartbeats)
+            world.wait(125)
+            #expect(world.stored(.pagesFailing) == [] && world.notified(.heartbeat).count > heartbeats)
+            world.wait(400)
+            #expect(world.stored(.receiverFailing).count == 1)
+            world.wait(90)
+            #expect(world.failing == [] && world.stored(.receiverFailing) == [] && world.notified(.receiverFailing).count == 1)
         }
     }
 
     @Test func aPagerThatWorksAtOneAlertmanagerLeavesTheSwitchFed() {
         calm { world in
             world.servers[0].model.notifier.failing = ["pager"]
-            world.set("t0", isDown: true, for: 60)
+            world.set("t0", isDown: true, for: 120)
+            #expect(world.stored(.pagesAtRisk) == [])
             #expect(world.stored(.receiverFailing).map { $0["integration"] } == ["slack"] && world.stored(.pagesFailing) == [])
+        }
+    }
+
+    @Test(arguments: [false, true]) func oneRefusalRaisesAnAlarmOnlyIfThePageIsLost(endsBeforeTheRetry: Bool) {
+        calm { world in
+            world.set("pager", isBroken: true)
+            world.set("t0", isDown: true, for: 25)
+            world.set("pager", isBroken: false)
+            if endsBeforeTheRetry { world.set("t0", isDown: false) }
+            for _ in 0..<60 {
+                world.wait(5)
+                #expect(world.stored(.pagesAtRisk) + world.stored(.receiverFailing) == [])
+            }
+            #expect([.serverDown, .pagesFailing].map { world.notified($0).count } == (endsBeforeTheRetry ? [0, 1] : [1, 0]))
+        }
+    }
+
+    @Test(arguments: [1, 12]) func outagesThatEndDuringARebootAreResolvedOnce(reboots: Int) {
+        calm { world in
+            for name in ["t0", "t1", "m0"] { world.set(name, isDown: true, for: 1) }
+            world.wait(30)
+            let pages: [Alert] = world.stored(.serverDown) + world.stored(.nodeDown)
+            world.set("t3", isDown: true, for: 2)
+            for number in 0..<reboots {
+                world.reboot(recovering: number == 0 ? ["t0", "t1", "t3", "m0"] : [])
+                world.wait(Int64(3 + number))
+            }
+            world.wait(200)
+            #expect(world.resolved.count == 3 && Set(world.resolved.map(\.identity)) == Set(pages.map(\.identity)))
+            #expect(world.resolved.allSatisfy { $0.annotations["outcome"] == "recovered" })
+        }
+    }
+
+    @Test func aNewLeaderRepeatsNoResolveInAGroupThatStillFires() {
+        calm { world in
+            for name in ["t0", "t1", "t3"] { world.set(name, isDown: true, for: 1) }
+            world.wait(30)
+            for name in ["t0", "t1"] { world.set(name, isDown: false, for: 70) }
+            world.loseLeader(for: 1_000)
+            world.wait(130)
+            #expect(world.resolved.map { $0["member"] } == ["t0", "t1"])
+        }
+    }
+
+    @Test func aResolveOutlastsAnAlertmanagerThatStopsForLong() {
+        calm { world in
+            world.set("t0", isDown: true, for: 30)
+            world.set("t0", isDown: false, for: 10)
+            world.servers[0].model.restart()
+            for condition in [DeliverySimulation.Condition.stopped, .healthy] {
+                (world.servers[0].condition, world.servers[0].changedAt) = (condition, world.now)
+                world.wait(400)
+            }
+            #expect(world.resolved.map { $0["member"] } == ["t0"])
+        }
+    }
+
+    @Test func aLostQuorumThatARebootEndsIsResolved() {
+        calm { world in
+            world.loseLeader(for: 100_000)
+            world.wait(99)
+            world.reboot(recovering: [])
+            world.wait(70)
+            #expect(world.resolved.map(\.name) == [.noLeader])
+        }
+    }
+
+    @Test(arguments: ["m0", "t0"]) func aCrashLoopEndsWithTheRecovery(name: String) {
+        calm { world in
+            world.set(name, isDown: true, for: 30)
+            for _ in 0..<10 {
+                world.crash(name)
+                world.wait(8)
+            }
+            world.set(name, isDown: false, for: 70)
+            #expect(world.resolved.map { $0.annotations["outcome"] } == ["recovered"])
         }
     }
 
     @Test func aDeadSwitchIsNamedToPeople() {
         calm { world in
             world.set("heartbeat", isBroken: true)
-            world.wait(150)
+            world.wait(200)
+            #expect(world.stored(.pagesAtRisk) == [])
             #expect(world.failing == ["to heartbeat (webhook)"] && world.notified(.receiverFailing).count == 1)
         }
     }
 
-    @Test(arguments: ["pager", "heartbeat"]) func aSharedIntegrationIsNamedWithoutABreakAndTheSwitchStaysFed(receiver: String) {
+    @Test(arguments: ["pager", "heartbeat"]) func aSharedIntegrationIsNamedWithoutABreakAndCountsAsAPager(receiver: String) {
         calm { world in
             for position in world.servers.indices {
                 world.servers[position].model.notifier.integrations = ["pager": "webhook", "heartbeat": "webhook"]
             }
             world.set(receiver, isBroken: true)
-            world.set("t0", isDown: true, for: 70)
+            world.set("t0", isDown: true, for: 120)
+            #expect(world.stored(.pagesAtRisk).count == 1)
             for _ in 0..<40 {
                 world.wait(5)
                 #expect(world.failing == ["to heartbeat or pager (webhook)"] && world.stored(.pagesFailing) == [])
@@ -131,15 +214,15 @@ struct DeliveryStoryTests {
         }
     }
 
-    @Test func failingWarningsOnThePagersIntegrationPageOnlyOnce() {
+    @Test func failingWarningsOnThePagersIntegrationWakeNobody() {
         calm { world in
             for position in world.servers.indices { world.servers[position].model.notifier.failing = ["tickets"] }
             world.set("t2", isDown: true, for: 60)
             world.wait(600)
-            #expect(world.notified(.pagesFailing).count == 1 && world.stored(.pagesFailing) == [])
+            #expect(world.notified(.pagesFailing) == [] && world.stored(.pagesFailing) == [])
             #expect(world.failing == ["to pager or tickets (slack)"])
             world.set("t0", isDown: true, for: 120)
-            #expect(world.notified(.pagesFailing).count == 1 && world.notified(.serverDown).count == 1)
+            #expect(world.notified(.pagesFailing) == [] && world.notified(.serverDown).count == 1)
         }
     }
 
@@ -185,10 +268,12 @@ extension DeliverySimulation {
         wait(seconds)
     }
 
-    /// These three are about the first Alertmanager.
+    /// These are about the first Alertmanager.
     fileprivate func stored(_ name: Alert.Name) -> [Alert] { servers[0].model.list(only: [name], at: clock(of: 0)).map(\.alert) }
 
     fileprivate func notified(_ name: Alert.Name) -> [Alert] { servers[0].model.notifier.sent.flatMap(\.firing).filter { $0.name == name } }
+
+    fileprivate var resolved: [Alert] { servers[0].model.notifier.sent.filter { $0.receiver == "pager" }.flatMap(\.resolved) }
 
     fileprivate var failing: [String] { nodes[1].delivery.reports(at: instant)[0].failingReceivers.map(\.words) }
 }

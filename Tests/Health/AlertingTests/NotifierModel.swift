@@ -14,6 +14,7 @@ struct NotifierModel {
 
     struct Notification: Equatable {
         let receiver: String
+        let group: [String]
         let firing: [Alert]
         let resolved: [Alert]
         let at: Int64
@@ -50,7 +51,9 @@ struct NotifierModel {
     var inspection: Inspection {
         var lines = ["process_start_time_seconds \(starts)", "alertmanager_config_hash 1"]
         for (name, count) in counts.sorted(by: { $0.key < $1.key }) {
-            lines += [("_requests", count.requests), ("_requests_failed", count.failures), ("s_failed", count.failures)].map {
+            lines += [
+                ("s", count.requests), ("_requests", count.requests), ("_requests_failed", count.failures), ("s_failed", count.failures),
+            ].map {
                 #"alertmanager_notification\#($0)_total{integration="\#(name)"} \#($1)"#
             }
         }
@@ -58,10 +61,19 @@ struct NotifierModel {
         let receivers = integrations.sorted { $0.key < $1.key }.map { Routing.Receiver(name: $0, integrations: [$1]) }
         return Inspection(
             counters: counters.map { .success($0) } ?? .failure(DeliveryFailure(text: "no counters")),
-            roles: ReceiverRoles(all: receivers, paging: ["pager"], switches: ["heartbeat"], pageWait: .seconds(5)))
+            roles: ReceiverRoles(
+                all: receivers, paging: ["pager"], owners: [], switches: ["heartbeat"], pageWait: .seconds(5), pageInterval: .seconds(60)))
     }
 
     func firing(at now: Int64) -> [Alert] { groups.flatMap(\.alerts).filter { $0.endsAt > now }.map(\.alert) }
+
+    /// With its receiver, and whether it is silenced.
+    func routed(_ alert: ListedAlert) -> ListedAlert {
+        var listed: ListedAlert = alert
+        listed.receivers = [Self.route(of: alert.alert).receiver]
+        listed.isSuppressed = silences.contains { LabelFilter($0.matchers) { _ in nil }.matches(alert.alert.labels) }
+        return listed
+    }
 
     mutating func take(_ posted: AlertmanagerModel.Stored, at now: Int64) {
         var stored = posted
@@ -97,7 +109,8 @@ struct NotifierModel {
     /// - Returns: false if the receiver has failed.
     private mutating func notify(_ group: Group, at now: Int64) -> Bool {
         let filters = silences.map { LabelFilter($0.matchers) { _ in nil } }
-        let isInhibited = group.route.receiver == "heartbeat" && firing(at: now).contains { $0.name == .pagesFailing }
+        let isInhibited =
+            group.route.receiver == "heartbeat" && firing(at: now).contains { $0.name == .pagesFailing || $0.name == .pagesAtRisk }
         let heard = group.alerts.filter { one in !isInhibited && !filters.contains { $0.matches(one.alert.labels) } }
         guard !heard.isEmpty else { return true }
         let (firing, resolved) = (heard.filter { $0.endsAt > now }.map(\.alert), heard.filter { $0.endsAt <= now }.map(\.alert))
@@ -115,7 +128,7 @@ struct NotifierModel {
             return false
         }
         log[group.route.key] = new
-        sent.append(Notification(receiver: group.route.receiver, firing: firing, resolved: resolved, at: now))
+        sent.append(Notification(receiver: group.route.receiver, group: group.route.key, firing: firing, resolved: resolved, at: now))
         return true
     }
 
@@ -124,6 +137,7 @@ struct NotifierModel {
         return switch alert.name {
         case .serverDown, .mostServersDown:
             Route(receiver: isCritical ? "pager" : "tickets", key: [alert["incident"], "\(isCritical)"], wait: 7_000)
+        case .pagesAtRisk: Route(receiver: "nobody", key: [alert["alertname"]], wait: 60_000)
         case .heartbeat: Route(receiver: "heartbeat", key: [], wait: 0, interval: 30_000, repeats: 45_000)
         case _ where isCritical: Route(receiver: "pager", key: [alert["alertname"], alert["member"]], wait: 5_000)
         default: Route(receiver: "tickets", key: [alert["alertname"]], wait: 60_000, interval: 300_000, repeats: 86_400_000)

@@ -9,7 +9,7 @@ struct ReceiptChecks {
 
     private(set) var violations: [String] = []
     private(set) var reached: Set<Premise> = []
-    private var silencedAt: [String: Int64] = [:]
+    private(set) var silencedAt: [String: Int64] = [:]
     /// Since when an Alertmanager has an alert about an outage.
     private var storedSince: [String: Int64] = [:]
     private var hasPagerFailed = false
@@ -21,8 +21,7 @@ struct ReceiptChecks {
     mutating func silenced(_ name: String, at now: Int64) { silencedAt[name] = now }
 
     mutating func look(at world: DeliverySimulation) {
-        // The counters do not tell these two apart. The alarm then arrives, which ends it.
-        hasPagerFailed = hasPagerFailed || world.servers.allSatisfy { !$0.model.notifier.failing.isDisjoint(with: ["pager", "tickets"]) }
+        hasPagerFailed = hasPagerFailed || world.servers.allSatisfy { $0.model.notifier.failing.contains("pager") }
         var stored: [String: Int64] = [:]
         for (position, server) in world.servers.enumerated() where server.condition != .stopped {
             for alert in server.model.firing(at: world.clock(of: position)).map(\.alert) {
@@ -52,11 +51,9 @@ struct ReceiptChecks {
         } else if silencedAt[name].map({ $0 >= start }) == true {
             reached.insert(.silenced)
         } else if let brokenAt = world.broken["pager"] {
-            // A node needs two reads of the counters, with an attempt between them.
-            let span = Self.waits + Self.reporting
-            // A warning that arrives has the pager's counters, and so ends the report until that attempt.
-            let warned = server.model.notifier.sent.last { $0.receiver == "tickets" }.map { world.clock(of: position) - $0.at }
-            guard min(age, world.now - brokenAt, warned ?? .max) > span else { return }
+            // A failure has to span 45 s, so a node needs to see two attempts.
+            let span = 2 * Self.waits + Self.reporting
+            guard min(age, world.now - brokenAt) > span else { return }
             for node in world.nodes where !node.isCutOff && world.now - node.changedAt > span && server.condition != .loses {
                 let report = node.delivery.reports(at: world.instant)[position]
                 let isSaid = !report.failingReceivers.isEmpty
@@ -64,7 +61,7 @@ struct ReceiptChecks {
                 expect(isSaid || !server.condition.isReadable, "the receiver refuses \(name) in silence", world)
             }
         } else if alert["severity"] == "critical" || !server.model.notifier.failing.contains("tickets") {
-            // Only a story breaks `tickets` alone. Each page that succeeds then ends the report, until the next warning is tried.
+            // Only a story breaks `tickets` alone.
             expect(
                 world.now - world.receiversChangedAt <= Self.waits,
                 "nobody is notified of \(name) by Alertmanager \(position), which \(server.condition)", world)

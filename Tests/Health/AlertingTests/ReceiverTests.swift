@@ -8,10 +8,15 @@ import Testing
 struct ReceiverTests {
     private let roles = ReceiverRoles(
         all: [Routing.Receiver(name: "pager", integrations: ["slack"]), Routing.Receiver(name: "heartbeat", integrations: ["webhook"])],
-        paging: ["pager"], switches: ["heartbeat"], pageWait: .seconds(5))
+        paging: ["pager"], owners: [], switches: ["heartbeat"], pageWait: .seconds(5), pageInterval: .seconds(60))
 
-    private func counters(_ requests: Int, _ failures: Int = 0, abandoned: Int = 0) throws -> NotificationCounters {
+    private func counters(_ requests: Int, _ failures: Int = 0, abandoned: Int = 0, unfinished: Int = 0, loadedAt: Int = 0) throws
+        -> NotificationCounters
+    {
         let text = """
+            process_start_time_seconds 0
+            alertmanager_config_last_reload_success_timestamp_seconds \(loadedAt)
+            alertmanager_notifications_total{integration="slack"} \(requests - failures + abandoned + unfinished)
             alertmanager_notification_requests_total{integration="slack"} \(requests)
             alertmanager_notification_requests_failed_total{integration="slack"} \(failures)
             alertmanager_notifications_failed_total{integration="slack"} \(abandoned)
@@ -21,18 +26,23 @@ struct ReceiverTests {
 
     private func instant(_ seconds: Int64) -> MonotonicInstant { MonotonicInstant(nanoseconds: seconds * 1_000_000_000) }
 
-    @Test func countersAreAddedUpOverFurtherLabels() throws {
+    @Test func countersGoByReceiverAndAreAddedUpOverFurtherLabels() throws {
         let text = """
             # HELP alertmanager_notification_requests_total The total number of attempted notification requests.\r
             alertmanager_config_hash 2.6e+14\r
-            alertmanager_notification_requests_total{integration="slack",receiver_name="a} 7"} 1.2e+06\r
+            alertmanager_notification_requests_total{integration="slack",receiver_name="a\\",} 7"} 1.2e+06\r
             alertmanager_notification_requests_total{integration="slack",receiver_name="b"} 2 1700000000000
             alertmanager_notifications_failed_total{integration="slack",reason="clientError"} 3
             alertmanager_notifications_failed_total{integration="slack",reason="other"} 1
             alertmanager_notifications_total{integration="email"} 9
             """
         let read = try #require(NotificationCounters(metrics: Array(text.utf8)))
-        #expect(read.counts == [.init(integration: "slack", requests: 1_200_002, abandoned: 4)] && read.configurationHash == "2.6e+14")
+        let expected: [NotificationCounters.Count] = [
+            .init(key: .init(integration: "slack", receiver: "a\",} 7"), requests: 1_200_000),
+            .init(key: .init(integration: "slack", receiver: "b"), requests: 2), .init(key: .init(integration: "slack"), abandoned: 4),
+            .init(key: .init(integration: "email"), notifications: 9),
+        ]
+        #expect(read.counts == expected && read.configurationHash == "2.6e+14")
         #expect(NotificationCounters(metrics: Array("<html>Log in</html>".utf8)) == nil)
     }
 
@@ -40,7 +50,7 @@ struct ReceiverTests {
         var random = RandomSource(seed: 61)
         let parts = [
             "alertmanager_notification_requests_total", "{", "}", #"integration=""#, "\"", ",", " ", "\n", "1", "-1", "NaN", "1e99", "+Inf",
-            "ü",
+            "ü", "\\", #"receiver_name=""#,
         ]
         for _ in 0..<3_000 {
             let text = parts[0] + (0..<12).map { _ in parts[Int(random.number(below: UInt64(parts.count)))] }.joined()
@@ -48,17 +58,47 @@ struct ReceiverTests {
         }
     }
 
-    @Test(arguments: [true, false]) func aRequestThatIsRetriedCountsOnlyIfItGoesOnFailing(recovers: Bool) throws {
-        var watch = ReceiverWatch(alertmanagers: 1, at: instant(0))
-        for (step, read) in [
-            try counters(7, 7, abandoned: 7), try counters(8, 8, abandoned: 7), try counters(9, recovers ? 8 : 9, abandoned: 7),
-        ]
-        .enumerated() {
-            watch.take(Inspection(counters: .success(read), roles: roles), from: 0, isSteady: true, at: instant(5 * Int64(step)))
-            #expect(watch.failing(at: 0, instant(5 * Int64(step))) == [])
+    /// The seconds in which the heartbeat pauses, with a read every 5 s.
+    private func pause(roles other: ReceiverRoles? = nil, _ read: (Int) throws -> NotificationCounters) throws -> ClosedRange<Int>? {
+        var watch: ReceiverWatch = ReceiverWatch(alertmanagers: 1, at: instant(0))
+        let paused: [Int] = try stride(from: 0, to: 600, by: 5).filter { second in
+            let now: MonotonicInstant = instant(Int64(second))
+            watch.take(Inspection(counters: .success(try read(second)), roles: other ?? roles), from: 0, isSteady: true, at: now)
+            return watch.findings(among: [0], at: now).doesAPagerFail { $0.acute?.isFailing == true }
         }
-        #expect(
-            watch.failing(at: 0, instant(15)).isEmpty == recovers && watch.findings(among: [0], at: instant(15)).doAllPagesFail != recovers)
+        return paused.first.map { $0...paused[paused.count - 1] }
+    }
+
+    @Test(arguments: [44, 60]) func failuresPauseTheHeartbeatFrom45SecondsUntil90QuietOnes(length: Int) throws {
+        // The notification waits for its next attempt until second 80. Another URL of the counter succeeds all the time.
+        let paused: ClosedRange<Int>? = try pause { second in
+            let failures: Int = min(max(0, second - 4), length + 1)
+            return try counters(failures + second, failures, unfinished: (5..<80).contains(second) ? 1 : 0)
+        }
+        #expect(paused == (length < 45 ? nil : 55...150))
+    }
+
+    @Test func aHangCountsUntilTheConfigurationIsReplaced() throws {
+        #expect(try pause { try counters(3, unfinished: 1, loadedAt: $0 > 200 ? 200 : 0) } == 45...285)
+    }
+
+    @Test func neitherASkippedResolveNorOneTornReadIsAHang() throws {
+        let skipping: ReceiverRoles = ReceiverRoles(
+            all: [Routing.Receiver(name: "pager", integrations: ["slack"], skippingResolves: ["slack"])], paging: ["pager"], owners: [],
+            switches: [], pageWait: .zero, pageInterval: .zero)
+        #expect(try pause(roles: skipping) { try counters(1, unfinished: min($0, 1)) } == nil)
+        #expect(try pause { try counters(3, unfinished: $0 == 20 ? -1 : 0) } == nil)
+    }
+
+    @Test(arguments: [0, 1]) func aTestFailsWhenOneOfItsNotificationsHangs(successes: Int) throws {
+        var outcome = TestOutcome([Inspection(counters: .success(try counters(0)), roles: roles)], receivers: [["pager"]])
+        for seconds in [5, 15, 35] {
+            #expect(outcome.awaited == [0])
+            outcome.take(try counters(successes, unfinished: 1), from: 0, after: .seconds(seconds))
+        }
+        var document = AlertingDocument(alertmanagers: [.init(url: "a")], settingsDiffer: false)
+        outcome.describe(in: &document)
+        #expect(outcome.awaited == [] && document.alertmanagers[0].testResult == .failed)
     }
 
     @Test func missingPeersAreNamedUnlessAnAlertmanagerWantsNone() throws {
@@ -83,7 +123,9 @@ struct ReceiverTests {
             Inspection(counters: .success(try counters(0)), roles: roles, gossip: Gossip(name: $0, peers: ["a", "b"]))
         }
         var outcome = TestOutcome(before, receivers: [["pager"], ["pager"]])
-        for seconds in [5, 15] { outcome.take(try counters(requests, failures), from: 0, after: .seconds(seconds)) }
+        for seconds in [5, 15] {
+            outcome.take(try counters(requests, failures, unfinished: result == .failed ? 1 : 0), from: 0, after: .seconds(seconds))
+        }
         var document = AlertingDocument(alertmanagers: ["a", "b"].map { .init(url: $0) }, settingsDiffer: false)
         outcome.describe(in: &document)
         #expect(document.alertmanagers.map(\.testResult) == [result, result == .missing ? .missing : .peer])

@@ -3,6 +3,7 @@ import ClusterHealth
 import ExporterConfiguration
 import MetricsServer
 import NodeReplica
+import RaftCore
 import StatusDocuments
 
 extension AdminRoutes {
@@ -40,11 +41,15 @@ extension AdminRoutes {
             }
         }
         outcome.describe(in: &document)
+        // Alertmanager tries a refused page again after a minute. Only if the test lasts until then can the cluster tell a dead pager from
+        // one failure.
+        let failed: [AlertmanagerClient] = document.alertmanagers.contains { $0.testResult == .failed } ? clients : []
+        _ = await failed.each { await Self.test(&$0, with: alert, of: sender, longer: .seconds(10)) }
         document.doPagesFail = nil
         return try json(document)
     }
 
-    private static func test(_ client: inout AlertmanagerClient, with alert: Alert, of sender: AlertSender) async
+    private static func test(_ client: inout AlertmanagerClient, with alert: Alert, of sender: AlertSender, longer: Duration = .zero) async
         -> AlertingDocument.Alertmanager
     {
         var result: AlertingDocument.Alertmanager = AlertingDocument.Alertmanager(url: client.url)
@@ -52,7 +57,7 @@ extension AdminRoutes {
             // Its response shows Alertmanager's clock.
             try await client.post([])
             let now: Moment = SystemClock.moment()
-            try await client.post([AlertmanagerClock(client.date ?? now.wall, at: now.monotonic).firing(alert, at: now.monotonic)])
+            try await client.post([AlertmanagerClock(client.date ?? now.wall, at: now.monotonic).firing(alert, at: now.monotonic + longer)])
         } catch {
             result.error = error.text
             return result

@@ -15,7 +15,9 @@ extension Routing {
         let suffix: String = "_configs"
         let receivers: [Receiver] = listed.items.map { receiver in
             let used: [ListEntry] = receiver.entries.filter { $0.key.hasSuffix(suffix) && !$0.value.items.isEmpty }
-            return Receiver(name: receiver["name"]?.word ?? "", integrations: used.map { String($0.key.dropLast(suffix.count)) })
+            let skipping: [ListEntry] = used.filter { $0.value.items.contains { $0["send_resolved"]?.boolean != true } }
+            func names(_ entries: [ListEntry]) -> [String] { entries.map { String($0.key.dropLast(suffix.count)) } }
+            return Receiver(name: receiver["name"]?.word ?? "", integrations: names(used), skippingResolves: names(skipping))
         }
         self.init(root: route, receivers: receivers)
     }
@@ -35,7 +37,7 @@ extension Routing.Route {
         filter = LabelFilter(matchers, compile: LabelFilter.re2)
         (receiver, continues) = (node["receiver"]?.word ?? receiver, node["continue"]?.boolean ?? false)
         (groupWait, repeatInterval) = (node["group_wait"]?.duration ?? groupWait, node["repeat_interval"]?.duration ?? repeatInterval)
-        children = []
+        (groupInterval, children) = (node["group_interval"]?.duration ?? groupInterval, [])
         let inherited: Routing.Route = self
         for item in node["routes"]?.items ?? [] {
             guard let child = Routing.Route(item, inheriting: inherited) else { return nil }

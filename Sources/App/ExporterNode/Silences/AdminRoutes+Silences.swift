@@ -87,9 +87,11 @@ extension AdminRoutes {
         }
         var notes: [String] = Self.notes(onSilencing: alerts)
         let interval: Duration? = session.alertmanagers.compactMap { $0.routing?.repeatInterval(of: alerts) }.max()
-        if let end = ends.first { notes.append(Self.reminder(after: end, of: seconds, repeatInterval: interval)) }
+        if let end = ends.first {
+            notes.append("If it still fires when the silence ends, the " + Self.reminder(after: end, of: seconds, repeatInterval: interval))
+        }
         if alerts.contains(where: { $0.name == .pagesFailing }) {
-            notes.append("The heartbeat stays paused until a notification succeeds, so run 'alerts test' after the repair.")
+            notes.append("Nothing retries the pager now, so run 'alerts test' after the repair.")
         }
         if firing.leavesMass {
             notes.append("QuorumMostServersDown still notifies, until every target that is down is silenced: use --all.")
@@ -110,7 +112,7 @@ extension AdminRoutes {
 
     /// The end of a silence is no news to Alertmanager, which repeats by the time of the last notification.
     private static func reminder(after end: Timestamp, of seconds: Int64, repeatInterval: Duration?) -> String {
-        let start: String = "If it still fires when the silence ends, the next notification comes"
+        let start: String = "next notification comes"
         guard let interval = repeatInterval?.components.seconds else { return "\(start) once the route's repeat_interval has passed." }
         guard interval > seconds else { return "\(start) within the route's group_interval." }
         let latest: Timestamp = Timestamp(milliseconds: end.milliseconds + (interval - seconds) * 1_000)
@@ -139,9 +141,19 @@ extension AdminRoutes {
         let message: String =
             "ended the silence of "
             + (named.isEmpty ? scope.chosen.alertName ?? Words.list(Set(released).sorted()) : scope.title(of: Array(named)))
-        var document: SilenceOutcomeDocument = try await outcome(message, notes: [], session, scope)
+        let notes: [String] = Self.notes(onUnsilencing: due.alerts(in: scope.chosen), session)
+        var document: SilenceOutcomeDocument = try await outcome(message, notes: notes, session, scope)
         document.errors += left
         return document
+    }
+
+    private static func notes(onUnsilencing alerts: [Alert], _ session: SilenceSession) -> [String] {
+        guard !alerts.isEmpty, let now = session.alertmanagers.first(where: { $0.error == nil })?.now else { return [] }
+        let interval: Duration? = session.alertmanagers.compactMap { $0.routing?.repeatInterval(of: alerts) }.max()
+        return [
+            "The cause of \(names(of: alerts)) remains. The "
+                + reminder(after: Timestamp(milliseconds: now), of: 0, repeatInterval: interval)
+        ]
     }
 
     private func silenceText(_ name: String, _ given: String?) throws -> String {

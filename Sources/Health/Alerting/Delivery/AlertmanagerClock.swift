@@ -15,7 +15,14 @@ public struct AlertmanagerClock: Sendable {
 
     /// It fires until it expires, unless it is sent again.
     public func firing(_ alert: Alert, at now: MonotonicInstant) -> Posting {
-        let seconds: Int64 = alert.name == .heartbeat ? Self.heartbeatSeconds : alert.name == .test ? 60 : 3_600
+        let seconds: Int64 =
+            switch alert.name {
+            case .heartbeat: Self.heartbeatSeconds
+            case .test: 60
+            // A successor of version 0.4 would not resolve it, and it inhibits the heartbeat.
+            case .pagesAtRisk: 150
+            default: 3_600
+            }
         return Posting(alert, startsAt: time(1, from: now), endsAt: time(1 + seconds, from: now))
     }
 

@@ -29,6 +29,8 @@ struct Courier: Sendable {
     private var mayHaveRestarted: Bool = false
     /// By Alertmanager's clock. While it lists an alert with an earlier start, it has not restarted.
     private var knownSince: WallTime?
+    /// The earliest start in the last read of all alerts, by Alertmanager's clock. Nil if that failed, or listed none.
+    private var oldestStart: WallTime?
 
     /// A request that is repeated for ever, one at a time.
     struct Routine: Sendable {
@@ -80,12 +82,23 @@ struct Courier: Sendable {
     /// Starts with an empty outbox, and reads at once. The responses to former requests are ignored.
     mutating func begin() {
         (poster, listedAt, mayHaveRestarted) = (Poster(), nil, false)
-        (pulse.dueAt, read.dueAt, read.flight) = (nil, nil, nil)
+        (pulse.dueAt, read.dueAt, read.flight, oldestStart) = (nil, nil, nil, nil)
         (heartbeat.acceptedAt, heartbeat.misses, heartbeat.missingSince) = (nil, 0, nil)
     }
 
     /// The next read comes at once, and lists everything.
     mutating func readAgain() { (listedAt, read.dueAt) = (nil, nil) }
+
+    /// An Alertmanager that has run since a page was posted has had its resolve, or else it would still list the alert.
+    ///
+    /// - Parameter wall: the cluster's clock.
+    mutating func recall(_ pages: [PastOutages.Page], wall: WallTime, at now: MonotonicInstant) {
+        let running: Duration? = clock.flatMap { oldestStart?.age(at: $0.time(0, from: now)) }.map { .milliseconds($0) + Self.interval }
+        let resolves: [(alert: Alert, isOwed: Bool)] = pages.map { page in
+            (page.alert, running.map { $0 < .milliseconds(page.postedAt.age(at: wall)) } ?? true)
+        }
+        poster.outbox.recall(resolves, at: now)
+    }
 
     // MARK: Requests
 
@@ -161,6 +174,7 @@ struct Courier: Sendable {
             finishRead(listed, failure?.text, duty, startedAt: flight.startedAt, at: now)
             judgeRestart(listed, duty, isComplete: only == nil, startedAt: flight.startedAt, at: now)
             guard only == nil else { return nil }
+            oldestStart = listed?.compactMap(\.startsAt).min()
             guard let listed else { return read.trouble?.lasting(at: now) == nil ? nil : .failed }
             listedAt = now
             return .found(poster.outbox.readBack(listed.map(\.alert).filter(\.isLasting), startedAt: flight.startedAt))
@@ -176,6 +190,7 @@ struct Courier: Sendable {
             mayHaveRestarted = true
             readAgain()
         }
+        if failure != nil { poster.outbox.awaySince = poster.outbox.awaySince ?? pulse.worked?.upperBound ?? startedAt }
         if failure == nil, hadHeartbeat { heartbeat.acceptedAt = now }
         pulse.land(failure: failure, startedAt: startedAt, at: now)
     }
@@ -215,6 +230,7 @@ struct Courier: Sendable {
             if !hasSurvived, listed != nil, !isComplete, duty == .lead { return readAgain() }
             if !hasSurvived { poster.outbox.restarted(at: now) }
             mayHaveRestarted = false
+            if pulse.trouble == nil { poster.outbox.awaySince = nil }
         }
         // A post that was stamped earlier has arrived by then, or never will.
         if listed != nil { knownSince = clock?.time(-DeliveryRequest.timeout.components.seconds, from: startedAt) }

@@ -17,6 +17,7 @@ public struct Delivery: Sendable {
     private var standIns: [[Alert]]
     private var alarm: LeaderlessAlarm = LeaderlessAlarm()
     private var receivers: ReceiverWatch
+    private var newestPage: DuePage?
     private var handover: Handover
     /// Since when each Alertmanager has an error, while this node leads and sends warnings.
     private var losses: [Trouble?] = []
@@ -100,14 +101,19 @@ public struct Delivery: Sendable {
         let pulses: [Courier.Routine] = zip(couriers, losses).map { courier, loss in
             loss == nil || courier.pulse.worked == nil ? courier.pulse : Courier.Routine(trouble: loss)
         }
-        guard let found = leader?.confirm(check, findings, pulses: pulses, at: now, evaluate: evaluate), let leader,
+        guard let decision = leader?.confirm(check, findings, pulses: pulses, at: now, evaluate: evaluate), let leader,
             let firing = leader.firing
         else {
             return
         }
         for position in couriers.indices {
-            for one in found { couriers[position].poster.outbox.hold(one.alerts, haveArrived: one.alertmanager == position, at: now) }
-            couriers[position].poster.outbox.update(firing, at: now) { leader.rules.resolved($0) }
+            for one in decision.found {
+                couriers[position].poster.outbox.hold(one.alerts, haveArrived: one.alertmanager == position, at: now)
+            }
+            if decision.isNews || couriers[position].poster.outbox.hasUndecided {
+                couriers[position].poster.outbox.update(firing, at: now, ending: leader.rules.finalResolve)
+            }
+            if let wall = leader.rules.annotator.view.wallTime { couriers[position].recall(decision.recalled, wall: wall, at: now) }
         }
     }
 
@@ -124,6 +130,7 @@ public struct Delivery: Sendable {
     public mutating func finish(_ request: DeliveryRequest, _ outcome: DeliveryOutcome, at now: MonotonicInstant, wall: WallTime) {
         let position: Int = request.alertmanager
         if case .inspect = request.action { return finishInspection(outcome, at: position, now) }
+        if case .listed(let alerts) = outcome { notePages(among: alerts, at: position, now) }
         // A late confirmation must not hide a restart from the leader.
         let duty: Courier.Duty = leader == nil ? duty(at: position, at: now) : .lead
         guard let listing = couriers[position].finish(request, outcome, duty, at: now, wall: wall) else { return }
@@ -152,7 +159,9 @@ public struct Delivery: Sendable {
     }
 
     /// Whether every page fails at the receivers of every Alertmanager that takes this node's posts.
-    public func doPagesFail(at now: MonotonicInstant) -> Bool { findings(at: now).doAllPagesFail }
+    public func doPagesFail(at now: MonotonicInstant) -> Bool {
+        findings(at: now).doAllPagesFail || listed.contains { $0.name == .pagesFailing }
+    }
 
     /// The cluster's alerts whose labels no view tells, as the Alertmanagers that can be read list them.
     public var listed: [Alert] { couriers.filter { $0.read.trouble == nil }.flatMap(\.watched) }
@@ -183,8 +192,17 @@ public struct Delivery: Sendable {
         receivers.take(inspection, from: position, isSteady: Handover.isSteady(couriers[position].pulse.worked, at: now), at: now)
     }
 
+    private mutating func notePages(among listed: [ListedAlert], at position: Int, _ now: MonotonicInstant) {
+        guard let standing, standing.hasView, let clock = standing.lastRound, let pagers = receivers.sites[position].roles?.paging else {
+            return
+        }
+        newestPage =
+            DuePage(among: listed, after: newestPage, pagers: pagers, hold: standing.sender.hold, clock: clock, at: now) ?? newestPage
+    }
+
     private func findings(at now: MonotonicInstant) -> ReceiverFindings {
-        receivers.findings(among: couriers.indices.filter { couriers[$0].pulse.trouble?.lasting(at: now) == nil }, at: now)
+        receivers.findings(
+            among: couriers.indices.filter { couriers[$0].pulse.trouble?.lasting(at: now) == nil }, newestPage: newestPage, at: now)
     }
 
     // MARK: Without a leader

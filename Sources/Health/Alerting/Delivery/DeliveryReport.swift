@@ -51,8 +51,8 @@ public struct DeliveryReport: Equatable, Sendable {
         let lesser: String? = problem(with: "warning") { $0.isFiring } ?? problem(with: "resolve") { !$0.isFiring }
         warning = error == nil ? lesser ?? unconfirmed : nil
         (errors, sent, queued) = (courier.errors, courier.sent, UInt64(records.count { $0.need != nil }))
-        let site: ReceiverWatch.Site = receivers.sites[position]
-        (failingReceivers, missingPeers) = (receivers.failing(at: position, now), receivers.missingPeers(at: position, now))
+        let site: ReceiverSite = receivers.sites[position]
+        (failingReceivers, missingPeers) = (site.failing, receivers.missingPeers(at: position, now))
         integrations =
             ((site.counters == nil ? [] : site.roles?.all.flatMap(\.integrations) ?? []) + failingReceivers.map(\.integration)).distinct
         countersError = error == nil ? site.unread?.lasting(at: now) : nil

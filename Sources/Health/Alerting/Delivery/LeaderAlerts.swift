@@ -16,14 +16,20 @@ struct LeaderAlerts: Sendable {
     private var unread: [Int]
     private var waitsUntil: MonotonicInstant
     private var evaluated: LogIndex?
-    /// When a critical alert of the view has last begun to fire.
-    private var newestPageAt: MonotonicInstant?
+    private var past: PastOutages?
 
     /// Alerts that an Alertmanager lists, and that this leader has not sent there.
     struct Found: Sendable {
         let alerts: [Alert]
         let alertmanager: Int
         let readAt: MonotonicInstant
+    }
+
+    /// What the outboxes learn from one view, beside `firing`.
+    struct Decision: Sendable {
+        let found: [Found]
+        let recalled: [PastOutages.Page]
+        let isNews: Bool
     }
 
     init(term: Term, sender: AlertSender, alertmanagers: Int, at now: MonotonicInstant) {
@@ -44,11 +50,11 @@ struct LeaderAlerts: Sendable {
     ///
     /// What was read after the check began waits for the next one, because it may be a successor's alert that this view does not support.
     ///
-    /// - Returns: what it has decided about, or nil if the outboxes need no update.
+    /// - Returns: nil if it has evaluated no view.
     mutating func confirm(
         _ check: LeadershipCheck, _ findings: ReceiverFindings, pulses: [Courier.Routine], at now: MonotonicInstant,
         evaluate: (inout AlertRules) -> Void
-    ) -> [Found]? {
+    ) -> Decision? {
         confirmedAt = now
         let ripe: [Found] = found.filter { $0.readAt <= check.startedAt }
         if firing == nil, now < waitsUntil, !unread.isEmpty { return nil }
@@ -63,24 +69,21 @@ struct LeaderAlerts: Sendable {
             receivers.adopt(latest)
             failures.adopt(latest)
         }
-        let former: [Alert] = rules.firing
         evaluate(&rules)
         let own: [Alert] = rules.firing
-        if own != former, own.contains(where: { $0.isCritical && former.position(of: $0.subject, by: \.subject) == nil }) {
-            newestPageAt = now
-        }
+        if past == nil, rules.annotator.view.clusterTime != nil { past = PastOutages(rules, at: now) }
+        let recalled: [PastOutages.Page] = past?.takeResolves(rules, listed: others, at: now) ?? []
         twins = Self.distinct(twins + others).compactMap { twin in
             rules.counterpart(of: twin).flatMap { $0.labels == twin.labels ? nil : Alert(labels: twin.labels, annotations: $0.annotations) }
         }
         var further: [Alert] = twins
         if case let view = rules.annotator.view, view.identifiesOutages, let wall = view.wallTime {
-            further += receivers.evaluate(findings, newestPageAt: newestPageAt, wall: wall, at: now)
+            further += receivers.evaluate(findings, wall: wall, at: now)
             further += failures.evaluate(pulses, at: now)
         }
         let all: [Alert] = further.isEmpty ? own : Self.distinct(own + further)
-        guard all != firing || !ripe.isEmpty else { return nil }
-        firing = all
-        return ripe
+        defer { firing = all }
+        return Decision(found: ripe, recalled: recalled, isNews: all != firing || !ripe.isEmpty)
     }
 
     /// An Alertmanager that was away may still have the alert of an earlier outage.

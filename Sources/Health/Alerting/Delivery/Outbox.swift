@@ -8,6 +8,8 @@ import RaftCore
 struct Outbox: Sendable {
     /// Sorted by identity.
     private(set) var records: [Record] = []
+    /// While Alertmanager may have restarted: when it last took a post. Resolves do not age meanwhile, because it may have lost them.
+    var awaySince: MonotonicInstant?
 
     struct Record: Sendable {
         var alert: Alert
@@ -16,6 +18,8 @@ struct Outbox: Sendable {
         /// When it began to fire, or ended.
         let since: MonotonicInstant
         var need: Need? = .news
+        /// It no longer fires, and its resolve waits until the outcome is known. Nothing is sent meanwhile.
+        var isUndecided: Bool = false
         var isInFlight: Bool = false
         /// Whether Alertmanager has ever accepted or listed it as firing. Otherwise its resolve is only a precaution.
         var hasArrived: Bool = false
@@ -39,7 +43,7 @@ struct Outbox: Sendable {
             (company == 1 && trouble != nil ? 8 : 0) + (isCritical ? 0 : 4) + (!isFiring ? 2 : need == .renewal ? 1 : 0)
         }
 
-        fileprivate mutating func sendAgain() { (need, acceptedAt, isConfirmed) = (.news, nil, false) }
+        fileprivate mutating func sendAgain() { (need, acceptedAt, isConfirmed) = (isUndecided ? nil : .news, nil, false) }
     }
 
     enum Need: Sendable {
@@ -53,22 +57,30 @@ struct Outbox: Sendable {
     /// Half of what nginx accepts by default.
     private static let batchBytes: Int = 512 << 10
     /// Alertmanager loses a resolve if it restarts before the group's next notification. This is its default `group_interval`.
-    private static let resolvesLast: Duration = .seconds(300)
+    static let resolvesLast: Duration = .seconds(300)
+    /// The `group_interval` of the bundled routes for pages, and the waits of peers.
+    private static let resolvesLeave: Duration = .seconds(90)
     private static let retryInterval: Duration = .seconds(5)
 
     // MARK: What is owed
 
     /// - Parameters:
     ///   - firing: sorted by identity.
-    ///   - ending: gives an alert that no longer fires the annotations of its resolve.
-    mutating func update(_ firing: [Alert], at now: MonotonicInstant, ending: (Alert) -> Alert) {
+    ///   - ending: gives an alert that no longer fires the annotations of its resolve. After nil, the next update asks again.
+    mutating func update(_ firing: [Alert], at now: MonotonicInstant, ending: (Alert) -> Alert?) {
         var (merged, next): ([Record], Int) = ([], 0)
-        func turned(_ record: Record, into alert: Alert) -> Record {
-            var new: Record = Record(alert, isFiring: !record.isFiring, at: now)
+        func turned(_ record: Record, into alert: Alert, isFiring: Bool) -> Record {
+            var new: Record = Record(alert, isFiring: isFiring, at: now)
             (new.isInFlight, new.hasArrived) = (record.isInFlight, record.hasArrived)
             return new
         }
-        func ended(_ record: Record) -> Record { record.isFiring ? turned(record, into: ending(record.alert)) : record }
+        func ended(_ record: Record) -> Record {
+            guard record.isFiring || record.isUndecided else { return record }
+            let resolve: Alert? = ending(record.alert)
+            var new: Record = turned(record, into: resolve ?? record.alert, isFiring: false)
+            if resolve == nil { (new.isUndecided, new.need) = (true, nil) }
+            return new
+        }
         for alert in firing {
             while next < records.count, records[next].alert.precedes(alert) {
                 merged.append(ended(records[next]))
@@ -78,7 +90,7 @@ struct Outbox: Sendable {
                 merged.append(Record(alert, isFiring: true, at: now))
                 continue
             }
-            var record: Record = records[next].isFiring ? records[next] : turned(records[next], into: alert)
+            var record: Record = records[next].isFiring ? records[next] : turned(records[next], into: alert, isFiring: true)
             if record.alert != alert { (record.alert, record.need) = (alert, record.need ?? .renewal) }
             merged.append(record)
             next += 1
@@ -97,14 +109,31 @@ struct Outbox: Sendable {
         for position in alerts.compactMap(position) where haveArrived { records[position].hasArrived = true }
     }
 
+    /// Takes resolves that a former leader may have sent. One that is not owed is sent only if Alertmanager restarts.
+    mutating func recall(_ resolves: [(alert: Alert, isOwed: Bool)], at now: MonotonicInstant) {
+        let unknown: [Record] = resolves.filter { position(of: $0.alert) == nil }.map { alert, isOwed in
+            var record: Record = Record(alert, isFiring: false, at: now)
+            record.hasArrived = true
+            if !isOwed { (record.need, record.acceptedAt, record.firstAcceptedAt, record.isConfirmed) = (nil, now, now, true) }
+            return record
+        }
+        guard !unknown.isEmpty else { return }
+        let all: [Record] = (records + unknown).sorted { $0.alert.precedes($1.alert) }
+        records = all.indices.filter { $0 == 0 || all[$0 - 1].alert.labels != all[$0].alert.labels }.map { all[$0] }
+    }
+
+    var hasUndecided: Bool { records.contains(where: \.isUndecided) }
+
     /// Neither sends nor resolves these any more.
     mutating func forget(where isForgotten: (Alert) -> Bool) { records.removeAll { isForgotten($0.alert) } }
 
     /// All that fires is sent again, so that it does not expire.
     mutating func renew(at now: MonotonicInstant) {
+        let seenAt: MonotonicInstant = awaySince ?? now
         records.removeAll { record in
             guard !record.isFiring, !record.isInFlight else { return false }
-            return (record.hasArrived ? record.firstAcceptedAt : record.since).map { now - $0 > Self.resolvesLast } ?? false
+            guard record.hasArrived else { return now - record.since > Self.resolvesLast }
+            return record.firstAcceptedAt.map { $0 + Self.resolvesLast < seenAt } ?? false
         }
         for position in records.indices where records[position].isFiring { records[position].need = records[position].need ?? .renewal }
     }
@@ -118,7 +147,13 @@ struct Outbox: Sendable {
     /// Alertmanager has lost its alerts. A resolve is still owed, because the page has left.
     mutating func restarted(at now: MonotonicInstant) {
         renew(at: now)
-        for position in records.indices { records[position].sendAgain() }
+        for position in records.indices {
+            // In a crash loop, it never runs for long enough to notify.
+            if let acceptedAt = records[position].acceptedAt, awaySince ?? now < acceptedAt + Self.resolvesLeave {
+                records[position].firstAcceptedAt = nil
+            }
+            records[position].sendAgain()
+        }
     }
 
     // MARK: Posts
@@ -149,7 +184,7 @@ struct Outbox: Sendable {
     mutating func accepted(_ batch: [Record], at now: MonotonicInstant) {
         land(batch) { record, sent in
             record.hasArrived = record.hasArrived || sent.isFiring
-            guard record.isFiring == sent.isFiring else { return }
+            guard record.isFiring == sent.isFiring, !record.isUndecided else { return }
             record.firstAcceptedAt = record.firstAcceptedAt ?? now
             record.need = record.alert == sent.alert ? nil : .renewal
             (record.acceptedAt, record.trouble, record.company) = (record.acceptedAt ?? now, nil, Self.batchSize)

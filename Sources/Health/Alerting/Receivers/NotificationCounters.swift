@@ -1,70 +1,117 @@
-/// What one process of Alertmanager has counted. It counts by integration, such as `slack`, and says nothing else about a failure.
+/// What one process of Alertmanager has counted. It says nothing else about a failure.
 ///
 /// Source: Alertmanager, `RetryStage` in the package notify.
 public struct NotificationCounters: Equatable, Sendable {
-    /// Alertmanager lists some integrations only after their first request.
+    /// Without those that are still 0.
     private(set) var counts: [Count] = []
-    /// The values of `process_start_time_seconds` and `alertmanager_config_hash`, as they are written.
-    private var startedAt: String = ""
+    /// In seconds since 1970: when the process started, and when it last loaded its configuration.
+    private var startedAt: Double?
+    private var loadedAt: Double?
+    /// The value of `alertmanager_config_hash`, as it is written.
     private(set) var configurationHash: String?
 
-    struct Count: Equatable, Sendable {
+    /// What one counter counts: an integration such as `slack`, in one receiver or in all.
+    struct Key: Equatable, Sendable {
         let integration: String
-        var requests: UInt64 = 0
-        var failures: UInt64 = 0
-        /// Notifications that were refused for good, or retried until their time was up.
-        var abandoned: UInt64 = 0
+        /// Nil unless Alertmanager runs with the feature `receiver-name-in-metrics`.
+        var receiver: String?
 
-        var successes: UInt64 { requests - min(requests, failures) }
+        func covers(_ other: Key) -> Bool { integration == other.integration && (receiver == nil || receiver == other.receiver) }
     }
 
-    private static let maximumIntegrations: Int = 64
+    struct Count: Equatable, Sendable {
+        let key: Key
+        /// A notification counts when it begins, and each of its requests when that ends.
+        var notifications: Int64 = 0
+        var requests: Int64 = 0
+        var failures: Int64 = 0
+        /// Notifications that were refused for good, or retried until their time was up.
+        var abandoned: Int64 = 0
+
+        var successes: Int64 { max(0, requests - failures) }
+        /// A resolve that is skipped because of `send_resolved: false` stays in this number for ever.
+        var unfinished: Int64 { notifications - abandoned - successes }
+    }
+
+    static let maximumCounts: Int = 1_024
+    /// Sums of such values cannot overflow.
+    private static let maximumValue: Int64 = 1 << 53
     private static let prefix: String = "alertmanager_notification"
+    private static let longestStartSeconds: Double = 30
 
     /// Reads `/metrics`. Nil if that is not Alertmanager's.
-    ///
-    /// - Complexity: O(bytes)
     public init?(metrics: [UInt8]) {
+        var hasCounters: Bool = false
         for line in metrics.split(separator: UInt8(ascii: "\n")) where line.first != UInt8(ascii: "#") {
             let name: ArraySlice<UInt8> = line.prefix { $0 != UInt8(ascii: "{") && $0 > 32 }
             // The labels of these series have no braces in their values, except for the name of a receiver.
             let rest: ArraySlice<UInt8> = line[name.endIndex...]
             let labels: ArraySlice<UInt8> = rest[..<(rest.lastIndex(of: UInt8(ascii: "}")).map { $0 + 1 } ?? rest.startIndex)]
             let value: String = String(decoding: line[labels.endIndex...].drop { $0 <= 32 }.prefix { $0 > 32 }, as: UTF8.self)
+            hasCounters = hasCounters || name.starts(with: Self.prefix.utf8)
             switch String(decoding: name, as: UTF8.self) {
-            case "process_start_time_seconds": startedAt = value
+            case "process_start_time_seconds": startedAt = Double(value)
+            case "alertmanager_config_last_reload_success_timestamp_seconds": loadedAt = Double(value)
             case "alertmanager_config_hash": configurationHash = value
-            case Self.prefix + "_requests_total": add(value, labels) { $0.requests &+= $1 }
-            case Self.prefix + "_requests_failed_total": add(value, labels) { $0.failures &+= $1 }
-            case Self.prefix + "s_failed_total": add(value, labels) { $0.abandoned &+= $1 }
+            case Self.prefix + "s_total": add(value, labels, to: \.notifications)
+            case Self.prefix + "_requests_total": add(value, labels, to: \.requests)
+            case Self.prefix + "_requests_failed_total": add(value, labels, to: \.failures)
+            case Self.prefix + "s_failed_total": add(value, labels, to: \.abandoned)
             default: break
             }
         }
-        if counts.isEmpty, configurationHash == nil { return nil }
+        if !hasCounters, configurationHash == nil { return nil }
     }
 
-    /// What has been counted since. A restart begins at 0, and so can a reload.
+    /// Whether Alertmanager has neither restarted nor reloaded since.
+    func continues(_ former: NotificationCounters) -> Bool { startedAt == former.startedAt && loadedAt == former.loadedAt }
+
+    /// Whether a counter may include notifications of an earlier configuration. A reload resets only the counters with a receiver.
+    func hasOutlivedReload(_ key: Key, after former: NotificationCounters?) -> Bool {
+        guard key.receiver == nil, let startedAt, let loadedAt else { return false }
+        return former?.startedAt == startedAt || loadedAt - startedAt > Self.longestStartSeconds
+    }
+
+    /// What has been counted since, at the positions of `counts`.
     func changes(since former: NotificationCounters) -> [Count] {
         counts.map { new in
-            guard startedAt == former.startedAt, let old = former.counts.first(where: { $0.integration == new.integration }),
-                old.requests <= new.requests, old.failures <= new.failures, old.abandoned <= new.abandoned
+            let isContinued: Bool = new.key.receiver == nil ? startedAt == former.startedAt : continues(former)
+            guard isContinued, let old = former.counts.first(where: { $0.key == new.key }),
+                old.notifications <= new.notifications, old.requests <= new.requests, old.failures <= new.failures,
+                old.abandoned <= new.abandoned
             else { return new }
             return Count(
-                integration: new.integration, requests: new.requests - old.requests, failures: new.failures - old.failures,
-                abandoned: new.abandoned - old.abandoned)
+                key: new.key, notifications: new.notifications - old.notifications, requests: new.requests - old.requests,
+                failures: new.failures - old.failures, abandoned: new.abandoned - old.abandoned)
         }
     }
 
     /// Later versions split a counter by further labels, which are added up.
-    private mutating func add(_ value: String, _ labels: ArraySlice<UInt8>, with sum: (inout Count, UInt64) -> Void) {
-        let key: [UInt8] = Array(#"integration=""#.utf8)
-        guard let number = Double(value).flatMap({ UInt64(exactly: $0) }),
-            let label = labels.dropFirst().split(separator: UInt8(ascii: ",")).first(where: { $0.starts(with: key) })
+    private mutating func add(_ value: String, _ labels: ArraySlice<UInt8>, to field: WritableKeyPath<Count, Int64>) {
+        guard let number = Double(value).flatMap({ Int64(exactly: $0) }), (1...Self.maximumValue).contains(number),
+            let integration = Self.value(of: "integration", in: labels)
         else { return }
-        let integration: String = String(decoding: label.dropFirst(key.count).prefix(32).prefix { $0 != UInt8(ascii: "\"") }, as: UTF8.self)
-        if !counts.contains(where: { $0.integration == integration }), counts.count < Self.maximumIntegrations {
-            counts.append(Count(integration: integration))
+        let key: Key = Key(
+            integration: String(integration.unicodeScalars.prefix(32)), receiver: Self.value(of: "receiver_name", in: labels))
+        let position: Int = counts.firstIndex { $0.key == key } ?? counts.count
+        guard position < Self.maximumCounts else { return }
+        if position == counts.count { counts.append(Count(key: key)) }
+        counts[position][keyPath: field] = min(Self.maximumValue, counts[position][keyPath: field] + number)
+    }
+
+    /// - Parameter labels: such as `{a="1",b="2"}`.
+    private static func value(of name: String, in labels: ArraySlice<UInt8>) -> String? {
+        var rest: ArraySlice<UInt8> = labels
+        while let quote = rest.firstIndex(of: UInt8(ascii: "\"")) {
+            let isWanted: Bool = rest[..<quote].dropFirst().dropLast().elementsEqual(name.utf8)
+            var value: [UInt8] = []
+            rest = rest[(quote + 1)...]
+            while let byte = rest.popFirst(), byte != UInt8(ascii: "\"") {
+                let escaped: UInt8? = byte == UInt8(ascii: "\\") ? rest.popFirst() : nil
+                value.append(escaped == UInt8(ascii: "n") ? UInt8(ascii: "\n") : escaped ?? byte)
+            }
+            if isWanted { return String(decoding: value, as: UTF8.self) }
         }
-        if let position = counts.firstIndex(where: { $0.integration == integration }) { sum(&counts[position], number) }
+        return nil
     }
 }

@@ -1,49 +1,45 @@
 import ClusterHealth
 import RaftCore
 
-/// The leader's alerts about receivers: `QuorumReceiverFailing` for each integration, and `QuorumPagesFailing`.
+/// The leader's alerts about receivers.
 ///
-/// Alertmanager retries the second at the pager, so it tests the receiver for as long as it fires.
+/// - `QuorumReceiverFailing` tells people, once for each integration.
+/// - `QuorumPagesAtRisk` inhibits the heartbeat while any pager fails.
+/// - `QuorumPagesFailing` is a page that Alertmanager retries, so it tests a dead pager for as long as it fires.
+///
+/// One that fires, also from a former leader, lasts while there is any sign of its failure. A node that has only just started has seen no
+/// sign yet, so it waits for the quiet time.
 struct ReceiverRules: Sendable {
     private let sender: AlertSender
-    private var alarm: Alert?
-    /// When the first attempt to send the alarm has its result. Nil for a former leader's.
-    private var triedAt: MonotonicInstant?
-    /// When the alarm has last arrived at its first attempt. Any later success may be a warning's, or a repair.
-    private var refutedAt: MonotonicInstant?
-    /// From a former leader, about failures that this node has not seen.
-    private var inherited: [Alert] = []
-
-    /// Warnings can share the pager's counters. If only they fail, the alarm arrives, and must not page again at each of their retries.
-    private static let pause: Duration = .seconds(4 * 3_600)
-    /// From the end of `group_wait` until the counters have been read.
-    private static let attemptShows: Duration = .seconds(25)
+    private var firing: [Alert] = []
 
     init(_ sender: AlertSender) { self.sender = sender }
 
     mutating func adopt(_ found: [Alert]) {
-        let own: [Alert] = found.filter { $0.name == .receiverFailing || $0.name == .pagesFailing && alarm == nil }
-        inherited = LeaderAlerts.distinct(inherited + own)
+        let names: [Alert.Name?] = [.receiverFailing, .pagesAtRisk, .pagesFailing]
+        firing += found.filter { alert in names.contains(alert.name) && !firing.contains { $0.subject == alert.subject } }
     }
 
-    /// - Parameter newestPageAt: when the newest critical alert about anything else began to fire.
-    mutating func evaluate(_ findings: ReceiverFindings, newestPageAt: MonotonicInstant?, wall: WallTime, at now: MonotonicInstant)
-        -> [Alert]
-    {
-        let attempt: Duration = findings.pageWait + Self.attemptShows
-        let isPageOwed: Bool = newestPageAt.map { page in page + attempt <= now && findings.pagedAt.map { $0 < page } ?? true } ?? false
-        if alarm != nil, !findings.doSomePagesFail {
-            (alarm, refutedAt, triedAt) = (nil, triedAt.flatMap { now <= $0 ? findings.pagedAt : nil }, nil)
-        } else if alarm == nil, findings.doSomePagesFail, let former = inherited.first(where: { $0.name == .pagesFailing }) {
-            alarm = sender.pagesFailing.identified(by: former.labels["since"])
-        } else if alarm == nil, findings.doAllPagesFail, isPageOwed || refutedAt.map({ $0 + Self.pause <= now }) ?? true {
-            (alarm, triedAt) = (sender.pagesFailing.identified(by: wall.alertLabel), now + attempt)
+    mutating func evaluate(_ findings: ReceiverFindings, wall: WallTime, at now: MonotonicInstant) -> [Alert] {
+        let kept: [Alert] = firing.filter { lasts($0, findings, wall: wall, at: now) }
+        var own: [Alert] = findings.failures.map(sender.receiverFailing)
+        if findings.doesAPagerFail(by: { $0.acute?.isFailing == true }) { own.append(sender.pagesAtRisk) }
+        if !kept.contains(where: { $0.name == .pagesFailing }), findings.isPageLost(at: now) {
+            own.append(sender.pagesFailing.identified(by: wall.alertLabel))
         }
-        let own: [Alert] = findings.failures.map(sender.receiverFailing) + (alarm.map { [$0] } ?? [])
-        inherited.removeAll { alert in
-            let hasWorked: Bool = alert.name == .pagesFailing ? findings.pagedAt != nil : findings.working.contains(alert.subject.member)
-            return hasWorked || !findings.mayHaveMissed || own.contains { $0.subject == alert.subject }
+        firing = own + kept.filter { alert in !own.contains { $0.subject == alert.subject } }
+        return firing
+    }
+
+    private func lasts(_ alert: Alert, _ findings: ReceiverFindings, wall: WallTime, at now: MonotonicInstant) -> Bool {
+        if alert.name == .pagesAtRisk { return findings.watched < findings.quietTime || findings.doesAPagerFail { $0.acute != nil } }
+        let isYoung: Bool = findings.watched < CounterHistory.warningLasts
+        if alert.name == .receiverFailing {
+            return isYoung
+                || findings.sites.flatMap(\.histories).contains { $0.key.integration == alert.subject.member && $0.lasting != nil }
         }
-        return own + inherited
+        let age: Duration = .milliseconds(alert.startWall?.age(at: wall) ?? 0)
+        let hasArrived: Bool = findings.pagedAt.map { now - $0 <= age + Courier.interval } ?? false
+        return !hasArrived && (isYoung || findings.sites.flatMap(\.defaultPagers).contains { $0?.lasting != nil })
     }
 }

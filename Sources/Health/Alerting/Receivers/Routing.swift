@@ -12,6 +12,7 @@ public struct Routing: Sendable {
         public var filter: LabelFilter = LabelFilter()
         public var receiver: String = ""
         public var groupWait: Duration = .seconds(30)
+        public var groupInterval: Duration = .seconds(300)
         public var repeatInterval: Duration = .seconds(4 * 3_600)
         public var continues: Bool = false
         public var children: [Route] = []
@@ -28,55 +29,62 @@ public struct Routing: Sendable {
             }
             return found.isEmpty ? [self] : found
         }
+
+        /// The routes at which an alert can end that has these labels, and any values for all others.
+        fileprivate func possibleLeaves(for known: [Target.Label]) -> [Route] {
+            guard filter.tests.allSatisfy({ known.value(of: $0.matcher.name).map($0.accepts) ?? true }) else { return [] }
+            var (found, isTaken): ([Route], Bool) = ([], false)
+            for child in children {
+                found += child.possibleLeaves(for: known)
+                guard child.filter.tests.allSatisfy({ known.value(of: $0.matcher.name).map($0.accepts) ?? false }) else { continue }
+                isTaken = true
+                if !child.continues { break }
+            }
+            return isTaken ? found : found + [self]
+        }
     }
 
     public struct Receiver: Equatable, Sendable {
         public let name: String
         /// As the counters call them, such as `slack`.
         public let integrations: [String]
+        /// Those with an item that has `send_resolved: false`.
+        let skippingResolves: [String]
 
-        public init(name: String, integrations: [String]) { (self.name, self.integrations) = (name, integrations) }
+        public init(name: String, integrations: [String], skippingResolves: [String] = []) {
+            (self.name, self.integrations, self.skippingResolves) = (name, integrations, skippingResolves)
+        }
+
+        func isCounted(by key: NotificationCounters.Key) -> Bool { integrations.contains(key.integration) && name == key.receiver ?? name }
     }
 
     public init(root: Route, receivers: [Receiver]) { (self.root, self.receivers) = (root, receivers) }
 
     /// The longest time between two notifications about one of these alerts, if nothing changes.
     public func repeatInterval(of alerts: [Alert]) -> Duration? {
-        alerts.flatMap { root.leaves(for: $0.labels) }.map(\.repeatInterval).max()
+        alerts.flatMap { root.leaves(for: $0.labels) }.filter(notifies).map(\.repeatInterval).max()
     }
 
     /// What it does with this cluster's alerts.
     public func roles(for sender: AlertSender) -> ReceiverRoles {
-        let paging: [Route] = root.leaves(for: sender.pagesFailing.labels)
+        let paging: [Route] = root.leaves(for: sender.pagesFailing.labels).filter(notifies)
+        let pages: [Alert.Name] = [.nodeDown, .noLeader, .mostServersDown, .serversUnwatched, .probersMissing]
+        // A target can have any label, and its own wins over a fixed one.
+        let certain: [Target.Label] = sender.alert(.serverDown, ["severity": "critical"]).labels.filter {
+            ["job", "cluster"].contains($0.name) || !sender.labels.contains($0)
+        }
+        let owning: [Route] =
+            (root.possibleLeaves(for: certain) + pages.flatMap { root.leaves(for: sender.alert($0, ["severity": "critical"]).labels) })
+            .filter(notifies)
         let watchdog: [Target.Label] = [Target.Label](["alertname": "QuorumWatchdog", "severity": "none"])
         // Routes without the watchdog's own send it to people, so only a receiver that takes no warnings counts.
         let switches: [String] =
             root.leaves(for: sender.heartbeat.labels).map(\.receiver)
             + root.leaves(for: watchdog).map(\.receiver).filter { $0 != root.receiver }
         return ReceiverRoles(
-            all: receivers, paging: paging.map(\.receiver), switches: switches, pageWait: paging.map(\.groupWait).max() ?? .zero)
-    }
-}
-
-/// Which of an Alertmanager's receivers page, and which feed a dead man's switch.
-public struct ReceiverRoles: Equatable, Sendable {
-    public let all: [Routing.Receiver]
-    /// Names of receivers.
-    let paging: [String]
-    let switches: [String]
-    let pageWait: Duration
-
-    public init(all: [Routing.Receiver], paging: [String], switches: [String], pageWait: Duration) {
-        (self.all, self.paging, self.switches, self.pageWait) = (all, paging, switches, pageWait)
+            all: receivers, paging: paging.map(\.receiver), owners: owning.map(\.receiver).distinct, switches: switches,
+            pageWait: paging.map(\.groupWait).max() ?? .zero, pageInterval: (paging + owning).map(\.groupInterval).max() ?? .zero)
     }
 
-    func integrations(of names: [String]) -> [String] { all.filter { names.contains($0.name) }.flatMap(\.integrations).distinct }
-
-    func receivers(with integration: String) -> [String] { all.filter { $0.integrations.contains(integration) }.map(\.name) }
-
-    /// Whether its counters mix heartbeats with people's notifications, so that a success says nothing about either.
-    func isShared(_ integration: String) -> Bool {
-        let users: [String] = receivers(with: integration)
-        return users.contains(where: switches.contains) && users.contains { !switches.contains($0) || paging.contains($0) }
-    }
+    private func notifies(_ route: Route) -> Bool { receivers.contains { $0.name == route.receiver && !$0.integrations.isEmpty } }
 }

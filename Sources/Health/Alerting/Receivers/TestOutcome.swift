@@ -12,28 +12,53 @@ public struct TestOutcome: Sendable {
     private struct Site: Sendable {
         var counters: NotificationCounters
         let roles: ReceiverRoles
-        let integrations: [String]
-        var worked: [String] = []
-        /// Successes that came too early to be sure that they were the test's.
-        var mayHaveWorked: [String] = []
-        var failures: [(integration: String, countsFrom: Duration)] = []
-        var elapsed: Duration = .zero
+        /// Where the test alert goes.
+        let keys: [NotificationCounters.Key]
+        var trials: [Trial] = []
 
-        var failing: [String] { failures.filter { $0.countsFrom <= elapsed }.map(\.integration).distinct }
-        var hasResult: Bool { integrations.allSatisfy { worked.contains($0) || failing.contains($0) } }
+        var isSent: Bool { keys.allSatisfy { key in trials.contains { $0.key.covers(key) && $0.mayHaveWorked } } }
+        var hasResult: Bool { keys.allSatisfy { key in trials.contains { $0.key.covers(key) && ($0.hasFailed || $0.hasPassed) } } }
+    }
+
+    /// What one counter has shown since the post.
+    private struct Trial: Sendable {
+        let key: NotificationCounters.Key
+        /// Whether it has a success, and one that came late enough to be the test's.
+        var mayHaveWorked: Bool = false
+        var hasWorked: Bool = false
+        var hasFailed: Bool = false
+        /// A notification from before the post can hang too. That of an earlier test keeps this one from being tried at all.
+        var isBlocked: Bool = false
+        var unfinished: Int64 = 0
+        /// When it fails, unless its notifications have succeeded by then.
+        var deadline: Duration?
+
+        var hasPassed: Bool { hasWorked && deadline == nil }
+
+        /// - Parameter isExact: false if `unfinished` can include a skipped resolve, as that of an earlier test.
+        mutating func take(_ change: NotificationCounters.Count, isExact: Bool, isDue: Bool, after elapsed: Duration) {
+            if change.successes > 0 { (mayHaveWorked, hasWorked) = (true, hasWorked || isDue) }
+            unfinished = max(0, unfinished + change.unfinished)
+            let isInFlight: Bool = unfinished > 0 && (isExact || change.successes == 0)
+            let allowed: Duration = change.failures > 0 ? TestOutcome.retrying : TestOutcome.hanging
+            (deadline, unfinished) = isInFlight ? (min(deadline ?? elapsed + allowed, elapsed + allowed), unfinished) : (nil, 0)
+            hasFailed = hasFailed || change.abandoned > 0 || deadline.map { $0 <= elapsed } == true
+        }
     }
 
     /// A second test waits for the `group_interval` of the first, and each peer for those before it.
     public static let timeout: Duration = .seconds(90)
     private static let retrying: Duration = .seconds(10)
+    /// Ends within `timeout` for a second test too.
+    private static let hanging: Duration = .seconds(25)
 
     /// - Parameter receivers: for each Alertmanager; nil where the alert will not leave.
     public init(_ before: [Inspection], receivers: [[String]?]) {
         self.before = before
         sites = zip(before, receivers).map { inspection, names in
             guard case .success(let counters) = inspection.counters, let roles = inspection.roles, let names else { return nil }
-            let integrations: [String] = roles.integrations(of: names)
-            return integrations.isEmpty ? nil : Site(counters: counters, roles: roles, integrations: integrations)
+            let keys: [NotificationCounters.Key] = roles.keys(of: names)
+            return keys.isEmpty ? nil : Site(counters: counters, roles: roles, keys: keys)
         }
     }
 
@@ -42,15 +67,15 @@ public struct TestOutcome: Sendable {
 
     public mutating func take(_ counters: NotificationCounters, from position: Int, after elapsed: Duration) {
         guard var site = sites[position] else { return }
-        for change in counters.changes(since: site.counters) where site.integrations.contains(change.integration) {
-            if change.failures > 0 { site.failures.append((change.integration, elapsed + (change.abandoned > 0 ? .zero : Self.retrying))) }
-            guard change.successes > 0 else { continue }
-            site.mayHaveWorked.append(change.integration)
-            if elapsed < site.roles.pageWait { continue }
-            site.worked.append(change.integration)
-            if change.abandoned == 0 { site.failures.removeAll { $0.integration == change.integration && elapsed < $0.countsFrom } }
+        for (total, change) in zip(counters.counts, counters.changes(since: site.counters))
+        where site.keys.contains(where: change.key.covers) {
+            let known: Int = site.trials.firstIndex { $0.key == change.key } ?? site.trials.count
+            let isExact: Bool = site.roles.finishesAll(change.key)
+            if known == site.trials.count { site.trials.append(Trial(key: change.key)) }
+            site.trials[known].take(change, isExact: isExact, isDue: elapsed >= site.roles.pageWait, after: elapsed)
+            site.trials[known].isBlocked = isExact && total.unfinished > 0 && !site.trials[known].mayHaveWorked
         }
-        (site.counters, site.elapsed) = (counters, elapsed)
+        site.counters = counters
         sites[position] = site
     }
 
@@ -61,14 +86,11 @@ public struct TestOutcome: Sendable {
             one.missingPeers = missing.isEmpty ? nil : missing.map { document.alertmanagers[$0].url }
             if case .failure(let cause) = before[position].counters, one.error == nil { one.countersError = cause.text }
             if let site = sites[position] {
-                let failing: [FailingReceiver] = site.failing.map {
-                    FailingReceiver(integration: $0, receivers: site.roles.receivers(with: $0))
-                }
-                let isSent: Bool = site.integrations.allSatisfy(site.mayHaveWorked.contains)
-                one.failingReceivers = failing.isEmpty ? nil : failing
-                one.testResult =
-                    !failing.isEmpty ? .failed : !site.hasResult && peer(of: position) != nil ? .peer : isSent ? .sent : .missing
-                let shared: [String] = site.integrations.filter(site.roles.isShared)
+                let isLeftToPeer: Bool = !site.hasResult && peer(of: position) != nil
+                let failed: [Trial] = site.trials.filter { $0.hasFailed || $0.isBlocked && !isLeftToPeer }
+                one.failingReceivers = failed.isEmpty ? nil : FailingReceiver.all(failed.map(\.key), roles: site.roles)
+                one.testResult = !failed.isEmpty ? .failed : isLeftToPeer ? .peer : site.isSent ? .sent : .missing
+                let shared: [String] = site.trials.map(\.key).filter(site.roles.isShared).map(\.integration).distinct
                 one.sharedIntegrations = shared.isEmpty ? nil : shared
             }
             document.alertmanagers[position] = one

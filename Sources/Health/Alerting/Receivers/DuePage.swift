@@ -1,0 +1,28 @@
+import ClusterHealth
+import RaftCore
+
+/// A critical alert that Alertmanager has routed to the default pagers, and has neither silenced nor inhibited.
+struct DuePage: Sendable {
+    /// By the cluster's clock. It follows from the outage's start, because an alert that is only posted again notifies nobody.
+    private let wall: WallTime
+    /// No later than its first notification.
+    let dueAt: MonotonicInstant
+    let listedAt: MonotonicInstant
+
+    /// An alert has its start to the second, and the last round is a second old.
+    static let precision: Duration = .seconds(2)
+
+    /// The newest of a list. Nil unless it is newer than `former`.
+    ///
+    /// - Parameter clock: the time of the last round.
+    init?(among listed: [ListedAlert], after former: DuePage?, pagers: [String], hold: Duration, clock: WallTime, at now: MonotonicInstant)
+    {
+        let pages: [Alert] = listed.filter { !$0.isSuppressed && $0.receivers.contains(where: pagers.contains) }.map(\.alert)
+        let times: [Int64] = pages.filter { $0.isCritical && $0.name != .pagesFailing }.compactMap { alert in
+            alert.startWall.map { $0.milliseconds + (alert.name?.isOutage == true ? hold.wholeNanoseconds / 1_000_000 : 0) }
+        }
+        guard let newest = times.max(), newest > former?.wall.milliseconds ?? .min else { return nil }
+        wall = WallTime(milliseconds: newest)
+        (dueAt, listedAt) = (now + .milliseconds(-wall.age(at: clock)), now)
+    }
+}

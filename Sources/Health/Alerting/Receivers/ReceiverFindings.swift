@@ -1,0 +1,80 @@
+import RaftCore
+import StatusDocuments
+
+/// What follows from the counters of all Alertmanagers together. Peers take turns, so a page is lost only if it fails at each.
+struct ReceiverFindings: Sendable {
+    let sites: [ReceiverSite]
+    /// Those that take this node's posts, and have somebody to page.
+    let paging: [ReceiverSite]
+    let newestPage: DuePage?
+    /// How long this process has been reading the counters.
+    let watched: Duration
+
+    /// For the waits of peers, and until the counters have been read.
+    private static let attemptShows: Duration = .seconds(25)
+
+    var failures: [ReceiverFailure] {
+        let all: [[FailingReceiver]] = sites.map(\.failing)
+        return all.joined().map(\.integration).distinct.map { integration in
+            let names: [String] = all.joined().filter { $0.integration == integration }.flatMap(\.receivers).distinct
+            return ReceiverFailure(
+                receiver: FailingReceiver(integration: integration, receivers: names),
+                alertmanagers: all.indices.filter { all[$0].contains { $0.integration == integration } })
+        }
+    }
+
+    var quietTime: Duration { sites.map(\.quietTime).max() ?? ReceiverSite.shortestQuietTime }
+
+    /// The last success of a receiver to which `QuorumPagesFailing` is routed.
+    var pagedAt: MonotonicInstant? { sites.flatMap(\.defaultPagers).compactMap { $0?.succeededAt }.max() }
+
+    /// Whether all of those receivers keep failing at every Alertmanager, and none has worked when that began or since.
+    var doAllPagesFail: Bool {
+        let pagedAt: MonotonicInstant? = pagedAt
+        return losesPages { counter in
+            guard let streak = counter.acute, streak.isFailing else { return false }
+            // Of two URLs that share a counter, the healthy one may respond a read before the dead one.
+            return pagedAt.map { $0 + Courier.interval * 2 < streak.since } ?? true
+        }
+    }
+
+    /// Whether one pager or owner has a sign of failure at every Alertmanager that notifies it, and no Alertmanager is without one.
+    func doesAPagerFail(by hasSign: (CounterHistory) -> Bool) -> Bool {
+        let failing: [[NotificationCounters.Key]] = paging.map { $0.pagers.filter(hasSign).map(\.key) }
+        guard !failing.contains(where: \.isEmpty) else { return false }
+        return failing.joined().contains { key in
+            zip(paging, failing).allSatisfy { site, own in
+                site.roles?.mayPage(key) == false || own.contains { $0.covers(key) || key.covers($0) }
+            }
+        }
+    }
+
+    /// Whether the newest page has had its turn, has failed everywhere, and no pager has succeeded since it was due.
+    func isPageLost(at now: MonotonicInstant) -> Bool {
+        guard let page = newestPage else { return false }
+        // A page that joins a group waits for that group's next notification.
+        let wait: Duration = sites.compactMap(\.roles).map { max($0.pageWait, $0.pageInterval) }.max() ?? .zero
+        let triedAt: MonotonicInstant = page.listedAt + wait + Self.attemptShows
+        let isUndecided: Bool = triedAt <= now && now <= triedAt + quietTime * 2
+        let mayHaveArrived: Bool = sites.contains { site in
+            page.dueAt + DuePage.precision < site.knownSince
+                || site.pagers.contains { $0.succeededAt.map { page.dueAt <= $0 + DuePage.precision } ?? false }
+        }
+        guard isUndecided, !mayHaveArrived else { return false }
+        return losesPages { counter in
+            let hasFailed: Bool = counter.lasting.map { page.dueAt <= $0.lastAt && $0.since <= triedAt + wait } ?? false
+            // Without a streak, Alertmanager has given up, because the outage ended before the next attempt.
+            let awaitsRetry: Bool = counter.acute?.isFailing == false
+            return hasFailed && !awaitsRetry
+        }
+    }
+
+    private func losesPages(by hasSign: (CounterHistory) -> Bool) -> Bool {
+        !paging.isEmpty && paging.allSatisfy { $0.losesPages(by: hasSign) }
+    }
+}
+
+struct ReceiverFailure: Sendable {
+    let receiver: FailingReceiver
+    let alertmanagers: [Int]
+}

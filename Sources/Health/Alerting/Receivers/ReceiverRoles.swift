@@ -1,0 +1,42 @@
+/// Which of an Alertmanager's receivers page, and which feed a dead man's switch.
+public struct ReceiverRoles: Equatable, Sendable {
+    public let all: [Routing.Receiver]
+    /// The names of the default pagers, which get `QuorumPagesFailing`.
+    let paging: [String]
+    /// The names of those that get the page about a target or member with some labels.
+    let owners: [String]
+    let switches: [String]
+    /// The longest `group_wait` of the default pagers, and the longest `group_interval` of any page.
+    let pageWait: Duration
+    let pageInterval: Duration
+
+    public init(all: [Routing.Receiver], paging: [String], owners: [String], switches: [String], pageWait: Duration, pageInterval: Duration)
+    {
+        (self.all, self.paging, self.owners, self.switches) = (all, paging, owners, switches)
+        (self.pageWait, self.pageInterval) = (pageWait, pageInterval)
+    }
+
+    /// One for each integration of each of these receivers.
+    func keys(of names: [String]) -> [NotificationCounters.Key] {
+        all.filter { names.contains($0.name) }.flatMap { receiver in
+            receiver.integrations.map { NotificationCounters.Key(integration: $0, receiver: receiver.name) }
+        }
+    }
+
+    func receivers(of key: NotificationCounters.Key) -> [Routing.Receiver] { all.filter { $0.isCounted(by: key) } }
+
+    func mayPage(_ key: NotificationCounters.Key) -> Bool {
+        receivers(of: key).contains { paging.contains($0.name) || owners.contains($0.name) }
+    }
+
+    /// Whether each notification of a counter ends in a success or a failure, so that any other is still in flight.
+    func finishesAll(_ key: NotificationCounters.Key) -> Bool {
+        !receivers(of: key).contains { $0.skippingResolves.contains(key.integration) }
+    }
+
+    /// Whether a counter mixes heartbeats with people's notifications.
+    func isShared(_ key: NotificationCounters.Key) -> Bool {
+        let users: [String] = receivers(of: key).map(\.name)
+        return users.contains(where: switches.contains) && users.contains { !switches.contains($0) || paging.contains($0) }
+    }
+}

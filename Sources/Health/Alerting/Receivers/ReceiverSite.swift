@@ -1,0 +1,83 @@
+import RaftCore
+import StatusDocuments
+
+/// What a node knows of the receivers of one Alertmanager.
+struct ReceiverSite: Sendable {
+    /// These two are the last that could be read.
+    private(set) var counters: NotificationCounters?
+    private(set) var roles: ReceiverRoles?
+    private(set) var unread: Trouble?
+    private(set) var histories: [CounterHistory] = []
+    /// A page may have succeeded before this time without this node's knowledge.
+    private(set) var knownSince: MonotonicInstant
+    private var readAt: MonotonicInstant
+
+    static let shortestQuietTime: Duration = .seconds(90)
+
+    init(at now: MonotonicInstant) { (knownSince, readAt) = (now, now) }
+
+    /// - Parameter isSteady: whether Alertmanager has been taking posts, so that a failed read is no restart.
+    mutating func take(_ inspection: Inspection, isSteady: Bool, at now: MonotonicInstant) {
+        roles = inspection.roles ?? roles
+        switch inspection.counters {
+        case .failure(let cause):
+            unread = Trouble(cause.text, since: now, after: unread)
+            if isSteady, unread?.lasting(at: now) != nil { (counters, histories) = (nil, []) }
+        case .success(let read):
+            take(read, at: now)
+            (counters, unread, readAt) = (read, nil, now)
+        }
+        let quietTime: Duration = quietTime
+        histories = histories.filter { roles?.receivers(of: $0.key).isEmpty != true }.suffix(NotificationCounters.maximumCounts)
+        for position in histories.indices { histories[position].expire(quietTime: quietTime, at: now) }
+    }
+
+    /// Long enough for the next attempt of a page that was refused.
+    var quietTime: Duration { max(Self.shortestQuietTime, (roles?.pageInterval ?? .zero) + .seconds(30)) }
+
+    var failing: [FailingReceiver] {
+        FailingReceiver.all(histories.filter { $0.lasting?.isFailing == true }.map(\.key), roles: roles)
+    }
+
+    /// The counters that include a pager or an owner. Without the configuration, any may.
+    var pagers: [CounterHistory] { histories.filter { roles?.mayPage($0.key) ?? true } }
+
+    /// The counters through which `QuorumPagesFailing` leaves, with nil for one that has counted nothing.
+    var defaultPagers: [CounterHistory?] {
+        (roles.map { $0.keys(of: $0.paging) } ?? []).map { key in histories.last { $0.key.covers(key) } }
+    }
+
+    /// Whether all of `defaultPagers` have a sign of failure. The failures of a counter that includes heartbeats may be theirs.
+    func losesPages(by hasSign: (CounterHistory) -> Bool) -> Bool {
+        let all: [CounterHistory?] = defaultPagers
+        return !all.isEmpty && all.allSatisfy { $0.map { hasSign($0) && roles?.isShared($0.key) == false } ?? false }
+    }
+
+    private mutating func take(_ read: NotificationCounters, at now: MonotonicInstant) {
+        let isContinued: Bool = counters.map(read.continues) ?? false
+        let changes: [NotificationCounters.Count]? = counters.map(read.changes)
+        for position in histories.indices where !isContinued { histories[position].begin(leftOver: 0) }
+        for (number, count) in read.counts.enumerated() {
+            let position: Int = histories.firstIndex { $0.key == count.key } ?? histories.count
+            if position == histories.count { histories.append(CounterHistory(count.key)) }
+            if !isContinued, read.hasOutlivedReload(count.key, after: counters) { histories[position].begin(leftOver: count.unfinished) }
+            if let changes {
+                histories[position].take(changes[number], after: readAt, at: now)
+            } else if count.successes > 0, roles?.mayPage(count.key) ?? true {
+                knownSince = now
+            }
+            if roles?.finishesAll(count.key) == true { histories[position].take(unfinished: count.unfinished, at: now) }
+        }
+    }
+}
+
+extension FailingReceiver {
+    /// One for each integration of these counters.
+    static func all(_ keys: [NotificationCounters.Key], roles: ReceiverRoles?) -> [FailingReceiver] {
+        keys.map(\.integration).distinct.map { integration in
+            let own: [NotificationCounters.Key] = keys.filter { $0.integration == integration }
+            let names: [String]? = roles?.all.filter { own.contains(where: $0.isCounted) }.map(\.name)
+            return FailingReceiver(integration: integration, receivers: names ?? own.compactMap(\.receiver))
+        }
+    }
+}

@@ -1,0 +1,61 @@
+import Alerting
+import ClusterHealth
+
+/// An outage that has paged ends with a true resolve, judged by what the receivers got.
+struct ResolveChecks {
+    enum Premise: CaseIterable {
+        case resolvedAfterReboot, resolvedAfterCrashLoop
+    }
+
+    private(set) var violations: [String] = []
+    private(set) var reached: Set<Premise> = []
+    /// For each Alertmanager and group: the outages of its last notification, and when that left.
+    private var open: [[[String]: (alerts: [Alert], at: Int64)]] = [[:], [:]]
+    private var counted: [Int] = [0, 0]
+    /// When a target was last off the list, which is a stated limit.
+    private var removedAt: [String: Int64] = [:]
+
+    /// For a read of all alerts, a resolve that is dated back further, and `group_interval`.
+    private static let settling: Int64 = 160_000
+
+    mutating func look(at world: DeliverySimulation) {
+        for target in world.targets where !target.isListed { removedAt[target.name] = world.now }
+        for (position, server) in world.servers.enumerated() {
+            for notification in server.model.notifier.sent[counted[position]...] { take(notification, from: position, world) }
+            counted[position] = server.model.notifier.sent.count
+            guard let node = world.leader.map({ world.nodes[$0] }), !node.isCutOff, server.condition == .healthy,
+                server.model.notifier.failing.isEmpty,
+                world.now - max(server.changedAt, node.changedAt, world.leaderSince, world.receiversChangedAt) > Self.settling
+            else { continue }
+            for (group, last) in open[position] where last.alerts.allSatisfy({ isOwed($0, notifiedAt: last.at, world) }) {
+                violations.append(
+                    "at \(world.now / 1_000) s: Alertmanager \(position) never resolves \(last.alerts.map { $0["member"] }) of \(group)")
+            }
+        }
+    }
+
+    private mutating func take(_ notification: NotifierModel.Notification, from position: Int, _ world: DeliverySimulation) {
+        for alert in notification.resolved {
+            guard let subject = world.subject(of: alert), let start = world.outage(of: alert) else { continue }
+            // Only a later page may follow a resolve that says "down".
+            let isTrue: Bool = alert.annotations["outcome"] == "down" ? subject.lastPagedOutage > start : subject.downSince != start
+            if !isTrue { violations.append("at \(world.now / 1_000) s: a false resolve: \(alert.annotations["resolution"])") }
+            if subject.changedAt == world.rebootedAt { reached.insert(.resolvedAfterReboot) }
+            if subject.crashedAt > start, alert.annotations["outcome"] == "recovered" { reached.insert(.resolvedAfterCrashLoop) }
+        }
+        let outages: [Alert] = notification.firing.filter { world.subject(of: $0) != nil }
+        open[position][notification.group] = outages.isEmpty ? nil : (outages, world.now)
+    }
+
+    private func isOwed(_ alert: Alert, notifiedAt: Int64, _ world: DeliverySimulation) -> Bool {
+        guard let subject = world.subject(of: alert), let start = world.outage(of: alert) else { return false }
+        let isExcused: Bool = [removedAt, world.receipts.silencedAt].contains { $0[subject.name] ?? -1 >= start }
+        return !isExcused && subject.downSince != start && world.now - max(subject.changedAt, notifiedAt) > Self.settling
+    }
+}
+
+extension DeliverySimulation {
+    fileprivate func subject(of alert: Alert) -> Subject? {
+        alert.name == .serverDown || alert.name == .nodeDown ? (targets + members).first { $0.name == alert["member"] } : nil
+    }
+}
