@@ -6,8 +6,12 @@ static const char ciphers[] = "ECDHE+AES128+AESGCM:ECDHE+AESGCM:ECDHE+CHACHA20:E
                               "AES128-GCM-SHA256:AES256-GCM-SHA384:AES128-SHA:AES256-SHA";
 static const char signatures[] = "ECDSA+SHA256:rsa_pss_rsae_sha256:RSA+SHA256:ECDSA+SHA384:rsa_pss_rsae_sha384:RSA+SHA384:"
                                  "ECDSA+SHA512:rsa_pss_rsae_sha512:RSA+SHA512:ed25519:RSA+SHA1";
-/// OpenSSL 3.5 would add a post-quantum key, with which a hello no longer fits into one packet.
-static const char curves[] = "X25519:P-256:P-384:P-521";
+#define CURVES "X25519:P-256:P-384:P-521"
+/// OpenSSL has these from 3.5 on. They come last, so a hello has such a key only when the server asks: it does not fit into one packet.
+#define POST_QUANTUM_GROUPS "X25519MLKEM768:SecP256r1MLKEM768:SecP384r1MLKEM1024"
+
+/// As in Go. OpenSSL's default is 100 KiB.
+enum { MAXIMUM_SERVER_CHAIN_BYTES = 256 << 10 };
 
 static int check_peer(X509_STORE_CTX *check, void *argument) {
     const quorum_context *context = argument;
@@ -20,8 +24,8 @@ static int check_peer(X509_STORE_CTX *check, void *argument) {
         return session->verdict == VERDICT_ACCEPTED;
     }
     // A server's curves are for the key exchange, which is settled by now. TLS 1.2 would hold the client's certificate to them too.
-    if (SSL_is_server(ssl) && SSL_version(ssl) < TLS1_3_VERSION && !SSL_set1_groups_list(ssl, curves)) return 0;
-    return context->accepts_any_certificate || quorum_openssl_verify(check) == X509_V_OK;
+    if (SSL_is_server(ssl) && SSL_version(ssl) < TLS1_3_VERSION && !SSL_set1_groups_list(ssl, CURVES)) return 0;
+    return context->accepts_any_certificate || quorum_verify_peer(context, ssl, check);
 }
 
 /// OpenSSL declines a renegotiation with a mere warning, after which both sides may wait forever.
@@ -52,12 +56,14 @@ static bool configure_server(SSL_CTX *ssl) {
     SSL_CTX_set_alpn_select_cb(ssl, choose_protocol, NULL);
     // Without a name for its sessions, a server that asks for certificates fails each resumption.
     return SSL_CTX_set_session_id_context(ssl, name, sizeof name) && SSL_CTX_set_num_tickets(ssl, 1)
-           && SSL_CTX_set_tlsext_ticket_key_evp_cb(ssl, quorum_use_ticket_key);
+           && SSL_CTX_set_tlsext_ticket_key_evp_cb(ssl, quorum_use_ticket_key)
+           && SSL_CTX_set_session_ticket_cb(ssl, NULL, quorum_check_ticket, SSL_CTX_get_app_data(ssl));
 }
 
 static void configure_client(SSL_CTX *ssl) {
     // A resumed session would not show the certificate. The other two are for old servers and load balancers.
     SSL_CTX_set_options(ssl, SSL_OP_NO_TICKET | SSL_OP_LEGACY_SERVER_CONNECT | SSL_OP_TLSEXT_PADDING);
+    SSL_CTX_set_max_cert_list(ssl, MAXIMUM_SERVER_CHAIN_BYTES);
     SSL_CTX_set_cert_cb(ssl, note_certificate_request, NULL);
     // Without this mode, the result of check_peer is ignored.
     SSL_CTX_set_verify(ssl, SSL_VERIFY_PEER, NULL);
@@ -76,7 +82,8 @@ static bool configure(quorum_context *context, uint16_t minimum, uint16_t maximu
     if (context->role != QUORUM_ROLE_SERVER) configure_client(ssl);
     return SSL_CTX_set_app_data(ssl, context) && SSL_CTX_set_min_proto_version(ssl, minimum) && SSL_CTX_set_max_proto_version(ssl, maximum)
            && SSL_CTX_set_ciphersuites(ssl, tls13_ciphers) && SSL_CTX_set_cipher_list(ssl, ciphers)
-           && SSL_CTX_set1_sigalgs_list(ssl, signatures) && SSL_CTX_set1_groups_list(ssl, curves)
+           && SSL_CTX_set1_sigalgs_list(ssl, signatures)
+           && (SSL_CTX_set1_groups_list(ssl, CURVES ":" POST_QUANTUM_GROUPS) || SSL_CTX_set1_groups_list(ssl, CURVES))
            && (context->role != QUORUM_ROLE_SERVER || configure_server(ssl));
 }
 
@@ -94,6 +101,7 @@ quorum_context *quorum_context_new(int role, uint16_t minimum, uint16_t maximum,
 
 void quorum_context_free(quorum_context *context) {
     SSL_CTX_free(context->ssl);
+    sk_X509_pop_free(context->authorities, X509_free);
     pthread_mutex_destroy(&context->lock);
     OPENSSL_cleanse(&context->ticket_key, sizeof context->ticket_key);
     free(context);
@@ -116,17 +124,6 @@ int quorum_context_set_identity(quorum_context *context, const uint8_t *chain, s
     X509_free(leaf);
     sk_X509_pop_free(certificates, X509_free);
     return result;
-}
-
-bool quorum_context_trust(quorum_context *context, const uint8_t *pem, size_t count) {
-    quorum_openssl_begin();
-    STACK_OF(X509) *certificates = quorum_openssl_read_certificates(pem, count);
-    bool is_added = sk_X509_num(certificates) > 0;
-    for (int index = 0; is_added && index < sk_X509_num(certificates); index++) {
-        is_added = X509_STORE_add_cert(SSL_CTX_get_cert_store(context->ssl), sk_X509_value(certificates, index));
-    }
-    sk_X509_pop_free(certificates, X509_free);
-    return is_added;
 }
 
 void quorum_context_ask_for_certificate(quorum_context *context, bool is_required, bool is_verified) {

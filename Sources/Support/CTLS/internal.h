@@ -19,6 +19,7 @@ struct quorum_context {
     SSL_CTX *ssl;
     int role;
     bool accepts_any_certificate;
+    STACK_OF(X509) *authorities;
     int64_t ticket_key_seconds;
     /// Guards the two fields below.
     pthread_mutex_t lock;
@@ -43,6 +44,13 @@ struct quorum_session {
 BIO *quorum_session_new_bio(quorum_session *session);
 
 int quorum_use_ticket_key(SSL *ssl, uint8_t *name, uint8_t *iv, EVP_CIPHER_CTX *cipher, EVP_MAC_CTX *mac, int is_issuing);
+
+/// Records in the session, and so in all its tickets, when the first certificate of the client's verified path expires.
+bool quorum_limit_tickets(SSL *ssl, const STACK_OF(X509) *path);
+SSL_TICKET_RETURN quorum_check_ticket(SSL *ssl, SSL_SESSION *session, const uint8_t *name, size_t count, SSL_TICKET_STATUS status, void *);
+
+/// Verifies a peer's chain by the context's CAs. A refusal's cause is the error of `check`.
+bool quorum_verify_peer(const quorum_context *context, SSL *ssl, X509_STORE_CTX *check);
 
 /// Threads may share it, and it is never freed. It is NULL, which means the default context, after a failure and beyond OpenSSL 3.0.
 OSSL_LIB_CTX *quorum_lean_library(void);

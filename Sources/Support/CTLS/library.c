@@ -20,7 +20,23 @@ void quorum_openssl_begin(void) {
 }
 
 BIO *quorum_openssl_source(const void *bytes, size_t count) {
-    return count > INT_MAX ? NULL : BIO_new_mem_buf(count == 0 ? "" : bytes, (int)count);
+    const char *text = bytes;
+    BIO *source = count > INT_MAX ? NULL : BIO_new(BIO_s_mem());
+    if (source == NULL) return NULL;
+    BIO_set_mem_eof_return(source, 0);
+    int is_blank = 1;
+    for (size_t start = 0, end = 1; end <= count; end++) {
+        char last = text[end - 1];
+        is_blank = is_blank && (last == ' ' || last == '\t' || last == '\r' || last == '\n');
+        if (last != '\n' && end < count) continue;
+        if (!is_blank && BIO_write(source, text + start, (int)(end - start)) <= 0) {
+            BIO_free(source);
+            return NULL;
+        }
+        start = end;
+        is_blank = 1;
+    }
+    return source;
 }
 
 int quorum_openssl_no_password(char *buffer, int size, int is_writing, void *context) {
@@ -64,4 +80,14 @@ int quorum_openssl_seconds(const ASN1_TIME *time, int64_t *seconds) {
     if (time == NULL || ASN1_TIME_to_tm(time, &parts) != 1) return 0;
     *seconds = timegm(&parts);
     return 1;
+}
+
+int64_t quorum_openssl_earliest_expiry(const STACK_OF(X509) *certificates) {
+    int64_t earliest = 0;
+    for (int index = 0; index < sk_X509_num(certificates); index++) {
+        int64_t expiry = 0;
+        quorum_openssl_seconds(X509_get0_notAfter(sk_X509_value(certificates, index)), &expiry);
+        if (index == 0 || expiry < earliest) earliest = expiry;
+    }
+    return earliest;
 }

@@ -97,6 +97,11 @@ const char *quorum_session_error(const quorum_session *session) {
     return text == NULL ? "unknown error" : text;
 }
 
+bool quorum_session_is_inside_record(const quorum_session *session) {
+    // A complete header is no longer pending, and the state is then "read body".
+    return SSL_has_pending(session->ssl) || strcmp(SSL_rstate_string(session->ssl), "RB") == 0;
+}
+
 bool quorum_session_was_asked_for_certificate(const quorum_session *session) { return session->was_asked_for_certificate; }
 
 uint16_t quorum_session_version(const quorum_session *session) { return (uint16_t)SSL_version(session->ssl); }

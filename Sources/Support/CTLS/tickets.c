@@ -1,5 +1,6 @@
-// OpenSSL would keep one key for session tickets as long as the process runs. That key could decrypt all recorded TLS 1.2, and a client
-// could resume from ticket to ticket long after its certificate has expired. So the key is replaced, which ends all tickets.
+// How long a session ticket holds: until its key is replaced, or a certificate of its client expires.
+//
+// OpenSSL would keep one key as long as the process runs, and that key could decrypt all recorded TLS 1.2.
 #include "internal.h"
 
 #include <time.h>
@@ -37,4 +38,28 @@ int quorum_use_ticket_key(SSL *ssl, uint8_t *name, uint8_t *iv, EVP_CIPHER_CTX *
     OPENSSL_cleanse(&key, sizeof key);
     // Clients use a ticket of TLS 1.3 only once.
     return !is_used ? NO_TICKET : !is_issuing && SSL_version(ssl) == TLS1_3_VERSION ? USED_AND_RENEWED : USED;
+}
+
+bool quorum_limit_tickets(SSL *ssl, const STACK_OF(X509) *path) {
+    int64_t expiry = quorum_openssl_earliest_expiry(path);
+    return SSL_SESSION_set1_ticket_appdata(SSL_get_session(ssl), &expiry, sizeof expiry);
+}
+
+static bool has_expired(SSL_SESSION *session) {
+    void *recorded = NULL;
+    size_t count = 0;
+    int64_t expiry = 0;
+    if (SSL_SESSION_get0_ticket_appdata(session, &recorded, &count) && count == sizeof expiry) memcpy(&expiry, recorded, count);
+    return time(NULL) >= expiry;
+}
+
+/// A resumption verifies nothing. Ignoring the ticket leads to a full handshake, in which the client may show a renewed certificate.
+SSL_TICKET_RETURN quorum_check_ticket(
+    SSL *ssl, SSL_SESSION *session, const uint8_t *name, size_t count, SSL_TICKET_STATUS status, void *argument) {
+    (void)ssl, (void)name, (void)count;
+    const quorum_context *context = argument;
+    if (status != SSL_TICKET_SUCCESS && status != SSL_TICKET_SUCCESS_RENEW) return SSL_TICKET_RETURN_IGNORE_RENEW;
+    bool was_verified = !context->accepts_any_certificate && SSL_SESSION_get0_peer(session) != NULL;
+    if (was_verified && has_expired(session)) return SSL_TICKET_RETURN_IGNORE_RENEW;
+    return status == SSL_TICKET_SUCCESS ? SSL_TICKET_RETURN_USE : SSL_TICKET_RETURN_USE_RENEW;
 }

@@ -79,7 +79,9 @@ int quorum_openssl_verify(X509_STORE_CTX *check) {
     if (X509_get_ext_by_NID(X509_STORE_CTX_get0_cert(check), NID_subject_alt_name, -1) >= 0) {
         X509_VERIFY_PARAM_set_hostflags(X509_STORE_CTX_get0_param(check), X509_CHECK_FLAG_NEVER_CHECK_SUBJECT);
     }
-    if (X509_verify_cert(check) == 1) {
+    // A CA may demand that the path has a policy. OpenSSL ignores that unless it is told which policies will do.
+    X509_STORE_CTX_set_flags(check, X509_V_FLAG_POLICY_CHECK);
+    if (X509_VERIFY_PARAM_add0_policy(X509_STORE_CTX_get0_param(check), OBJ_nid2obj(NID_any_policy)) && X509_verify_cert(check) == 1) {
         const STACK_OF(X509) *path = X509_STORE_CTX_get0_chain(check);
         int error = check_algorithms(path);
         X509_STORE_CTX_set_error(check, error == X509_V_OK ? check_wildcards(path) : error);

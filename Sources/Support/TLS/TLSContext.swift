@@ -28,6 +28,7 @@ import CTLS
         case .verifiedIfGiven: askForCertificate(isRequired: false, isVerified: true)
         case .verified: askForCertificate(isRequired: true, isVerified: true)
         }
+        if settings.role == .server, settings.chain != nil { try checkHandshake() }
     }
 
     deinit { unsafe quorum_context_free(handle) }
@@ -36,7 +37,9 @@ import CTLS
         let key: [UInt8] = settings.key
         let identity: Int? = settings.chain.map { unsafe Int(quorum_context_set_identity(handle, $0, $0.count, key, key.count)) }
         if identity == QUORUM_IDENTITY_NO_CERTIFICATE { throw .noCertificate }
-        if let pem = settings.authorities, unsafe !quorum_context_trust(handle, pem, pem.count) { throw .noAuthority }
+        if let pem = settings.authorities, unsafe !quorum_context_trust(handle, pem, pem.count, settings.trustsIntermediates) {
+            throw .noAuthority
+        }
         switch identity {
         case nil, QUORUM_IDENTITY_SET: return
         case QUORUM_IDENTITY_NO_KEY: throw .unusableKey
@@ -59,6 +62,32 @@ import CTLS
         for curve in settings.curves where !curves.contains(curve.rawValue) { curves.append(curve.rawValue) }
         if !curves.isEmpty, unsafe !quorum_context_set_curves(handle, curves.joined(separator: ":")) {
             throw .refused("the curves are not supported")
+        }
+    }
+
+    /// OpenSSL loads keys that it then cannot use, such as one for RSA-PSS, or an RSA key beside only ECDSA suites.
+    private func checkHandshake() throws(TLSSettingsError) {
+        for version in [TLSVersion.tls13, .tls12] {
+            var settings: TLSSettings = TLSSettings(role: .client)
+            (settings.minimumVersion, settings.maximumVersion, settings.peerCertificates) = (.tls10, version, .none)
+            if showsCertificate(to: try TLSContext(settings)) { return }
+        }
+        throw .refused("its key fits no handshake with these TLS settings; allowed: RSA, ECDSA with P-256, P-384 or P-521, and Ed25519")
+    }
+
+    private func showsCertificate(to context: TLSContext) -> Bool {
+        do throws(TLSError) {
+            let (client, server): (TLSSession, TLSSession) = (try TLSSession(context), try TLSSession(self))
+            var plain: [UInt8] = []
+            try client.decrypt([], into: &plain)
+            // The server may ask for a second hello, with another curve.
+            for _ in 0..<2 where client.serverChain.isEmpty {
+                try server.decrypt(client.takeOutput()[...], into: &plain)
+                try client.decrypt(server.takeOutput()[...], into: &plain)
+            }
+            return !client.serverChain.isEmpty
+        } catch {
+            return false
         }
     }
 

@@ -97,6 +97,9 @@ import CTLS
     /// All certificates that a client has received, in DER, one after the other.
     public var serverChain: [UInt8] { unsafe encoded(by: quorum_session_server_chain) ?? [] }
 
+    /// Whether the peer's bytes so far end in the middle of a record.
+    public var isInsideRecord: Bool { unsafe !hasEnded && quorum_session_is_inside_record(handle) }
+
     public var wasAskedForCertificate: Bool { unsafe quorum_session_was_asked_for_certificate(handle) }
 
     public var version: TLSVersion? { unsafe isEstablished ? TLSVersion(rawValue: quorum_session_version(handle)) : nil }

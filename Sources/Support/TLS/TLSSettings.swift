@@ -7,6 +7,8 @@ public struct TLSSettings: Sendable {
     public var key: [UInt8] = []
     /// The only trusted CAs, as PEM. The system's never count.
     public var authorities: [UInt8]?
+    /// Whether a certificate of `authorities` counts without its root, as in Go.
+    public var trustsIntermediates: Bool = false
     /// By default a client verifies, and a server asks for no certificate. Names are for the caller to check.
     public var peerCertificates: PeerCertificates
     public var minimumVersion: TLSVersion = .tls12

@@ -16,6 +16,7 @@ import CRequestParser
     private var fieldName: String = ""
     private var headBytes: Int = 0
     private var hasHead: Bool = false
+    private var awaitsContinue: Bool = false
     private var refusal: Int?
 
     package enum Outcome: Equatable {
@@ -46,6 +47,9 @@ import CRequestParser
         if unparsed.isEmpty { unparsed = bytes[...] } else { unparsed += bytes }
     }
 
+    /// True once for a request whose client holds its body back until it gets status 100. Source: RFC 9110, §10.1.1.
+    func takeExpectation() -> Bool { exchange(&awaitsContinue, with: false) }
+
     package func next() -> Outcome {
         if let refusal { return .refused(status: refusal) }
         // Source: RFC 9112, §2.2.
@@ -65,8 +69,9 @@ import CRequestParser
                 // What follows a request for another protocol may be in that protocol.
                 request.keepsAlive = step.keeps_alive && request.fields["upgrade"].isEmpty && request.method != "CONNECT"
                 if let status = framingRefusal(isChunked: step.is_chunked) { return refuse(status) }
+                awaitsContinue = !isHTTP10 && request.fields["expect"].contains { $0.lowercased() == "100-continue" }
             case QUORUM_REQUEST_END:
-                defer { (request, headBytes, hasHead) = (IncomingRequest(), 0, false) }
+                defer { (request, headBytes, hasHead, awaitsContinue) = (IncomingRequest(), 0, false, false) }
                 return .request(request)
             default: return refuse(400)
             }

@@ -110,6 +110,7 @@ final class WebConnection {
     private func readRequest() {
         switch reader.next() {
         case .incomplete:
+            if reader.takeExpectation() { stream.send(Array("HTTP/1.1 100 Continue\r\n\r\n".utf8)) }
             if reader.hasBegun { state.bytesArrived(now: MonotonicClock.now) }
             stream.isPaused = false
         case .refused(let status): refuse(status: status)

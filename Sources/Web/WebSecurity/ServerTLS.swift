@@ -37,6 +37,7 @@ public struct ServerTLS: Sendable {
         settings.chain = tls.certificate.bytes
         settings.key = tls.key.bytes
         settings.authorities = tls.clientAuthority?.bytes
+        settings.trustsIntermediates = true
         settings.peerCertificates = peerCertificates(tls.clientCertificates)
         // The suites of TLS 1.3 cannot be chosen. Whoever lists only those wants no older version.
         settings.cipherSuites = tls.cipherSuites.filter { $0.contains("_WITH_") }

@@ -8,13 +8,15 @@ import signal
 import socket
 import ssl
 import subprocess
+import time
 from collections import namedtuple
-from datetime import datetime
+from datetime import UTC, datetime, timedelta
 
 import pytest
 from cryptography import x509
+from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.hazmat.primitives.hashes import SHA256
-from cryptography.hazmat.primitives.serialization import Encoding, load_pem_private_key
+from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat, load_pem_private_key
 from hellos import DHE_SUITES, ECDHE_SUITES, HANDSHAKE_FAILURE, response_to
 from programs import eventually, samples
 
@@ -67,6 +69,9 @@ def pki(tmp_path_factory):
         issue(name, *alternative_names(names))
     host = alternative_names(NAMED["host"])
     issue("rsa", *host, key="rsa.key")
+    for name, algorithm in {"pss": "RSA-PSS", "ed448": "ED448", "koblitz": "EC -pkeyopt ec_paramgen_curve:secp256k1"}.items():
+        openssl("genpkey", "-out", f"{name}.key", "-algorithm", *algorithm.split())
+        issue(name, *host, key=f"{name}.key")
     issue("sha1", *host, "-sha1")
     issue("md5", *host, "-md5")
     issue("foreign", *host, ca="other-ca")
@@ -77,6 +82,19 @@ def pki(tmp_path_factory):
     expired = x509.CertificateBuilder(leaf.issuer, leaf.subject, leaf.public_key(), 1, datetime(2001, 1, 1), datetime(2002, 1, 1))
     (directory / "expired.pem").write_bytes(expired.sign(ca_key, SHA256()).public_bytes(Encoding.PEM) + (directory / "ec.key").read_bytes())
     return directory
+
+
+def sign(pki, name, issuer=None, *, ca=None, seconds=3600, extensions=()):
+    """Writes NAME.pem with its key and whole chain, and returns the certificate. It has no key identifiers. `ca` is a CA's common name."""
+    key, now = ec.generate_private_key(ec.SECP256R1()), datetime.now(UTC)
+    subject, above = x509.Name.from_rfc4514_string(f"CN={ca or name}"), (pki / f"{issuer}.pem").read_bytes() if issuer else b""
+    builder = x509.CertificateBuilder(x509.load_pem_x509_certificate(above).subject if issuer else subject, subject, key.public_key(),
+                                      x509.random_serial_number(), now - timedelta(days=1), now + timedelta(seconds=seconds))
+    for extension in [x509.BasicConstraints(bool(ca), None), *extensions]:
+        builder = builder.add_extension(extension, True)
+    certificate = builder.sign(load_pem_private_key(above, None) if issuer else key, SHA256()).public_bytes(Encoding.PEM)
+    (pki / f"{name}.pem").write_bytes(certificate + key.private_bytes(Encoding.PEM, PrivateFormat.PKCS8, NoEncryption()) + above)
+    return certificate
 
 
 def configure(pki, **settings):
@@ -222,6 +240,79 @@ def test_a_reload_keeps_open_connections_and_no_ticket_gets_around_it(start_port
         assert is_served(before)
 
 
+def test_no_ticket_outlasts_a_certificate_of_its_client(start_port, pki):
+    port = start_port(**VERIFIED)
+
+    def resume(name, version):
+        """The session has a ticket that a resumption has issued."""
+        client = port.client(name, version)
+        second = port.visit(client, port.visit(client).session)
+        assert second.resumed and second.response
+        return name, client, second.session
+
+    def begin():
+        sign(pki, "brief", "ca", seconds=3)
+        sign(pki, "brief-ca", "ca", ca="Brief", seconds=3)
+        sign(pki, "below-brief", "brief-ca")
+        return [resume(name, version) for name in ("brief", "below-brief", "host") for version in (TLS12, TLS13)]
+    sessions = eventually(begin)
+    time.sleep(4)
+    assert [name for name, client, session in sessions if port.visit(client, session).response] == ["host", "host"]
+
+
+def test_each_listed_ca_admits_its_own_clients_and_no_others(start_port, pki):
+    listed = [sign(pki, "team", "ca", ca="Team"), sign(pki, "old", ca="Twin"), sign(pki, "new", ca="Twin"),
+              sign(pki, "ended", "ca", ca="Ended", seconds=-60), sign(pki, "no-ca", "ca")]
+    sign(pki, "sibling", "ca", ca="Sibling")
+    sign(pki, "namesake", "ca", ca="Team")
+    issuers = ["team", "old", "new", "ended", "no-ca", "sibling", "namesake", "ca"]
+    for issuer in issuers:
+        sign(pki, f"of-{issuer}", issuer)
+        sign(pki, f"expired-of-{issuer}", issuer, seconds=-60)
+        sign(pki, f"server-of-{issuer}", issuer, extensions=[x509.ExtendedKeyUsage([x509.ExtendedKeyUsageOID.SERVER_AUTH])])
+    (pki / "listed.pem").write_bytes(b"".join(listed))
+    port = start_port(**VERIFIED | {"client_ca_file": "listed.pem"})
+    clients = [f"{kind}of-{issuer}" for kind in ("", "expired-", "server-") for issuer in issuers]
+    for version in (TLS12, TLS13):
+        assert port.admitted(clients, version) == ["of-team", "of-old", "of-new"]
+
+
+@pytest.mark.parametrize("others", [0, 1000])
+def test_the_request_for_a_certificate_names_the_cas_if_they_fit(start_port, pki, others):
+    bundle = b"".join(sign(pki, "filler", ca=f"{number:064}") for number in range(others))
+    (pki / "listed.pem").write_bytes(bundle + (pki / "ca.pem").read_bytes())
+    port = start_port(**VERIFIED | {"client_ca_file": "listed.pem"})
+    for version, flag in ((TLS12, "-tls1_2"), (TLS13, "-tls1_3")):
+        command = ["openssl", "s_client", flag, "-connect", ":".join(port.address)]
+        trace = subprocess.run(command, input=b"", capture_output=True, timeout=90)
+        assert (b"CAnames\nCN=CA\n" in trace.stdout.replace(b" ", b"")) == (others == 0)
+        assert port.admitted(["host"], version)
+
+
+def test_a_client_that_holds_its_body_back_is_told_to_continue(start_port):
+    port = start_port()
+    with port.client().wrap_socket(port.connect()) as line:
+        line.settimeout(30)
+        for _ in range(2):
+            line.sendall(b"HEAD /-/healthy HTTP/1.1\r\nExpect: 100-Continue\r\nContent-Length: 2\r\n\r\n")
+            assert line.recv(4096) == b"HTTP/1.1 100 Continue\r\n\r\n"
+            line.sendall(b"a")
+            line.sendall(b"b")
+            assert line.recv(4096).startswith(b"HTTP/1.1 200 ")
+
+
+def test_a_renewal_with_a_key_that_fits_no_handshake_leaves_the_old_one(start_port, pki, tmp_path):
+    port = start_port()
+    assert port.visit(port.client()).response
+    configure(pki, cert_file="pss.pem", key_file="pss.pem")
+    port.process.send_signal(signal.SIGHUP)
+
+    def is_refused():
+        assert "fits no handshake" in (tmp_path / "a.log").read_text()
+    eventually(is_refused, 30, pause=0.05)
+    assert port.visit(port.client()).response
+
+
 def test_no_session_is_kept_for_a_client_without_tickets(start_port):
     port = start_port()
     client = port.client(version=TLS12)
@@ -255,6 +346,8 @@ def test_plaintext_a_bad_record_or_a_renegotiation_costs_only_its_connection(sta
 @pytest.mark.parametrize(("settings", "text"), [
     ({"cert_file": "rsa.pem"}, "host.pem does not belong to the certificate in rsa.pem"),
     ({"key_file": "encrypted.key"}, "encrypted.key contains no private key that can be used"),
+    *[({"cert_file": f"{name}.pem", "key_file": f"{name}.pem"}, "fits no handshake") for name in ("pss", "ed448", "koblitz")],
+    ({"max_version": "TLS12", "cipher_suites": ["TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256"]}, "fits no handshake"),
     ({"cert_file": "ec.key"}, "cert_file: ec.key contains no certificate"),
     (VERIFIED | {"client_ca_file": "ec.key"}, "client_ca_file: ec.key contains no certificate"),
 ])

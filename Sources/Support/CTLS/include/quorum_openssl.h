@@ -18,7 +18,7 @@ struct x509_store_ctx_st;
 /// Sets up the library once, and clears this thread's errors. Call it before any other function of OpenSSL.
 void quorum_openssl_begin(void);
 
-/// A source that reads these bytes without copying them, or NULL.
+/// A source with a copy of this PEM text, or NULL. It has no blank lines, because OpenSSL takes what precedes one for a block's headers.
 struct bio_st *quorum_openssl_source(const void *bytes, size_t count);
 
 /// The password callback for all PEM. Without one, the library would ask at the terminal, and wait.
@@ -35,6 +35,9 @@ struct evp_pkey_st *quorum_openssl_read_key(const void *pem, size_t count);
 
 /// Converts to seconds since 1970. Returns 0 for a malformed time.
 int quorum_openssl_seconds(const struct asn1_string_st *time, int64_t *seconds);
+
+/// In seconds since 1970; 0 without a certificate, or with a malformed time.
+int64_t quorum_openssl_earliest_expiry(const struct stack_st_X509 *certificates);
 
 /// Use it instead of X509_verify_cert: it also refuses broken algorithms, such as MD5. Returns X509_V_OK or the error.
 int quorum_openssl_verify(struct x509_store_ctx_st *check);

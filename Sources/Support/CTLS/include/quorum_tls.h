@@ -19,7 +19,8 @@ enum { QUORUM_IDENTITY_SET, QUORUM_IDENTITY_NO_CERTIFICATE, QUORUM_IDENTITY_NO_K
 
 /// Both are PEM. Returns one of the values above.
 int quorum_context_set_identity(quorum_context *context, const uint8_t *chain, size_t chain_count, const uint8_t *key, size_t key_count);
-bool quorum_context_trust(quorum_context *context, const uint8_t *pem, size_t count);
+/// Call it at most once.
+bool quorum_context_trust(quorum_context *context, const uint8_t *pem, size_t count, bool trusts_intermediates);
 void quorum_context_ask_for_certificate(quorum_context *context, bool is_required, bool is_verified);
 /// Both take OpenSSL's names, joined by colons.
 bool quorum_context_set_ciphers(quorum_context *context, const char *names);
@@ -73,6 +74,8 @@ int quorum_session_cause(const quorum_session *session);
 /// The same in the library's words, which differ between its versions.
 const char *quorum_session_error(const quorum_session *session);
 
+/// Whether only a part of the latest record has arrived.
+bool quorum_session_is_inside_record(const quorum_session *session);
 bool quorum_session_was_asked_for_certificate(const quorum_session *session);
 uint16_t quorum_session_version(const quorum_session *session);
 /// IANA's name.
