@@ -2,20 +2,12 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
-
-/// Where the distributions keep their CA bundle. OpenSSL knows only the path of the one that built it.
-static const char *const usual_files[] = {
-    "/etc/ssl/certs/ca-certificates.crt",
-    "/etc/pki/tls/certs/ca-bundle.crt",
-    "/etc/ssl/ca-bundle.pem",
-    "/etc/ssl/cert.pem",
-};
 
 enum { MAXIMUM_BUNDLE = 100000 };
 
-/// Skips malformed certificates, and frees the text.
-static quorum_trust *read_trust(BIO *text) {
+quorum_trust *quorum_trust_parse(const uint8_t *pem, size_t count) {
+    quorum_openssl_begin();
+    BIO *text = quorum_openssl_source(pem, count);
     quorum_trust *trust = text == NULL ? NULL : malloc(sizeof *trust);
     if (trust != NULL) *trust = (quorum_trust){X509_STORE_new(), sk_X509_new_null()};
     for (int block = 0; trust != NULL && trust->store != NULL && trust->certificates != NULL && block < MAXIMUM_BUNDLE; block++) {
@@ -29,21 +21,6 @@ static quorum_trust *read_trust(BIO *text) {
     if (trust == NULL || sk_X509_num(trust->certificates) > 0) return trust;
     quorum_trust_free(trust);
     return NULL;
-}
-
-quorum_trust *quorum_trust_parse(const uint8_t *pem, size_t count) {
-    quorum_openssl_begin();
-    return read_trust(quorum_openssl_source(pem, count));
-}
-
-quorum_trust *quorum_trust_read(const char *file) {
-    quorum_openssl_begin();
-    if (file == NULL) file = getenv("SSL_CERT_FILE");
-    if (file != NULL && file[0] == 0) file = NULL;
-    for (size_t index = 0; file == NULL && index < sizeof usual_files / sizeof *usual_files; index++) {
-        if (access(usual_files[index], R_OK) == 0) file = usual_files[index];
-    }
-    return file == NULL ? NULL : read_trust(BIO_new_file(file, "re"));
 }
 
 void quorum_trust_free(quorum_trust *trust) {
@@ -73,16 +50,7 @@ quorum_chain *quorum_chain_parse(const uint8_t *der, size_t count) {
 
 void quorum_chain_free(quorum_chain *chain) { sk_X509_pop_free((STACK_OF(X509) *)chain, X509_free); }
 
-int64_t quorum_chain_expiry(const quorum_chain *chain) {
-    const STACK_OF(X509) *certificates = (const STACK_OF(X509) *)chain;
-    int64_t earliest = 0;
-    for (int index = 0; index < sk_X509_num(certificates); index++) {
-        int64_t expiry = 0;
-        quorum_openssl_seconds(X509_get0_notAfter(sk_X509_value(certificates, index)), &expiry);
-        if (index == 0 || expiry < earliest) earliest = expiry;
-    }
-    return earliest;
-}
+int64_t quorum_chain_expiry(const quorum_chain *chain) { return quorum_openssl_earliest_expiry((const STACK_OF(X509) *)chain); }
 
 int64_t quorum_chain_leaf_expiry(const quorum_chain *chain) {
     int64_t expiry = 0;

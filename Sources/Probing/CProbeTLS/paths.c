@@ -65,8 +65,11 @@ static int check_extensions(const STACK_OF(X509) *path) {
     return X509_V_OK;
 }
 
+/// Early releases of OpenSSL 3.0 say why they have passed an issuer over, such as a CA that was renewed with another serial number.
 static int is_missing_issuer(int error) {
-    return error == X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY || error == X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT;
+    return error == X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY || error == X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT
+           || error == X509_V_ERR_AKID_ISSUER_SERIAL_MISMATCH || error == X509_V_ERR_AKID_SKID_MISMATCH
+           || error == X509_V_ERR_SIGNATURE_ALGORITHM_MISMATCH;
 }
 
 /// Lets OpenSSL go on where it lacks a feature.

@@ -1,6 +1,7 @@
 """The program with each OpenSSL that its Debian package accepts. For `make test-openssl`; it needs `micromamba`."""
 
 import json
+import socket
 import ssl
 import subprocess
 import urllib.request
@@ -60,3 +61,33 @@ def test_two_nodes_meet_serve_probe_and_page_over_tls(cleanup, tmp_path, binary,
     eventually(has_verdicts, seconds=60)
     webhook.wait_for("firing", "QuorumServerDown", "absent")
     assert f"{libraries}/libssl.so.3" in Path(f"/proc/{nodes[0].pid}/maps").read_text(), "this program has another OpenSSL"
+
+
+def probe_of_renewed_ca(stack, directory, binary, libraries, renewal, server=("openssl", "s_server")):
+    """The server's certificate names the serial number and the key identifier of its CA, which is then issued again with `renewal`."""
+    new_key = "-newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes"
+    (directory / "leaf.cnf").write_text(f"subjectAltName=IP:{HOST}\nauthorityKeyIdentifier=keyid,issuer:always\n")
+    for words in [f"req -x509 {new_key} -keyout ca.key -out ca.pem -subj /CN=ca -set_serial 1",
+                  f"req {new_key} -keyout leaf.key -out leaf.csr -subj /CN=leaf",
+                  "x509 -req -in leaf.csr -out leaf.pem -CA ca.pem -CAkey ca.key -extfile leaf.cnf",
+                  f"req -x509 -key ca.key -out ca.pem -subj /CN=ca {renewal}"]:
+        subprocess.run(["openssl", *words.split()], cwd=directory, check=True, capture_output=True)
+    [address] = free_addresses(1)
+    start(stack, directory, "server", *server, "-www", "-accept", address, "-cert", "leaf.pem", "-key", "leaf.key")
+    eventually(lambda: socket.create_connection(tuple(address.split(":"))).close(), pause=0.05)
+    command = ["env", f"LD_LIBRARY_PATH={libraries}", "SSL_CERT_FILE=ca.pem", binary, "probe", f"https://{address}/", "--timeout=60s"]
+    return subprocess.run(command, cwd=directory, capture_output=True, text=True, timeout=150)
+
+
+@pytest.mark.parametrize("renewal", ["-set_serial 2", "-set_serial 1 -addext subjectKeyIdentifier=0102"], ids=["serial", "identifier"])
+def test_a_ca_may_be_renewed_with_its_key(cleanup, tmp_path, binary, libraries, renewal):
+    result = probe_of_renewed_ca(cleanup, tmp_path, binary, libraries, renewal)
+    assert result.returncode == 0, result.stdout
+
+
+def test_a_server_may_insist_on_a_post_quantum_key(cleanup, tmp_path, binary, libraries):
+    if int(libraries.parent.name.split(".")[1]) < 5:
+        pytest.skip("OpenSSL has ML-KEM from 3.5 on")
+    server = [libraries.parent / "bin/openssl", "s_server", "-tls1_3", "-groups", "X25519MLKEM768"]
+    result = probe_of_renewed_ca(cleanup, tmp_path, binary, libraries, "-set_serial 1", server)
+    assert result.returncode == 0, result.stdout

@@ -85,6 +85,31 @@ def test_the_common_name_counts_only_alone_and_for_the_built_in_probe(issue, sta
     expect(start_server(), problem, module, server_name="localhost")
 
 
+@pytest.mark.parametrize("blank", ["\n", " \r\n\n"])
+def test_a_blank_line_inside_a_ca_is_ignored(issue, start_server, expect, directory, blank):
+    issue()
+    lines = (directory / "root.pem").read_text().splitlines(keepends=True)
+    (directory / "root.pem").write_text("".join([*lines[:3], blank, *lines[3:]]))
+    port = start_server()
+    expect(port, None)
+    expect(port, None, ca_file="root.pem")
+
+
+def test_a_certificate_may_have_120_kib(issue, start_server, expect):
+    issue(f"{NAMED} -addext nsComment={'x' * (120 << 10)}")
+    expect(start_server("-no_ticket"), None)
+
+
+@pytest.mark.parametrize("policy, problem", [(None, "policy"), ("1.2.3.5", "policy"), ("1.2.3.4", None)])
+def test_an_intermediate_may_require_a_policy(issue, start_server, expect, directory, policy, problem):
+    issue()
+    openssl(directory, "req -x509 -key P-256.key -out middle.pem -subj /CN=middle -CA root.pem -CAkey root.key "
+                       "-addext policyConstraints=critical,requireExplicitPolicy:0 -addext certificatePolicies=1.2.3.4")
+    own = f"-addext certificatePolicies={policy}" if policy else ""
+    openssl(directory, f"req -x509 -key rsa.key -out leaf.pem -subj /CN=leaf -CA middle.pem -CAkey P-256.key {NAMED} {own}")
+    expect(start_server("-cert_chain middle.pem"), problem)
+
+
 def test_a_leading_dot_is_no_wildcard(issue, start_server, expect):
     issue()
     expect(start_server(), "Hostname mismatch", server_name=".lab.test")
@@ -145,7 +170,8 @@ def test_an_encrypted_key_asks_for_no_password(issue, start_server, binary, dire
     assert "pass phrase" not in output and "certificate and key" in output
 
 
-def test_a_body_may_end_without_close_notify(issue, expect, cleanup, directory):
+@pytest.mark.parametrize("cut", [0, 2, 5, 20])
+def test_a_body_may_end_without_close_notify_but_not_inside_a_record(issue, expect, cleanup, directory, cut):
     issue()
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     context.set_ciphers("DEFAULT:@SECLEVEL=0")
@@ -155,4 +181,6 @@ def test_a_body_may_end_without_close_notify(issue, expect, cleanup, directory):
         with suppress(OSError), context.wrap_socket(plain, server_side=True) as client:
             client.recv(65536)
             client.sendall(b"HTTP/1.0 200 OK\r\n\r\n<HTML></HTML>")
-    expect(serve(cleanup, socketserver.ThreadingTCPServer(("127.0.0.1", 0), handle)).server_address[1], None)
+            os.write(client.fileno(), (b"\x17\x03\x03\x00\x40" + bytes(64))[:cut])
+    server = serve(cleanup, socketserver.ThreadingTCPServer(("127.0.0.1", 0), handle))
+    expect(server.server_address[1], "in the middle of a TLS record" if cut else None)

@@ -8,10 +8,8 @@
 /// Parsed CA certificates. Threads may share them.
 typedef struct quorum_trust quorum_trust;
 
-/// Both return NULL when there is no certificate.
+/// Skips malformed certificates. NULL when there is no other.
 quorum_trust *quorum_trust_parse(const uint8_t *pem, size_t count);
-/// NULL stands for SSL_CERT_FILE, or else the distribution's bundle.
-quorum_trust *quorum_trust_read(const char *file);
 void quorum_trust_free(quorum_trust *trust);
 
 /// The server's certificates, parsed.

@@ -1,24 +1,7 @@
-import CProbeTLS
 import EventLoops
 import ProbeOptions
 import Synchronization
 import TLS
-
-/// Parsed CA certificates.
-///
-/// It is `Sendable` because OpenSSL locks a store for lookups, and nothing is added after `init`.
-@safe final class TrustStore: @unchecked Sendable {
-    let store: OpaquePointer
-    let readAt = MonotonicClock.now
-    let chains = ChainCache()
-
-    init?(_ store: OpaquePointer?) {
-        guard let store = unsafe store else { return nil }
-        unsafe self.store = store
-    }
-
-    deinit { unsafe quorum_trust_free(store) }
-}
 
 /// One `tls_config`, ready for handshakes.
 final class TLSClient: Sendable {
@@ -95,9 +78,9 @@ final class TLSClients: Sendable {
             let now = MonotonicClock.now
             let entry: Entry
             do throws(ProbeObstacle) {
-                let trust = options.insecureSkipVerify ? nil : try trust(in: options.ca, &system, at: now)
+                let trust = options.insecureSkipVerify ? nil : try trust(in: options.ca, &system)
                 let client = try TLSClient(options, trust: trust, chains: trust?.chains ?? unverifiedChains)
-                entry = (options, .success(client), max((trust?.readAt ?? now) + Self.lifetime, now + Self.retryDelay))
+                entry = (options, .success(client), now + Self.lifetime)
             } catch {
                 entry = (options, .failure(error), now + TLSClients.retryDelay)
             }
@@ -106,16 +89,19 @@ final class TLSClients: Sendable {
         }
     }
 
-    private func trust(in pem: String?, _ system: inout TrustStore?, at now: Int64) throws(ProbeObstacle) -> TrustStore {
+    private func trust(in pem: String?, _ system: inout TrustStore?) throws(ProbeObstacle) -> TrustStore {
+        let known: [TrustStore] = entries.withLock { $0 }.compactMap {
+            if case .success(let client) = $0.client { client.trust } else { nil }
+        }
         if let pem {
-            guard let own = unsafe TrustStore(quorum_trust_parse(pem, pem.utf8.count)) else {
+            guard let own = TrustStore.of(Array(pem.utf8), known: known) else {
                 throw .other("tls_config: the CA file has no PEM certificate")
             }
             return own
         }
-        if let system, now - system.readAt < TLSClients.lifetime { return system }
-        let read = if let systemFile { unsafe quorum_trust_read(systemFile) } else { unsafe quorum_trust_read(nil) }
-        guard let trust = unsafe TrustStore(read) ?? system else { throw .noCertificateAuthorities }
+        guard let trust = TrustStore.of(TrustStore.systemBundle(systemFile), known: known) ?? system else {
+            throw .noCertificateAuthorities
+        }
         system = trust
         return trust
     }

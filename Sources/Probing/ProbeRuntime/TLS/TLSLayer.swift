@@ -85,7 +85,7 @@ final class TLSLayer {
     /// What it means when the connection ends now; nil when TLS has nothing to do with it.
     var causeOfEarlyClose: String? {
         if mayLackCertificate { return "the server asked for a client certificate, and then closed the connection" }
-        guard facts == nil else { return nil }
+        guard facts == nil else { return session.isInsideRecord ? "the connection closed in the middle of a TLS record" : nil }
         return "the server closed the connection during the TLS handshake"
             + (chain == nil ? "; it may not speak TLS on this port, or have no version or cipher in common" : "")
     }
