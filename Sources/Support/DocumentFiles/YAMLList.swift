@@ -6,6 +6,7 @@ import CYaml
 @safe public struct YAMLList: ~Copyable {
     /// At an address of its own, because the parser keeps pointers into itself.
     private let parser: UnsafeMutablePointer<yaml_parser_t>
+    private let input: UnsafeBufferPointer<UInt8>
     private var budget: ListBudget
     private var anchors: [String: Anchor] = [:]
 
@@ -48,6 +49,7 @@ import CYaml
 
     /// - Parameter buffer: must outlive the reader.
     private init(_ buffer: UnsafeBufferPointer<UInt8>, maximumBytes: Int) {
+        unsafe input = buffer
         budget = ListBudget(maximumBytes: maximumBytes)
         unsafe parser = UnsafeMutablePointer<yaml_parser_t>.allocate(capacity: 1)
         unsafe parser.initialize(to: yaml_parser_t())
@@ -204,8 +206,21 @@ extension YAMLList {
 
     private func problem() -> ListProblem {
         let found = unsafe parser.pointee.problem.map { unsafe String(cString: $0) } ?? "it cannot be read"
-        let mark = unsafe parser.pointee.error == YAML_READER_ERROR ? parser.pointee.mark : parser.pointee.problem_mark
-        return ListProblem(place: Self.place(mark), text: "is not YAML: \(found)" + (Self.hints[found] ?? ""))
+        let place: TextPlace = unsafe parser.pointee.error == YAML_READER_ERROR ? placeOfBadByte : Self.place(parser.pointee.problem_mark)
+        return ListProblem(place: place, text: "is not YAML: \(found)" + (Self.hints[found] ?? ""))
+    }
+
+    /// libyaml decodes far ahead of what it parses, so for a forbidden character it has only an offset.
+    private var placeOfBadByte: TextPlace {
+        let before: [UInt8] = unsafe Array(input.prefix(parser.pointee.problem_offset))
+        var (line, column, former): (UInt32, UInt32, UInt8) = (1, 1, 0)
+        for byte in before {
+            let isBreak: Bool = byte == 0x0A || byte == 0x0D
+            if isBreak, (former, byte) != (0x0D, 0x0A) { line += 1 }
+            if isBreak { column = 1 } else if !UTF8.isContinuation(byte) { column += 1 }
+            former = byte
+        }
+        return TextPlace(line: line, column: column)
     }
 
     /// Likely causes, for messages of the parser that do not tell them.

@@ -27,3 +27,11 @@ def test_applying_the_nodes_own_file_changes_nothing(start_cluster, tmp_path, bi
     for file, words in [("targets.yml", "changes nothing"), ("slower.yml", "changes 1")]:
         applied = cluster.run("watch", "apply", "--timeout", "60", f"http_2xx={file}")
         assert applied.stdout.startswith(words), applied.stderr
+
+
+@pytest.mark.parametrize("ending", ["\n", "\r\n"])
+@pytest.mark.parametrize("flag", ["--watch.file", "--probe.config-file", "--config.file", "--web.config.file", "--maintenance.file"])
+def test_a_control_character_is_reported_where_it_is(tmp_path, binary, flag, ending):
+    (tmp_path / "odd.yml").write_text(ending.join(["# one", "# two", "ä: b\x1b", ""]))
+    checked = subprocess.run([binary, "check-config", f"{flag}=odd.yml"], cwd=tmp_path, capture_output=True, text=True)
+    assert checked.returncode != 0 and "odd.yml:3:5" in checked.stderr, checked.stderr
