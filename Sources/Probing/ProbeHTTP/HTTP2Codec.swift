@@ -21,9 +21,9 @@ final class HTTP2Codec: HTTPCodec {
 
     struct UnencodableRequest: Error {}
 
-    init(_ request: HTTPRequest) {
+    init(_ request: HTTPRequest, awaitsSettings: Bool = false) {
         isHeadRequest = request.method == "HEAD"
-        session = HTTP2Session(headers: Self.headers(of: request), body: request.body)
+        session = HTTP2Session(headers: Self.headers(of: request), body: request.body, awaitsSettings: awaitsSettings)
     }
 
     var headerBytes: Int { session.map { $0.finishedHeaderBytes + max($0.unfinishedHeaderBytes, undecodedBytes) } ?? 0 }

@@ -24,6 +24,8 @@ import CNghttp2
     private(set) var unfinishedHeaderBytes: Int = 0
     private var session: OpaquePointer?
     private var unsentBody: ArraySlice<UInt8>
+    /// Of a request that waits for the server's settings.
+    private var heldHeaders: [Field]?
     private var fields: [Field] = []
     private var continuations: Int = 0
     private var events: [Event] = []
@@ -43,11 +45,14 @@ import CNghttp2
     }
 
     /// Queues the preface and the request. Fails when memory is short or the headers are too large.
-    init?(headers: [Field], body: [UInt8]) {
+    ///
+    /// - Parameter awaitsSettings: costs a round trip. nginx with a small window refuses a body that comes before its settings are known.
+    init?(headers: [Field], body: [UInt8], awaitsSettings: Bool = false) {
+        heldHeaders = awaitsSettings ? headers : nil
         unsentBody = body[...]
-        guard open(), submitSettings(), submit(headers) else { return nil }
+        guard open(), submitSettings(), awaitsSettings || submit(headers) else { return nil }
         collectOutput()
-        guard hasSentHeaders, !hasFailed else { return nil }
+        guard awaitsSettings || hasSentHeaders, !hasFailed else { return nil }
     }
 
     deinit { unsafe nghttp2_session_del(session) }
@@ -191,6 +196,11 @@ import CNghttp2
     private func received(_ field: Field) {
         unfinishedHeaderBytes += field.name.utf8.count + field.value.utf8.count + Self.fieldOverhead
         guard finishedHeaderBytes + unfinishedHeaderBytes <= ResponseHead.maximumBytes else { return fail(.headersTooLarge) }
+        // Source: RFC 9113, §8.2.1.
+        let name: String = field.name.hasPrefix(":") ? String(field.name.dropFirst()) : field.name
+        guard HeaderFields.isToken(name), HeaderFields.isValue(field.value) else {
+            return fail(.invalidHTTP2("a header has a forbidden character"))
+        }
         fields.append(field)
     }
 
@@ -203,9 +213,13 @@ import CNghttp2
             finishedHeaderBytes += unfinishedHeaderBytes
             (fields, unfinishedHeaderBytes) = ([], 0)
         case NGHTTP2_DATA: events.append(.endOfDataFrame(isEmpty: unsafe frame.data.padlen == header.length, endsStream: header.endsStream))
-        case NGHTTP2_RST_STREAM: fail(.closed("the server reset the HTTP/2 stream with error \(unsafe frame.rst_stream.error_code)"))
+        case NGHTTP2_SETTINGS:
+            if let headers = heldHeaders.take(), !submit(headers) { fail(.closed("the HTTP/2 connection takes no request")) }
+        case NGHTTP2_RST_STREAM:
+            let code: UInt32 = unsafe frame.rst_stream.error_code
+            fail(.closed("the server reset the HTTP/2 stream with error \(code)", isUnprocessed: code == NGHTTP2_REFUSED_STREAM.rawValue))
         case NGHTTP2_GOAWAY where unsafe frame.goaway.last_stream_id < Self.stream:
-            fail(.closed("the server closed the HTTP/2 connection with error \(unsafe frame.goaway.error_code)"))
+            fail(.closed("the server closed the HTTP/2 connection with error \(unsafe frame.goaway.error_code)", isUnprocessed: true))
         default: break
         }
     }

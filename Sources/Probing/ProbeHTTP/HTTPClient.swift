@@ -30,6 +30,8 @@ public struct HTTPClient: Sendable {
         /// Empty until the host has been looked up.
         var addresses: [NetworkAddress]
         let serverName: String
+        /// Whether the server has turned this request down without processing it.
+        var isRepeated: Bool = false
     }
 
     typealias Opened = (ProbeConnection, any HTTPCodec) -> Void
@@ -115,7 +117,10 @@ public struct HTTPClient: Sendable {
         let request = destination.request
         func proceed(withHTTP2: Bool) {
             connection.treatsResetAsEnd = toleratesReset
-            opened(connection, withHTTP2 ? HTTP2Codec(request) : HTTP1Codec(request, target: request.url.requestTarget))
+            opened(
+                connection,
+                withHTTP2
+                    ? HTTP2Codec(request, awaitsSettings: destination.isRepeated) : HTTP1Codec(request, target: request.url.requestTarget))
         }
         guard request.url.isSecure else { return proceed(withHTTP2: requiresHTTP2) }
         let offersHTTP2 = options.enablesHTTP2 && request.headers["Upgrade"] == nil

@@ -4,6 +4,8 @@ public import ClusterHealth
 public struct HTTPFailure: Error, Equatable, Sendable {
     public let problem: TargetProblem
     public let detail: String
+    /// The server says that it has not acted on the request, so any request may be repeated. Source: RFC 9113, §8.7.
+    private(set) var isUnprocessed: Bool = false
 
     public init(_ problem: TargetProblem, _ detail: String) {
         self.problem = problem
@@ -19,6 +21,11 @@ public struct HTTPFailure: Error, Equatable, Sendable {
 
     public static func bodyTooLarge(limit: Int) -> Self { Self(reason: "body too large", "the body has more than \(limit) bytes") }
     static func closed(_ detail: String) -> Self { Self(TargetProblem(.closed), detail) }
+    static func closed(_ detail: String, isUnprocessed: Bool) -> Self {
+        var failure: Self = closed(detail)
+        failure.isUnprocessed = isUnprocessed
+        return failure
+    }
     static func malformed(_ detail: String) -> Self { Self(TargetProblem(.malformed), detail) }
     static func invalidHTTP2(_ cause: String) -> Self { malformed("the response is not valid HTTP/2: \(cause)") }
 }

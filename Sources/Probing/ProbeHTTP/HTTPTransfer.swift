@@ -40,9 +40,9 @@ public final class HTTPTransfer {
     private var firstAddresses: [NetworkAddress] = []
     private var connection: ProbeConnection?
     private var http1: HTTP1Codec?
-    private var token: AccessToken?
-    /// A refusal of such a token is a reason to try once more, because it may have been revoked.
-    private var isTokenCached: Bool = false
+    private let token: TokenUse?
+    /// Whether the latest request repeats one that the server has not processed.
+    private var isRepeated: Bool = false
     private var isInflating = false
     private var hasReceivedAll = false
 
@@ -51,10 +51,12 @@ public final class HTTPTransfer {
         self.client = client
         self.run = run
         self.handler = handler
+        token = client.options.oauth2.map { TokenUse($0, in: run) }
     }
 
     /// Of the latest request.
     public var url: HTTPURL { chain.request.url }
+    public var asksForCompression: Bool { chain.request.headers["Accept-Encoding"] != nil }
     /// Whether the final response is a redirect that is not followed.
     public var endsInRedirect: Bool { head.flatMap(RedirectChain.location) != nil }
 
@@ -81,20 +83,20 @@ public final class HTTPTransfer {
         return (connection, received)
     }
 
-    private func send(replacing refused: AccessToken? = nil) {
-        isResolved = true
-        if let oauth2 = client.options.oauth2, token == refused {
-            return TokenCache.token(of: oauth2, for: run, replacing: refused) { [self] issued, wasCached in
-                (token, isTokenCached) = (issued, wasCached)
-                send()
-            }
-        }
+    /// Call it when the final response is not acceptable, because a revoked token may be the cause.
+    public func doubtToken() { token?.doubt() }
+
+    private func send(isRepeated: Bool = false) {
+        (isResolved, self.isRepeated) = (true, isRepeated)
+        if let token, !token.hasAsked { return token.obtain { self.send() } }
         var request: HTTPRequest = chain.request
         if let token, chain.isAtFirstServer { request.headers["Authorization"] = token.authorization }
         let destination = HTTPClient.Destination(
             request: request, addresses: chain.isAtFirstAddress ? firstAddresses : [],
-            serverName: chain.serverName(configured: client.options.tls.serverName))
+            serverName: chain.serverName(configured: client.options.tls.serverName), isRepeated: isRepeated)
         client.open(destination, in: run) { [self] connection, codec in
+            if let token, token.authorization == nil { return token.finishWithoutToken() }
+            run.traffic.httpRequests += 1
             (self.connection, http1) = (connection, codec as? HTTP1Codec)
             run.begin("processing")
             HTTPExchange.start(codec, on: connection, of: run) { [self] part in
@@ -117,17 +119,18 @@ public final class HTTPTransfer {
             self.trailers = trailers
             hasReceivedAll = true
             advance()
+        case .failure(let failure) where failure.isUnprocessed && head == nil && !isRepeated:
+            close()
+            send(isRepeated: true)
         case .failure(let failure): finish(failure)
         }
     }
 
     private func receive(_ head: ResponseHead) {
-        if let oauth2 = client.options.oauth2, head.status == 401 || head.status == 403, chain.isAtFirstServer,
-            !handler.expects(refusal: head.status),
-            TokenCache.mayRenew(for: run.address, of: oauth2, wasCached: isTokenCached)
-        {
+        let isRefusal: Bool = (head.status == 401 || head.status == 403) && chain.isAtFirstServer && !handler.expects(refusal: head.status)
+        if isRefusal, let step = token?.refused(with: head.status, repeatRequest: { self.send() }) {
             close()
-            return send(replacing: token)
+            return step()
         }
         if let location = RedirectChain.location(of: head) {
             redirects += 1
@@ -137,6 +140,7 @@ public final class HTTPTransfer {
                 return finish(HTTPFailure(reason: "invalid redirect", "status \(head.status) leads to no valid http or https URL"))
             }
         }
+        if !isRefusal { token?.accepted() }
         self.head = head
         run.begin("transfer")
         guard let body = handler.body(for: head, of: self) else { return finish(nil) }

@@ -23,11 +23,15 @@ public struct ResponseBody {
         fileprivate let reservation: MemoryBudget.Reservation
     }
 
-    /// - Parameter budget: nil when the body is only counted.
-    public init(limit: Int, compression: Inflater.Format? = nil, keptIn budget: MemoryBudget? = nil) {
+    /// - Parameters:
+    ///   - budget: nil when the body is only counted.
+    ///   - reserved: what the body has of that budget already.
+    public init(
+        limit: Int, compression: Inflater.Format? = nil, keptIn budget: MemoryBudget? = nil, reserved: MemoryBudget.Reservation? = nil
+    ) {
         self.limit = limit
         self.compression = compression
-        content = budget.map { Content(reservation: MemoryBudget.Reservation(of: $0)) }
+        content = budget.map { Content(reservation: reserved ?? MemoryBudget.Reservation(of: $0)) }
     }
 
     /// Whether the body may end here.
@@ -35,7 +39,7 @@ public struct ResponseBody {
 
     mutating func append(_ bytes: ArraySlice<UInt8>) {
         guard compression != nil else { return accept(bytes) }
-        compressed += bytes
+        if compressed.isEmpty { compressed = bytes } else { compressed += bytes }
         hasBacklog = true
     }
 
@@ -46,6 +50,9 @@ public struct ResponseBody {
         hasBacklog = bytes.count == Self.stepBytes
         if !hasBacklog { compressed = [] }
     }
+
+    /// After `step` has thrown, takes what it had decompressed before the damage.
+    mutating func salvage() { accept(inflater?.salvaged ?? []) }
 
     /// Counting goes on without memory, because an endless body must fail whatever other probes do.
     private mutating func accept(_ bytes: some Collection<UInt8>) {

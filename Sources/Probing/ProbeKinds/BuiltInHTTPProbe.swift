@@ -3,11 +3,13 @@ import ClusterHealth
 import ProbeHTTP
 import ProbeOptions
 import ProbeRuntime
+import Zlib
 
 /// The probe of a URL that has no module: one `GET`, whose response must be complete, and have status 2xx or be a redirect.
 ///
 /// A redirect is followed only where the node's flag or a label says so, because it may lead to another server.
 /// HTTP/2 is offered only after HTTP/1.1 was turned down, because it costs more, and some servers advertise it without speaking it.
+/// It asks for gzip while the target's `CompressionChoice` allows it.
 final class BuiltInHTTPProbe: CheckedKind {
     /// With these, servers that speak only HTTP/2 turn down HTTP/1.1.
     private static let versionRefusals = [400, 403, 421, 426, 505]
@@ -32,19 +34,23 @@ final class BuiltInHTTPProbe: CheckedKind {
 
         init(_ checks: TargetChecks, followsRedirects: Bool) {
             var rules: ResponseRules = ResponseRules()
+            rules.negotiatesGzip = true
             rules.head.statuses = followsRedirects ? .success : .successOrRedirect
             (self.followsRedirects, skipsVerification) = (followsRedirects, checks.skipsVerification ?? false)
             self.rules = rules.applying(checks)
         }
 
-        func transfer(_ request: HTTPRequest, enablesHTTP2: Bool, in run: ProbeRun) -> HTTPTransfer {
+        func transfer(_ request: HTTPRequest, enablesHTTP2: Bool, reserved: MemoryBudget.Reservation?, in run: ProbeRun) -> HTTPTransfer {
             var client: HTTPClient = Self.client
             (client.options.enablesHTTP2, client.options.followsRedirects) = (enablesHTTP2, followsRedirects)
             (client.options.tls.insecureSkipVerify, client.toleratesReset) = (skipsVerification, true)
-            let check: ResponseCheck? = rules.content.needsBody ? ResponseCheck(rules) : nil
+            let check: ResponseCheck? = rules.content.needsBody ? ResponseCheck(rules, reserved: reserved) : nil
             let transfer: HTTPTransfer = HTTPTransfer(
                 request, client: client, run: run, handler: check.map { $0 as any ResponseHandler } ?? self)
-            run.onFinish = { run.metrics = HTTPMetrics(transfer, check) }
+            run.onFinish = {
+                run.metrics = HTTPMetrics(transfer, check)
+                Self.learn(from: transfer)
+            }
             run.onTimeout = { [self] in
                 guard let head = transfer.head, !rules.head.statuses.contains(head.status) || (check == nil && Self.isStreaming(transfer))
                 else { return }
@@ -55,11 +61,24 @@ final class BuiltInHTTPProbe: CheckedKind {
 
         func body(for head: ResponseHead, of transfer: HTTPTransfer) -> ResponseBody? {
             // Small devices send a redirect without a length, and leave it to the client to close.
-            transfer.endsInRedirect && head.contentLength == nil ? nil : ResponseBody(limit: Self.maximumBodyBytes)
+            guard !transfer.endsInRedirect || head.contentLength != nil else { return nil }
+            return ResponseBody(limit: Self.maximumBodyBytes, compression: rules.compression(of: head, in: transfer))
         }
 
         func finish(_ transfer: HTTPTransfer, head: ResponseHead, failure: HTTPFailure?) {
             if let failure = rules.head.statusFailure(head, of: transfer) ?? failure { transfer.fail(failure) } else { transfer.succeed() }
+        }
+
+        private static func learn(from transfer: HTTPTransfer) {
+            let (run, hasAsked): (ProbeRun, Bool) = (transfer.run, transfer.asksForCompression)
+            switch run.outcome {
+            case .success: run.withLessons { $0.compression.succeeded(hasAsked: hasAsked) }
+            case .failure(let problem) where hasAsked && run.traffic.httpRequests > 0:
+                let isCompressed: Bool = transfer.head.flatMap { ContentCoding(of: $0) } != nil
+                let isUnread: Bool = problem == .silent || problem.reason == "compression"
+                run.withLessons { $0.compression.failed(isLikelyCause: isCompressed && isUnread) }
+            case .failure, .noResult, nil: break
+            }
         }
 
         /// Whether a stream, or a download that would not be read to its end anyway, is still arriving at the timeout.
@@ -85,14 +104,21 @@ final class BuiltInHTTPProbe: CheckedKind {
     func applying(_ checks: TargetChecks) -> BuiltInHTTPProbe { BuiltInHTTPProbe(checks) }
 
     func start(_ run: ProbeRun) {
-        guard let request = run.prepared({ Self.request(for: run) }) else { return run.giveUp("the address is no valid http or https URL") }
+        guard var request = run.prepared({ Self.request(for: run) }) else { return run.giveUp("the address is no valid http or https URL") }
+        if run.allowsCompression, run.withLessons({ $0.compression.isAllowed }) {
+            request.headers.fields.append(("Accept-Encoding", "gzip"))
+        }
+        run.awaitMemoryTurn { [request] in self.send(request, reserved: $0, in: run) }
+    }
+
+    private func send(_ request: HTTPRequest, reserved: MemoryBudget.Reservation?, in run: ProbeRun) {
         let way: Way = run.followsRedirects ? following : staying
-        let first: HTTPTransfer = way.transfer(request, enablesHTTP2: false, in: run)
+        let first: HTTPTransfer = way.transfer(request, enablesHTTP2: false, reserved: reserved, in: run)
         run.retry = { problem in
             let mayNeedHTTP2: Bool =
                 first.head.map { Self.versionRefusals.contains($0.status) } ?? (problem.kind == .closed || problem.kind == .malformed)
             guard first.url.isSecure, mayNeedHTTP2 else { return false }
-            way.transfer(request, enablesHTTP2: true, in: run).start(after: first)
+            way.transfer(request, enablesHTTP2: true, reserved: reserved, in: run).start(after: first)
             return true
         }
         first.start()

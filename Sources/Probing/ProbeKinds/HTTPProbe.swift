@@ -43,7 +43,10 @@ public struct HTTPProbe: ProbeKind {
     public func start(_ run: ProbeRun) {
         if let conflict = conflict(withHostname: run.hostname) { return run.giveUp(conflict) }
         guard let request = run.parsedAddress({ text throws(AddressError) in try request(for: text, in: run) }) else { return }
-        let check = ResponseCheck(rules)
+        run.awaitMemoryTurn { send(request, check: ResponseCheck(rules, reserved: $0), in: run) }
+    }
+
+    private func send(_ request: HTTPRequest, check: ResponseCheck, in run: ProbeRun) {
         let transfer = HTTPTransfer(request, client: client, run: run, handler: check)
         run.onFinish = { run.metrics = HTTPMetrics(transfer, check) }
         run.onTimeout = { if let failure = check.statusFailure { run.fail(failure) } }

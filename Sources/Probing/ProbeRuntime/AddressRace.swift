@@ -46,12 +46,13 @@ final class AddressRace {
     private func ended(_ result: ProbeResult) {
         guard let completion else { return }
         undecided -= 1
-        let chosen = best.flatMap { AddressRace.rank($0) >= AddressRace.rank(result) ? $0 : nil } ?? result
+        var chosen = best.flatMap { AddressRace.rank($0) >= AddressRace.rank(result) ? $0 : nil } ?? result
         best = chosen
         guard result.isSuccess || undecided == 0 || result.obstacle == .stopped else { return startOthers() }
         self.completion = nil
         if result.isSuccess { first.request.lastWinner.withLock { $0 = result.address } }
         for run in runs { run.giveUp(.stopped) }
+        chosen.traffic = runs.reduce(into: ProbeTraffic()) { $0.add($1.traffic) }
         completion(chosen)
     }
 

@@ -9,6 +9,10 @@ public struct ProbeSettings: Sendable {
     public var nameServer: String?
     /// Whether the built-in HTTP probe follows redirects, unless a target's labels say otherwise.
     public var followsRedirects: Bool = false
+    /// Whether the built-in HTTP probe may ask for gzip.
+    public var allowsCompression: Bool = true
+    /// Copies of the settings share it.
+    public let traffic: TrafficMeter = TrafficMeter()
 
     public init(userAgent: String = "quorum-exporter", authorities: String? = nil, nameServer: String? = nil) {
         self.userAgent = userAgent
@@ -22,6 +26,8 @@ public final class ProbeEnvironment: Sendable {
     public let resolver: Resolver
     let userAgent: String
     let followsRedirects: Bool
+    let allowsCompression: Bool
+    let traffic: TrafficMeter
     let tlsClients: TLSClients
     let background = BackgroundWork()
     let sockets: SocketBudget
@@ -31,6 +37,7 @@ public final class ProbeEnvironment: Sendable {
         resolver = Resolver(ResolverSettings(server: settings.nameServer))
         userAgent = settings.userAgent
         followsRedirects = settings.followsRedirects
+        (allowsCompression, traffic) = (settings.allowsCompression, settings.traffic)
         tlsClients = TLSClients(systemFile: settings.authorities)
         sockets = SocketBudget(maximum: maximumSockets)
     }

@@ -11,6 +11,7 @@ public final class ProbeRequest: Sendable {
     let timeout: Int64
     let connectTimeout: Int64
     let isBuiltIn: Bool
+    let isScheduled: Bool
     let excludesLookup: Bool
     let secrets: [Secret]
     let start: @Sendable (ProbeRun) -> Void
@@ -18,16 +19,20 @@ public final class ProbeRequest: Sendable {
     let prepared = Mutex<AnyObject?>(nil)
     /// See `AddressRace`.
     let lastWinner = Mutex<NetworkAddress?>(nil)
+    let lessons: Mutex<ProbeLessons> = Mutex(ProbeLessons())
+
+    /// Whether compression may have failed a probe, so that the next one would ask for none.
+    public var avoidsCompression: Bool { lessons.withLock { !$0.compression.isAllowed } }
 
     /// - Parameters:
     ///   - connectTimeout: for the first connection, when that has less time than the whole probe.
     ///   - isBuiltIn: any address of a name may respond, the lookup is excluded, and a certificate without
     ///     alternative names is valid for its common name.
-    ///   - excludesLookup: the timeouts start again after the first lookup, so that a slow resolver cannot make the target look slow.
+    ///   - isScheduled: the timeouts start again after the first lookup, so that a slow resolver cannot make the target look slow.
     ///   - secrets: they are masked in the detail.
     public init(
         address: String, hostname: String = "", timeout: Duration, connectTimeout: Duration? = nil, isBuiltIn: Bool = false,
-        excludesLookup: Bool = false, secrets: [Secret] = [], start: @escaping @Sendable (ProbeRun) -> Void
+        isScheduled: Bool = false, secrets: [Secret] = [], start: @escaping @Sendable (ProbeRun) -> Void
     ) {
         self.address = address
         self.hostname = hostname
@@ -35,7 +40,8 @@ public final class ProbeRequest: Sendable {
         self.timeout = min(timeout, .seconds(365 * 86_400)).wholeNanoseconds
         self.connectTimeout = min(connectTimeout?.wholeNanoseconds ?? .max, self.timeout)
         self.isBuiltIn = isBuiltIn
-        self.excludesLookup = excludesLookup || isBuiltIn
+        self.isScheduled = isScheduled
+        excludesLookup = isScheduled || isBuiltIn
         self.secrets = secrets
         self.start = start
     }

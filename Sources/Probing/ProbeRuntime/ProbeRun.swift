@@ -2,6 +2,7 @@ public import ClusterHealth
 import EventLoops
 import NameResolution
 public import ProbeOptions
+import RaftCore
 import Synchronization
 
 /// One probe in flight; confined to the thread of its loop.
@@ -24,6 +25,9 @@ public final class ProbeRun {
     public var retry: ((TargetProblem) -> Bool)?
     /// Masked like those of the module, such as a token.
     public var learnedSecrets: [Secret] = []
+    public var traffic: ProbeTraffic = ProbeTraffic()
+    /// Set from `onFinish` on.
+    public private(set) var outcome: ProbeResult.Outcome?
     public private(set) var isFinished = false
 
     let id: UInt64
@@ -38,7 +42,7 @@ public final class ProbeRun {
     var hasConnected = false
     var waitsForShared: Bool = false
 
-    private let began: Int64
+    private var began: Int64
     private var phases: [ProbePhase] = []
     private var phaseBegan: Int64
     /// How long events of this run have waited for the thread.
@@ -75,8 +79,13 @@ public final class ProbeRun {
     public var userAgent: String { worker.environment.userAgent }
     /// `ProbeSettings.followsRedirects`.
     public var followsRedirects: Bool { worker.environment.followsRedirects }
+    /// `ProbeSettings.allowsCompression`.
+    public var allowsCompression: Bool { worker.environment.allowsCompression }
+    /// Whether it is one of a listed target's regular probes, so that another follows.
+    public var isScheduled: Bool { request.isScheduled }
     /// Until the timeout.
     public var remaining: Duration { .nanoseconds(max(0, clockStart + request.timeout - loop.now)) }
+    public var connectTimeout: Duration { .nanoseconds(request.connectTimeout) }
     var loop: IOLoop { worker.loop }
 
     /// A value that is made once for all probes of a target, such as its parsed address. A target has room for one.
@@ -86,6 +95,8 @@ public final class ProbeRun {
         request.prepared.withLock { $0 = made }
         return made.value
     }
+
+    public func withLessons<Value: Sendable>(_ body: (inout ProbeLessons) -> Value) -> Value { request.lessons.withLock { body(&$0) } }
 
     /// Ends the current phase and begins another. The run itself begins `resolve`, `connect` and `tls`.
     public func begin(_ phase: String) {
@@ -103,6 +114,15 @@ public final class ProbeRun {
     /// Goes on in the loop's next turn, so that other probes have theirs.
     public func later(_ body: @escaping () -> Void) {
         loop.later { [self] in if !isFinished { step(body) } }
+    }
+
+    /// Goes on after a pause, unless the run has finished.
+    public func after(_ pause: Duration, _ body: @escaping () -> Void) { schedule(after: pause.wholeNanoseconds) { self.step(body) } }
+
+    /// Gives the target its whole timeout again, after a wait that it has not caused. A wait before the first phase is not measured.
+    public func restartTimeout() {
+        (clockStart, lag) = (loop.now, 0)
+        if phases.isEmpty { began = clockStart }
     }
 
     /// Computes on another thread. A timeout meanwhile gives no result, because it is not the target that is slow.
@@ -156,7 +176,7 @@ public final class ProbeRun {
 
     private func finish(_ outcome: ProbeResult.Outcome, _ detail: String) {
         guard !isFinished else { return }
-        isFinished = true
+        (isFinished, self.outcome) = (true, outcome)
         endPhase()
         let onFinish = onFinish.take()
         onFinish?()
@@ -171,6 +191,8 @@ public final class ProbeRun {
             phases: phases)
         if reportsLookup { result.lookupDuration = lookup.began.map { .nanoseconds((lookup.ended ?? phaseBegan) - $0) } }
         (result.address, result.tls, result.certificateExpiry, result.metrics) = (lookup.address, tls, certificateExpiry, metrics)
+        result.traffic = traffic
+        worker.environment.traffic.add(traffic)
         let completion = completion.take()
         completion?(result)
     }

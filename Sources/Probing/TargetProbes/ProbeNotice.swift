@@ -16,7 +16,7 @@ public enum ProbeNotice: Equatable, Sendable, CustomStringConvertible {
         case .icmpNotPermitted: self = .echoesNotPermitted
         case .noCertificateAuthorities: self = .noAuthorities
         case .resolver: self = .localTrouble("the DNS resolver does not respond, or fails")
-        case .overloaded, .shortage, .module, .other: self = .localTrouble(obstacle.description)
+        case .overloaded, .shortage, .module, .token, .other: self = .localTrouble(obstacle.description)
         case .stopped: return nil
         }
     }

@@ -15,7 +15,7 @@ struct ProbePlan {
             isLight = module.kind.isLight
             request = ProbeRequest(
                 address: target.address, hostname: target.hostname, timeout: timing.timeout, connectTimeout: timing.connectTimeout,
-                isBuiltIn: target.builtInModule != nil, excludesLookup: isScheduled, secrets: module.secrets
+                isBuiltIn: target.builtInModule != nil, isScheduled: isScheduled, secrets: module.secrets
             ) { module.kind.start($0) }
         case .failure(let unavailable):
             timing = TargetTiming(of: target, defaults: defaults)
@@ -29,6 +29,10 @@ extension OneOffProbes {
     /// Probes a target once, with its module and timeouts. A module that cannot be run gives `ProbeObstacle.module`.
     public func run(_ target: Target, modules: ModuleSet, defaults: RosterTiming = .standard) async -> ProbeResult {
         var checked: TargetModules = TargetModules(modules)
-        return await run(ProbePlan(target, modules: &checked, defaults: defaults, isScheduled: false).request)
+        let request: ProbeRequest = ProbePlan(target, modules: &checked, defaults: defaults, isScheduled: false).request
+        let result: ProbeResult = await run(request)
+        guard result.problem != nil, request.avoidsCompression else { return result }
+        // The nodes would judge the target by a second probe without compression.
+        return await run(request)
     }
 }

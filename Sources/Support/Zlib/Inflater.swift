@@ -6,6 +6,8 @@ import CZlib
 @safe public final class Inflater {
     /// Whether the input so far is a whole stream.
     public private(set) var isComplete = false
+    /// What the call that has thrown had decompressed before the damage.
+    public private(set) var salvaged: [UInt8] = []
     private let format: Format
     /// On the heap, because zlib's state points back to it.
     private let stream: UnsafeMutablePointer<z_stream>
@@ -47,7 +49,9 @@ import CZlib
         switch status {
         case Z_OK, Z_STREAM_END, Z_BUF_ERROR: return output
         case Z_MEM_ERROR: throw .outOfMemory
-        default: throw .corrupt(reason: unsafe stream.pointee.msg.map { unsafe String(cString: $0) } ?? "status \(status)")
+        default:
+            salvaged = output
+            throw .corrupt(reason: unsafe stream.pointee.msg.map { unsafe String(cString: $0) } ?? "status \(status)")
         }
     }
 

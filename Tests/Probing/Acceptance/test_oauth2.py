@@ -10,11 +10,11 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from urllib.parse import parse_qsl, unquote_plus, urlencode
 
 import pytest
-from programs import Cluster, eventually, request, samples, serve
+from programs import Cluster, eventually, free_addresses, request, samples, serve
 
 SECRET = "Zq7v Pw+3x:Kd9"
 # Each is a module, a client and a path of the token server.
-CLIENTS = ["plain", "shared", "revoked", "refused", "form", "brief", "silent", "patient", "wrong", "away", "listed", "kept"]
+CLIENTS = ["plain", "shared", "revoked", "refused", "form", "brief", "silent", "patient", "wrong", "away", "listed", "kept", "limited"]
 
 
 class Handler(BaseHTTPRequestHandler):
@@ -32,6 +32,8 @@ class Handler(BaseHTTPRequestHandler):
         server.asked[client].append(form)
         if client in server.gates:
             server.gates[client].wait(150)
+        if client == "limited":
+            return self.respond(429, **{"Retry-After": "3600"})
         given = [form.get("client_id"), form.get("client_secret")] if client == "form" else basic
         if client == "wrong" or given != [client, server.secret]:
             return self.respond(401, json.dumps({"error": "invalid_client", "error_description": str(given)}))
@@ -46,6 +48,8 @@ class Handler(BaseHTTPRequestHandler):
         self.server.seen.append((self.path, given))
         if self.path.startswith("/to/"):
             return self.respond(302, Location=self.path[4:])
+        if self.path == "/crashes" and given[7:] not in self.server.valid:
+            return self.respond(500)
         if self.path == "/echo":
             return self.respond(302, Location=f"http://{given[7:]}..test/")
         return self.respond(200 if self.path != "/never" and given.removeprefix("Bearer ") in self.server.valid else 401)
@@ -214,3 +218,31 @@ def test_listed_targets_share_a_token_until_the_secret_changes(start_cluster, tm
     node.running["a"].wait(120)
     shown += b"".join(file.read_bytes() for file in [tmp_path / "a.log", tmp_path / "a.recording", *(tmp_path / "a").iterdir()])
     assert [secret for secret in [SECRET, server.secret, *server.issued] if secret.encode() in shown] == []
+
+
+def test_without_a_token_a_listed_target_is_down_only_if_it_cannot_be_reached(start_cluster, tmp_path, cleanup):
+    server, modules = start_server(cleanup), ["wrong", "silent", "limited"]
+    write_modules(tmp_path, server)
+    urls = {"alive": server.url, "dead": f"http://{free_addresses(1)[0]}", "no-tls": server.url.replace("http", "https")}
+    (tmp_path / "t.json").write_text(json.dumps([
+        {"targets": [url], "labels": {"module": module, "member": f"{module}-{name}", "__watch_timeout__": "2s"}}
+        for module in modules for name, url in urls.items()]))
+    node = start_cluster("--probe.config-file=b.yml", "--watch.file=t.json", "--watch.interval=500ms", "--web.enable-probe", names="a")
+    targets = node.wait_for({f"{module}-{name}": "unknown" if name == "alive" else "down" for module in modules for name in urls})
+    for module in modules:
+        assert targets[f"{module}-dead"]["reason"] == "refused" and "no token" in targets[f"{module}-alive"]["detail"]
+    assert samples(node.get(f"/probe?module=limited&target={server.url}"))["probe_success"] == 0
+    assert server.seen == [] and len(server.asked["limited"]) == 1
+
+
+def test_another_failed_response_renews_the_token_too(start_cluster, tmp_path, cleanup):
+    server = start_server(cleanup)
+    write_modules(tmp_path, server)
+    (tmp_path / "t.yml").write_text(f"- targets: ['{server.url}/crashes']")
+    node = start_cluster("--probe.config-file=b.yml", "--watch.file=plain=t.yml", "--watch.interval=200ms", names="a")
+    node.wait_for({f"{server.url}/crashes": "up"})
+    server.valid.clear()
+
+    def uses_a_new_token():
+        assert server.seen[-1][1][7:] in server.valid
+    eventually(uses_a_new_token, 30, pause=0.1)

@@ -26,7 +26,10 @@ struct ProbeRoute: Service {
 
     init(driver: NodeDriver, documents: Documents, watcher: TargetWatcher, modules: ActiveModules, stored: StoredRoster?) {
         (self.driver, self.documents, self.watcher, self.modules, self.stored) = (driver, documents, watcher, modules, stored)
-        probes = OneOffProbes(watcher.settings.probes, maximumInFlight: Self.maximumProbes)
+        var settings: ProbeSettings = watcher.settings.probes
+        // A scrape has no time for a second probe, which a stream would need if compression held it back.
+        settings.allowsCompression = false
+        probes = OneOffProbes(settings, maximumInFlight: Self.maximumProbes)
     }
 
     /// Without `--web.enable-probe`. Its requests are counted as those of any path without a route.

@@ -6,7 +6,9 @@ import ProbeOptions
 struct AccessToken: Equatable, Sendable {
     let value: Secret
     private let type: String
-    private let renewAt: ContinuousClock.Instant
+    /// At half of its lifetime, so that the token server may be away for the other half.
+    let renewAt: ContinuousClock.Instant
+    private let usableUntil: ContinuousClock.Instant
 
     /// A token must not expire on its way to the target.
     private static let marginSeconds: Double = 10
@@ -29,12 +31,13 @@ struct AccessToken: Equatable, Sendable {
         (value, type) = (Secret(token), named.lowercased() == "bearer" ? "Bearer" : named)
         let given: Double = fields["expires_in"].flatMap { Double($0) } ?? 0
         let seconds: Double = given.isNaN || given == 0 ? Self.defaultSeconds : min(max(given, -1), Self.maximumSeconds)
-        renewAt = requestedAt + .seconds(seconds - min(Self.marginSeconds, seconds / 2))
+        renewAt = requestedAt + .seconds(seconds / 2)
+        usableUntil = requestedAt + .seconds(seconds - min(Self.marginSeconds, seconds / 2))
     }
 
     var authorization: String { "\(type) \(value.revealed)" }
 
-    func isUsable(at now: ContinuousClock.Instant) -> Bool { now < renewAt }
+    func isUsable(at now: ContinuousClock.Instant) -> Bool { now < usableUntil }
 
     /// Those with a text that is not empty.
     private static func fields(of body: [UInt8]) -> [String: String] {

@@ -4,112 +4,105 @@ import ProbeRuntime
 import Synchronization
 
 /// The token that all probes of a module share, on any thread. At most one request for it is in flight.
+///
+/// `TokenSupply` and `TokenRefusals` decide, and this makes their requests.
 final class TokenCache: Sendable {
     private let state: Mutex<State> = Mutex(State())
 
     private struct State {
-        /// Of the latest request, unless that failed while the former token was usable.
-        var outcome: Outcome?
-        /// Of that request, for the targets that refuse the former token.
-        var failedRenewal: Outcome?
-        /// When each target last refused a new token. Another one would not help it, so it causes no request for a while.
-        var refusals: [String: ContinuousClock.Instant] = [:]
-        /// Empty unless a request is in flight.
-        var waiters: [@Sendable (Outcome) -> Void] = []
-        /// What the server has accepted last.
-        var style: TokenRequest.Style?
+        var supply: TokenSupply = TokenSupply()
+        var refusals: TokenRefusals = TokenRefusals()
+        /// Nil unless a request is in flight. They also learn its timeout.
+        var waiters: [@Sendable ((Outcome, Duration)) -> Void]?
     }
 
-    private struct Outcome: Sendable {
-        let result: ProbeResult
-        let timeout: Duration
-
-        var grant: TokenRequest.Grant? { result.metrics as? TokenRequest.Grant }
-
-        /// Whether it also serves a probe that begins now.
-        var isCurrent: Bool {
-            if let grant { return grant.token.isUsable(at: .now) }
-            return result.problem != nil && result.problem != .silent && result.age < TokenCache.pauseAfterFailure
-        }
+    enum Outcome: Sendable {
+        /// It is fresh if it was issued while the probe waited.
+        case token(TokenSupply.Issued, isFresh: Bool)
+        /// With the result of the request, and whether listed targets have lacked a token for too long.
+        case missing(ProbeResult, isOverdue: Bool)
     }
 
-    /// Thousands of targets must not each ask a server that refuses.
-    private static let pauseAfterFailure: Duration = .seconds(1)
-    private static let pauseAfterRefusal: Duration = .seconds(60)
-    private static let maximumRefusals: Int = 20_000
-    private static let reason: String = "no token"
-
-    /// Without a token it finishes the run.
+    /// The token that a probe can have without waiting, or why there is none. Nil when it should call `wait`.
     ///
-    /// - Parameters:
-    ///   - refused: by this run's target. Other targets go on with it until a new one has arrived.
-    ///   - then: also learns whether the token is older than the probe.
-    static func token(
-        of options: OAuth2Options, for run: ProbeRun, replacing refused: AccessToken?,
-        then: @escaping (AccessToken, _ wasCached: Bool) -> Void
-    ) {
-        let cache: TokenCache = options.shared { TokenCache() }
-        if refused == nil, let known = cache.state.withLock({ $0.outcome }), known.isCurrent {
-            return deliver(known, to: run) { then($0, true) }
-        }
-        cache.wait(with: options, in: run, replacing: refused) { then($0, false) }
-    }
-
-    /// Whether a target that has refused a token should get another one.
-    static func mayRenew(for target: String, of options: OAuth2Options, wasCached: Bool) -> Bool {
-        options.shared { TokenCache() }.state.withLock { state in
-            guard !wasCached else { return state.refusals[target].map { $0.duration(to: .now) >= pauseAfterRefusal } ?? true }
-            if state.refusals.count >= maximumRefusals { state.refusals = [:] }
-            state.refusals[target] = .now
-            return false
-        }
-    }
-
-    private func wait(with options: OAuth2Options, in run: ProbeRun, replacing refused: AccessToken?, then: @escaping (AccessToken) -> Void)
-    {
-        run.begin("token")
-        // It ends before the probe, which can then tell a slow server from trouble at the prober.
-        let timeout: Duration = run.remaining * 0.9
-        let former: (() -> Void)? = run.onTimeout
-        run.onTimeout = { run.fail(TargetProblem(.silent, reason: Self.reason), "the token request timed out") }
-        let resume: @Sendable (Outcome) -> Void = run.waitForShared { [self] (outcome: Outcome) in
-            run.onTimeout = former
-            // The request of a probe with less time, or of a thread that has stopped, says nothing about this one.
-            let wasCut: Bool = outcome.result.problem == .silent && run.remaining > outcome.timeout || outcome.result.obstacle == .stopped
-            if wasCut { wait(with: options, in: run, replacing: refused, then: then) } else { Self.deliver(outcome, to: run, then: then) }
-        }
-        let styles: [TokenRequest.Style]? = state.withLock { state in
-            let isRefused: Bool = refused != nil && state.outcome?.grant?.token == refused
-            if let known = isRefused ? state.failedRenewal : state.outcome, known.isCurrent {
-                resume(known)
+    /// - Parameter refused: the number of a token that will not do. Other targets go on with it until a new one has arrived.
+    func available(for run: ProbeRun, _ options: OAuth2Options, besides refused: Int?) -> Outcome? {
+        let (now, isScheduled): (ContinuousClock.Instant, Bool) = (.now, run.isScheduled)
+        let outcome: Outcome? = state.withLock { state in
+            if let issued = state.supply.usable(at: now), issued.number != refused { return .token(issued, isFresh: false) }
+            // A listed target does not wait for a server that has failed before, because that would delay its own verdict.
+            guard let failure = state.supply.failure, isScheduled || !state.supply.allowsRequest(isUrgent: true, at: now) else {
                 return nil
             }
-            state.waiters.append(resume)
-            return state.waiters.count > 1 ? nil : state.style.map { [$0] } ?? TokenRequest.Style.allCases
+            return .missing(failure, isOverdue: isScheduled && state.supply.noteLack(at: now))
         }
-        guard let styles else { return }
-        let request: TokenRequest = TokenRequest(options: options, styles: styles)
-        run.startShared(timeout: timeout, { request.start($0) }, then: { self.record(Outcome(result: $0, timeout: timeout)) })
+        if outcome != nil { renew(in: run, options) { $0.supply.needsRenewal(at: now) } }
+        return outcome
     }
 
-    private func record(_ outcome: Outcome) {
-        let waiters: [@Sendable (Outcome) -> Void] = state.withLock { state in
-            let keepsFormer: Bool = outcome.grant == nil && state.outcome?.grant?.token.isUsable(at: .now) == true
-            (state.outcome, state.failedRenewal) = keepsFormer ? (state.outcome, outcome) : (outcome, nil)
-            state.style = outcome.grant?.style
-            return exchange(&state.waiters, with: [])
+    /// Joins the request in flight, or begins one after the pause.
+    ///
+    /// - Parameter resume: runs on any thread.
+    func wait(
+        in run: ProbeRun, _ options: OAuth2Options, besides refused: Int?, pause: Duration,
+        resume: @escaping @Sendable ((Outcome, Duration)) -> Void
+    ) {
+        let isFirst: Bool = state.withLock { state in
+            if let issued = state.supply.usable(at: .now), issued.number != refused {
+                resume((.token(issued, isFresh: true), .zero))
+                return false
+            }
+            guard state.waiters == nil else {
+                state.waiters?.append(resume)
+                return false
+            }
+            state.waiters = [resume]
+            if refused != nil { state.refusals.replaces(at: .now + pause) }
+            return true
         }
-        for resume in waiters { resume(outcome) }
+        if isFirst { request(in: run, options, after: pause) }
     }
 
-    private static func deliver(_ outcome: Outcome, to run: ProbeRun, then: (AccessToken) -> Void) {
-        if let token = outcome.grant?.token {
-            run.learnedSecrets.append(token.value)
-            return then(token)
+    var isRenewing: Bool { state.withLock { $0.waiters != nil } }
+
+    func withRefusals<Value: Sendable>(_ body: (inout TokenRefusals) -> Value) -> Value { state.withLock { body(&$0.refusals) } }
+
+    /// A target has failed with this token. Its next probe gets another one, if the back-off allows it.
+    func doubt(_ number: Int, in run: ProbeRun, _ options: OAuth2Options) {
+        renew(in: run, options) { state in
+            guard state.supply.latest?.number == number, state.refusals.allowsReplacementForFailure(at: .now) else { return false }
+            state.refusals.replaces(at: .now)
+            return true
         }
-        guard let problem = outcome.result.problem else { return run.giveUp(outcome.result.obstacle ?? .stopped) }
-        run.begin("token")
-        let detail: String = problem == .silent ? "the token request timed out" : "the token request failed: \(outcome.result.detail)"
-        run.fail(TargetProblem(problem.isAnswer ? .malformed : .silent, reason: reason), detail)
+    }
+
+    /// Begins a request for which the run does not wait.
+    private func renew(in run: ProbeRun, _ options: OAuth2Options, if isWanted: (inout State) -> Bool) {
+        let begins: Bool = state.withLock { state in
+            guard state.waiters == nil, state.supply.allowsRequest(at: .now), isWanted(&state) else { return false }
+            state.waiters = []
+            return true
+        }
+        if begins { request(in: run, options, after: .zero) }
+    }
+
+    private func request(in run: ProbeRun, _ options: OAuth2Options, after pause: Duration) {
+        // It ends before the probe, which can then tell a slow server from trouble at the prober.
+        let timeout: Duration = run.remaining * 0.9
+        let styles: [TokenRequest.Style] = state.withLock { $0.supply.style }.map { [$0] } ?? TokenRequest.Style.allCases
+        run.startShared(timeout: timeout) { shared in
+            shared.after(pause) { TokenRequest(options: options, styles: styles).start(shared) }
+        } then: { result in
+            self.record(result, timeout: timeout)
+        }
+    }
+
+    private func record(_ result: ProbeResult, timeout: Duration) {
+        let (issued, waiters): (TokenSupply.Issued?, [@Sendable ((Outcome, Duration)) -> Void]) = state.withLock { state in
+            state.supply.record(result, at: .now)
+            return (result.isSuccess ? state.supply.latest : nil, state.waiters.take() ?? [])
+        }
+        let outcome: Outcome = issued.map { .token($0, isFresh: true) } ?? .missing(result, isOverdue: false)
+        for resume in waiters { resume((outcome, timeout)) }
     }
 }

@@ -25,6 +25,23 @@ struct TokenRequest: ResponseHandler, Sendable {
         func samples(of result: ProbeResult) -> [ProbeSample] { [] }
     }
 
+    /// Likewise: how long the server wants no further request. Source: RFC 9110, §10.2.3.
+    struct Pause: ProbeMetrics {
+        let duration: Duration
+
+        /// A server's wrong clock must not end all probes for good.
+        private static let maximumSeconds: Int = 86_400
+
+        init?(_ headers: HeaderFields) {
+            guard let text = headers["Retry-After"] else { return nil }
+            let now: Int = headers["Date"].flatMap(httpTimestamp) ?? Int(Date().timeIntervalSince1970)
+            guard let seconds = Int(text) ?? httpTimestamp(text).map({ $0 - now }) else { return nil }
+            duration = .seconds(min(max(0, seconds), Self.maximumSeconds))
+        }
+
+        func samples(of result: ProbeResult) -> [ProbeSample] { [] }
+    }
+
     private static let maximumBytes: Int = 64 << 10
 
     func start(_ run: ProbeRun) {
@@ -65,7 +82,9 @@ struct TokenRequest: ResponseHandler, Sendable {
             run.metrics = Grant(token: try AccessToken(status: head.status, body: content.bytes, requestedAt: began), style: styles[0])
             run.succeed()
         } catch {
-            guard styles.count == 1 else {
+            run.metrics = Pause(head.headers)
+            let isLimited: Bool = head.status == 429 || run.metrics != nil
+            guard styles.count == 1 || isLimited else {
                 return TokenRequest(options: options, styles: Array(styles.dropFirst()), formerRefusal: error.detail).start(run)
             }
             let former: String = formerRefusal.flatMap { $0 == error.detail ? nil : $0 + "; with the credentials in the form, " } ?? ""

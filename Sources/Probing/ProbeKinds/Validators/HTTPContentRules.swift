@@ -13,6 +13,8 @@ struct HTTPContentRules: Sendable {
     private var bodyRules: [Rule] = []
     private var texts: [(text: String, mustOccur: Bool)] = []
     private var jsonRules: [JSONRule] = []
+    /// That of a label. Like `texts`, it reads the decoded body.
+    private var labelCondition: JSONRule?
 
     enum Verdict: Equatable, Sendable {
         case accepted
@@ -63,24 +65,30 @@ struct HTTPContentRules: Sendable {
 
     var needsBody: Bool { searchesBody || readsJSON }
     var searchesBody: Bool { !bodyRules.isEmpty || !texts.isEmpty }
-    var readsJSON: Bool { !jsonRules.isEmpty }
+    var readsJSON: Bool { !jsonRules.isEmpty || labelCondition != nil }
+    var hasLabelChecks: Bool { !texts.isEmpty || labelCondition != nil }
+    /// Whether the labels would also accept bytes that nobody can read.
+    var onlyForbidsText: Bool { labelCondition == nil && !texts.isEmpty && !texts.contains { $0.mustOccur } }
 
     mutating func add(_ checks: TargetChecks) {
         if let text = checks.body { texts.append((text, true)) }
         if let text = checks.forbiddenBody { texts.append((text, false)) }
-        if let json = checks.json { jsonRules.append(JSONRule(condition: json.condition, mustHold: true, expectation: json.text)) }
+        if let json = checks.json { labelCondition = JSONRule(condition: json.condition, mustHold: true, expectation: json.text) }
     }
 
     /// The steps that `verdict` takes at worst: for a pattern, one for each byte and instruction.
     func cost(headers: HeaderFields, bodyBytes: Int) -> Int {
         let search: Int = bodyRules.reduce(texts.count) { $0 + $1.expression.programSize } * bodyBytes
-        return headerRules.reduce(jsonRules.reduce(search) { $0 + $1.condition.cost(bodyBytes: bodyBytes) }) { cost, item in
+        let label: Int = labelCondition?.condition.cost(bodyBytes: bodyBytes) ?? 0
+        return headerRules.reduce(jsonRules.reduce(search + label) { $0 + $1.condition.cost(bodyBytes: bodyBytes) }) { cost, item in
             cost + item.rule.expression.programSize * headers.values(of: item.header).reduce(0) { $0 + $1.utf8.count }
         }
     }
 
-    /// - Parameter body: nil to check only the headers.
-    func verdict(headers: HeaderFields, body: [UInt8]?) -> Verdict {
+    /// - Parameters:
+    ///   - body: nil to check only the headers.
+    ///   - decoded: what the labels read instead, if the body is still compressed.
+    func verdict(headers: HeaderFields, body: [UInt8]?, decoded: [UInt8]? = nil) -> Verdict {
         for item in headerRules {
             let values = headers.values(of: item.header)
             if values.isEmpty ? item.allowsMissing : values.contains(where: item.rule.expression.matches) == item.rule.mustMatch {
@@ -89,12 +97,16 @@ struct HTTPContentRules: Sendable {
             return .mismatch(reason: "header mismatch", "the header \(item.header) \(values.isEmpty ? "is missing" : item.rule.violation)")
         }
         guard let body else { return .accepted }
-        let violation: String? =
-            bodyRules.first { $0.expression.matches(body) != $0.mustMatch }?.violation
-            ?? texts.first { body[...].includes(Array($0.text.utf8)[...]) != $0.mustOccur }.map {
-                $0.mustOccur ? "lacks the expected \($0.text.quoted)" : "has the forbidden \($0.text.quoted)"
-            }
-        if let violation { return .mismatch(reason: "body mismatch", "the body of \(body.count) bytes \(violation)") }
-        return jsonRules.reduce(.accepted) { $0 == .accepted ? $1.verdict(on: body) : $0 }
+        if let rule = bodyRules.first(where: { $0.expression.matches(body) != $0.mustMatch }) { return Self.mismatch(body, rule.violation) }
+        let plain: [UInt8] = decoded ?? body
+        if let (text, mustOccur) = texts.first(where: { plain[...].includes(Array($0.text.utf8)[...]) != $0.mustOccur }) {
+            return Self.mismatch(plain, mustOccur ? "lacks the expected \(text.quoted)" : "has the forbidden \(text.quoted)")
+        }
+        let own: Verdict = jsonRules.reduce(.accepted) { $0 == .accepted ? $1.verdict(on: body) : $0 }
+        return own == .accepted ? labelCondition?.verdict(on: plain) ?? own : own
+    }
+
+    private static func mismatch(_ body: [UInt8], _ violation: String) -> Verdict {
+        .mismatch(reason: "body mismatch", "the body of \(body.count) bytes \(violation)")
     }
 }

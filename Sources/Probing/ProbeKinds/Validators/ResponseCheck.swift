@@ -9,9 +9,16 @@ struct ResponseRules: Sendable {
     var content: HTTPContentRules = HTTPContentRules()
     var compression: Inflater.Format?
     var bodyLimit: Int?
+    /// Whether the response to a request for gzip decides about `compression`. A module says it in advance.
+    var negotiatesGzip: Bool = false
 
     /// Without a limit, a body of unknown length counts as endless beyond this.
     static let defaultBodyLimit: Int = 64 << 20
+
+    /// What is decoded while the body arrives.
+    func compression(of head: ResponseHead, in transfer: HTTPTransfer) -> Inflater.Format? {
+        negotiatesGzip && transfer.asksForCompression && ContentCoding(of: head) == .gzip ? .gzip : compression
+    }
 
     func applying(_ checks: TargetChecks) -> ResponseRules {
         var rules: ResponseRules = self
@@ -29,8 +36,13 @@ final class ResponseCheck: ResponseHandler {
     private(set) var failsByCondition: Bool?
     private(set) var statusFailure: HTTPFailure?
     private let rules: ResponseRules
+    private var reserved: MemoryBudget.Reservation?
+    /// A compression that nobody has asked for. It is undone only for the labels, because a module's validators read the body as it came.
+    private var unaskedCoding: ContentCoding?
 
-    init(_ rules: ResponseRules) { (self.rules, failsByCondition) = (rules, rules.content.readsJSON ? false : nil) }
+    init(_ rules: ResponseRules, reserved: MemoryBudget.Reservation?) {
+        (self.rules, self.reserved, failsByCondition) = (rules, reserved, rules.content.readsJSON ? false : nil)
+    }
 
     func expects(refusal status: Int) -> Bool { rules.head.statuses.contains(status) }
 
@@ -39,19 +51,38 @@ final class ResponseCheck: ResponseHandler {
         let isChecked: Bool = statusFailure == nil && rules.content.needsBody
         if isChecked { blame(rules.content.searchesBody ? .expression : .condition) }
         guard !transfer.endsInRedirect || isChecked || rules.compression != nil else { return nil }
-        let limit: Int = rules.bodyLimit ?? max(ResponseRules.defaultBodyLimit, rules.compression == nil ? head.contentLength ?? 0 : 0)
-        return ResponseBody(limit: limit, compression: rules.compression, keptIn: isChecked ? .shared : nil)
+        let compression: Inflater.Format? = rules.compression(of: head, in: transfer)
+        if compression == nil, rules.content.hasLabelChecks { unaskedCoding = ContentCoding(of: head) }
+        let limit: Int = rules.bodyLimit ?? max(ResponseRules.defaultBodyLimit, compression == nil ? head.contentLength ?? 0 : 0)
+        return ResponseBody(
+            limit: limit, compression: compression, keptIn: isChecked ? .shared : nil,
+            reserved: unaskedCoding == nil ? reserved.take() : nil)
     }
 
     func finish(_ transfer: HTTPTransfer, head: ResponseHead, failure: HTTPFailure?) {
-        let (run, contentRules, length): (ProbeRun, HTTPContentRules, Int) = (transfer.run, rules.content, transfer.body.length)
         if let statusFailure { return transfer.fail(statusFailure) }
-        let unread: HTTPFailure? = failure ?? (transfer.body.exceedsLimit ? .bodyTooLarge(limit: length) : nil)
-        let content: ResponseBody.Content? = unread == nil ? transfer.body.content : nil
+        guard let coding = unaskedCoding, failure == nil, let content = transfer.body.content else {
+            return judge(transfer, head: head, failure: failure, decoded: nil)
+        }
+        let (limit, reserved): (Int, MemoryBudget.Reservation?) = (rules.bodyLimit ?? ResponseRules.defaultBodyLimit, reserved.take())
+        transfer.run.offload(cost: min(limit, content.bytes.count * ContentCoding.largestExpansion)) {
+            coding.decode(content.bytes, limit: limit, reserved: reserved)
+        } then: { [self] decoded in
+            judge(transfer, head: head, failure: nil, decoded: decoded)
+        }
+    }
+
+    private func judge(_ transfer: HTTPTransfer, head: ResponseHead, failure: HTTPFailure?, decoded: ContentCoding.Decoded?) {
+        let (run, contentRules): (ProbeRun, HTTPContentRules) = (transfer.run, rules.content)
+        let length: Int = max(transfer.body.length, decoded?.length ?? 0)
+        let unread: HTTPFailure? = failure ?? (decoded?.exceedsLimit ?? transfer.body.exceedsLimit ? .bodyTooLarge(limit: length) : nil)
+        let lacksDecoded: Bool = decoded != nil && decoded?.content == nil
+        let content: ResponseBody.Content? = unread == nil && !lacksDecoded ? transfer.body.content : nil
         let other: HTTPFailure? = unread ?? rules.head.transportFailure(head, isSecure: transfer.url.isSecure)
         let lacksBody: Bool = contentRules.needsBody && content == nil
-        run.offload(cost: contentRules.cost(headers: head.headers, bodyBytes: content?.bytes.count ?? 0)) {
-            contentRules.verdict(headers: head.headers, body: content?.bytes)
+        if contentRules.needsBody, unread == nil { run.noteBody(bytes: length, wasKept: !lacksBody) }
+        run.offload(cost: contentRules.cost(headers: head.headers, bodyBytes: content == nil ? 0 : length)) {
+            contentRules.verdict(headers: head.headers, body: content?.bytes, decoded: decoded?.content?.bytes)
         } then: { [self] verdict in
             if !lacksBody || (rules.compression == .gzip && length == 0) { blame(nil) }
             switch verdict {
@@ -64,6 +95,9 @@ final class ResponseCheck: ResponseHandler {
             case .accepted, .unknown:
                 if let other { return transfer.fail(other) }
                 if case .unknown(let reason) = verdict { return run.giveUp(reason) }
+                if unaskedCoding == .unsupported, contentRules.onlyForbidsText {
+                    return run.giveUp("the body cannot be searched, because its Content-Encoding is neither gzip nor deflate")
+                }
                 if lacksBody { run.giveUp("the body does not fit into the memory for checking bodies") } else { transfer.succeed() }
             }
         }
@@ -80,7 +114,10 @@ extension HTTPTransfer {
     /// Both say so when the response is a redirect, because the page behind it may be dead.
     func succeed() { run.succeed(note: redirectNote ?? "") }
 
-    func fail(_ failure: HTTPFailure) { run.fail(failure.problem, failure.detail + (redirectNote.map { "; " + $0 } ?? "")) }
+    func fail(_ failure: HTTPFailure) {
+        doubtToken()
+        run.fail(failure.problem, failure.detail + (redirectNote.map { "; " + $0 } ?? ""))
+    }
 
     private var redirectNote: String? { redirects == 1 && endsInRedirect ? "the redirect was not followed" : nil }
 }

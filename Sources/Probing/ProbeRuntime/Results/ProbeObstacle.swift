@@ -9,6 +9,8 @@ public enum ProbeObstacle: Error, Equatable, Sendable, CustomStringConvertible {
     case noCertificateAuthorities
     /// This node's file lacks the module, or it cannot be run.
     case module(String)
+    /// The module has no OAuth2 token, or one that may be revoked.
+    case token(String)
     case stopped
     case other(String)
 
@@ -20,7 +22,7 @@ public enum ProbeObstacle: Error, Equatable, Sendable, CustomStringConvertible {
                 + "or, outside the packaged service, give the process CAP_NET_RAW"
         case .noCertificateAuthorities: "no CA certificates are installed, so https targets cannot be probed: install ca-certificates"
         case .stopped: "the probe was cancelled, because its client has disconnected or the prober is stopping"
-        case .shortage(let reason), .resolver(let reason), .module(let reason), .other(let reason): reason
+        case .shortage(let reason), .resolver(let reason), .module(let reason), .token(let reason), .other(let reason): reason
         }
     }
 }

@@ -21,6 +21,7 @@ public struct ProbeResult: Sendable {
     /// When the first of the certificates that the probe was shown expires, in seconds since 1970. Refused ones count too.
     public var certificateExpiry: Int64?
     public var metrics: (any ProbeMetrics)?
+    public var traffic: ProbeTraffic = ProbeTraffic()
     public var endedAt = WallTime(milliseconds: MonotonicClock.wallMilliseconds)
     /// The same on the monotonic clock.
     public var ended = MonotonicInstant(nanoseconds: MonotonicClock.now)

@@ -144,6 +144,7 @@ public final class ProbeConnection {
         let count = unsafe recv(socket.descriptor, &worker.scratch, ProbeWorker.bytesPerTurn, 0)
         let code = count < 0 ? errno : deferredError
         if count > 0 {
+            run.traffic.receivedBytes += count
             // After a short read, more data gives another event. An end that was reported already does not.
             if count < ProbeWorker.bytesPerTurn, !ready.contains(.hangUp) { ready.remove(.read) }
             decrypt(worker.scratch[..<count])
@@ -214,6 +215,7 @@ public final class ProbeConnection {
         let (count, code) = unsafe outgoing.withUnsafeBytes {
             (unsafe Glibc.send(socket.descriptor, $0.baseAddress, $0.count, Int32(MSG_NOSIGNAL)), errno)
         }
+        run.traffic.sentBytes += max(0, count)
         if count == outgoing.count {
             outgoing = []
         } else if count >= 0 || code == EAGAIN {
@@ -231,7 +233,8 @@ public final class ProbeConnection {
         flush()
         // Closing with unread bytes would reset the connection, which servers log.
         if ending == nil, writes > 0 || ready.contains(.read) {
-            _ = unsafe recv(socket.descriptor, &run.worker.scratch, ProbeWorker.bytesPerTurn, 0)
+            let count: Int = unsafe recv(socket.descriptor, &run.worker.scratch, ProbeWorker.bytesPerTurn, 0)
+            run.traffic.receivedBytes += max(0, count)
         }
         (onData, onEnd, onHandshake, layers) = (nil, nil, nil, [])
     }

@@ -18,12 +18,14 @@ extension ProbeRun {
             try socket.connect(port: port, source: source, isStream: false)
             socket.onEvents = { [self] _ in
                 let count = unsafe recv(socket.descriptor, &worker.scratch, ProbeWorker.bytesPerTurn, 0)
+                traffic.receivedBytes += max(0, count)
                 if count >= 0 { return receive(Array(worker.scratch[..<count])) }
                 if errno != EAGAIN { fail(SocketError(errno), at: address) }
             }
             hasConnected = true
             sent()
             guard unsafe send(socket.descriptor, bytes, bytes.count, 0) >= 0 else { throw SocketError(errno, isIPv6: address.isIPv6) }
+            traffic.sentBytes += bytes.count
         } catch {
             fail(error, at: address)
         }

@@ -32,12 +32,15 @@ extension ProbeRun {
             socket.onEvents = { [self] _ in
                 // A raw socket also gets the errors of other requests to this address, so errors decide nothing.
                 guard let (count, hopLimit) = receiveEcho(from: socket) else { return }
-                if request.isAnswered(by: worker.scratch[..<count], isRaw: isRaw) { then(hopLimit) }
+                guard request.isAnswered(by: worker.scratch[..<count], isRaw: isRaw) else { return }
+                traffic.receivedBytes += request.bytes.count
+                then(hopLimit)
             }
             begin("rtt")
             guard unsafe send(socket.descriptor, request.bytes, request.bytes.count, 0) >= 0 else {
                 throw SocketError(errno, isIPv6: address.isIPv6)
             }
+            traffic.sentBytes += request.bytes.count
         } catch {
             fail(error, at: address)
         }

@@ -1,0 +1,52 @@
+import Zlib
+
+/// How a response says that its body is compressed. Source: RFC 9110, §8.4.1.
+public enum ContentCoding: Equatable, Sendable {
+    case gzip, deflate
+    /// Brotli, Zstandard, or several codings on top of each other.
+    case unsupported
+
+    /// A body after `decode`.
+    public struct Decoded: Sendable {
+        /// Nil when it exceeds the limit, or does not fit into the memory budget.
+        public let content: ResponseBody.Content?
+        public let length: Int
+        public let exceedsLimit: Bool
+    }
+
+    /// The most that one compressed byte can become.
+    public static let largestExpansion: Int = 1_032
+    private static let names: [String: ContentCoding] = [
+        "gzip": .gzip, "x-gzip": .gzip, "deflate": .deflate, "br": .unsupported, "zstd": .unsupported,
+    ]
+
+    /// Nil for an empty or plain body. Servers also write words such as `none` or `UTF-8` into the header, which browsers ignore.
+    public init?(of head: ResponseHead) {
+        let words: [Substring] = head.headers.values(of: "Content-Encoding").flatMap { $0.split { $0 == "," || $0 == " " } }
+        let codings: [ContentCoding] = words.compactMap { Self.names[$0.lowercased()] }
+        guard let first = codings.first, head.contentLength != 0 else { return nil }
+        self = codings.count == 1 ? first : .unsupported
+    }
+
+    /// Decodes a whole body as far as it is sound, as browsers do. Never call it on a loop.
+    ///
+    /// - Returns: nil when the bytes are not in this coding at all.
+    public func decode(_ bytes: [UInt8], limit: Int, reserved: MemoryBudget.Reservation?) -> Decoded? {
+        guard self != .unsupported, bytes.count >= 2 else { return nil }
+        // Servers send `deflate` with or without zlib's header. Source: RFC 1950, §2.2.
+        let hasHeader: Bool = self == .deflate && bytes[0] & 0x0F == 8 && (Int(bytes[0]) << 8 | Int(bytes[1])) % 31 == 0
+        var body: ResponseBody = ResponseBody(
+            limit: limit, compression: self == .gzip ? .gzip : .deflate, keptIn: .shared, reserved: reserved)
+        body.append(bytes.dropFirst(hasHeader ? 2 : 0))
+        do {
+            while body.hasBacklog, !body.exceedsLimit { try body.step() }
+        } catch .corrupt {
+            body.salvage()
+        } catch {
+            return Decoded(content: nil, length: 0, exceedsLimit: false)
+        }
+        // Without a header, plain text can pass for the beginning of a stream.
+        let isRecognised: Bool = body.isComplete || body.exceedsLimit || (body.length > 0 && (self == .gzip || hasHeader))
+        return isRecognised ? Decoded(content: body.content, length: body.length, exceedsLimit: body.exceedsLimit) : nil
+    }
+}

@@ -1,0 +1,60 @@
+import ClusterHealth
+import ProbeRuntime
+
+/// A module's token, and when its server may be asked for the next one.
+struct TokenSupply {
+    typealias Instant = ContinuousClock.Instant
+
+    /// It stays in use while requests for the next one fail.
+    private(set) var latest: Issued?
+    /// Of the latest request; nil if that has succeeded.
+    private(set) var failure: ProbeResult?
+    /// What the server has accepted last.
+    private(set) var style: TokenRequest.Style?
+    private var failedAt: Instant?
+    /// Doubles with each failure in a row.
+    private var pause: Duration = .zero
+    /// Since when probes have needed a token and have got none.
+    private var lackingSince: Instant?
+
+    struct Issued: Sendable {
+        let token: AccessToken
+        /// Rises with each grant, also when a server issues the same token again.
+        let number: Int
+    }
+
+    /// How long listed targets have no result, before they are down for lack of a token.
+    private static let grace: Duration = .seconds(300)
+    /// Thousands of targets must not each ask a server that refuses.
+    private static let pauses: ClosedRange<Duration> = Duration.seconds(1)...Duration.seconds(30)
+
+    func usable(at now: Instant) -> Issued? { latest?.token.isUsable(at: now) == true ? latest : nil }
+
+    func needsRenewal(at now: Instant) -> Bool { failure != nil || latest.map { now >= $0.token.renewAt } ?? true }
+
+    /// - Parameter isUrgent: for `/probe`, whose result should be that of a request of its own, as in blackbox_exporter.
+    func allowsRequest(isUrgent: Bool = false, at now: Instant) -> Bool {
+        guard let failure, let failedAt, let problem = failure.problem else { return true }
+        let own: Duration = !isUrgent ? pause : problem == .silent ? .zero : Self.pauses.lowerBound
+        return now >= failedAt + max(own, (failure.metrics as? TokenRequest.Pause)?.duration ?? .zero)
+    }
+
+    mutating func record(_ result: ProbeResult, at now: Instant) {
+        guard let grant = result.metrics as? TokenRequest.Grant else {
+            (failure, failedAt, style) = (result, now, nil)
+            pause = min(max(pause * 2, Self.pauses.lowerBound), Self.pauses.upperBound)
+            return
+        }
+        latest = Issued(token: grant.token, number: (latest?.number ?? 0) + 1)
+        (failure, failedAt, style, pause, lackingSince) = (nil, nil, grant.style, .zero, nil)
+    }
+
+    /// Notes that a listed target has got no token.
+    ///
+    /// - Returns: whether that has lasted too long.
+    mutating func noteLack(at now: Instant) -> Bool {
+        let since: Instant = lackingSince ?? now
+        lackingSince = since
+        return now >= since + Self.grace
+    }
+}

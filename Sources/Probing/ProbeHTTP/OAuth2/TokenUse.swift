@@ -1,0 +1,120 @@
+import ClusterHealth
+import ProbeOptions
+import ProbeRuntime
+
+/// One probe's use of its module's token, on the loop of its run.
+final class TokenUse {
+    private let options: OAuth2Options
+    private let cache: TokenCache
+    private let run: ProbeRun
+    private var outcome: TokenCache.Outcome?
+    private var replacements: Int = 0
+
+    private static let reason: String = "no token"
+    /// A probe may try a token that another has fetched meanwhile, and then a new one.
+    private static let maximumReplacements: Int = 2
+    private static let longestPause: Duration = .seconds(1)
+
+    init(_ options: OAuth2Options, in run: ProbeRun) { (self.options, self.run, cache) = (options, run, options.shared { TokenCache() }) }
+
+    /// Nil without a token.
+    var authorization: String? { if case .token(let issued, _) = outcome { issued.token.authorization } else { nil } }
+    var hasAsked: Bool { outcome != nil }
+
+    /// - Parameter then: for a listed target, it also runs without a token, so that a dead server is still found.
+    func obtain(then: @escaping () -> Void) {
+        if let known = cache.available(for: run, options, besides: nil) {
+            proceed(with: known, then)
+        } else {
+            wait(besides: nil, pause: .zero, then)
+        }
+    }
+
+    /// The target has responded without refusing the token.
+    func accepted() {
+        guard case .token(let issued, _) = outcome else { return }
+        cache.withRefusals { $0.accepted(issued.number, by: target, at: .now) }
+    }
+
+    /// The target has responded with an unexpected 401 or 403.
+    ///
+    /// - Returns: nil when that is its failure. Otherwise a step that finishes the run, or calls `repeatRequest`.
+    func refused(with status: Int, repeatRequest: @escaping () -> Void) -> (() -> Void)? {
+        guard case .token(let issued, let isFresh) = outcome else { return nil }
+        let verdict: TokenRefusals.Verdict = cache.withRefusals {
+            $0.refused(issued.number, isFresh: isFresh, isUrgent: !run.isScheduled, by: target, at: .now)
+        }
+        guard verdict != .targetFails else {
+            if !isFresh { cache.doubt(issued.number, in: run, options) }
+            return nil
+        }
+        if case .replace(let pause) = verdict, replacements < Self.maximumReplacements {
+            let known: TokenCache.Outcome? = cache.available(for: run, options, besides: issued.number)
+            let affordable: Duration = min(Self.longestPause, run.remaining / 4)
+            let isSoon: Bool = pause <= affordable || cache.isRenewing
+            if known != nil || isSoon {
+                return { [self] in
+                    replacements += 1
+                    if let known { return proceed(with: known, repeatRequest) }
+                    // Probers keep in step, so without chance another node could revoke each new token just before its use.
+                    let jitter: Duration = run.isScheduled ? affordable * Double.random(in: 0...1) : .zero
+                    wait(besides: issued.number, pause: min(pause, affordable) + jitter, repeatRequest)
+                }
+            }
+        }
+        guard run.isScheduled else { return nil }
+        return {
+            self.run.giveUp(
+                .token("status \(status) may be due to a revoked token; if this lasts, give each node an OAuth2 client of its own"))
+        }
+    }
+
+    /// The response has failed a check, as a login page would.
+    func doubt() {
+        if run.isScheduled, case .token(let issued, isFresh: false) = outcome { cache.doubt(issued.number, in: run, options) }
+    }
+
+    /// Finishes a run that has got no token.
+    func finishWithoutToken() {
+        guard case .missing(let result, let isOverdue) = outcome else { return }
+        guard let problem = result.problem else { return run.giveUp(result.obstacle ?? .stopped) }
+        run.begin("token")
+        let detail: String = problem == .silent ? "the token request timed out" : "the token request failed: \(result.detail)"
+        guard isOverdue || !run.isScheduled else { return run.giveUp(.token("\(Self.reason): \(detail)")) }
+        // A listed target has accepted the connection, so this prober is not isolated.
+        run.fail(TargetProblem(problem.isAnswer || run.isScheduled ? .malformed : .silent, reason: Self.reason), detail)
+    }
+
+    private var target: String { run.hostname.isEmpty ? run.address : "\(run.address) \(run.hostname)" }
+
+    private func wait(besides refused: Int?, pause: Duration, _ next: @escaping () -> Void) {
+        run.begin("token")
+        var isWaiting: Bool = true
+        func end(with outcome: TokenCache.Outcome?) {
+            guard exchange(&isWaiting, with: false) else { return }
+            guard let outcome else { return wait(besides: refused, pause: .zero, next) }
+            if run.isScheduled { run.restartTimeout() }
+            proceed(with: outcome, next)
+        }
+        // The request in flight may be that of a probe with more time.
+        run.after(run.remaining * 0.95) { end(with: .missing(ProbeResult(outcome: .failure(.silent)), isOverdue: false)) }
+        let resume: @Sendable ((TokenCache.Outcome, Duration)) -> Void = run.waitForShared {
+            [run] (reply: (TokenCache.Outcome, Duration)) in
+            guard case .missing(let result, _) = reply.0 else { return end(with: reply.0) }
+            // The request of a probe with less time, or of a thread that has stopped, says nothing about this one.
+            let wasCut: Bool = result.problem == .silent && run.remaining > reply.1 || result.obstacle == .stopped
+            end(with: wasCut ? nil : reply.0)
+        }
+        cache.wait(in: run, options, besides: refused, pause: pause, resume: resume)
+    }
+
+    private func proceed(with outcome: TokenCache.Outcome, _ next: () -> Void) {
+        self.outcome = outcome
+        switch outcome {
+        case .token(let issued, _): run.learnedSecrets.append(issued.token.value)
+        // A target that has refused a token has shown already that it accepts connections.
+        case .missing: guard run.isScheduled, replacements == 0 else { return finishWithoutToken() }
+        }
+        next()
+    }
+}

@@ -1,0 +1,45 @@
+import Certificates
+import Foundation
+import ProbeOptions
+import Testing
+
+@testable import ProbeRuntime
+
+/// What later probes take over from earlier ones.
+struct ProbeReuseTests {
+    @Test(arguments: [true, false]) func `verified chains stay cached until the CAs change`(isSystemBundle: Bool) throws {
+        let file: URL = FileManager.default.temporaryDirectory.appending(path: "quorum-bundle-\(UUID())")
+        defer { try? FileManager.default.removeItem(at: file) }
+        let clients: TLSClients = TLSClients(systemFile: file.path)
+        let bundles: [String] = try ["a", "b"].map { try CertificateAuthority(cluster: $0, days: 1, now: 1_800_000_000).issued.certificate }
+        let caches: [ChainCache] = try [bundles[0], bundles[0], bundles[1]].map { bundle in
+            var options: TLSOptions = TLSOptions()
+            if isSystemBundle { try Data(bundle.utf8).write(to: file) } else { options.ca = bundle }
+            return try clients.make(for: options, again: true).get().chains
+        }
+        #expect(caches[0] === caches[1] && caches[1] !== caches[2])
+    }
+
+    @Test func `no chain stays cached beyond its expiry`() {
+        let (cache, subject): (ChainCache, ChainCache.Subject) = (ChainCache(), ChainCache.Subject(host: "a", acceptsCommonName: false))
+        let fields: CertificateFields = unsafe CertificateFields { _, _ in }
+        _ = cache.add(
+            CertificateChain(fields, earliestExpiry: 90_000, leafExpiry: 90_000, verifiedExpiry: 50_000), .zero, for: subject, at: 0)
+        #expect(cache.accepted(.zero, for: subject, at: 49_999) != nil && cache.accepted(.zero, for: subject, at: 50_000) == nil)
+    }
+
+    @Test func `compression is tried ever more rarely while it fails`() {
+        var choice: CompressionChoice = CompressionChoice()
+        func plainProbes(isLikelyCause: Bool) -> Int? {
+            choice.failed(isLikelyCause: isLikelyCause)
+            return (1...30_000).first { _ in
+                choice.succeeded(hasAsked: false)
+                return choice.isAllowed
+            }
+        }
+        var pauses: [Int?] = (0..<4).map { _ in plainProbes(isLikelyCause: false) }
+        choice.succeeded(hasAsked: true)
+        pauses.append(plainProbes(isLikelyCause: true))
+        #expect(pauses == [20, 1_000, 20_000, 20_000, 1_000])
+    }
+}
