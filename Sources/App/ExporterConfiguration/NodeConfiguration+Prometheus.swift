@@ -9,15 +9,20 @@ extension NodeConfiguration {
         public let clientFile: String?
         /// Between two polls of a server.
         public let interval: Duration
+        /// The scrape pools to fetch, all different. Empty for all.
+        public var pools: [String] = []
 
         static func read(_ reader: inout SettingsReader) -> Prometheus? {
             let servers: [String] = reader.servers(of: OptionTable.prometheus, without: ["/api/v1/targets", "/api/v1/query"])
             let (jobs, file) = (reader.value(of: OptionTable.prometheusJob), reader.value(of: OptionTable.prometheusConfigFile))
-            for case let given? in [jobs, file] where !reader.isGiven(OptionTable.prometheus) {
+            let pools: [Located<String>] = reader.values(of: OptionTable.prometheusPool) ?? []
+            for case let given? in [jobs, file, pools.first] where !reader.isGiven(OptionTable.prometheus) {
                 reader.note(given.place, given.value, "has no effect", allowed: "only with --watch.prometheus")
             }
             guard let interval = reader.value(of: OptionTable.prometheusInterval) else { return nil }
-            return Prometheus(servers: servers, jobs: jobs?.value, clientFile: file?.value, interval: interval.value)
+            return Prometheus(
+                servers: servers, jobs: jobs?.value, clientFile: file?.value, interval: interval.value,
+                pools: Set(pools.map(\.value)).sorted())
         }
     }
 }

@@ -136,6 +136,8 @@ public struct NodeConfiguration: Equatable, Sendable {
         public var protectsList: Bool = false
         /// For the built-in HTTP probe.
         public var followsRedirects: Bool = false
+        /// Between two probes of a URL; nil when it is `interval`.
+        public var urlInterval: Duration?
     }
 
     /// Logging.

@@ -103,6 +103,7 @@ public enum Exporter {
         var probing: ProbeLoop.Settings = ProbeLoop.Settings(
             observer: own.id, timing: try RosterTiming(interval: configuration.watch.interval, timeout: configuration.watch.timeout),
             userAgent: "quorum-exporter/\(BuildInfo.release)")
+        probing.timing.urlInterval = configuration.watch.urlInterval
         probing.probes.followsRedirects = configuration.watch.followsRedirects
         probing.thresholds = { configuration.watch.thresholds.overridden(by: $0.labels) }
         // The driver first, because it answers the transport's events.

@@ -75,6 +75,7 @@ struct NodeFactsSource: Sendable {
             isModuleFileRefused: !modules.errors.isEmpty, modulesDiffer: !modules.differingVoters(in: snapshot.view, own: member).isEmpty,
             isResolverFailing: watcher.resolverHealth?.isFailing, overloaded: watcher.statistics?.overloaded)
         facts.proberHealth.servesProbeRoute = servesProbeRoute
+        if facts.targetProbes != nil || servesProbeRoute { facts.proberHealth.probeBytes = watcher.probeBytes }
         if windows.content != nil {
             facts.proberHealth.isMaintenanceFileRefused = !windows.errors.isEmpty
             facts.proberHealth.maintenanceFilesDiffer = !windows.differingVoters(in: snapshot.view, own: member).isEmpty

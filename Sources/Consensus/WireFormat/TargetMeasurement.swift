@@ -13,6 +13,9 @@ public struct TargetMeasurement: Equatable, Sendable {
     public var certificateExpiry: WallTime?
     public var recent: RecentProbes = RecentProbes()
     public var lastFailure: Failure?
+    /// If all probes were like the latest one. Both are 0 without an estimate, as from an earlier version.
+    public var requestsPerDay: UInt64 = 0
+    public var bytesPerDay: UInt64 = 0
 
     public struct Failure: Equatable, Sendable {
         public var reason: String
@@ -59,6 +62,7 @@ func wireMeasurement(_ measurement: TargetMeasurement, sequence: UInt64) -> Wire
         wire.phaseMicroseconds.append(phase.microseconds)
     }
     if let expiry = measurement.certificateExpiry { wire.certificateExpiryMilliseconds = expiry.milliseconds }
+    (wire.requestsPerDay, wire.bytesPerDay) = (measurement.requestsPerDay, measurement.bytesPerDay)
     wire.recent = measurement.recent.codes
     if let failure = measurement.lastFailure {
         wire.lastFailure.reason = cut(failure.reason, WireLimits.textBytes)
@@ -81,6 +85,7 @@ func readMeasurement(_ wire: WireMeasurementReply) throws(WireFormatError) -> Ta
         measurement.phases.append(TargetMeasurement.Phase(name: name, microseconds: microseconds))
     }
     if wire.hasCertificateExpiryMilliseconds { measurement.certificateExpiry = WallTime(milliseconds: wire.certificateExpiryMilliseconds) }
+    (measurement.requestsPerDay, measurement.bytesPerDay) = (wire.requestsPerDay, wire.bytesPerDay)
     measurement.recent = RecentProbes(codes: wire.recent)
     if wire.hasLastFailure {
         measurement.lastFailure = TargetMeasurement.Failure(

@@ -147,7 +147,7 @@ extension Series<NodeFacts> {
     }
 
     /// One series for each label value, in the order of their first appearance.
-    fileprivate static func sums(by label: String, _ read: @escaping @Sendable (NodeFacts) -> [NodeFacts.LabelledCount]) -> Series {
+    static func sums(by label: String, _ read: @escaping @Sendable (NodeFacts) -> [NodeFacts.LabelledCount]) -> Series {
         Series(labels: [label]) { node in
             let counts = read(node)
             return counts.unique(by: \.label).map { first in

@@ -10,6 +10,8 @@ public struct ProberHealthFacts: Equatable, Sendable {
     /// Nil while nothing is probed.
     public var isResolverFailing: Bool?
     public var overloaded: UInt64?
+    /// By direction. Empty while nothing is probed.
+    public var probeBytes: [NodeFacts.LabelledCount] = []
     /// Whether the node stands in for blackbox_exporter.
     public var servesProbeRoute: Bool = false
 
@@ -46,5 +48,8 @@ extension Catalog {
         .counter(
             "quorum_target_probes_overloaded_total", help: "Probes of targets that had no result because this node was overloaded",
             .value { $0.proberHealth.overloaded }),
+        .counter(
+            "quorum_target_probe_bytes_total", help: "Bytes of this node's probes, by direction; with TLS, without packet headers",
+            .sums(by: "direction") { $0.proberHealth.probeBytes }),
     ]
 }

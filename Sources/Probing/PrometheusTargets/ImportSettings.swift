@@ -7,6 +7,8 @@ public struct ImportSettings: Sendable {
     public var server: String
     /// Nil for all jobs that probe.
     public var jobs: JobPattern?
+    /// The only scrape pools that are fetched. Empty for all.
+    public var pools: [String] = []
     public var relabelling: MetricRelabelling = MetricRelabelling()
     /// The names in the module file; nil without one.
     public var modules: Set<String>?

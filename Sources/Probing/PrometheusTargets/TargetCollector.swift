@@ -45,7 +45,7 @@ struct TargetCollector {
             exporters.filter { !ownEndpoints.contains($0.key) }.map { ($1, $0.description.quoted) }, uniquingKeysWith: min)
         let others = replicas.values.sorted()
         let all = others + (ownEndpoints.isDisjoint(with: exporters.keys) ? [] : ["these nodes"])
-        if settings.jobs == nil, all.count > 1, others.count > 1 ? othersHaveNew.target : othersHaveNew.job {
+        if settings.jobs == nil, settings.pools.isEmpty, all.count > 1, others.count > 1 ? othersHaveNew.target : othersHaveNew.job {
             return .failed("its jobs use \(all.count) exporters, such as \(all[0]) and \(all[1]); \(Self.advice)")
         }
         if targets.isEmpty, let first = warnings.first { return .failed("it lists no targets to import: \(first)") }

@@ -1,7 +1,8 @@
+import Addresses
 public import ClusterHealth
 import DocumentFiles
 
-/// The targets to import from one response of Prometheus.
+/// The targets to import from one poll of Prometheus.
 ///
 ///     let found = TargetImport(response: body, settings: ImportSettings(server: "http://prometheus:9090"))
 ///
@@ -13,28 +14,63 @@ public struct TargetImport: Sendable {
     /// About the targets that are left out or differ from Prometheus's, one line for each job and cause.
     public private(set) var warnings: [String] = []
 
-    /// To be added to the server's URL.
-    public static let path = "/api/v1/targets?state=active"
     public static let maximumResponseBytes = 256 << 20
 
     public init(failure: String) { result = .failed(failure) }
 
+    /// From the response with all pools.
     public init(response: [UInt8], settings: ImportSettings) {
-        var collector = TargetCollector(settings)
-        let malformed = ListProblem(text: "its response is not a target list of Prometheus")
-        do throws(ListProblem) {
-            let root = try JSONList.read(response, streaming: "activeTargets") { node throws(ListProblem) in
-                guard let active = ActiveTarget(node) else { throw malformed }
-                try collector.add(active)
+        var reader: Reader = Reader(settings)
+        reader.read(response, of: nil)
+        self.init(reader)
+    }
+
+    public init(_ reader: Reader) {
+        result = reader.failure.map { .failed($0) } ?? reader.collector.result
+        guard reader.failure == nil else { return }
+        isPartial = reader.isPartial
+        warnings = reader.collector.warnings + reader.emptyPools.map { "the scrape pool \($0.quoted) has no targets, or does not exist" }
+        if isPartial { warnings.append("no target is removed, because the response has warnings and may be partial") }
+    }
+
+    /// To be added to the server's URL.
+    ///
+    /// - Parameter pool: nil for all.
+    public static func path(of pool: String?) -> String {
+        let name: String? = pool.map { Array($0.utf8)[...].percentEncoded { $0.isLetter || $0.isDigit || "-_.".utf8.contains($0) } }
+        return "/api/v1/targets?state=active" + (name.map { "&scrapePool=" + $0 } ?? "")
+    }
+
+    /// Takes the responses of a poll one after the other, so that only one is in memory.
+    public struct Reader: Sendable {
+        /// One bad response fails the whole poll, because its targets would otherwise count as removed.
+        public private(set) var failure: String?
+        fileprivate var collector: TargetCollector
+        fileprivate var isPartial: Bool = false
+        fileprivate var emptyPools: [String] = []
+
+        public init(_ settings: ImportSettings) { collector = TargetCollector(settings) }
+
+        /// - Parameter pool: that was asked for. Some servers ignore the parameter, and send all pools.
+        public mutating func read(_ response: [UInt8], of pool: String?) {
+            let malformed: ListProblem = ListProblem(text: "its response is not a target list of Prometheus")
+            var isEmpty: Bool = true
+            var collector: TargetCollector = self.collector
+            do throws(ListProblem) {
+                let root: ListNode = try JSONList.read(response, streaming: "activeTargets") { node throws(ListProblem) in
+                    guard let active = ActiveTarget(node) else { throw malformed }
+                    guard pool == nil || active.pool == pool else { return }
+                    isEmpty = false
+                    try collector.add(active)
+                }
+                guard root["status"]?.text == "success", root["data"]?["activeTargets"] != nil else { throw malformed }
+                if root["warnings"]?.elements.isEmpty == false { isPartial = true }
+                if let pool, isEmpty { emptyPools.append(pool) }
+                self.collector = collector
+            } catch {
+                // A syntax error has a place, and may quote the response.
+                failure = error.place == nil ? error.text : malformed.text
             }
-            guard root["status"]?.text == "success", root["data"]?["activeTargets"] != nil else { throw malformed }
-            isPartial = root["warnings"]?.elements.isEmpty == false
-        } catch {
-            // A syntax error has a place, and may quote the response.
-            result = .failed(error.place == nil ? error.text : malformed.text)
-            return
         }
-        result = collector.result
-        warnings = collector.warnings + (isPartial ? ["no target is removed, because the response has warnings and may be partial"] : [])
     }
 }

@@ -12,6 +12,8 @@ public struct TargetDetailDocument: Codable, Equatable, Sendable {
     public var certificateExpires: Timestamp?
     /// Those that its label names, or else every voter, ascending by name.
     public var probers: [ProberDocument] = []
+    /// Absent until a prober has probed it.
+    public var traffic: TrafficDocument?
     /// The labels that say what a healthy response is, as `name: value`; absent without any.
     public var checks: [String]?
     /// Says which of those have no effect, or suggests the label `quorum_probers` for a target that seems to be private.
@@ -22,7 +24,7 @@ public struct TargetDetailDocument: Codable, Equatable, Sendable {
     public var planned: PlannedMaintenanceDocument?
 
     enum CodingKeys: String, CodingKey {
-        case kind, target, module, probers, checks, hint, history, planned
+        case kind, target, module, probers, traffic, checks, hint, history, planned
         case ageSeconds = "age_seconds"
         case isStale = "stale"
         case isBlind = "blind"

@@ -29,6 +29,8 @@ extension Documents {
                 ?? ProberDocument(name: name, result: "not_a_voter")
         }
         if !view.roster.hasWaitingProbers, detail.hint == nil { detail.suggestProbers() }
+        let estimating: [TargetMeasurement] = measurements.map(\.value).filter { $0.requestsPerDay > 0 }
+        detail.traffic = TrafficDocument(estimating.map { ($0.requestsPerDay, $0.bytesPerDay) }, of: detail.probers.count)
         detail.certificateExpires = detail.probers.compactMap(\.certificateExpires).min()
         return detail
     }

@@ -23,6 +23,17 @@ import Testing
         #expect(Self.timeouts(page, module: .seconds(12)) == [3, 3])
     }
 
+    @Test func `the leader knows a prober's interval for URLs, which changes no timeout`() {
+        var own: RosterTiming = .standard
+        own.urlInterval = .seconds(15)
+        var targets: [Target] = ["a:1", "http://a/", "a:1", "HTTPS://a/", "wss://a/"].map { Target(name: $0, address: $0) }
+        targets[1].probe = .http
+        for position in 2...4 { targets[position].module = "own" }
+        let classes: TimingClasses = TimingClasses(targets, of: ProberTiming(own, for: targets) { _ in nil }, defaults: .standard)
+        #expect(classes.ofRow.map { classes.limits[$0].interval } == [50, 150, 50, 150, 150])
+        for target in targets { #expect(Self.timeouts(target, own) == Self.timeouts(target)) }
+    }
+
     @Test(arguments: [30, 300] as [UInt32]) func `a failure is confirmed within five seconds at any interval`(seconds: UInt32) throws {
         var cluster = ProbingCluster(targets: 4, failure: .refused) { $1.intervalMilliseconds = seconds * 1_000 }
         #expect(cluster.targets(.up).count == 4, "the first probes do not wait for the interval")

@@ -30,6 +30,7 @@ extension ExampleFacts {
         facts.proberHealth = ProberHealthFacts(isModuleFileRefused: true, modulesDiffer: false, isResolverFailing: true, overloaded: 3)
         (facts.proberHealth.isMaintenanceFileRefused, facts.proberHealth.maintenanceFilesDiffer) = (false, true)
         facts.proberHealth.servesProbeRoute = true
+        facts.proberHealth.probeBytes = [.init(label: "received", count: 24_000), .init(label: "sent", count: 700)]
         facts.postsWarnings = true
         var failing = AlertingFacts.Alertmanager(url: "http://b:9093")
         (failing.isUp, failing.isConfirmed, failing.errors, failing.sent, failing.queued) = (false, false, 4, 20, 2)

@@ -13,6 +13,7 @@ FAST = ["--watch.prometheus-interval", "300ms", "--watch.interval", "1s"]
 
 class Source(http.server.BaseHTTPRequestHandler):
     def do_GET(self):
+        self.server.paths.add(self.path)
         if self.path != "/api/v1/targets?state=active":
             status = 200
         else:
@@ -36,6 +37,7 @@ def source(stack, targets, tls=None):
         server.socket = tls.wrap_socket(server.socket, server_side=True)
     server.url = f"{'https' if tls else 'http'}://127.0.0.1:{server.server_port}"
     server.status, server.authorization, server.targets, server.warnings = 200, None, targets, []
+    server.paths = set()
     return serve(stack, server)
 
 
@@ -53,6 +55,13 @@ def wait_for_source(cluster, server, error):
             assert f"{server.url} is stale" in json.dumps(status["headline"])
             assert f"stale: {errors[server.url]}" in cluster.run("status").stdout
     eventually(check, pause=0.1)
+
+
+def test_only_the_named_pool_is_fetched_and_a_server_that_sends_others_adds_none(cleanup, start_cluster):
+    server = source(cleanup, [source(cleanup, []).url])
+    cluster = start_cluster(*FAST, "--watch.prometheus", server.url, "--watch.prometheus-pool=db", names="a")
+    wait_for_source(cluster, server, "no targets")
+    assert {path for path in server.paths if "targets" in path} == {"/api/v1/targets?state=active&scrapePool=db"}
 
 
 def test_a_pair_is_joined_and_a_stale_server_keeps_its_targets_until_it_is_dropped(cleanup, start_cluster):

@@ -12,6 +12,7 @@ extension TargetWatcher {
     func measurement(of target: TargetID) -> TargetMeasurement {
         guard let measurements, let result = measurements.result(of: target) else { return TargetMeasurement(detail: "not probed yet") }
         var measurement: TargetMeasurement = TargetMeasurement(result, isFresh: measurements.timing(of: target)?.isFresh(result) ?? false)
+        if let timing = measurements.timing(of: target) { measurement.estimateTraffic(by: result, every: timing.interval) }
         measurement.recent = measurements.recent(of: target)
         measurement.lastFailure = measurements.lastFailure(of: target).map { failure in
             let age: Duration = SystemClock.moment().monotonic - failure.ended
@@ -49,6 +50,15 @@ extension TargetTiming {
 }
 
 extension TargetMeasurement {
+    fileprivate mutating func estimateTraffic(by result: ProbeResult, every interval: Duration) {
+        let bytes: Int = result.traffic.sentBytes + result.traffic.receivedBytes
+        guard result.obstacle == nil || bytes > 0 else { return }
+        // The probes of one target never overlap.
+        let probes: Double = Duration.seconds(86_400) / max(interval, result.duration)
+        requestsPerDay = UInt64((probes * Double(max(1, result.traffic.httpRequests))).rounded())
+        bytesPerDay = UInt64((probes * Double(bytes)).rounded())
+    }
+
     package init(_ result: ProbeResult, isFresh: Bool) {
         func microseconds(_ duration: Duration) -> UInt64 { UInt64(clamping: duration.wholeNanoseconds / 1_000) }
         self.init(detail: isFresh || result.obstacle != nil ? result.detail : "the latest probe is stale")

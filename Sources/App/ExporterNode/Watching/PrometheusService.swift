@@ -59,18 +59,34 @@ struct PrometheusService: Service {
             // First, so that the larger response is not held meanwhile.
             let rules: MetricRelabelling = await refreshed(relabelling, try client.get())
             relabelling = rules
-            let response = try await download(TargetImport.path, client.get(), limit: TargetImport.maximumResponseBytes)
+            return try await targets(after: rules, client.get())
+        } catch {
+            return TargetImport(failure: "\(error)")
+        }
+    }
+
+    /// Prometheus takes one pool in a request.
+    private func targets(after rules: MetricRelabelling, _ client: HTTPClientOptions) async throws -> TargetImport {
+        let tooSlow: TargetImport = TargetImport(failure: "this node is too slow to read the response")
+        let pools: [String?] = options.pools.isEmpty ? [nil] : options.pools
+        var reader: TargetImport.Reader?
+        for pool in pools where reader?.failure == nil {
+            let response: FetchedResponse = try await download(
+                TargetImport.path(of: pool), client, limit: TargetImport.maximumResponseBytes)
             guard response.status == 200 else {
                 let hint = [401, 403].contains(response.status) ? "; check --watch.prometheus-config-file" : ""
                 return TargetImport(failure: "it responds with status \(response.status)" + hint)
             }
-            guard case .returned(let found, _) = await lane.run({ TargetImport(response: response.body, settings: settings(rules)) }) else {
-                return TargetImport(failure: "this node is too slow to read the response")
+            let read: @Sendable () -> TargetImport.Reader = { [reader] in
+                var next: TargetImport.Reader = reader ?? TargetImport.Reader(settings(rules))
+                next.read(response.body, of: pool)
+                return next
             }
-            return found
-        } catch {
-            return TargetImport(failure: "\(error)")
+            guard case .returned(let next, _) = await lane.run(read) else { return tooSlow }
+            reader = next
         }
+        guard let reader, case .returned(let found, _) = await lane.run({ TargetImport(reader) }) else { return tooSlow }
+        return found
     }
 
     private func refreshed(_ former: MetricRelabelling, _ client: HTTPClientOptions) async -> MetricRelabelling {
@@ -106,7 +122,7 @@ struct PrometheusService: Service {
     private func settings(_ relabelling: MetricRelabelling) -> ImportSettings {
         let (view, defined) = (driver.snapshot.view, modules.current)
         var settings = ImportSettings(server: server)
-        (settings.jobs, settings.relabelling) = (jobs, relabelling)
+        (settings.jobs, settings.pools, settings.relabelling) = (jobs, options.pools, relabelling)
         settings.modules = defined.digest == nil ? nil : Set(defined.probers.keys)
         settings.nodes = view.membership?.members.map { ($0.address, $0.webURL) } ?? []
         for target in view.roster.targets where !target.source.isEmpty {

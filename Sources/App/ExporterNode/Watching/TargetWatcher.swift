@@ -5,6 +5,7 @@ import MetricCatalog
 import NameResolution
 import NodeReplica
 import ProbeKinds
+import ProbeRuntime
 import RaftCore
 import Synchronization
 import TargetProbes
@@ -109,6 +110,15 @@ final class TargetWatcher: Sendable {
             duration: TargetWatcher.bounds.flatMap {
                 Histogram($0, counts: statistics.durations, sumNanoseconds: UInt64(max(0, statistics.durationSum.wholeNanoseconds)))
             }, isFit: fitness.map { $0.isFit && now - $0.at < TargetWatcher.longestSilence })
+    }
+
+    /// By direction, with those of `/probe`.
+    var probeBytes: [NodeFacts.LabelledCount] {
+        let total: ProbeTraffic = settings.probes.traffic.total
+        return [
+            NodeFacts.LabelledCount(label: "received", count: UInt64(total.receivedBytes)),
+            NodeFacts.LabelledCount(label: "sent", count: UInt64(total.sentBytes)),
+        ]
     }
 
     func received(_ notice: ProbeNotice) {

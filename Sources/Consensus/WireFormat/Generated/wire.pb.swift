@@ -1502,6 +1502,8 @@ struct WireMeasurementReply: ProtobufMessage {
     private var _lastFailure: WireMeasurementReply.Failure?
     var lastFailure: WireMeasurementReply.Failure { get { _lastFailure ?? WireMeasurementReply.Failure() } set { _lastFailure = newValue } }
     var hasLastFailure: Bool { _lastFailure != nil }
+    var requestsPerDay: UInt64 = 0
+    var bytesPerDay: UInt64 = 0
     var unknownFields: [UInt8] = []
 
     struct Failure: ProtobufMessage {
@@ -1541,6 +1543,8 @@ struct WireMeasurementReply: ProtobufMessage {
             case 80: recent.append(try reader.sint32())
             case 82: try reader.packed(&recent) { reader throws(MalformedProtobuf) in try reader.sint32() }
             case 90: lastFailure = try reader.message(_lastFailure.take())
+            case 96: requestsPerDay = try reader.uint64()
+            case 104: bytesPerDay = try reader.uint64()
             default: return false
         }
         return true
@@ -1557,6 +1561,8 @@ struct WireMeasurementReply: ProtobufMessage {
         if let value = _certificateExpiryMilliseconds { writer.tag(72); writer.sint64(value) }
         if !recent.isEmpty { writer.tag(82); writer.packed(recent) { $0.sint32($1) } }
         if let value = _lastFailure { writer.tag(90); writer.message(value) }
+        if requestsPerDay != 0 { writer.tag(96); writer.uint64(requestsPerDay) }
+        if bytesPerDay != 0 { writer.tag(104); writer.uint64(bytesPerDay) }
     }
 }
 
@@ -2400,6 +2406,7 @@ struct WireTargetReport: ProtobufMessage {
         var timeoutMilliseconds: UInt32 = 0
         var modules: [String] = []
         var moduleTimeoutMilliseconds: [UInt32] = []
+        var urlIntervalMilliseconds: UInt32 = 0
         var unknownFields: [UInt8] = []
         init() {}
         mutating func read(tag: UInt32, from reader: inout ProtobufReader) throws(MalformedProtobuf) -> Bool {
@@ -2409,6 +2416,7 @@ struct WireTargetReport: ProtobufMessage {
                 case 26: modules.append(try reader.string())
                 case 32: moduleTimeoutMilliseconds.append(try reader.uint32())
                 case 34: try reader.packed(&moduleTimeoutMilliseconds) { reader throws(MalformedProtobuf) in try reader.uint32() }
+                case 40: urlIntervalMilliseconds = try reader.uint32()
                 default: return false
             }
             return true
@@ -2418,6 +2426,7 @@ struct WireTargetReport: ProtobufMessage {
             if timeoutMilliseconds != 0 { writer.tag(16); writer.uint32(timeoutMilliseconds) }
             for value in modules { writer.tag(26); writer.string(value) }
             if !moduleTimeoutMilliseconds.isEmpty { writer.tag(34); writer.packed(moduleTimeoutMilliseconds) { $0.uint32($1) } }
+            if urlIntervalMilliseconds != 0 { writer.tag(40); writer.uint32(urlIntervalMilliseconds) }
         }
     }
     init() {}

@@ -3,6 +3,8 @@ public struct ProberTiming: Equatable, Sendable {
     /// `--watch.interval` and `--watch.timeout`.
     public var interval: Duration
     public var timeout: Duration?
+    /// `--watch.url-interval`.
+    public var urlInterval: Duration?
     /// The modules in use that have a timeout, ascending by name.
     public var modules: [Module]
 
@@ -16,7 +18,8 @@ public struct ProberTiming: Equatable, Sendable {
         }
     }
 
-    public init(interval: Duration, timeout: Duration?, modules: [Module]) {
+    public init(interval: Duration, timeout: Duration?, urlInterval: Duration? = nil, modules: [Module]) {
+        self.urlInterval = urlInterval
         self.interval = interval
         self.timeout = timeout
         self.modules = modules
@@ -24,7 +27,7 @@ public struct ProberTiming: Equatable, Sendable {
 
     /// - Parameter timeout: of a target's module, by this prober's module file.
     public init(_ defaults: RosterTiming, for targets: [Target], timeout: (Target) -> Duration?) {
-        self.init(interval: defaults.interval, timeout: defaults.timeout, modules: [])
+        self.init(interval: defaults.interval, timeout: defaults.timeout, urlInterval: defaults.urlInterval, modules: [])
         for target in targets where !target.module.isEmpty && modules.position(of: target.module, by: \.name) == nil {
             guard let timeout = timeout(target) else { continue }
             modules.insert(
@@ -35,6 +38,8 @@ public struct ProberTiming: Equatable, Sendable {
     /// - Parameter defaults: the leader's own.
     func timing(of target: Target, defaults: RosterTiming) -> TargetTiming {
         let moduleTimeout = modules.position(of: target.module, by: \.name).map { modules[$0].timeout }
-        return TargetTiming(of: target, moduleTimeout: moduleTimeout, defaults: defaults.with(interval: interval, timeout: timeout))
+        return TargetTiming(
+            of: target, moduleTimeout: moduleTimeout,
+            defaults: defaults.with(interval: interval, urlInterval: urlInterval, timeout: timeout))
     }
 }

@@ -4,6 +4,8 @@ import RaftCore
 public struct RosterTiming: Equatable, Sendable {
     /// Between two probes of a target from one place.
     public private(set) var interval: Duration
+    /// The same for targets that are URLs; nil when it is `interval`. No timeout depends on it.
+    public var urlInterval: Duration?
     /// How long the built-in probes wait for a response; nil for the default.
     public private(set) var timeout: Duration?
     /// The unit of all fixed times. Only the simulator shortens it, because its clusters run faster than real ones.
@@ -26,9 +28,9 @@ public struct RosterTiming: Equatable, Sendable {
     /// Every five seconds.
     public static let standard = RosterTiming()
 
-    func with(interval: Duration, timeout: Duration?) -> RosterTiming {
+    func with(interval: Duration, urlInterval: Duration?, timeout: Duration?) -> RosterTiming {
         var other = self
-        (other.interval, other.timeout) = (interval, timeout)
+        (other.interval, other.urlInterval, other.timeout) = (interval, urlInterval, timeout)
         return other
     }
 

@@ -13,7 +13,8 @@ public struct TargetTiming: Equatable, Sendable {
 
     /// - Parameter moduleTimeout: the `timeout` that the module file gives. Of it and the target's own, the shorter one counts.
     public init(of target: Target, moduleTimeout: Duration? = nil, defaults: RosterTiming) {
-        interval = target.intervalMilliseconds == 0 ? defaults.interval : .milliseconds(target.intervalMilliseconds)
+        let usual: Duration = defaults.urlInterval.flatMap { target.isURL ? $0 : nil } ?? defaults.interval
+        interval = target.intervalMilliseconds == 0 ? usual : .milliseconds(target.intervalMilliseconds)
         pace = min(interval, defaults.longestPace)
         let own: Duration? = target.timeoutMilliseconds == 0 ? nil : .milliseconds(target.timeoutMilliseconds)
         if target.module.isEmpty || target.module.hasPrefix(Target.builtInPrefix) {
@@ -25,6 +26,15 @@ public struct TargetTiming: Equatable, Sendable {
             timeout = [own, moduleTimeout].compactMap { $0 }.min() ?? defaults.second * 19 / 2
             connectTimeout = timeout
         }
+    }
+}
+
+extension Target {
+    private static let urlSchemes: [String] = ["http://", "https://", "ws://", "wss://"]
+
+    /// Decided without the module file, because the leader must know each prober's interval, and may have another file.
+    var isURL: Bool {
+        module.isEmpty ? probe == .http : Target.urlSchemes.contains { address.utf8.starts(with: $0.utf8) { $0 | 0x20 == $1 } }
     }
 }
 

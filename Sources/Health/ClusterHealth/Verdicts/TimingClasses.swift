@@ -98,6 +98,6 @@ struct TimingClasses {
 extension Target {
     fileprivate func hasTiming(of other: Target) -> Bool {
         intervalMilliseconds == other.intervalMilliseconds && timeoutMilliseconds == other.timeoutMilliseconds && probe == other.probe
-            && module == other.module
+            && module == other.module && isURL == other.isURL
     }
 }

@@ -32,6 +32,7 @@ struct SubjectNode {
     private static let usedElsewhere = [
         "watch.prometheus": "test_prometheus_source.py", "watch.prometheus-job": "test_prometheus_source.py",
         "watch.prometheus-config-file": "test_prometheus_source.py", "watch.prometheus-interval": "test_prometheus_source.py",
+        "watch.prometheus-pool": "test_shards.py", "watch.url-interval": "test_probe_cost.py",
         "cluster.initial-members": "the founders have it", "cluster.tls-certificate": "MembersWithCertificates",
         "cluster.tls-key": "MembersWithCertificates", "cluster.tls-authority": "MembersWithCertificates",
         "web.config.file": "SecuredWeb", "watch.latency-metrics": "test_uptime.py",
