@@ -338,6 +338,16 @@ bench-watch: servers $(if $(BINARY),,build) $(BLACKBOX_WITH_CEL)
 	$(BUILD_RELEASE) --product quorum-lab
 	@$(call require,iproute2 nftables util-linux openssl ca-certificates chromium)
 	$(LAB) bench-watch $(PROGRAM) --blackbox-with-cel $(abspath $(BLACKBOX_WITH_CEL)) $(BENCH_WATCH_OPTIONS)
+	$(if $(BENCH_WATCH_OPTIONS),,$(MAKE) bench-real-sites BINARY=$(PROGRAM))
+
+.PHONY: bench-real-sites test-tokens
+bench-real-sites: servers $(if $(BINARY),,build)
+	@$(call require,python3 iproute2 nftables util-linux openssl ca-certificates dnsmasq-base)
+	python3 -B Tests/Probing/Acceptance/bench_real_sites.py $(PROGRAM) $(BENCH_REAL_SITES_OPTIONS)
+
+test-tokens: $(PYTHON_READY)
+	@$(if $(BINARY),,$(call build,--product quorum-exporter $(QUICK)))
+	$(PYTHON) -B -m pytest -q --numprocesses=4 --binary=$(or $(BINARY),$(DEBUG)/quorum-exporter) Tests/Probing/Acceptance/check_tokens.py
 
 LEAK_CONNECTIONS ?= 100000
 
