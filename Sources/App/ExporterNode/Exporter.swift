@@ -261,7 +261,7 @@ public enum Exporter {
         let logger = log.makeLogger()
         let telemetry = NodeTelemetry()
         let ownList = OwnListFiles(
-            patterns: configuration.watch.files, isProtected: configuration.watch.protectsList)
+            patterns: configuration.watch.files, isProtected: configuration.watch.protectsList, storagePath: configuration.storagePath)
         let windows: ActiveWindows = ActiveWindows(path: configuration.maintenanceFile, logger: logger)
         try windows.reload()
         let board = ProbeBoard()

@@ -18,8 +18,9 @@ package enum HeldListCheck {
             else { return nil }
             let files: WatchFiles = WatchFiles(patterns: configuration.watch.files, modules: modules)
             let (reading, roster): (WatchedServers, Roster) = (try files.read(), state.view.roster)
+            var known: KnownContents = KnownContents(storagePath: configuration.storagePath)
             guard roster.isStale(reading.list.digest, of: own),
-                roster.files[own].map({ files.mayHaveGiven($0, insteadOf: reading) }) != true
+                !roster.supersedes(reading.list.digest, formerReadings: known.record(reading, accepted: roster.files[own]), of: own)
             else { return nil }
             let held: HeldListDocument = HeldListDocument(files: files.paths(), wouldRemove: roster.countMissing(in: reading.list))
             return "the target list is held. " + held.explanation

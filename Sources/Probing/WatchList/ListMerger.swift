@@ -11,6 +11,7 @@ struct ListMerger {
     /// Further modules of an address. They are added last, so that their longer names displace no target.
     private var further: [ListedTarget] = []
     private var moduleNames: Set<String> = []
+    private var content: ContentDigest = ContentDigest()
     private var bytesLeft = ListFile.maximumBytes
     private var entriesLeft = GroupReader.maximumEntries
 
@@ -33,7 +34,9 @@ struct ListMerger {
         do throws(ListProblem) {
             let bytes = try ListFile.read(path, maximumBytes: bytesLeft)
             bytesLeft -= bytes.count
-            let reader = GroupReader(try Self.root(bytes, path, &notes), context, entriesLeft: entriesLeft, notes: notes)
+            let root: ListNode = try Self.root(bytes, path, &notes)
+            content.add(file: root, defaultModule: context.defaultModule)
+            let reader = GroupReader(root, context, entriesLeft: entriesLeft, notes: notes)
             entriesLeft = reader.entriesLeft
             for listed in reader.targets where entriesLeft >= 0 { add(listed, mayQualify: true) }
             moduleNames.formUnion(reader.targets.lazy.map(\.module))
@@ -73,7 +76,7 @@ struct ListMerger {
         }
     }
 
-    mutating func result() throws(WatchMistakes) -> WatchedServers {
+    mutating func result(of files: WatchFiles) throws(WatchMistakes) -> WatchedServers {
         for var listed in further {
             listed.target.name = listed.target.name(qualifiedBy: listed.module)
             add(listed, mayQualify: false)
@@ -88,6 +91,6 @@ struct ListMerger {
         let locations = known.filter { !$0.key.utf8.contains(UInt8(ascii: ":")) }.mapValues(\.place)
         return WatchedServers(
             list: TargetList(known.values.map(\.target)), warnings: warnings.lines, guesses: guesses.lines, locations: locations,
-            moduleNames: moduleNames)
+            moduleNames: moduleNames, content: content.value, files: files)
     }
 }

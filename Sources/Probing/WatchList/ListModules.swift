@@ -18,15 +18,4 @@ public struct ListModules: Hashable, Sendable {
 
     /// Whether a name that a built-in module has means that one.
     public func isBuiltIn(_ name: String) -> Bool { !hasFile || remaining.contains(name) }
-
-    /// Other module files under which a list with these names reads differently, the likeliest first.
-    func alternatives(for names: Set<String>) -> [ListModules] {
-        let used: [String] = BuiltInModule.exactNames.intersection(names).sorted()
-        let changes: [Int] = (0..<1 << used.count).sorted { ($0.nonzeroBitCount, $0) < ($1.nonzeroBitCount, $1) }
-        let others: [ListModules] = changes.map { change in
-            let kept: [Int] = used.indices.filter { isBuiltIn(used[$0]) == (change >> $0 & 1 == 0) }
-            return ListModules(hasFile: true, remaining: Set(kept.map { used[$0] }))
-        }
-        return (hasFile ? [.allInFile, .builtIn] : [.allInFile]) + others.dropFirst(hasFile ? 1 : 0).filter { $0 != .allInFile }
-    }
 }

@@ -12,8 +12,6 @@ public struct WatchFiles: Equatable, Sendable {
     public let patterns: [String]
     public let modules: ListModules
 
-    private static let maximumReadings: Int = 33
-
     public init(patterns: [String], modules: ListModules = .builtIn) { (self.patterns, self.modules) = (patterns, modules) }
 
     /// Reads all files.
@@ -31,20 +29,8 @@ public struct WatchFiles: Equatable, Sendable {
                 merger.read(path, ListContext(modules: modules, defaultModule: selection.module))
             }
         }
-        return try merger.result()
+        return try merger.result(of: self)
     }
-
-    /// Whether these files give that list beside other modules, or in version 0.3. It reads them several times.
-    ///
-    /// - Parameter reading: the result of `read`.
-    public func mayHaveGiven(_ digest: ListDigest, insteadOf reading: WatchedServers) -> Bool {
-        modules.alternatives(for: reading.moduleNames).prefix(Self.maximumReadings).contains { other in
-            WatchFiles(patterns: patterns, modules: other).digest?.differs(from: digest) == false
-        }
-    }
-
-    /// Nil while the files have an error.
-    var digest: ListDigest? { if case .success(let servers) = Result(catching: read) { servers.list.digest } else { nil } }
 
     /// In the order of the patterns.
     public func paths() -> [String] { patterns.flatMap { FileSelection($0).paths } }
@@ -61,6 +47,17 @@ public struct WatchedServers: Equatable, Sendable {
     public let locations: [String: String]
     /// As the files write them.
     let moduleNames: Set<String>
+    /// As `ContentDigest.value`.
+    let content: [UInt8]
+    let files: WatchFiles
+
+    /// Reads the files again as an earlier version has most likely read them: version 0.3 took every module from the module file. If that
+    /// makes no difference, the module file may have been missing then. Nil if the files have changed meanwhile, or have an error that way.
+    func likeliestFormerList() -> ListDigest? {
+        let modules: ListModules = moduleNames.contains(where: files.modules.isBuiltIn) ? .allInFile : .builtIn
+        guard case .success(let former) = Result(catching: WatchFiles(patterns: files.patterns, modules: modules).read) else { return nil }
+        return former.content == content ? former.list.digest : nil
+    }
 }
 
 /// The reasons why a list cannot be used.

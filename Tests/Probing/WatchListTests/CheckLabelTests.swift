@@ -70,12 +70,18 @@ import Testing
             let modules: ListModules = ListModules(definedInFile: names)
             return try #require(files.poll(modules: modules) ?? files.poll(modules: modules)).get()
         }
-        let accepted: ListDigest = try read(former).list.digest
-        if isRestarted { files = WatchedFiles(patterns: [folder.path("a.yml")]) }
+        var known: KnownContents = KnownContents()
+        let first: WatchedServers = try read(former)
+        let accepted: ListDigest = first.list.digest
+        #expect(known.record(first, accepted: nil).isEmpty)
+        if isRestarted {
+            try known.write(storagePath: folder.path("."))
+            (files, known) = (WatchedFiles(patterns: [folder.path("a.yml")]), KnownContents(storagePath: folder.path(".")))
+        }
         for (end, expected) in [("", [accepted]), ("# A comment.", [accepted]), ("- targets: [more]", []), ("", [accepted])] {
             try folder.write(text + end, to: "a.yml")
             let reading: WatchedServers = try read(["tcp"])
-            let found: [ListDigest] = files.formerReadings(of: reading, accepted: accepted)
+            let found: [ListDigest] = known.record(reading, accepted: accepted)
             #expect(found == expected && reading.list.digest != accepted)
         }
     }

@@ -38,7 +38,12 @@ struct OwnListService: Service {
     @Sendable private func read() {
         files.poll(modules: ListModules(definedInFile: modules.current.definedNames))
         let snapshot: ReplicaSnapshot = driver.snapshot
-        if snapshot.caughtUp { files.settle(accepted: snapshot.view.roster.files[snapshot.status.id]) }
+        guard snapshot.caughtUp else { return }
+        do {
+            try files.settle(accepted: snapshot.view.roster.files[snapshot.status.id])
+        } catch {
+            logger.warning("\(error); after a restart with other modules, unchanged target files may count as edited")
+        }
     }
 
     private func log(_ result: Result<WatchedServers, WatchMistakes>) {
@@ -79,6 +84,9 @@ final class OwnListFiles: Sendable {
     let isProtected: Bool
     private let patterns: [String]
     private let files: Mutex<WatchedFiles>
+    /// Where `known` is kept; nil for nowhere.
+    private let storagePath: String?
+    private let known: Mutex<KnownContents>
     private let state = Mutex(State())
 
     typealias Content = (list: TargetList, formerReadings: [ListDigest])
@@ -100,7 +108,9 @@ final class OwnListFiles: Sendable {
     }
 
     /// - Parameter patterns: paths of files, in which `*` stands for any part of a name.
-    init(patterns: [String], isProtected: Bool = false) {
+    init(patterns: [String], isProtected: Bool = false, storagePath: String? = nil) {
+        self.storagePath = storagePath
+        known = Mutex(storagePath.map(KnownContents.init(storagePath:)) ?? KnownContents())
         self.patterns = patterns
         self.isProtected = isProtected && !patterns.isEmpty
         files = Mutex(WatchedFiles(patterns: patterns))
@@ -144,10 +154,17 @@ final class OwnListFiles: Sendable {
     }
 
     /// Finds out whether the last good reading is of a content that the cluster knows. May wait for the disk.
-    func settle(accepted: ListDigest?) {
+    ///
+    /// - Throws: if the digest of the content cannot be stored. The reading counts all the same.
+    func settle(accepted: ListDigest?) throws {
         guard let reading = state.withLock({ $0.unsettled.take() }) else { return }
-        let former: [ListDigest] = files.withLock { $0.formerReadings(of: reading, accepted: accepted) }
-        state.withLock { $0.content = (reading.list, former) }
+        try known.withLock { known in
+            let before: KnownContents = known
+            let former: [ListDigest] = known.record(reading, accepted: accepted)
+            // The cluster hears of a list only after its digest is stored.
+            defer { state.withLock { $0.content = (reading.list, former) } }
+            if let storagePath, known != before { try known.write(storagePath: storagePath) }
+        }
     }
 
     func takeContent() -> Content? { state.withLock { $0.content.take() } }

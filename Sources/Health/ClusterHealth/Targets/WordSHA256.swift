@@ -1,7 +1,7 @@
 /// SHA-256 of a sequence of big-endian 64-bit words. Pure modules cannot import a library for it.
 ///
 /// Source: FIPS 180-4, §6.2.
-struct WordSHA256 {
+package struct WordSHA256 {
     private var state: [UInt32] = [0x6a09_e667, 0xbb67_ae85, 0x3c6e_f372, 0xa54f_f53a, 0x510e_527f, 0x9b05_688c, 0x1f83_d9ab, 0x5be0_cd19]
     /// The block that is being filled, and room for the rest of its message schedule.
     private var schedule: [UInt32] = Array(repeating: 0, count: 64)
@@ -18,7 +18,9 @@ struct WordSHA256 {
         0x748f_82ee, 0x78a5_636f, 0x84c8_7814, 0x8cc7_0208, 0x90be_fffa, 0xa450_6ceb, 0xbef9_a3f7, 0xc671_78f2,
     ]
 
-    mutating func add(_ word: UInt64) {
+    package init() {}
+
+    package mutating func add(_ word: UInt64) {
         let place: Int = 2 * (words & 7)
         schedule[place] = UInt32(truncatingIfNeeded: word &>> 32)
         schedule[place + 1] = UInt32(truncatingIfNeeded: word)
@@ -27,7 +29,7 @@ struct WordSHA256 {
     }
 
     /// 32 bytes.
-    var value: [UInt8] {
+    package var value: [UInt8] {
         var padded: WordSHA256 = self
         padded.add(1 << 63)
         while padded.words & 7 != 7 { padded.add(0) }

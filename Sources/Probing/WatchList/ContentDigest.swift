@@ -1,0 +1,45 @@
+import ClusterHealth
+import DocumentFiles
+
+/// The SHA-256 of what target files say, before any module gives it a meaning. Comments, layout and the files' names do not count.
+struct ContentDigest {
+    private var sum: WordSHA256 = WordSHA256()
+
+    var value: [UInt8] { sum.value }
+
+    mutating func add(file root: ListNode, defaultModule: String?) {
+        add(defaultModule ?? "")
+        add(root)
+    }
+
+    /// The readers bound the depth and the size, with aliases expanded.
+    private mutating func add(_ node: ListNode) {
+        switch node.content {
+        case .nothing: begin(kind: 0, count: 0)
+        case .text(let text):
+            if node.tag != .plain { begin(kind: 1, count: 0) }
+            add(text)
+        case .list(let elements):
+            begin(kind: 2, count: elements.count)
+            for element in elements { add(element) }
+        case .map(let entries):
+            begin(kind: 3, count: entries.count)
+            for entry in entries {
+                add(entry.key)
+                add(entry.value)
+            }
+        }
+    }
+
+    private mutating func add(_ text: String) {
+        begin(kind: 4, count: text.utf8.count)
+        var (word, count): (UInt64, Int) = (0, 0)
+        for byte in text.utf8 {
+            (word, count) = (word &<< 8 | UInt64(byte), count + 1)
+            if count & 7 == 0 { sum.add(word) }
+        }
+        if count & 7 != 0 { sum.add(word) }
+    }
+
+    private mutating func begin(kind: UInt64, count: Int) { sum.add(kind << 56 | UInt64(count)) }
+}
