@@ -31,6 +31,8 @@ final class Connection {
     /// Read since the last whole frame. They are counted below TLS, because one record can take seconds on a slow link.
     private var unframedBytes: Int = 0
     private var helloTimer: IOLoop.Timer?
+    private var paced: PacedFrame?
+    private var pacingTimer: IOLoop.Timer?
 
     /// Only one read is sure to come before an expired timer, so it must take what has piled up while the process stood still.
     private static let readBytes: Int = 256 << 10
@@ -100,10 +102,25 @@ final class Connection {
         isWritable = stream.unsentBytes < Connection.lowWatermark
     }
 
+    /// Sends a frame that has its prefix as a `PacedFrame`. The connection is not writable meanwhile.
+    func writePaced(_ bytes: [UInt8], roundTrip: Duration) {
+        (paced, isWritable) = (PacedFrame(bytes, roundTrip: roundTrip, at: .now), false)
+        writeSlice()
+    }
+
+    private func writeSlice() {
+        guard !isFinished, let slice = paced?.nextSlice(unacknowledged: stream.unsentBytes + socket.unacknowledgedBytes, at: .now) else {
+            return
+        }
+        if paced?.isDone == true { paced = nil } else { pacingTimer = loop.schedule(after: PacedFrame.interval, writeSlice) }
+        if !slice.isEmpty { stream.send(slice) }
+    }
+
     /// Closes the socket, after writing what it takes at once. No event follows.
     func finish() {
         isFinished = true
         loop.cancel(helloTimer)
+        loop.cancel(pacingTimer)
         stream.close()
         onEvent = nil
     }
@@ -113,7 +130,7 @@ final class Connection {
         case .secured, .hungUp: return
         case .received(let bytes, let wireBytes): received(bytes, wireBytes: wireBytes)
         case .sent:
-            guard !isWritable, stream.unsentBytes < Connection.lowWatermark else { return }
+            guard !isWritable, paced == nil, stream.unsentBytes < Connection.lowWatermark else { return }
             isWritable = true
             onEvent?(.writable)
         case .plaintextRefused: onEvent?(.violation(Refusal(cause: .plaintext, text: "plaintext is spoken where this node demands TLS")))

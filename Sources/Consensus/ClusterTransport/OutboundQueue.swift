@@ -12,6 +12,8 @@ struct OutboundQueue {
     struct Item {
         var buffer: [UInt8]
         var expendable: Bool
+        /// It leaves as a `PacedFrame`.
+        var isPaced: Bool = false
     }
 
     init(maximumFrames: Int, maximumBytes: Int) {
@@ -20,6 +22,7 @@ struct OutboundQueue {
     }
 
     var count: Int { items.count }
+    var isFirstPaced: Bool { items.first?.isPaced ?? false }
 
     /// Adds a frame at the end. O(1), or O(count) when the queue is full.
     ///

@@ -11,10 +11,10 @@ extension PeerLink {
     func send(_ frame: Frame) {
         guard ListCoder.isLong(frame) else { return send(FrameCoding.encode(frame), isExpendable: frame.isExpendable) }
         let encode: @Sendable () -> [UInt8] = { FrameCoding.encode(frame) }
-        core.lists.run(encode) { [self] in send($0, isExpendable: false) }
+        core.lists.run(encode) { [self] in send($0, isExpendable: false, isPaced: true) }
     }
 
-    private func send(_ encode: @autoclosure () -> [UInt8], isExpendable: Bool) {
+    private func send(_ encode: @autoclosure () -> [UInt8], isExpendable: Bool, isPaced: Bool = false) {
         switch state {
         case .idle, .waiting:
             counters.droppedFrames += 1
@@ -28,7 +28,7 @@ extension PeerLink {
             return
         }
         let buffer = FrameDecoder.framed(bytes)
-        counters.droppedFrames += UInt64(queue.append(OutboundQueue.Item(buffer: buffer, expendable: isExpendable)))
+        counters.droppedFrames += UInt64(queue.append(OutboundQueue.Item(buffer: buffer, expendable: isExpendable, isPaced: isPaced)))
         drain()
     }
 
@@ -60,10 +60,10 @@ extension PeerLink {
 
     func drain() {
         guard case .open(let connection, _) = state else { return }
-        while connection.isWritable, let buffer = queue.popFirst() {
+        while connection.isWritable, case let isPaced = queue.isFirstPaced, let buffer = queue.popFirst() {
             counters.sentFrames += 1
             counters.sentBytes += UInt64(buffer.count)
-            connection.write(buffer)
+            if isPaced { connection.writePaced(buffer, roundTrip: path.roundTrip ?? .zero) } else { connection.write(buffer) }
         }
     }
 }

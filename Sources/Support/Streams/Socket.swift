@@ -35,6 +35,12 @@ public final class Socket {
         set(TCP_USER_TIMEOUT, of: Int32(IPPROTO_TCP), to: Int32(clamping: MonotonicClock.nanoseconds(limit) / MonotonicClock.millisecond))
     }
 
+    /// `SIOCOUTQ`: the bytes that the kernel has taken and the peer has not acknowledged. 0 once the socket is closed.
+    public var unacknowledgedBytes: Int {
+        var count: Int32 = 0
+        return unsafe ioctl(descriptor, UInt(TIOCOUTQ), &count) == 0 ? Int(count) : 0
+    }
+
     /// `SO_SNDBUF`. Without it, the kernel's buffer grows to megabytes.
     public func setSendBuffer(bytes: Int) { set(SO_SNDBUF, of: SOL_SOCKET, to: Int32(clamping: bytes)) }
 

@@ -29,22 +29,27 @@ def certificates(name):
 class Nodes:
     """Each site has its own copy of the targets on its loopback addresses, so that no probe crosses a link."""
 
-    def __init__(self, run, count, *flags, sites, targets=None, tls=False):
+    def __init__(self, run, count, *flags, sites, targets=None, tls=False, own_files=False):
         self.directory, self.sites = run.directory, sites
         self.targets = None if targets else self.sites.listen("abc", [9100])
-        self.write(count, targets)
+        files = {name: f"{name}.json" if own_files else "targets.json" for name in "abc"}
+        for file in set(files.values()):
+            self.write(count, targets, file)
         if tls:
             for words in [["create-authority", "--cluster.name=default"], *(["issue", name] for name in "abc")]:
                 subprocess.run([run.options.program, "certificates", *words], cwd=run.directory, check=True, capture_output=True)
-        self.cluster = Cluster(run.stack, run.directory, run.options.program, "--watch.file=targets.json", *flags, *run.options.flag,
-                               launcher=lambda name: self.sites.hosts[name].launcher + (certificates(name) if tls else []),
+        self.cluster = Cluster(run.stack, run.directory, run.options.program, *flags, *run.options.flag,
+                               launcher=lambda name: [*self.sites.hosts[name].launcher, f"QUORUM_WATCH_FILE={files[name]}",
+                                                      *(certificates(name) if tls else [])],
                                hosts=[self.sites.hosts[name].address for name in "abc"])
         assert self.time_until("up", count), "the cluster did not start"
 
-    def write(self, count, addresses=None, file="targets.json"):
+    def write(self, count, addresses=None, file="targets.json", note_bytes=0):
         addresses = addresses or [f"127.1.{number // 250}.{number % 250 + 1}:9100" for number in range(count)]
         groups = [{"targets": [address], "labels": {"member": f"server-{number:05}.example.internal", "rack": f"r{number // 40}"}}
                   for number, address in enumerate(addresses)]
+        for number, group in enumerate(groups if note_bytes else []):
+            group["labels"] |= {f"note{half}": f"{half}{number:0{note_bytes // 2 - 1}}" for half in (1, 2)}
         (self.directory / "targets.new").write_text(json.dumps(groups))
         (self.directory / "targets.new").replace(self.directory / file)
 
@@ -194,6 +199,19 @@ def narrow_leader(run):
         began = time.monotonic()
         result = nodes.cluster.run("watch", "apply", "long.json", name=leader)
         return f"exit status {result.returncode} {after(time.monotonic() - began)} ({(result.stderr or result.stdout).strip()})"
+    return disturb(nodes, action)
+
+
+def upload(run):
+    """a list of 2 MB reaches both followers' files; the leader alone has 1 Mbit/s"""
+    nodes = Nodes(run, 100, sites=run.sites(round_trip=0.02), own_files=True)
+    leader = eventually(nodes.cluster.leader)
+    nodes.sites.change(only_site="abc".index(leader) + 1, bits_per_second=1e6)
+
+    def action():
+        for name in "abc".replace(leader, ""):
+            nodes.write(1000, file=f"{name}.json", note_bytes=2000)
+        return f"active {after(nodes.time_until(None, 1000))}"
     return disturb(nodes, action)
 
 
@@ -357,8 +375,8 @@ def probes(run):
 
 
 ROWS = {row.__name__.replace("_", "-"): row for row in [
-    grow, apply, narrow_leader, narrow_all, grow_etcd, add, snapshot, failure, lossy, lossy_etcd, stalls, stalls_etcd, idle, idle_slower,
-    idle_etcd, probes]}
+    grow, apply, narrow_leader, upload, narrow_all, grow_etcd, add, snapshot, failure, lossy, lossy_etcd, stalls, stalls_etcd, idle,
+    idle_slower, idle_etcd, probes]}
 
 
 class Run:
