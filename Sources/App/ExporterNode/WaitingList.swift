@@ -67,7 +67,9 @@ struct WaitingList {
         let name = endpoint.name ?? known?.endpoint.name ?? endpoint.address
         let reason = known.map { $0.outboundOpen ? whenReached($0) : $0.problem ?? WaitingList.untried } ?? WaitingList.untried
         let back: String = known?.oneWayProblem == nil ? "" : " at \(endpoint.address), although it has connected to this node"
-        return WaitingDocument(member: name, address: endpoint.address, reason: reason + back)
+        let isPending: Bool = known?.problem == nil || known?.outboundOpen == true
+        let state: String = known?.isNameTaken == true ? "name_taken" : isPending ? "pending" : "unreachable"
+        return WaitingDocument(member: name, address: endpoint.address, reason: reason + back, state: state)
     }
 
     private func peer(at address: String) -> TransportStatistics.Peer? { peers.first { $0.endpoint.address == address } }

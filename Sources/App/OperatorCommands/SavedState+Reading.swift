@@ -3,6 +3,11 @@ import FoundationEssentials
 import Glibc
 import LogStorage
 
+/// A node or a backup has no target list yet.
+struct NoTargetList: Error, CustomStringConvertible {
+    let description: String
+}
+
 // The three places from which a command gets the cluster's data.
 extension SavedState {
     /// - Parameter path: `-` is standard input.
@@ -21,7 +26,7 @@ extension SavedState {
         let outcome: HTTPOutcome = HTTPFetch.all([request], within: seconds)[0]
         if case .failed(let reason) = outcome, [ENOENT, ECONNREFUSED].map({ SystemCalls.reason($0) }).contains(reason) { return nil }
         if case .answered(503, _) = outcome {
-            throw CommandFailure(description: "this node knows no target list yet, because it has not caught up with its cluster")
+            throw NoTargetList(description: "this node knows no target list yet, because it has not caught up with its cluster")
         }
         self = try BackupFile.decode(try Administration.body(outcome, of: node))
     }

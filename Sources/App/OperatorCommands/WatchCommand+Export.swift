@@ -21,6 +21,7 @@ extension WatchCommand {
         var output: String?
         @Option(help: ArgumentHelp("Takes the list from a backup; - is standard input.", valueName: "file")) var backup: String?
         @Flag(name: "json", help: "Writes JSON, as for an --output that ends in .json.") var isJSON: Bool = false
+        @Flag(name: "if-any", help: "Writes nothing, and exits with 0, if there is no list yet.") var isOptional: Bool = false
         @OptionGroup var options: NodeOptions
         @OptionGroup var limit: TimeLimit
 
@@ -30,9 +31,17 @@ extension WatchCommand {
         }
 
         func run() throws {
+            do {
+                try export()
+            } catch let missing as NoTargetList {
+                guard isOptional else { throw CommandFailure(description: missing.description) }
+            }
+        }
+
+        private func export() throws {
             let (state, settings): (SavedState, ListSettingsDocument?) = try source()
             guard state.view.roster.list != nil else {
-                throw CommandFailure(description: "\(backup == nil ? "this node" : "this backup") knows no target list")
+                throw NoTargetList(description: "\(backup == nil ? "this node" : "this backup") knows no target list")
             }
             let targets: [Target] = state.view.roster.listedTargets
             let export: ListExport = ListExport(targets, modules: settings?.listModules ?? .allInFile)
@@ -65,7 +74,9 @@ extension WatchCommand {
                 WatchCommand.warn("the node does not run, so this list is from its store, which is \(state.age)")
                 return (state, nil)
             } catch let error as RecoveryError {
-                throw CommandFailure(description: "\(backup ?? options.storage() ?? options.socketPath()): \(error)")
+                let text: String = "\(backup ?? options.storage() ?? options.socketPath()): \(error)"
+                if error == .neverJoined { throw NoTargetList(description: text) }
+                throw CommandFailure(description: text)
             }
         }
 

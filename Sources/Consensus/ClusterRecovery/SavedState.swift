@@ -3,7 +3,7 @@ public import RaftCore
 import WireFormat
 
 /// Why a store or a backup cannot be recovered from. The text follows the name of the file.
-public struct RecoveryError: Error, CustomStringConvertible {
+public struct RecoveryError: Error, Equatable, CustomStringConvertible {
     public let description: String
 }
 
@@ -36,7 +36,7 @@ public struct SavedState: Equatable, Sendable {
         } catch {
             throw RecoveryError(description: "has data that this version cannot read: \(error)")
         }
-        guard view.membership != nil else { throw RecoveryError(description: "has no data, because its node never belonged to a cluster") }
+        guard view.membership != nil else { throw RecoveryError.neverJoined }
         let position = LogPosition(index: index, term: stored.hardState.term)
         self.init(clusterName: clusterName, memberName: memberName, position: position, view: view)
     }
@@ -58,4 +58,9 @@ public struct SavedState: Equatable, Sendable {
         let next = LogPosition(index: position.index.next, term: position.term.next)
         return Snapshot(position: next, membership: membership, membershipIndex: next.index, bytes: SnapshotCoding.encode(view))
     }
+}
+
+extension RecoveryError {
+    /// The store has no membership.
+    public static let neverJoined: RecoveryError = RecoveryError(description: "has no data, because its node never belonged to a cluster")
 }

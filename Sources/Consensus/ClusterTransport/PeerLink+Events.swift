@@ -30,6 +30,7 @@ extension PeerLink {
             core.emit(.refusedByPeer(knownEndpoint, rejection))
             guard !connection.isFinished else { return }
             end(connection, problem: rejection.words)
+            isNameTaken = rejection.reason == .nameTaken
         case (.greeting, _):
             cutOff(connection, .noHello)
         case (.open, _):

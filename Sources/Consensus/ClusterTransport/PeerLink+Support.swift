@@ -19,6 +19,7 @@ extension PeerLink {
         result.programVersion = openHello?.programVersion
         result.telemetryPath = telemetryPath
         result.problem = problem
+        result.isNameTaken = isNameTaken
         result.inboundOpen = inboundOpen
         result.roundTrip = roundTrip
         result.sentFrames = counters.sentFrames

@@ -25,7 +25,9 @@ final class PeerLink {
     var pings = PingTable()
     var failureLogged = false
     /// Why the last dial failed or the last connection ended; nil while one is open.
-    var problem: String?
+    var problem: String? { didSet { isNameTaken = false } }
+    /// As in `TransportStatistics.Peer`.
+    var isNameTaken: Bool = false
     /// From the last accepted hello that had one. It outlasts the connection.
     var telemetryPath: String?
 

@@ -26,6 +26,8 @@ public struct TransportStatistics: Equatable, Sendable {
         public var telemetryPath: String?
         /// Why the dialled connection is not established, in plain words; nil while it is, and before the first dial has ended.
         public var problem: String?
+        /// The problem is that the peer knows another node by this node's name.
+        public var isNameTaken: Bool = false
         /// The latest ping's.
         public var roundTrip: Duration?
         /// Frames and bytes handed to the socket, prefixes included.

@@ -6,13 +6,17 @@ public struct WaitingDocument: Codable, Equatable, Sendable {
     public var address: String
     /// Why it is waited for, in plain words such as `connection refused`.
     public var reason: String
+    /// The same for programs: `pending` if the wait may end by itself, `unreachable`, or `name_taken` if the cluster has another node
+    /// of this node's name. Absent before 0.5.0.
+    public var state: String?
 
     /// The keys as written.
-    enum CodingKeys: String, CodingKey { case member, address, reason }
+    enum CodingKeys: String, CodingKey { case member, address, reason, state }
 
-    public init(member: String, address: String, reason: String) {
+    public init(member: String, address: String, reason: String, state: String? = nil) {
         self.member = member
         self.address = address
         self.reason = reason
+        self.state = state
     }
 }
