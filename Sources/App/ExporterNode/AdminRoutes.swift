@@ -75,22 +75,18 @@ struct AdminRoutes: Sendable {
         case .failure(let refusal): return try refused(refusal)
         case .success(let found): old = found
         }
-        // A node with a new name joins by itself, before the command or as soon as the lookup has dialled it. Then only the removal is left.
+        // A node with a new name joins by itself, before the command or as soon as the lookup has dialled it.
         var joined: Membership.Member? { name == old.name ? nil : listed }
-        if let joined, joined.id != driver.snapshot.status.id, driver.snapshot.peers[joined.id]?.isUp != true {
-            let reason: String = "\(name) at \(address) is a member already, and is not connected, so it replaces nobody"
-            return try refused(refusal(409, "refused", "\(reason). To remove \(old.name) anyway: members remove \(old.name)"))
+        let successor: Membership.Member
+        do {
+            if let joined { successor = joined } else { successor = try await newcomer(name, at: address, replacing: old).get() }
+        } catch {
+            return try refused(error)
         }
-        let change: MembershipChange
-        switch joined == nil ? await newcomer(name, at: address, replacing: old) : nil {
-        case .failure(let refusal)? where joined == nil: return try refused(refusal)
-        case .success(let newcomer)? where joined == nil: change = .replace(old.id, with: newcomer)
-        default: change = .remove(old.id)
-        }
-        var outcome: OperatorOutcome = await driver.request(.changeMembership(change), within: budget(of: request))
-        if case .refused = outcome, case .replace = change, joined != nil {
-            outcome = await driver.request(.changeMembership(.remove(old.id)), within: budget(of: request))
-        }
+        let outcome: OperatorOutcome = await driver.request(
+            .changeMembership(.replace(old.id, with: successor)), within: budget(of: request))
+        // Clients know this refusal by its own code.
+        if case .refused(let reason) = outcome, successor.id == old.id { return try refused(refusal(409, "no_such_node", reason)) }
         let next: String =
             provesNames
             ? "If it was started with --cluster.join, it gets a vote by itself when it has caught up"
@@ -117,14 +113,8 @@ struct AdminRoutes: Sendable {
             return .failure(refusal(409, "refused", "\(address) is where \(other.name) is dialled"))
         }
         let replaced = old?.address == address ? old?.id : nil
-        let repeated: HTTPError = refusal(
-            409, "no_such_node", "\(name) at \(address) is a member already, and has its store: nothing to replace")
         switch await driver.look(NodeLookup(name: name, address: address), replacing: replaced) {
-        // Its hello may be from before it was added. Replacing it by itself would take its vote.
-        case .node(let member): return member.id == old?.id ? .failure(repeated) : .success(member)
-        // A later hello names its cluster, and so does the reason.
-        case .nothing(let reason) where replaced != nil && membership.map({ reason.contains("\($0.clusterID)") }) == true:
-            return .failure(repeated)
+        case .node(let member): return .success(member)
         case .nothing(let reason):
             return .failure(
                 refusal(

@@ -19,7 +19,7 @@ struct ClusterText {
         let above: [String] = rows.isEmpty ? awaited : table(head, rows)
         let below = above.isEmpty && servers.isEmpty ? [] : [""]
         return headline(withOthers: true) + above + servers + silences + below
-            + [origin, leader, guide, log, connections].compactMap { $0?.printable } + sources + alerting
+            + [origin, leader, status.election?.text, guide, log, connections].compactMap { $0?.printable } + sources + alerting
     }
 
     /// For `members list`: one word for the state, so that programs can read the columns.

@@ -22,14 +22,18 @@ extension Replica {
 
     /// As the leader sees it, whether that is this node or another. Nil without one, and under an earlier version.
     var tolerance: FailureTolerance? {
-        raft.failureTolerance.map { FailureTolerance(ofQuorum: $0, ofTargets: rosterPlanner?.tolerance) } ?? toldTolerance
+        guard let reach = raft.quorumReach else { return toldTolerance }
+        return FailureTolerance(ofQuorum: reach.tolerance, ofTargets: rosterPlanner?.tolerance, faults: reach.faults)
     }
 
     private mutating func note(_ health: HealthAttachment?, of member: NodeID) {
         if let sample = health?.sample { planner?.note(sample, of: member) }
         // Nobody speaks for another observer.
         let instant = now
-        if let report = health?.report, report.observer == member { planner?.note(report, at: instant) }
+        if let report = health?.report, report.observer == member {
+            planner?.note(report, at: instant)
+            for (other, seen) in report.observations { raft.reported(by: member, hears: seen == .reaching, member: other, now: instant) }
+        }
         if let report = health?.targets, report.observer == member { rosterPlanner?.received(report, at: instant) }
     }
 
@@ -108,17 +112,16 @@ extension Replica {
         measuredSample = newSample
         var stamped = newSample
         stamped.stopping = isStopping
-        if raft.hasSlowDisk { stamped.degradedReasons.append(Replica.stalledStorage) }
+        if raft.hasSlowDisk { stamped.degradedReasons.append(HealthSample.slowStorage) }
         stamped.raft = HealthSample.RaftCounters(
             term: raft.currentTerm.rawValue, electionsStarted: raft.electionCounts.started, electionsWon: raft.electionCounts.won,
             appliedIndex: appliedIndex.rawValue)
+        stamped.raft?.electionCauses = raft.electionCauses
+        stamped.raft?.leadingCause = raft.electionCause?.rawValue ?? 0
         sample = stamped
         sampleSentTo = nil
         planner?.note(stamped, of: id)
     }
-
-    /// What a sample says of a disk that does not keep up.
-    private static let stalledStorage = "storage"
 
     /// Something that the sample says beside the measurements has changed.
     mutating func stampAgain() {

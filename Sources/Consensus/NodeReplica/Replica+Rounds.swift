@@ -29,7 +29,7 @@ extension Replica {
         maintenancePlanner = MaintenancePlanner()
         (roundInFlight, pace) = (nil, CommitPace())
         digests.forgetOthers()
-        if let sample { planner?.note(sample, of: id) }
+        stampAgain()
         if let targetReport { observed(targetReport) }
     }
 
@@ -98,7 +98,7 @@ extension Replica {
         round.floors = view.floors
         for (voter, floor) in raft.floors { round.floors[voter] = floor.raised(by: round.floors[voter]) }
         if view.uptime == nil, view.clusterTime == nil { round.uptime = UptimeHistory() }
-        round.handovers = view.handovers + (raft.leadsByHandover && lastRound?.term != raft.currentTerm ? 1 : 0)
+        countElection(in: &round)
         let command = HealthRoundCoding.encode(round, roster: roster?.encoded)
         do {
             let index = try raft.propose(command, now: instant)
@@ -111,6 +111,17 @@ extension Replica {
         } catch {
             // Counted by the core with its reason; the next deadline tries again.
             if let roster { rosterNotProposed(error, roster.wish) }
+        }
+    }
+
+    /// A leader's first round counts its election. The bootstrap is no change of leader, however many terms it has taken.
+    private func countElection(in round: inout HealthRound) {
+        (round.handovers, round.unplannedElections) = (view.handovers, view.unplannedElections)
+        guard lastRound?.term != raft.currentTerm else { return }
+        if raft.electionCause == .handover {
+            round.handovers += 1
+        } else if view.clusterTime != nil {
+            round.unplannedElections += 1
         }
     }
 

@@ -10,6 +10,7 @@ public enum MembershipChange: Equatable, Sendable {
     case demote(NodeID)
     case remove(NodeID)
     /// Removes a node and takes in another as a learner, which may have the old one's name: a disk that was wiped.
+    /// A node with a new name may have joined by itself already. Then only the removal is left.
     case replace(NodeID, with: Membership.Member)
     /// Members dial a member at another address from now on, and others reach its web port at another URL.
     case relocate(NodeID, address: String, webURL: String)
@@ -37,7 +38,7 @@ public enum MembershipRefusal: UInt8, Error, Equatable, Sendable, CaseIterable {
     case notLearner = 8
     /// Only a voter can be demoted.
     case notVoter = 9
-    /// The learner lacks entries, or has not answered within an election timeout.
+    /// The learner, or the member that is to replace another, does not keep up.
     case behind = 10
     /// The cluster would have no voter left.
     case lastVoter = 11
@@ -45,7 +46,7 @@ public enum MembershipRefusal: UInt8, Error, Equatable, Sendable, CaseIterable {
     case tooManyVoters = 12
     /// There are `Membership.maximumMembers` members already.
     case tooManyMembers = 13
-    /// Too few of the voters afterwards are in contact: the cluster could not commit any more.
+    /// Too few of the voters afterwards keep up and reach each other: the cluster could not commit any more.
     case quorumAtRisk = 14
     /// Too many entries wait for commitment, or this node's disk does not keep up.
     case overloaded = 15
@@ -53,6 +54,8 @@ public enum MembershipRefusal: UInt8, Error, Equatable, Sendable, CaseIterable {
     case addressTaken = 16
     /// Only a member that was put aside can be taken back.
     case notInMaintenance = 17
+    /// A voter that keeps up would go, no node would come, and fewer than three voters would remain.
+    case needlessReplacement = 18
 }
 
 extension Membership {
@@ -60,4 +63,13 @@ extension Membership {
     public static let maximumVoters = 7
     /// How many nodes a cluster may have.
     public static let maximumMembers = 1_024
+
+    /// Why a member may not be replaced by a node that is a member already; nil when it may.
+    public func refusal(ofReplacing old: NodeID, by successor: NodeID, keepsUp: (NodeID) -> Bool) -> MembershipRefusal? {
+        guard member(old) != nil else { return .noSuchMember }
+        guard old != successor else { return .alreadyMember }
+        let endsTolerance: Bool = voters.contains(old) && Quorum.tolerance(of: voters.count - 1) == 0
+        if endsTolerance, keepsUp(old) { return .needlessReplacement }
+        return keepsUp(successor) ? nil : .behind
+    }
 }

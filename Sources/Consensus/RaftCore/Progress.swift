@@ -23,6 +23,8 @@ struct Progress: Equatable, Sendable {
     var behindSince: MonotonicInstant?
     /// How far behind it was when it last stored something.
     var lastWait: Duration = .zero
+    /// From when its link to each other member counts as broken. That is `never` while it reports that it hears the member.
+    var linksBrokenFrom: NodeMap<MonotonicInstant> = NodeMap()
     /// Set for a node that a change has removed: it is told of that, then forgotten.
     var departure: Departure?
 

@@ -230,7 +230,7 @@ extension RaftNode {
     }
 
     private mutating func becomeLeader() {
-        counters.electionsWon += 1
+        countElectionWon()
         lastLedTerm = term
         leaderCrashed = false
         output.facts.append(.becameLeader(term: term))

@@ -17,11 +17,7 @@ extension RaftNode {
         guard changed.voters.count <= Membership.maximumVoters || changed.voters.count <= membership.voters.count else {
             throw .tooManyVoters
         }
-        if changed.voters != membership.voters {
-            guard changed.voters.count(where: { isReliable($0, state) }) >= Quorum.majority(of: changed.voters.count) else {
-                throw .quorumAtRisk
-            }
-        }
+        guard changed.voters == membership.voters || hasWorkingMajority(of: changed.voters, state) else { throw .quorumAtRisk }
         return changed
     }
 
@@ -33,7 +29,7 @@ extension RaftNode {
         case .promote(let node):
             guard let member = membership.member(node) else { throw .noSuchMember }
             guard member.role == .learner else { throw .notLearner }
-            guard let progress = state.progress[node], isInContact(node, state), isCaughtUp(progress) else { throw .behind }
+            guard hasCaughtUp(node) else { throw .behind }
             return membership.replacing(node, with: member.with(role: .voter))
         case .demote(let node):
             guard let member = membership.member(node) else { throw .noSuchMember }
@@ -41,6 +37,9 @@ extension RaftNode {
             return membership.replacing(node, with: member.with(role: .learner))
         case .remove(let node):
             guard membership.member(node) != nil else { throw .noSuchMember }
+            return membership.replacing(node, with: nil)
+        case .replace(let node, let successor) where membership.member(successor.id) != nil:
+            if let refusal = membership.refusal(ofReplacing: node, by: successor.id, keepsUp: { isReliable($0, state) }) { throw refusal }
             return membership.replacing(node, with: nil)
         case .replace(let node, let newcomer):
             guard membership.member(node) != nil else { throw .noSuchMember }
@@ -90,6 +89,7 @@ extension RaftNode {
     mutating func trackMembers() {
         guard let membership = memberships.current, let index = memberships.currentIndex, var state = role.leading else { return }
         state.progress.updateEach { peer, progress in
+            progress.linksBrokenFrom.keep { other, _ in membership.member(other) != nil }
             if membership.member(peer) != nil {
                 progress.departure = nil
             } else if progress.departure == nil {

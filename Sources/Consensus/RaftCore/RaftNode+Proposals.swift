@@ -13,7 +13,7 @@ extension RaftNode {
         case .changePending, .noOwnTermCommit: count(.membershipChangePending)
         case .overloaded: count(.tooManyUncommitted)
         case .noSuchMember, .alreadyMember, .nameTaken, .addressTaken, .notLearner, .notVoter, .behind, .lastVoter, .tooManyVoters,
-            .tooManyMembers, .quorumAtRisk, .notInMaintenance:
+            .tooManyMembers, .quorumAtRisk, .notInMaintenance, .needlessReplacement:
             break
         }
     }

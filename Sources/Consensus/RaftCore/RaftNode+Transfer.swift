@@ -12,9 +12,6 @@ extension RaftNode {
     /// Whether leadership is being handed over.
     public var isTransferring: Bool { role.leading?.transfer != nil }
 
-    /// Whether this node leads because its predecessor handed over.
-    public var leadsByHandover: Bool { role.isLeader && handoverTerm == term }
-
     mutating func beginTransfer(to wanted: NodeID?) throws(TransferRefusal) {
         guard let state = role.leading else { throw .notLeader }
         guard state.transfer == nil else { throw .alreadyTransferring }

@@ -60,6 +60,8 @@ public struct RaftNode: Sendable {
     var leaderCrashed = false
     /// The last term in which this node campaigned on its leader's order.
     var handoverTerm: Term?
+    /// Of the last election that this node won.
+    var lastElectionCause: ElectionCause?
     /// A leader whose message this node no longer waits for.
     var abandonedLeader: (id: NodeID, term: Term)?
     var electionDeadline: MonotonicInstant

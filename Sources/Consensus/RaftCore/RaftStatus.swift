@@ -35,6 +35,8 @@ public struct RaftStatus: Equatable, Sendable {
         public var leaderChanges: UInt64 = 0
         public var electionsStarted: UInt64 = 0
         public var electionsWon: UInt64 = 0
+        /// The elections won, in the order of `ElectionCause.allCases`.
+        public var electionCauses: [UInt64] = ElectionCause.allCases.map { _ in 0 }
         public var proposals: UInt64 = 0
         /// Snapshots taken here that are durable.
         public var snapshotsTaken: UInt64 = 0

@@ -66,6 +66,7 @@ extension ClusterHealthView {
         links = linksBetweenMembers(round.reports)
         if let gap = round.unwatched { remember(gap) }
         handovers = max(handovers, round.handovers)
+        unplannedElections = max(unplannedElections, round.unplannedElections)
         for (member, floor) in round.floors where rows.contains(member) { floors[member] = floor.raised(by: floors[member]) }
         transitions.append(contentsOf: changes)
         transitions.removeFirst(max(0, transitions.count - ClusterHealthView.maximumTransitions))

@@ -22,6 +22,8 @@ public struct ClusterHealthView: Equatable, Sendable {
     public internal(set) var floors: NodeMap<StoreFloor> = NodeMap()
     /// As `HealthRound.handovers`.
     public internal(set) var handovers: UInt64 = 0
+    /// As `HealthRound.unplannedElections`.
+    public internal(set) var unplannedElections: UInt64 = 0
     /// The servers that the members watch.
     public internal(set) var roster = Roster()
     /// Nil before the first round.
@@ -31,6 +33,12 @@ public struct ClusterHealthView: Equatable, Sendable {
     public static let maximumTransitions = 256
     /// How many times without a view are kept.
     public static let maximumUnwatched = 64
+
+    /// Why the leader of a term was elected. Nil until its first round is applied, and for a leader before 0.5.0.
+    public func electionCause(in term: Term) -> ElectionCause? {
+        rows.values.compactMap(\.sample?.raft).filter { $0.term == term.rawValue }.compactMap { ElectionCause(rawValue: $0.leadingCause) }
+            .first
+    }
 
     /// A view of nothing.
     public init() {
@@ -48,7 +56,8 @@ public struct ClusterHealthView: Equatable, Sendable {
     public init(
         membership: Membership?, rows: NodeMap<MemberRow>, clusterTime: ClusterTime?, wallTime: WallTime?, transitions: [Transition],
         links: NodeMap<ObserverReport> = NodeMap(), unwatched: [Unwatched] = [], unwatchedMilliseconds: UInt64 = 0,
-        floors: NodeMap<StoreFloor> = NodeMap(), roster: Roster = Roster(), uptime: UptimeHistory? = nil, handovers: UInt64 = 0
+        floors: NodeMap<StoreFloor> = NodeMap(), roster: Roster = Roster(), uptime: UptimeHistory? = nil, handovers: UInt64 = 0,
+        unplannedElections: UInt64 = 0
     ) {
         self.rows = rows
         self.clusterTime = clusterTime
@@ -61,6 +70,7 @@ public struct ClusterHealthView: Equatable, Sendable {
         self.roster = roster
         self.uptime = uptime
         self.handovers = handovers
+        self.unplannedElections = unplannedElections
         if let membership {
             apply(membership)
         } else {

@@ -6,8 +6,12 @@ public struct FailureTolerance: Equatable, Sendable {
     public var ofQuorum: Int
     /// Nil while all probers have results for all their targets.
     public var ofTargets: TargetTolerance?
+    /// What `ofQuorum` follows from. Nil under a leader before 0.5.0.
+    public var faults: VoterFaults?
 
-    public init(ofQuorum: Int, ofTargets: TargetTolerance? = nil) { (self.ofQuorum, self.ofTargets) = (ofQuorum, ofTargets) }
+    public init(ofQuorum: Int, ofTargets: TargetTolerance? = nil, faults: VoterFaults? = nil) {
+        (self.ofQuorum, self.ofTargets, self.faults) = (ofQuorum, ofTargets, faults)
+    }
 }
 
 /// About the targets that have a verdict although some prober has no result for them, for example because it lacks their module.

@@ -13,6 +13,8 @@ public struct HealthAttachment: Equatable, Sendable {
     public var history: HistoryMessage?
     /// In a heartbeat.
     public var tolerance: FailureTolerance?
+    /// In a heartbeat: the member whose turn it is to send the leader a long list.
+    public var uploader: NodeID?
 
     public init(
         sample: HealthSample? = nil, report: ObserverReport? = nil, digest: ViewDigest? = nil, targets: TargetReport? = nil,

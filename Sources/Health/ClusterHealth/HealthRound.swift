@@ -25,6 +25,8 @@ public struct HealthRound: Equatable, Sendable {
     public var floors: NodeMap<StoreFloor> = NodeMap()
     /// How many terms have begun with a handover. Each round repeats it, because earlier versions drop it.
     public var handovers: UInt64 = 0
+    /// How many leaders were elected otherwise, without the cluster's first one. Each round repeats it too.
+    public var unplannedElections: UInt64 = 0
     /// The part about watched servers; nil while nothing about them changes.
     public var roster: RosterRound?
     /// A history as of the round before this one. Version 0.1.0 keeps none without it, so a cluster's first round has an empty one.

@@ -26,6 +26,9 @@ public struct HealthSample: Equatable, Sendable {
     /// Fields of a later version, encoded: they are kept as they came, here and in each part.
     public var extra: [UInt8] = []
 
+    /// Among the `degradedReasons` of a member whose disk does not keep up.
+    public static let slowStorage: String = "storage"
+
     /// The machine's numbers.
     public struct Resources: Equatable, Sendable {
         /// Share of all processors' time not idle since the previous measurement, in millionths: 0 to 1,000,000.
@@ -64,6 +67,10 @@ public struct HealthSample: Equatable, Sendable {
         public var electionsStarted: UInt64
         public var electionsWon: UInt64
         public var appliedIndex: UInt64
+        /// The elections won, in the order of `ElectionCause.allCases`. Empty before 0.5.0, and a later version may have more.
+        public var electionCauses: [UInt64] = []
+        /// The number of the `ElectionCause` by which the member leads in `term`; 0 when it does not lead.
+        public var leadingCause: UInt32 = 0
         /// As `HealthSample.extra`.
         public var extra: [UInt8] = []
 

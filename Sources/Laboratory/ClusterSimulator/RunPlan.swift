@@ -200,6 +200,9 @@ struct RunPlan: Sendable {
     /// The promise for a voter whose disk hangs: it counts toward the failure tolerance for 15 election timeouts at most.
     var toleranceBound: Int64 { 15 * timing.electionTimeout }
 
+    /// The promise for a broken link between followers: it lowers the tolerance five election timeouts after one has lost the other.
+    var brokenLinkBound: Int64 { detectionBound + 5 * timing.electionTimeout }
+
     /// What the promise does not cover when a disk fails for good: it goes unnoticed until the next write, a round later at most, and a
     /// leader whose disk stalls then leads on until that write has taken two election timeouts, by which it has handed over or stood
     /// down. Only from then on is it outside of the majority as if it were dead.

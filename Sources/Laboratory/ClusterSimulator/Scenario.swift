@@ -25,6 +25,10 @@ enum Scenario: CaseIterable, Sendable {
     case narrowLeader
     /// Disks hang or are slow. Then as many voters die as the leader says may fail, and the view returns.
     case tolerance
+    /// The same while some followers cannot reach each other.
+    case brokenLinks
+    /// A learner's disk hangs. It gets no vote, and replaces no voter.
+    case hungLearner
 
     /// A prime, so that each scenario meets all settings that follow from a seed's remainders.
     private static let period: UInt64 = 23

@@ -36,6 +36,10 @@ extension Catalog {
             "quorum_member_raft_elections_won_total",
             help: "Elections that the node won, as last reported to the leader; do not sum with quorum_raft_*",
             .perMember { $0.report?.raft?.electionsWon }),
+        .counter(
+            "quorum_member_raft_election_causes_total",
+            help: "Elections that the node won, by cause, as last reported to the leader; do not sum with quorum_raft_*",
+            .perMember(by: "cause") { zip(ElectionCause.allCases, $0.report?.raft?.electionCauses ?? []).map { ($0.label, $1) } }),
         .gauge(
             "quorum_member_raft_applied_index",
             help: "Highest log index the node has applied, as last reported to the leader; do not sum with quorum_raft_*",

@@ -37,6 +37,19 @@ extension VoteRefusal {
     }
 }
 
+extension ElectionCause {
+    /// The cause's name in metrics and documents.
+    public var label: String {
+        switch self {
+        case .start: "start"
+        case .leaderExited: "leader_exited"
+        case .timeout: "timeout"
+        case .handover: "handover"
+        case .slowLink: "slow_link"
+        }
+    }
+}
+
 extension StepDownReason {
     var label: String {
         switch self {

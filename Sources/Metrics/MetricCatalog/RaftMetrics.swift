@@ -33,6 +33,10 @@ extension Catalog {
             .value { $0.status.counters.electionsStarted }),
         .counter("quorum_raft_elections_won_total", help: "Elections that this node won", .value { $0.status.counters.electionsWon }),
         .counter(
+            "quorum_raft_election_causes_total",
+            help: "Elections that this node won, by cause: start, leader_exited, timeout, handover or slow_link",
+            .by("cause") { zip(ElectionCause.allCases, $0.status.counters.electionCauses).map { ([$0.label], $1) } }),
+        .counter(
             "quorum_raft_prevotes_refused_total", help: "Pre-vote requests of this node that other nodes refused, by reason",
             .by("reason") { zip(VoteRefusal.allCases, $0.status.counters.preVotesRefused).map { ([$0.label], $1) } }),
         .counter(
@@ -40,7 +44,7 @@ extension Catalog {
             .by("reason") { zip(StepDownReason.allCases, $0.status.counters.stepDowns).map { ([$0.label], $1) } }),
         .gauge(
             "quorum_raft_failure_tolerance",
-            help: "Voters that can still fail without loss of quorum, among those that keep up; leader only",
+            help: "Voters that can still fail without loss of quorum, among those that keep up and reach each other; leader only",
             .value { $0.status.failureTolerance }),
         .counter("quorum_raft_proposals_total", help: "Proposals made to this node", .value { $0.status.counters.proposals }),
         .counter(

@@ -11,6 +11,13 @@ extension Catalog {
             "quorum_view_handovers_total", help: "Terms that began with a handover of leadership; replicated, so it survives restarts",
             .value { $0.facts.view.handovers }),
         .counter(
+            "quorum_view_unplanned_elections_total",
+            help: "Leaders that were elected without a handover, excluding the bootstrap; replicated, so it survives restarts",
+            .value { $0.facts.view.unplannedElections }),
+        .info(
+            "quorum_view_election_info", help: "A constant 1 labelled by the cause of the election that the leader won",
+            .constant("cause") { $0.facts.view.electionCause(in: $0.facts.term).map { [$0.label] } }),
+        .counter(
             "quorum_unwatched_seconds_total",
             help: "Time without a view since bootstrap, excluding ordinary leader changes; replicated, so it survives them",
             .value { MetricValue.seconds(milliseconds: Int64(clamping: $0.facts.view.unwatchedMilliseconds)) }),

@@ -198,9 +198,8 @@ private struct Headline {
         case (...1, _): return FindingDocument(level: "ok", title: title)
         case (2, _): return FindingDocument(level: "ok", title: title, detail: "Both are needed: two voters have no failure tolerance.")
         case (_, 0):
-            return FindingDocument(
-                level: "warning", title: title, detail: "No failure tolerance left: too few of them keep up.", runbook: "QuorumNoSpare"
-            )
+            let detail: String = "No failure tolerance left: \(faults ?? "too few of them keep up")."
+            return FindingDocument(level: "warning", title: title, detail: detail, runbook: "QuorumNoSpare")
         default:
             let limited: String? = dependence.map { "The cluster survives the loss of \(spare) of them, but \($0)." }
             return FindingDocument(level: "ok", title: title, detail: limited ?? "\(harmless) of them may fail without harm.")
@@ -210,9 +209,16 @@ private struct Headline {
     private var voters: [MemberStateDocument] { view.members.filter { $0.role == "voter" } }
 
     private var spareLeft: String {
-        guard spare > 0 else { return "No failure tolerance left." }
+        guard spare > 0 else { return "No failure tolerance left" + (faults.map { ": \($0)." } ?? ".") }
         let count: Int = dependence == nil ? harmless : spare
         return "\(count) more \(count == 1 ? "voter" : "voters") may fail" + (dependence.map { ", but \($0)." } ?? ".")
+    }
+
+    /// What the leader blames for the tolerance, without the voters that the headline calls down already.
+    private var faults: String? {
+        let lagging: [String] = (status.tolerance?.lagging ?? []).filter { name in voters.contains { $0.member == name && $0.isUp != false }
+        }
+        return Words.faults(lagging: lagging, brokenLinks: status.tolerance?.brokenLinks ?? [])
     }
 
     private var dependence: String? { status.dependence }

@@ -16,6 +16,8 @@ public struct StatusDocument: Codable, Equatable, Sendable {
     public var term: UInt64
     /// Whom this node follows, or itself; absent while it knows of no leader.
     public var leader: LeaderDocument?
+    /// Absent without a leader, and under one before 0.5.0.
+    public var election: ElectionDocument?
     public var commitIndex: UInt64
     public var appliedIndex: UInt64
     public var lastLogIndex: UInt64
@@ -62,7 +64,7 @@ public struct StatusDocument: Codable, Equatable, Sendable {
     /// The keys as written.
     enum CodingKeys: String, CodingKey {
         case headline, node, cluster, version, role, term, leader, peers, members, targets, alerting, silences
-        case tolerance
+        case tolerance, election
         case startedAt = "started_at"
         case commitIndex = "commit_index"
         case appliedIndex = "applied_index"

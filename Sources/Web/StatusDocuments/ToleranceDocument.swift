@@ -8,9 +8,29 @@ public struct ToleranceDocument: Codable, Equatable, Sendable {
     public var dependent: Int
     /// Those nodes, ascending.
     public var indispensable: [String]
+    /// The voters that do not keep up, ascending. Absent under a leader before 0.5.0.
+    public var lagging: [String]?
+    /// The pairs of voters that cannot reach each other, ascending. Absent under a leader before 0.5.0.
+    public var brokenLinks: [[String]]?
+
+    /// The keys as written.
+    enum CodingKeys: String, CodingKey {
+        case quorum, targets, dependent, indispensable, lagging
+        case brokenLinks = "broken_links"
+    }
 
     public init(quorum: Int, targets: Int? = nil, dependent: Int = 0, indispensable: [String] = []) {
         (self.quorum, self.targets, self.dependent, self.indispensable) = (quorum, targets, dependent, indispensable)
+    }
+}
+
+extension Words {
+    /// Such as `d does not keep up, and b and c cannot reach each other`; nil without any fault.
+    public static func faults(lagging: [String], brokenLinks: [[String]]) -> String? {
+        let voters: [String] = lagging.isEmpty ? [] : ["\(list(lagging)) \(lagging.count == 1 ? "does" : "do") not keep up"]
+        let pairs: [String] = brokenLinks.map { list($0) }
+        let links: [String] = pairs.prefix(1).map { "\($0) cannot reach each other" + pairs.dropFirst().map { ", nor can \($0)" }.joined() }
+        return voters.isEmpty && links.isEmpty ? nil : (voters + links).joined(separator: ", and ")
     }
 }
 

@@ -31,11 +31,8 @@ package struct Documents: Sendable {
             roundAt: snapshot.view.wallTime.map(timestamp), isReady: isReady, isServing: isServing, peers: peers(snapshot, versions),
             members: members, targets: targetsSummary(snapshot.view))
         document.plannedMaintenance = plannedMaintenance(snapshot.view)
-        document.tolerance = snapshot.tolerance.map { tolerance in
-            ToleranceDocument(
-                quorum: tolerance.ofQuorum, targets: tolerance.ofTargets?.probers, dependent: tolerance.ofTargets?.dependent ?? 0,
-                indispensable: (tolerance.ofTargets?.indispensable ?? []).compactMap { snapshot.view.rows[$0]?.name }.sorted())
-        }
+        document.tolerance = snapshot.tolerance.map { ToleranceDocument($0, members: status.membership) }
+        if status.leader != nil { document.election = snapshot.view.electionCause(in: status.term).map { ElectionDocument($0) } }
         return document
     }
 

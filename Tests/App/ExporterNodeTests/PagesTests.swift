@@ -82,11 +82,11 @@ import Testing
         }
     }
 
-    @Test func aMemberThatIsThereAlreadyReplacesAnotherOnlyWhileItIsConnected() async throws {
+    @Test func aMemberThatIsThereAlreadyReplacesAnotherOnlyWhileItKeepsUp() async throws {
         let old: Membership.Member = Membership.Member(id: NodeID(9), name: "old", role: .learner, address: "old:1", webURL: "http://old:1")
         try await withLonePages(others: [learner, old]) { pages in
             for (query, status, text) in [
-                ("address=learner:1&with=learner", 409, "is not connected, so it replaces nobody"),
+                ("address=learner:1&with=learner", 409, "does not keep up, so it replaces nobody"),
                 ("address=a:1&with=a", 200, "old is removed, a at a:1 is a voter"),
                 ("address=learner:1&with=learner", 409, "the members are a, learner. learner at learner:1 is a member already"),
             ] {

@@ -24,6 +24,7 @@ import Testing
         cluster.kill(try #require(cluster.leader))
         _ = cluster.run(for: .seconds(4))
         #expect(cluster.leader != nil && views.map(\.handovers) == [2, 2])
+        #expect(views.map(\.unplannedElections) == [1, 1], "neither the bootstrap nor a handover counts")
     }
 
     @Test(arguments: [false, true]) mutating func `a jump of two days is unwatched only if the kernel reports a sleep`(slept: Bool) {

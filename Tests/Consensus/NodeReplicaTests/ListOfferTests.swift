@@ -45,6 +45,13 @@ import WireFormat
             node.take(.network(.frame(try FrameCoding.decode(FrameCoding.encode(.operatorReply(reply))), on: connection)))
         }
 
+        mutating func hear(uploader: NodeID?) throws {
+            var health: HealthAttachment = HealthAttachment(tolerance: FailureTolerance(ofQuorum: 0, faults: VoterFaults()))
+            health.uploader = uploader
+            let frame: Frame = .raft(Message(term: Term(2), body: .heartbeat(Heartbeat(commit: LogIndex(2), round: 1))), health)
+            node.take(.network(.frame(try FrameCoding.decode(FrameCoding.encode(frame)), on: connection)))
+        }
+
         /// The leader answers a ping, which has travelled behind all that was sent before it.
         mutating func pong() { node.take(.network(.contact(connection, roundTrip: .milliseconds(1)))) }
     }
@@ -75,6 +82,20 @@ import WireFormat
         #expect(second.map(\.command) == [offer(list)])
         try follower.answer(second.first, leaderGetsIt ? .done(nil) : .listNeeded)
         #expect(follower.requests(within: 4).map(\.command) == (leaderGetsIt ? [] : [upload(list)]))
+    }
+
+    @Test func aLongListWaitsForItsTurn() throws {
+        var follower: Follower = try Follower()
+        let list: TargetList = Self.list(2_000)
+        follower.node.take(.ownList(list))
+        var sent: [OperatorRequest] = follower.requests()
+        for uploader in [nil, NodeID(3), nil, TestedNode.own.id] {
+            #expect(sent.map(\.command) == [offer(list)])
+            try follower.hear(uploader: uploader)
+            try follower.answer(sent.first, .listNeeded)
+            sent = follower.requests(within: 4)
+        }
+        #expect(sent.map(\.command) == [upload(list)])
     }
 
     @Test func aListThatHasChangedMeanwhileIsOfferedFirst() throws {

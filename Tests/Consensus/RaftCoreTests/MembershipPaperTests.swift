@@ -104,9 +104,9 @@ import Testing
         #expect(throws: MembershipRefusal.behind, "in contact, and three entries behind") { try bench.change(.promote(node(4))) }
         bench.acknowledge([4], through: index(1))
         #expect(!bench.node.hasCaughtUp(node(4)), "it has stored nothing of this term")
-        var level = bench
-        level.acknowledge([4], through: index(2))
-        #expect(level.node.hasCaughtUp(node(4)))
+        #expect(throws: MembershipRefusal.behind) { try bench.change(.promote(node(4))) }
+        bench.acknowledge([4], through: index(2))
+        #expect(bench.node.hasCaughtUp(node(4)))
         _ = try bench.change(.promote(node(4)))
         #expect(bench.node.voters.count == 4)
     }

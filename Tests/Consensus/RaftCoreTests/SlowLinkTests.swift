@@ -61,6 +61,13 @@ import Testing
         #expect(refusal(of: &bench) == .leaderAlive, "the message has arrived")
     }
 
+    @Test func aFollowerThatHasAbandonedItsLeaderBlamesTheLink() {
+        var bench = follower()
+        bench.node.abandonLeader(now: bench.now)
+        bench.lead(with: [3])
+        #expect(bench.node.electionCause == .slowLink)
+    }
+
     @Test func afterATransferTheUsualTimeoutHolds() {
         var bench = follower()
         bench.receiving(from: 2)

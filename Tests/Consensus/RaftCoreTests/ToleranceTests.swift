@@ -69,6 +69,46 @@ import Testing
         #expect(bench.node.failureTolerance == 1)
     }
 
+    @Test(arguments: [2, 3] as [UInt64]) func `a broken link costs the tolerance, and either end can be removed`(end: UInt64) throws {
+        var bench = leader(of: 3)
+        for (isHeard, seconds, tolerance) in [(true, 1, 1), (false, 4, 1), (true, 2, 1), (false, 4, 1), (false, 2, 0)] {
+            bench.node.reported(by: NodeID(2), hears: isHeard, member: NodeID(3), now: bench.now)
+            try work(&bench, seconds: seconds, voters: 3, storing: [2, 3])
+            #expect(bench.node.failureTolerance == tolerance)
+        }
+        #expect(throws: MembershipRefusal.quorumAtRisk) { try bench.change(.remove(NodeID(1))) }
+        _ = try bench.change(.remove(NodeID(end)))
+    }
+
+    @Test func `a new leader gives no grace to a link that it has never seen work`() throws {
+        var bench = leader(of: 3)
+        try work(&bench, seconds: 1, voters: 3, storing: [2, 3])
+        bench.node.reported(by: NodeID(2), hears: false, member: NodeID(3), now: bench.now)
+        #expect(bench.node.quorumReach?.faults == VoterFaults(brokenLinks: [VoterLink(NodeID(3), NodeID(2))]))
+    }
+
+    /// Each link is written as the digits of its ends.
+    @Test(arguments: [([23], 2), ([23, 45], 2), ([23, 24], 1), ([23, 24, 25], 1), ([24, 25, 34, 35], 0)] as [([UInt64], Int)])
+    func `five voters survive while one of the rest reaches two others`(links: [UInt64], tolerance: Int) {
+        let faults: VoterFaults = VoterFaults(brokenLinks: links.map { VoterLink(NodeID($0 / 10), NodeID($0 % 10)) })
+        #expect(QuorumReach(voters: (1...5).map { NodeID($0) }, faults: faults).tolerance == tolerance)
+    }
+
+    @Test func `a member replaces only a voter that is stuck or can be spared`() throws {
+        var (three, four) = (leader(of: 3), leader(of: 4))
+        let second: Membership.Member = try #require(three.node.membership?.member(NodeID(2)))
+        try work(&three, seconds: 1, voters: 3, storing: [2, 3])
+        #expect(throws: MembershipRefusal.needlessReplacement) { try three.change(.replace(NodeID(3), with: second)) }
+        #expect(throws: MembershipRefusal.alreadyMember) { try three.change(.replace(NodeID(2), with: second)) }
+        try work(&three, seconds: 3, voters: 3, storing: [2])
+        _ = try three.change(.replace(NodeID(3), with: second))
+        try work(&four, seconds: 3, voters: 4, storing: [3, 4])
+        #expect(throws: MembershipRefusal.behind) { try four.change(.replace(NodeID(3), with: second)) }
+        try work(&four, seconds: 1, voters: 4, storing: [2, 3, 4])
+        _ = try four.change(.replace(NodeID(3), with: second))
+        #expect([three, four].map { $0.node.membership?.voters.map(\.rawValue) } == [[1, 2], [1, 2, 4]])
+    }
+
     @Test(arguments: [3, 12]) func `a stuck voter can be removed, and the one that keeps up cannot`(seconds: Int) throws {
         var bench = leader(of: 3)
         try work(&bench, seconds: seconds, voters: 3, storing: [2])

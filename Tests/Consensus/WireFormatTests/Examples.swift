@@ -134,6 +134,10 @@ enum Examples {
         HealthAttachment(digest: ViewDigest(index: LogIndex(WireLimits.counter), format: .max, value: .max)),
         HealthAttachment(sample: sample, report: report, digest: ViewDigest(index: LogIndex(1), format: 1, value: 0)),
         HealthAttachment(targets: targetReport), HealthAttachment(tolerance: FailureTolerance(ofQuorum: 0)),
+        HealthAttachment(tolerance: FailureTolerance(ofQuorum: 1, faults: VoterFaults())),
+        HealthAttachment(
+            tolerance: FailureTolerance(
+                ofQuorum: 0, faults: VoterFaults(lagging: [NodeID(1)], brokenLinks: [VoterLink(NodeID(2), NodeID(3))]))),
         HealthAttachment(
             tolerance: FailureTolerance(ofQuorum: 2, ofTargets: TargetTolerance(probers: 0, dependent: 9, indispensable: [NodeID(0)]))),
     ]

@@ -114,6 +114,8 @@ enum ExampleFacts {
         sample.resources.bootTime = WallTime(milliseconds: 1_772_000_000_000)
         sample.resources.filesystems = [HealthSample.Filesystem(mountpoint: "/var", sizeBytes: 1_000_000, availableBytes: 400_000)]
         sample.raft = HealthSample.RaftCounters(term: 7, electionsStarted: 3, electionsWon: electionsWon, appliedIndex: applied)
+        sample.raft?.electionCauses = [0, 0, electionsWon, 0, 0]
+        sample.raft?.leadingCause = electionsWon > 0 ? ElectionCause.timeout.rawValue : 0
         row.sample = sample
         return row
     }
@@ -152,6 +154,7 @@ enum ExampleFacts {
         counters.leaderChanges = 4
         counters.electionsStarted = 3
         counters.electionsWon = 2
+        counters.electionCauses = [0, 0, 2, 0, 0]
         counters.proposals = 900
         counters.preVotesRefused = [0, 5, 0, 0, 0]
         counters.stepDowns = [1, 0, 0, 0, 0]

@@ -45,6 +45,8 @@ struct Commands: Equatable, Sendable {
         let command: OperatorRequest.Command?
         /// The names as they were before the change.
         let words: OperatorWords
+        /// Until then, a replacement waits for a member that has only just joined.
+        var retriesUntil: MonotonicInstant?
     }
 
     struct Forwarded: Equatable, Sendable {
@@ -53,6 +55,8 @@ struct Commands: Equatable, Sendable {
         let command: OperatorRequest.Command
         let asker: Asker
         let sentAt: MonotonicInstant
+        /// When the asker stops waiting.
+        var deadline: MonotonicInstant = .never
         /// The leader may be gone, so the wait is short.
         var isDoubtful = false
         /// It had not arrived when its time was last up.

@@ -50,7 +50,8 @@ extension Node {
         guard commands.requests.count < Commands.maximumRequests else { return false }
         let ticket = commands.nextNumber()
         let words = OperatorWords(membership: published.status.membership)
-        commands.add(Commands.Request(ticket: ticket, asker: asker, command: command, words: words))
+        let retriesUntil: MonotonicInstant = now + min(budget / 2, replica.configuration.raft.electionTimeout * 2)
+        commands.add(Commands.Request(ticket: ticket, asker: asker, command: command, words: words, retriesUntil: retriesUntil))
         timers.set(.request(ticket), at: now + budget)
         hand(input(ticket))
         return true
@@ -60,16 +61,37 @@ extension Node {
     ///
     /// - Parameter outcome: nil when the time is up.
     mutating func finish(_ ticket: UInt64, _ outcome: RequestOutcome?) {
+        if awaitsSuccessor(ticket, outcome) { return timers.set(.retry(ticket), at: now + replica.configuration.raft.heartbeatInterval) }
         guard let request = commands.takeRequest(ticket) else { return }
         timers.cancel(.request(ticket))
         if case .newcomer(let join, let sender) = request.asker { return answer(join, of: sender, outcome) }
         if let command = request.command { answer(request.asker, request.words.outcome(outcome, of: command)) }
     }
 
+    /// A node with a new name joins as soon as `members replace` has dialled it, and then needs a moment to catch up.
+    private func awaitsSuccessor(_ ticket: UInt64, _ outcome: RequestOutcome?) -> Bool {
+        guard outcome == .membershipRefused(.behind) || outcome == .membershipRefused(.changePending),
+            let request = commands.requests.first(where: { $0.ticket == ticket }), let end = request.retriesUntil
+        else { return false }
+        return now < end && request.command.flatMap(replacementByMember) != nil
+    }
+
+    mutating func retry(_ ticket: UInt64) {
+        guard case .changeMembership(let change)? = commands.requests.first(where: { $0.ticket == ticket })?.command else { return }
+        hand(.changeMembership(change, ticket: ticket))
+    }
+
+    /// Nil unless the command replaces a member by a node that is a member already.
+    func replacementByMember(in command: OperatorRequest.Command) -> (old: NodeID, successor: NodeID)? {
+        guard case .changeMembership(.replace(let old, let successor)) = command else { return nil }
+        return replica.membership?.member(successor.id).map { (old, $0.id) }
+    }
+
     private mutating func answer(_ asker: Commands.Asker, _ outcome: OperatorOutcome) {
         switch asker {
         case .operator(let ticket): emit(.answerCommand(ticket: ticket, outcome))
         case .member(let sender, let request):
+            passTurn(after: request.command, of: sender, outcome)
             // An unknown outcome is not sent: the sender's own timeout reports it.
             if let reply = outcome.reply(to: request) { emit(.send(.operatorReply(reply), to: sender)) }
         case .ownList: ownListAnswered(outcome)
@@ -103,10 +125,17 @@ extension Node {
         }
         guard commands.forwarded.count < Commands.maximumRequests else { return answer(asker, .unavailable(OperatorWords.tooMany)) }
         guard published.peers[leader]?.isUp == true else { return answer(asker, .unavailable(OperatorWords.noLeader)) }
+        let sent: OperatorRequest.Command
+        do {
+            sent = try adapted(command)
+        } catch {
+            return answer(asker, OperatorWords(membership: published.status.membership).outcome(.membershipRefused(error), of: command))
+        }
         let sequence = commands.nextNumber()
-        commands.forward(Commands.Forwarded(sequence: sequence, leader: leader, command: command, asker: asker, sentAt: now))
+        commands.forward(
+            Commands.Forwarded(sequence: sequence, leader: leader, command: sent, asker: asker, sentAt: now, deadline: now + budget))
         timers.set(.commandForwarded(sequence), at: now + budget)
-        emit(.send(.operatorRequest(OperatorRequest(sequence: sequence, command: command)), to: leader))
+        emit(.send(.operatorRequest(OperatorRequest(sequence: sequence, command: sent)), to: leader))
     }
 
     mutating func received(_ reply: OperatorReply, from sender: NodeID) {
@@ -114,6 +143,10 @@ extension Node {
             let waiting = commands.takeForwarded(reply.sequence)
         else { return }
         timers.cancel(.commandForwarded(reply.sequence))
+        // The new node has joined while the command was on its way. A refusal has changed nothing, so the removal alone may follow.
+        if reply.refusal != nil, followsFormerVersion, replacementByMember(in: waiting.command) != nil {
+            return begin(waiting.command, for: waiting.asker, within: waiting.deadline - now)
+        }
         answer(waiting.asker, OperatorOutcome(reply))
     }
 
@@ -149,7 +182,7 @@ extension Node {
             return emit(.answerLookup(ticket: ticket, .nothing(OperatorWords.tooMany)))
         }
         if let hello = neighbours.hello(at: lookup.address) {
-            return emit(.answerLookup(ticket: ticket, lookup.finding(hello, refusal: nil)))
+            return emit(.answerLookup(ticket: ticket, lookup.finding(hello, refusal: nil, members: published.status.membership)))
         }
         commands.add(Commands.Lookup(ticket: ticket, lookup: lookup))
         timers.set(.lookup(ticket), at: now + Commands.lookupBudget)

@@ -25,6 +25,7 @@ extension Node {
             // A leader of 0.2.0 would answer the news by sending everything again.
             guard let hello = neighbours[connection]?.greeting.hello, hello.featureLevel >= FeatureLevel.decisions else { return }
             hand(.receiving(from: hello.incarnation))
+            giveTurn(to: hello.incarnation, for: UploadTurn.afterProgress)
             if let part { watchLeadersLink(part, from: hello.incarnation, on: connection) }
         case .dialFailed(let peer, _, let isRefused):
             if isRefused, let id = peer.id { hand(.dialRefused(id)) }
@@ -37,7 +38,8 @@ extension Node {
         let refusal = neighbours.refusal(of: greeting)
         if let refusal { emit(.refuse(connection, refusal)) } else { accept(connection, greeting) }
         guard let address = greeting.dialled?.address else { return }
-        endLookups { $0.address == address ? $0.finding(greeting.hello, refusal: refusal) : nil }
+        let members: Membership? = published.status.membership
+        endLookups { $0.address == address ? $0.finding(greeting.hello, refusal: refusal, members: members) : nil }
     }
 
     private mutating func accept(_ connection: ConnectionID, _ greeting: Greeting) {
@@ -83,7 +85,9 @@ extension Node {
 
     private mutating func received(_ frame: Frame, from sender: NodeID) {
         switch frame {
-        case .raft(let message, let health): hand(.received(message, health: health, from: sender))
+        case .raft(let message, let health):
+            if case .heartbeat = message.body, sender == published.status.leader { toldUploader = health?.uploader }
+            hand(.received(message, health: health, from: sender))
         case .operatorRequest(let request): received(request, from: sender)
         case .operatorReply(let reply): received(reply, from: sender)
         case .joinRequest(let request): received(request, from: sender)

@@ -151,7 +151,8 @@ extension Node {
     private mutating func ownListNeeded() {
         guard let content = ownList.content, content.digest == ownList.sent else { return tellOwnList() }
         let isShort: Bool = content.size <= OwnList.shortListBytes
-        guard !isShort, !ownList.awaitsLeadersFiles else { return tellOwnList(isNeeded: true) }
+        let hasWaited: Bool = ownList.awaitsLeadersFiles && hasUploadTurn
+        if isShort || hasWaited { return tellOwnList(isNeeded: true) }
         ownList.awaitsLeadersFiles = true
         timers.set(.tellOwnList, at: now + OwnList.leadersFilesDelay)
     }

@@ -41,6 +41,7 @@ extension Node {
             guard let poll = ownSources[position].waiting, published.caughtUp, published.status.leader != nil,
                 published.view.membership?.member(own.id) != nil, !timers.isSet(.reportPolls)
             else { continue }
+            if isAnotherUploading, case .listed(let list) = poll.result, replica.isLong(list) { continue }
             ownSources[position].waiting = nil
             ownSources[position].inFlight = poll
             let job: Job = Job(.compare(position: position, poll, by: own.id, published.view))

@@ -26,6 +26,9 @@ public struct Node: Sendable {
     var ownList = OwnList()
     var ownSources: [OwnSource] = []
     var leaderLink: LeaderLink?
+    var uploadTurn: UploadTurn?
+    /// Who has the turn, by the leader's last heartbeat.
+    var toldUploader: NodeID?
     /// The targets last asked for.
     var watchOrder = WatchOrder(roster: Roster(), turn: 0, places: 1)
     /// The newest state that readers have.
@@ -193,6 +196,7 @@ public struct Node: Sendable {
         case .request(let ticket):
             hand(.requestAbandoned(ticket: ticket))
             finish(ticket, nil)
+        case .retry(let ticket): retry(ticket)
         case .commandForwarded(let sequence): giveUp(sequence)
         case .lookup(let ticket): end(ticket, .nothing("no response from there"))
         case .checkAddresses: checkAddresses()
@@ -212,7 +216,9 @@ public struct Node: Sendable {
     private mutating func route(_ effect: ReplicaEffect) {
         switch effect {
         case .write(let batch): emit(.write(batch))
-        case .send(let message, let health, let peer): emit(.send(.raft(message, health), to: peer))
+        case .send(let message, var health, let peer):
+            if case .heartbeat = message.body { health?.uploader = uploader }
+            emit(.send(.raft(message, health), to: peer))
         case .setDeadline(let deadline): replicaDeadline = deadline
         case .answerProof(let ticket, let outcome):
             // Its time may have ended in this very moment.

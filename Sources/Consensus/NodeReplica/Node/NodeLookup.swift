@@ -11,7 +11,7 @@ public struct NodeLookup: Equatable, Sendable {
         self.address = address
     }
 
-    /// The outcome: the waiting node, or the reason why there is none, in one line.
+    /// The outcome: the node, which waits or is a member already, or the reason why there is none, in one line.
     public enum Finding: Equatable, Sendable {
         case node(Membership.Member)
         case nothing(String)
@@ -31,9 +31,10 @@ public struct NodeLookup: Equatable, Sendable {
     ///
     /// - Parameter refusal: the reason why this node refuses the connection. A node that takes the place of a member with its name shows
     ///   another incarnation than the known one, so that is no reason here.
-    func finding(_ hello: Hello, refusal: Refusal?) -> Finding {
+    func finding(_ hello: Hello, refusal: Refusal?, members: Membership? = nil) -> Finding {
         if let refusal, ![.incarnation, .memberName, .clusterID].contains(refusal.cause) { return .nothing(refusal.text) }
         guard hello.memberName == name else { return .nothing("the node there calls itself \(hello.memberName)") }
+        if let member = members?.member(hello.incarnation), hello.clusterID == members?.clusterID { return .node(member) }
         if let cluster = hello.clusterID {
             return .nothing("it belongs to cluster \(cluster) already; only a node with an empty storage path can be added")
         }

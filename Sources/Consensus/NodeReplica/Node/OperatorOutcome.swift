@@ -69,12 +69,9 @@ public struct OperatorWords: Equatable, Sendable {
         case .rosterRefused(.listNeeded): return .listNeeded
         case .rosterRefused(let refusal): return .refused(OperatorWords.reason(refusal))
         case .membershipRefused(.notLeader), .transferRefused(.notLeader): return .unavailable(OperatorWords.noLeader)
-        case .membershipRefused(.noSuchMember):
-            if case .changeMembership(.replace(_, let newcomer)) = command {
-                return .refused("the member that \(newcomer.name) was to replace is gone already")
-            }
-            return .refused(reason(.noSuchMember, name(of: command)))
-        case .membershipRefused(let refusal): return .refused(reason(refusal, name(of: command), at: address(in: command)))
+        case .membershipRefused(let refusal):
+            if case .changeMembership(.replace(let old, let new)) = command { return .refused(reason(refusal, replacing: old, by: new)) }
+            return .refused(reason(refusal, name(of: command), at: address(in: command)))
         case .transferRefused(.noSuchVoter) where command == .transferLeadership(nil):
             return .refused("no other voter is in contact with the leader")
         case .transferRefused(let refusal): return .refused(reason(refusal, name(of: command)))
@@ -106,8 +103,23 @@ public struct OperatorWords: Equatable, Sendable {
         case .tooManyMembers: "the cluster has \(Membership.maximumMembers) members, the most there can be"
         case .quorumAtRisk:
             "after this change too few voters would be in contact for a quorum, or keep up with the log. 'status' names those that do not"
+        case .needlessReplacement:
+            "\(name) keeps up, and fewer than three voters would remain without it. To remove it anyway: members remove \(name)"
         case .notInMaintenance: "\(name) is not in maintenance"
         case .overloaded: "the leader's disk or its followers do not keep up; try again later"
+        }
+    }
+
+    private func reason(_ refusal: MembershipRefusal, replacing old: NodeID, by new: Membership.Member) -> String {
+        let (former, joined): (String, String) = (name(of: old), "\(new.name) at \(new.address) is a member already")
+        switch refusal {
+        case .noSuchMember: return "the member that \(new.name) was to replace is gone already"
+        case .alreadyMember: return "\(joined), and has its store: nothing to replace"
+        case .behind: return "\(joined), and does not keep up, so it replaces nobody. To remove \(former) anyway: members remove \(former)"
+        case .needlessReplacement:
+            let advice: String = membership?.member(new.id)?.role == .voter ? "" : ", and needs a vote first: members promote \(new.name)"
+            return "\(joined)\(advice). \(reason(refusal, former))"
+        default: return reason(refusal, new.name, at: new.address)
         }
     }
 

@@ -19,6 +19,8 @@ struct Timers: Equatable, Sendable {
         case joinForwarded(UInt64)
         case proof(UInt64)
         case request(UInt64)
+        /// Hand a request to the replica again.
+        case retry(UInt64)
         case commandForwarded(UInt64)
         case lookup(UInt64)
         /// Look for members that have moved.

@@ -1825,6 +1825,7 @@ struct WireHealthRound: ProtobufMessage {
     private var _roster: WireRosterRound?
     var roster: WireRosterRound { get { _roster ?? WireRosterRound() } set { _roster = newValue } }
     var hasRoster: Bool { _roster != nil }
+    var unplannedElections: UInt64 = 0
     var uptime: [UInt8] = []
     var handovers: UInt64 = 0
     var unknownFields: [UInt8] = []
@@ -1887,6 +1888,7 @@ struct WireHealthRound: ProtobufMessage {
             case 66: unwatched = try reader.message(_unwatched.take())
             case 74: floors.append(try reader.message())
             case 82: roster = try reader.message(_roster.take())
+            case 88: unplannedElections = try reader.uint64()
             case 322: uptime = try reader.bytes()
             case 328: handovers = try reader.uint64()
             default: return false
@@ -1904,6 +1906,7 @@ struct WireHealthRound: ProtobufMessage {
         if let value = _unwatched { writer.tag(66); writer.message(value) }
         for value in floors { writer.tag(74); writer.message(value) }
         if let value = _roster { writer.tag(82); writer.message(value) }
+        if unplannedElections != 0 { writer.tag(88); writer.uint64(unplannedElections) }
         if !uptime.isEmpty { writer.tag(322); writer.bytes(uptime) }
         if handovers != 0 { writer.tag(328); writer.uint64(handovers) }
     }
@@ -2527,6 +2530,9 @@ struct WireHealthAttachment: ProtobufMessage {
     private var _targets: WireTargetReport?
     var targets: WireTargetReport { get { _targets ?? WireTargetReport() } set { _targets = newValue } }
     var hasTargets: Bool { _targets != nil }
+    private var _uploader: UInt64?
+    var uploader: UInt64 { get { _uploader ?? 0 } set { _uploader = newValue } }
+    var hasUploader: Bool { _uploader != nil }
     private var _history: WireHistoryMessage?
     var history: WireHistoryMessage { get { _history ?? WireHistoryMessage() } set { _history = newValue } }
     var hasHistory: Bool { _history != nil }
@@ -2541,6 +2547,7 @@ struct WireHealthAttachment: ProtobufMessage {
             case 18: report = try reader.message(_report.take())
             case 26: digest = try reader.message(_digest.take())
             case 34: targets = try reader.message(_targets.take())
+            case 41: uploader = try reader.fixed64()
             case 330: history = try reader.message(_history.take())
             case 338: tolerance = try reader.message(_tolerance.take())
             default: return false
@@ -2552,6 +2559,7 @@ struct WireHealthAttachment: ProtobufMessage {
         if let value = _report { writer.tag(18); writer.message(value) }
         if let value = _digest { writer.tag(26); writer.message(value) }
         if let value = _targets { writer.tag(34); writer.message(value) }
+        if let value = _uploader { writer.tag(41); writer.fixed64(value) }
         if let value = _history { writer.tag(330); writer.message(value) }
         if let value = _tolerance { writer.tag(338); writer.message(value) }
     }
@@ -2564,7 +2572,35 @@ struct WireFailureTolerance: ProtobufMessage {
     var hasOfTargets: Bool { _ofTargets != nil }
     var dependentTargets: UInt32 = 0
     var indispensable: [UInt64] = []
+    private var _faults: WireFailureTolerance.Faults?
+    var faults: WireFailureTolerance.Faults { get { _faults ?? WireFailureTolerance.Faults() } set { _faults = newValue } }
+    var hasFaults: Bool { _faults != nil }
     var unknownFields: [UInt8] = []
+
+    struct Faults: ProtobufMessage {
+        var lagging: [UInt64] = []
+        var lowerEnds: [UInt64] = []
+        var higherEnds: [UInt64] = []
+        var unknownFields: [UInt8] = []
+        init() {}
+        mutating func read(tag: UInt32, from reader: inout ProtobufReader) throws(MalformedProtobuf) -> Bool {
+            switch tag {
+                case 9: lagging.append(try reader.fixed64())
+                case 10: try reader.packed(&lagging) { reader throws(MalformedProtobuf) in try reader.fixed64() }
+                case 17: lowerEnds.append(try reader.fixed64())
+                case 18: try reader.packed(&lowerEnds) { reader throws(MalformedProtobuf) in try reader.fixed64() }
+                case 25: higherEnds.append(try reader.fixed64())
+                case 26: try reader.packed(&higherEnds) { reader throws(MalformedProtobuf) in try reader.fixed64() }
+                default: return false
+            }
+            return true
+        }
+        func write(to writer: inout ProtobufWriter) {
+            if !lagging.isEmpty { writer.tag(10); writer.packed(lagging) { $0.fixed64($1) } }
+            if !lowerEnds.isEmpty { writer.tag(18); writer.packed(lowerEnds) { $0.fixed64($1) } }
+            if !higherEnds.isEmpty { writer.tag(26); writer.packed(higherEnds) { $0.fixed64($1) } }
+        }
+    }
     init() {}
     mutating func read(tag: UInt32, from reader: inout ProtobufReader) throws(MalformedProtobuf) -> Bool {
         switch tag {
@@ -2573,6 +2609,7 @@ struct WireFailureTolerance: ProtobufMessage {
             case 24: dependentTargets = try reader.uint32()
             case 33: indispensable.append(try reader.fixed64())
             case 34: try reader.packed(&indispensable) { reader throws(MalformedProtobuf) in try reader.fixed64() }
+            case 42: faults = try reader.message(_faults.take())
             default: return false
         }
         return true
@@ -2582,6 +2619,7 @@ struct WireFailureTolerance: ProtobufMessage {
         if let value = _ofTargets { writer.tag(16); writer.uint32(value) }
         if dependentTargets != 0 { writer.tag(24); writer.uint32(dependentTargets) }
         if !indispensable.isEmpty { writer.tag(34); writer.packed(indispensable) { $0.fixed64($1) } }
+        if let value = _faults { writer.tag(42); writer.message(value) }
     }
 }
 
@@ -2699,6 +2737,7 @@ struct WireViewSnapshot: ProtobufMessage {
     private var _roster: WireRoster?
     var roster: WireRoster { get { _roster ?? WireRoster() } set { _roster = newValue } }
     var hasRoster: Bool { _roster != nil }
+    var unplannedElections: UInt64 = 0
     var uptime: [UInt8] = []
     var departedUptime: [UInt8] = []
     var handovers: UInt64 = 0
@@ -2807,6 +2846,7 @@ struct WireViewSnapshot: ProtobufMessage {
             case 64: unwatchedMilliseconds = try reader.uint64()
             case 74: floors.append(try reader.message())
             case 82: roster = try reader.message(_roster.take())
+            case 88: unplannedElections = try reader.uint64()
             case 322: uptime = try reader.bytes()
             case 330: departedUptime = try reader.bytes()
             case 336: handovers = try reader.uint64()
@@ -2825,6 +2865,7 @@ struct WireViewSnapshot: ProtobufMessage {
         if unwatchedMilliseconds != 0 { writer.tag(64); writer.uint64(unwatchedMilliseconds) }
         for value in floors { writer.tag(74); writer.message(value) }
         if let value = _roster { writer.tag(82); writer.message(value) }
+        if unplannedElections != 0 { writer.tag(88); writer.uint64(unplannedElections) }
         if !uptime.isEmpty { writer.tag(322); writer.bytes(uptime) }
         if !departedUptime.isEmpty { writer.tag(330); writer.bytes(departedUptime) }
         if handovers != 0 { writer.tag(336); writer.uint64(handovers) }
@@ -2932,6 +2973,8 @@ struct WireHealthSample: ProtobufMessage {
         var electionsStarted: UInt64 = 0
         var electionsWon: UInt64 = 0
         var appliedIndex: UInt64 = 0
+        var electionCauses: [UInt64] = []
+        var leadingCause: UInt32 = 0
         var unknownFields: [UInt8] = []
         init() {}
         mutating func read(tag: UInt32, from reader: inout ProtobufReader) throws(MalformedProtobuf) -> Bool {
@@ -2940,6 +2983,9 @@ struct WireHealthSample: ProtobufMessage {
                 case 16: electionsStarted = try reader.uint64()
                 case 24: electionsWon = try reader.uint64()
                 case 32: appliedIndex = try reader.uint64()
+                case 40: electionCauses.append(try reader.uint64())
+                case 42: try reader.packed(&electionCauses) { reader throws(MalformedProtobuf) in try reader.uint64() }
+                case 48: leadingCause = try reader.uint32()
                 default: return false
             }
             return true
@@ -2949,6 +2995,8 @@ struct WireHealthSample: ProtobufMessage {
             if electionsStarted != 0 { writer.tag(16); writer.uint64(electionsStarted) }
             if electionsWon != 0 { writer.tag(24); writer.uint64(electionsWon) }
             if appliedIndex != 0 { writer.tag(32); writer.uint64(appliedIndex) }
+            if !electionCauses.isEmpty { writer.tag(42); writer.packed(electionCauses) { $0.uint64($1) } }
+            if leadingCause != 0 { writer.tag(48); writer.uint32(leadingCause) }
         }
     }
     init() {}

@@ -16,8 +16,9 @@ extension ClusterHealthView {
     /// - Returns: whether it did.
     @discardableResult
     public mutating func keepOlderHistory(of earlier: ClusterHealthView) -> Bool {
-        // A leader before 0.4.0 leaves the count out of its snapshots.
+        // A leader of an earlier version leaves these counts out of its snapshots.
         handovers = max(handovers, earlier.handovers)
+        unplannedElections = max(unplannedElections, earlier.unplannedElections)
         guard var history = earlier.uptime, history.nodes.timeline.now > uptime?.nodes.timeline.now ?? -1, let clusterTime, let wallTime
         else { return false }
         history.skip(wallTime.milliseconds &- (earlier.wallTime ?? wallTime).milliseconds)

@@ -1,3 +1,4 @@
+import ClusterHealth
 import NodeReplica
 import RaftCore
 
@@ -5,6 +6,8 @@ import RaftCore
 struct ChangeGuards {
     private let electionTimeout: Duration
     private let promotionLag: UInt64
+    /// By leader, the latest report that each voter has sent it.
+    private var reports: [NodeID: [NodeID: ObserverReport]] = [:]
 
     init(_ configuration: RaftConfiguration) {
         electionTimeout = configuration.electionTimeout
@@ -27,6 +30,8 @@ struct ChangeGuards {
         var lags: NodeMap<Duration> = NodeMap()
     }
 
+    mutating func delivered(_ report: ObserverReport, to leader: NodeID) { reports[leader, default: [:]][report.observer] = report }
+
     // MARK: Taken
 
     /// A leader has written a configuration.
@@ -45,6 +50,7 @@ struct ChangeGuards {
             }
             guard old.name == member.name, old.extra == member.extra else { throw fail("that changes more of \(old.name) than it should") }
             guard member.role == .voter, old.role == .learner else { continue }
+            guard leader.lags[member.id] ?? .zero < electionTimeout * 15 else { throw fail("that gives \(member.name) a vote, which lags") }
             let holds = ledger.disks[Identity.number(of: member.id)].lastIndex
             guard holds + promotionLag >= leader.standing.last.rawValue || ledger.configurations.lost.contains(member.id) else {
                 throw fail("that gives \(member.name) a vote, which holds \(holds) entries of \(leader.standing.last)")
@@ -110,26 +116,41 @@ struct ChangeGuards {
         case .changePending: return hasPendingChange(leader, node)
         case .noOwnTermCommit: return node.inspectedTerm(at: leader.standing.commit) != leader.standing.term
         case .noSuchMember: return member == nil
-        case .alreadyMember: return newcomer.map { new in others.contains { $0.id == new.id } } ?? false
+        case .alreadyMember: return newcomer.map { new in target.map { $0 == new.id } ?? members.contains { $0.id == new.id } } ?? false
         case .nameTaken: return newcomer.map { new in others.contains { $0.name == new.name } } ?? false
         case .addressTaken:
             if case .relocate(_, let address, _) = change { return others.contains { $0.address == address } }
             return newcomer.map { new in others.contains { $0.address == new.address } } ?? false
         case .notLearner: return member?.role == .voter
         case .notVoter: return member?.role == .learner
-        case .behind: return target.map { isBehind($0, leader, node, rounds) } ?? false
+        case .behind:
+            if let newcomer { return !surelyKeepsUp(newcomer.id, leader, rounds) }
+            return target.map { isBehind($0, leader, node, rounds) } ?? false
+        case .needlessReplacement:
+            guard let member, member.role == .voter, leader.membership.voters.count <= 3 else { return false }
+            return others.contains { $0.id == newcomer?.id } && contacts(among: [member.id], of: leader, rounds) == 1
         case .lastVoter: return leader.membership.voters == [target]
         case .tooManyVoters: return leader.membership.voters.count >= 7
         case .tooManyMembers: return members.count >= 1_024
         case .quorumAtRisk:
             var voters = leader.membership.voters.filter { $0 != target }
             if case .promote(let node) = change { voters.append(node) }
-            let working: [NodeID] = voters.filter { voter in leader.lags[voter].map { $0 < electionTimeout * 3 / 2 } ?? false }
-            let sure = contacts(among: working.filter { !leader.lost.contains($0) }, of: leader, rounds)
-            return sure < Quorum.majority(of: voters.count)
+            let sure: [NodeID] = voters.filter { surelyKeepsUp($0, leader, rounds) }
+            return sure.allSatisfy { one in sure.count { areLinked(one, $0, leader) } < Quorum.majority(of: voters.count) }
         case .overloaded: return leader.standing.last > leader.standing.commit || leader.isWriting
         case .notInMaintenance: return member?.maintenance == nil
         }
+    }
+
+    private func surelyKeepsUp(_ member: NodeID, _ leader: Leader, _ rounds: ProofRounds) -> Bool {
+        guard let lag = leader.lags[member], lag < electionTimeout * 3 / 2, !leader.lost.contains(member) else { return false }
+        return contacts(among: [member], of: leader, rounds) == 1
+    }
+
+    /// Whether the leader has no report against the link between two members that respond to it.
+    private func areLinked(_ one: NodeID, _ other: NodeID, _ leader: Leader) -> Bool {
+        if one == leader.id || other == leader.id { return true }
+        return [(one, other), (other, one)].allSatisfy { reports[leader.id]?[$0.0]?.observations[$0.1] ?? .reaching == .reaching }
     }
 
     private func hasPendingChange(_ leader: Leader, _ node: SimulatedNode) -> Bool {
@@ -143,7 +164,7 @@ struct ChangeGuards {
 
     /// Whether the leader may find that a learner lacks entries or is silent.
     private func isBehind(_ learner: NodeID, _ leader: Leader, _ node: SimulatedNode, _ rounds: ProofRounds) -> Bool {
-        guard rounds.isHeard(learner, by: leader.id, since: leader.local + electionTimeout * -1) else { return true }
+        guard surelyKeepsUp(learner, leader, rounds) else { return true }
         let match = node.inspectedMatch(of: learner)?.rawValue ?? 0
         return match + promotionLag < leader.standing.last.rawValue || node.inspectedWindow.chunks > 0
     }

@@ -25,6 +25,7 @@ extension Checkers {
             default: break
             }
             guard let term, case .heartbeatReply = message.body else { return }
+            if let report = health?.report, message.term == term { guards.delivered(report, to: id) }
             rounds.delivered(message, from: sender, to: id, voters: voters())
             evidence.delivered(message, health, from: sender, to: id, term: term, local: local)
             targets.evidence.delivered(message, health, from: sender, to: id, term: term, local: local)

@@ -41,7 +41,7 @@ struct Checkers {
     var namedLeader: NamedLeader = NamedLeader()
     var published = PublishedState()
     var roundPace: RoundPace
-    let guards: ChangeGuards
+    var guards: ChangeGuards
     let unwatched: UnwatchedTruth
     var uptime: UptimeTruth
     /// A replica whose view was changed by hand: what it holds and serves until it notices is not held against it.

@@ -78,7 +78,9 @@ struct RequestOracle {
         case .demote(let node): (isDone, kind) = (membership.member(node)?.role == .learner, .demote)
         case .remove(let node): (isDone, kind) = (membership.member(node) == nil, .remove)
         case .replace(let node, let member):
-            (isDone, kind) = (membership.member(node) == nil && RequestOracle.holds(membership, member), .replace)
+            let joined: Membership.Member? = ledger.configurations.history.last { $0.index < index.rawValue }?.membership.member(member.id)
+            let isThere: Bool = joined.map { $0 == membership.member(member.id) } ?? RequestOracle.holds(membership, member)
+            (isDone, kind) = (membership.member(node) == nil && isThere, .replace)
         case .relocate(let node, let address, _):
             guard membership.member(node)?.address != address else { return .nothing }
             throw Violation("request", "\(id) says that entry \(index) did what was asked, \(change)")

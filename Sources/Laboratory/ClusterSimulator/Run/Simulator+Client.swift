@@ -8,7 +8,7 @@ extension Simulator {
         heap.push(.scrape, at: now + random.around(plan.timing.scrapeInterval))
         let running = machines.indices.filter { machines[$0].isRunning }
         guard !running.isEmpty else { return }
-        let timesViews: Bool = [.narrowLeader, .tolerance].contains(drill?.scenario)
+        let timesViews: Bool = [.narrowLeader, .tolerance, .brokenLinks].contains(drill?.scenario)
         let asked = checkers.liveness.isWaiting || timesViews ? running : [random.element(of: running)]
         for slot in asked where machines[slot].isRunning {
             lastTicket += 1

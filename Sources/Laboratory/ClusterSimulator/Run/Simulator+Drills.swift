@@ -26,6 +26,7 @@ enum Drill: Equatable {
     case narrowLinks(NarrowLinkDrill)
     case narrowLeader(NarrowLeaderDrill)
     case tolerance(ToleranceDrill)
+    case hungLearner(HungLearnerDrill)
 
     /// The one whose assertion it makes.
     var scenario: Scenario? {
@@ -35,7 +36,8 @@ enum Drill: Equatable {
         case .proberLost: .privateNetworks
         case .narrowLinks: .narrowLinks
         case .narrowLeader: .narrowLeader
-        case .tolerance: .tolerance
+        case .tolerance(let drill): drill.scenario
+        case .hungLearner: .hungLearner
         case .end, .transfer, .putAside, .remove, .demote, .join, .stall: nil
         }
     }
@@ -50,6 +52,7 @@ enum Drill: Equatable {
         case .narrowLinks(let drill): 2 * drill.crossing
         case .narrowLeader(let drill): drill.duration
         case .tolerance(let drill): drill.duration
+        case .hungLearner(let drill): drill.duration
         case .end, .transfer, .putAside, .remove, .demote, .stall, .oldStore: 0
         }
     }
@@ -57,7 +60,7 @@ enum Drill: Equatable {
     /// The command that must be carried out.
     var ticket: UInt64? {
         switch self {
-        case .end, .join, .stall, .slowDisks, .oldStore, .proberLost, .narrowLinks, .narrowLeader, .tolerance: nil
+        case .end, .join, .stall, .slowDisks, .oldStore, .proberLost, .narrowLinks, .narrowLeader, .tolerance, .hungLearner: nil
         case .transfer(_, let ticket), .putAside(let ticket), .remove(_, let ticket), .demote(_, let ticket): ticket
         }
     }
@@ -84,7 +87,12 @@ extension Simulator {
         if pendingScenario == .narrowLinks { return try narrowLinks(askingAt: asked, leading: leading) }
         if pendingScenario == .narrowLeader { return try narrowLeader(leading, askingAt: random.element(of: [leading, leading, asked])) }
         if pendingScenario == .tolerance { return sickenDisks(of: voting, governing) }
+        let followers: [Int] = voting.filter { $0 != leading }
+        if pendingScenario == .brokenLinks { return breakLinks(between: followers) }
         switch random.number(below: 14) {
+        case _ where pendingScenario == .hungLearner:
+            try hangLearner(random.element(of: followers), leading: leading, governing)
+            return leader
         case _ where pendingScenario == .oldStore:
             drill = .oldStore(slot: victim)
             try putBack(victim)
@@ -118,6 +126,7 @@ extension Simulator {
             drill = .stall(id)
             machines[victim].diskStalledUntil = Simulator.forGood
             begin(ActiveFault(kind: .diskStall, slots: [victim]), for: Simulator.forGood)
+        case 10 where !targets.plan.isOn: return breakLinks(between: followers)
         case 11 where !targets.plan.isOn: return sickenDisks(of: voting, governing)
         case 12...: return try slowDownDisks(of: running, voting: voting, leading: leading, governing)
         default: return try endOne(victim, leading)
@@ -133,7 +142,7 @@ extension Simulator {
     }
 
     /// Gives a command that disturbs nobody.
-    private mutating func order(
+    mutating func order(
         _ command: OperatorRequest.Command, _ request: RequestOracle.Request, at slot: Int
     ) throws(Violation) {
         tell(slot, "is asked in a drill: \(command)")
@@ -190,6 +199,8 @@ extension Simulator {
         case .narrowLinks(let drill): try check(drill)
         case .narrowLeader(let drill): try check(drill)
         case .tolerance(let drill): try check(drill)
+        case .hungLearner(let drill):
+            guard governing.voters == drill.voters else { throw fail("a change of the voters relies on a learner whose disk hangs") }
         case .oldStore(let slot):
             guard machines[slot].state == .lost else { throw fail("\(machines[slot].name) runs on an older copy of its store") }
         case .stall(let id):

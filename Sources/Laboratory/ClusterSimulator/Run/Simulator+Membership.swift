@@ -168,8 +168,10 @@ extension Simulator {
                 membership.member(newcomer.id) == nil && !checkers.ledger.configurations.hasRemoved(newcomer.id)
                     && self.slot(of: newcomer.id).map { machines[$0].isJoining } ?? false
             }
-            guard !all.isEmpty, !newcomers.isEmpty else { return nil }
-            return .replace(random.element(of: all), with: random.element(of: newcomers))
+            // A new node may have joined by itself already.
+            let successors: [Membership.Member] = newcomers.isEmpty ? membership.members.filter { $0.role == .learner } : newcomers
+            guard !all.isEmpty, !successors.isEmpty else { return nil }
+            return .replace(random.element(of: all), with: random.element(of: successors))
         }
     }
 

@@ -86,7 +86,7 @@ extension Simulator {
             beginPhase(.calm(isSettled: true))
             undisturbedLeader = leader
         case .calm(isSettled: true):
-            guard try !stopsTolerated() else { return }
+            guard try !stopsTolerated(), try !reliesOnHungLearner() else { return }
             try checkDrill()
             if drill?.scenario == pendingScenario { pendingScenario = nil }
             drill = nil

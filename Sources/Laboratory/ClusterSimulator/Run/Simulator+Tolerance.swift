@@ -1,7 +1,7 @@
 import NodeReplica
 import RaftCore
 
-/// Some disks hang or are slow. Once the failure tolerance has been n for a while, n voters die, and the view must return.
+/// Some disks or links are faulty. Once the failure tolerance has been n for a while, n voters die, and the view must return.
 struct ToleranceDrill: Equatable {
     /// Of one write on a disk that still works, in nanoseconds.
     let slowness: Int64
@@ -11,6 +11,7 @@ struct ToleranceDrill: Equatable {
     let trustedFrom: Int64
     /// Beside the settling time.
     let duration: Int64
+    var scenario: Scenario = .tolerance
     /// The least that a leader with a view has said since then.
     var tolerance: Int?
     var stoppedAt: Int64?
@@ -41,6 +42,19 @@ extension Simulator {
         return nil
     }
 
+    /// Cuts at least one link between followers, in one direction or in both.
+    ///
+    /// - Returns: nil, because the leader will be among those that die.
+    mutating func breakLinks(between followers: [Int]) -> NodeID? {
+        let all: [(from: Int, to: Int)] = pairs(followers, followers)
+        let count: Int = Int(random.number(from: 1, to: Int64(followers.count) + 1))
+        let cut: [(from: Int, to: Int)] = random.shuffled(all.count).prefix(count).map { all[$0] }
+        begin(ActiveFault(kind: .bridge, pairs: cut, slots: Array(machines.indices)), for: Simulator.forGood)
+        let notice: Int64 = plan.brokenLinkBound
+        drill = .tolerance(ToleranceDrill(slowness: 0, expected: nil, trustedFrom: now + notice, duration: notice, scenario: .brokenLinks))
+        return nil
+    }
+
     /// A scrape has got a view.
     mutating func noteTolerance(_ snapshot: ReplicaSnapshot, roundProposedAt: Int64) {
         guard case .tolerance(var state) = drill, now >= state.trustedFrom else { return }
@@ -52,7 +66,7 @@ extension Simulator {
         drill = .tolerance(state)
     }
 
-    /// Kills as many voters as may fail, those with healthy disks first.
+    /// Kills as many voters as may fail, those with healthy disks and links first.
     ///
     /// - Returns: whether the phase goes on.
     mutating func stopsTolerated() throws(Violation) -> Bool {
@@ -61,7 +75,16 @@ extension Simulator {
         guard tolerance == state.expected ?? tolerance else { throw fail("equally slow disks lower the failure tolerance to \(tolerance)") }
         let voters: [Int] = (checkers.ledger.configurations.settled?.voters ?? []).compactMap { slot(of: $0) }
         let running: [Int] = random.shuffled(voters.count).map { voters[$0] }.filter { machines[$0].isRunning }
-        let healthy: [Int] = running.filter { machines[$0].diskSlowness == 0 && !machines[$0].hasSickDisk(at: now) }
+        if state.scenario == .brokenLinks, Set(running.map { machines[$0].standing.last }).count > 1 {
+            // The premise: if only one survivor reaches a majority, Raft elects it only while its log is as long as theirs.
+            guard now < state.trustedFrom + 2 * plan.settlingTime else { throw fail("the voters' logs are never level") }
+            heap.push(.phaseEnds(number: phaseNumber), at: now + plan.timing.heartbeat / 7)
+            return true
+        }
+        let healthy: [Int] = running.filter { slot in
+            let reachesAll: Bool = running.allSatisfy { isClear(slot, $0) && isClear($0, slot) }
+            return reachesAll && machines[slot].diskSlowness == 0 && !machines[slot].hasSickDisk(at: now)
+        }
         state.stoppedAt = now
         drill = .tolerance(state)
         for slot in (healthy + running.filter { !healthy.contains($0) }).prefix(tolerance) {

@@ -103,6 +103,7 @@ function source(status, view, age) {
   if (view.round_at) parts.push(`; its view is ${span(Math.max(1000, age))} old`);
   parts.push(". ", leader ? "Leader: " : "No leader known.");
   if (leader) parts.push(own ? "this node" : link(leader.member || leader.id, leader.web_url), ".");
+  if (status.election) parts.push(` ${status.election.text}`);
   const text = parts.map(part => part.textContent ?? part).join("");
   if ($("source").textContent !== text) $("source").replaceChildren(...parts);
 }

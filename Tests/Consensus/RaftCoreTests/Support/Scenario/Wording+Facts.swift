@@ -88,6 +88,7 @@ extension Wording {
         case .notLearner: return "not learner"
         case .notVoter: return "not voter"
         case .behind: return "behind"
+        case .needlessReplacement: return "needless replacement"
         case .lastVoter: return "last voter"
         case .tooManyVoters: return "too many voters"
         case .tooManyMembers: return "too many members"

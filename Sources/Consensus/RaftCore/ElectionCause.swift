@@ -1,0 +1,36 @@
+/// Why an election was held, as its winner saw it. The numbers are those of the wire format.
+public enum ElectionCause: UInt32, Equatable, Sendable, CaseIterable {
+    /// The winner had known no leader since its process started.
+    case start = 1
+    /// The leader's connections closed, and its machine refused a new one, or another process responded there.
+    case leaderExited = 2
+    /// The leader was silent for an election timeout, or had lost its majority.
+    case timeout = 3
+    /// The leader told the winner to take over.
+    case handover = 4
+    /// The winner stopped waiting for a large message, because its links to the other voters were much faster.
+    case slowLink = 5
+}
+
+extension RaftNode {
+    /// Why this node was elected; nil unless it leads.
+    public var electionCause: ElectionCause? { role.isLeader ? lastElectionCause : nil }
+
+    /// As `RaftStatus.Counters.electionCauses`.
+    public var electionCauses: [UInt64] { counters.electionCauses }
+
+    /// Call it before the node forgets what became of its former leader.
+    mutating func countElectionWon() {
+        let cause: ElectionCause = campaignCause
+        lastElectionCause = cause
+        counters.electionsWon += 1
+        if let position = ElectionCause.allCases.firstIndex(of: cause) { counters.electionCauses[position] += 1 }
+    }
+
+    private var campaignCause: ElectionCause {
+        if handoverTerm == term { return .handover }
+        if leaderCrashed { return .leaderExited }
+        if abandonedLeader != nil { return .slowLink }
+        return counters.leaderChanges == 0 ? .start : .timeout
+    }
+}

@@ -1,0 +1,50 @@
+/// Says which losses a cluster survives. The failure tolerance, the guards of membership changes and `members can-stop` all ask it.
+///
+///     let reach = QuorumReach(voters: [a, b, c], faults: VoterFaults(brokenLinks: [VoterLink(b, c)]))
+///     reach.survives(losing: [b])    // true
+///     reach.survives(losing: [a])    // false, so `tolerance` is 0
+public struct QuorumReach: Equatable, Sendable {
+    public let voters: [NodeID]
+    public let faults: VoterFaults
+
+    public init(voters: [NodeID], faults: VoterFaults) { (self.voters, self.faults) = (voters, faults) }
+
+    /// How many voters may fail, whichever they are. It is also 0 when the quorum is lost already.
+    public var tolerance: Int {
+        var count: Int = 0
+        while survives(losing: [], andAny: count + 1) { count += 1 }
+        return count
+    }
+
+    /// Whether some remaining voter reaches a majority of voters that keep up, itself included.
+    ///
+    /// - Parameter further: how many more voters fail, in the worst choice.
+    public func survives(losing lost: [NodeID], andAny further: Int = 0) -> Bool {
+        let remaining: [NodeID] = voters.filter { !lost.contains($0) && !faults.lagging.contains($0) }
+        let majority: Int = Quorum.majority(of: voters.count)
+        guard remaining.count - further >= majority else { return false }
+        guard !faults.brokenLinks.isEmpty else { return true }
+        guard further == 0 else { return remaining.allSatisfy { survives(losing: lost + [$0], andAny: further - 1) } }
+        return remaining.contains { candidate in
+            remaining.count { !faults.brokenLinks.contains(VoterLink(candidate, $0)) } >= majority
+        }
+    }
+}
+
+/// What lowers the failure tolerance.
+public struct VoterFaults: Equatable, Sendable {
+    /// The voters that do not keep up: they do not respond to the leader, or do not store its entries in time.
+    public var lagging: [NodeID]
+    /// The links between voters that both respond to the leader, and cannot reach each other.
+    public var brokenLinks: [VoterLink]
+
+    public init(lagging: [NodeID] = [], brokenLinks: [VoterLink] = []) { (self.lagging, self.brokenLinks) = (lagging, brokenLinks) }
+}
+
+/// The link between two voters. It has no direction, because a vote needs both.
+public struct VoterLink: Equatable, Sendable {
+    public let lower: NodeID
+    public let higher: NodeID
+
+    public init(_ one: NodeID, _ other: NodeID) { (lower, higher) = (min(one, other), max(one, other)) }
+}

@@ -1,0 +1,9 @@
+/// Why the leader last changed.
+public struct ElectionDocument: Codable, Equatable, Sendable {
+    /// `start`, `leader_exited`, `timeout`, `handover` or `slow_link`.
+    public var cause: String
+    /// The same as a sentence.
+    public var text: String
+
+    public init(cause: String, text: String) { (self.cause, self.text) = (cause, text) }
+}

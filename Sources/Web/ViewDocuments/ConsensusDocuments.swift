@@ -1,0 +1,31 @@
+import ClusterHealth
+import MetricCatalog
+import RaftCore
+import StatusDocuments
+
+extension ToleranceDocument {
+    init(_ tolerance: FailureTolerance, members: Membership?) {
+        func names(_ nodes: [NodeID]) -> [String] { nodes.compactMap { members?.member($0)?.name }.sorted() }
+        self.init(
+            quorum: tolerance.ofQuorum, targets: tolerance.ofTargets?.probers, dependent: tolerance.ofTargets?.dependent ?? 0,
+            indispensable: names(tolerance.ofTargets?.indispensable ?? []))
+        guard let faults = tolerance.faults else { return }
+        let pairs: [[String]] = faults.brokenLinks.map { names([$0.lower, $0.higher]) }
+        lagging = names(faults.lagging)
+        brokenLinks = pairs.filter { $0.count == 2 }.sorted { $0.lexicographicallyPrecedes($1) }
+    }
+}
+
+extension ElectionDocument {
+    init(_ cause: ElectionCause) {
+        let reason: String =
+            switch cause {
+            case .start: "there was no leader when it started"
+            case .leaderExited: "the former leader's process exited"
+            case .timeout: "heartbeats timed out"
+            case .handover: "the former leader handed over"
+            case .slowLink: "the link to the former leader was too slow"
+            }
+        self.init(cause: cause.label, text: "It was elected because \(reason).")
+    }
+}
