@@ -189,7 +189,7 @@ endif
 	@$(call build,--product quorum-lab $(QUICK))
 	$(DEBUG)/quorum-lab upgrade "$(or $(FORMER_BINARY),$(FORMER_FOLDER)/$(FASTEST_PROGRAM))" $(DEBUG)/quorum-exporter
 	FORMER_BINARY="$(or $(FORMER_BINARY),$(FORMER_FOLDER)/$(FASTEST_PROGRAM))" \
-		$(PYTHON) -B -m pytest -q --tb=short Tests/Probing/Acceptance/check_mixed_checks.py
+		$(PYTHON) -B -m pytest -q --tb=short Tests/Probing/Acceptance/check_mixed_checks.py Tests/Consensus/Acceptance/check_membership.py
 
 BINARY ?=
 

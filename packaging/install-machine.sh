@@ -35,7 +35,7 @@ Usage: $0 [--dry-run] [--replace] [--force] [--address IP]
 
   --dry-run     only report what would change
   --replace     replace files that were edited on this machine, and keep them as FILE.edited
-  --force       restart the node even if the cluster loses its quorum meanwhile
+  --force       restart the node even if it does not respond, or the cluster loses its quorum meanwhile
   --address IP  where the other machines reach this one. It is remembered; 'auto' returns to the address of $host
 END
 }
@@ -154,9 +154,9 @@ check_edits() {
 fetch_list() {
 	fetched=
 	if ! has_list || [ ! -e $store/quorum.sqlite ] || ! is_template; then return 0; fi
-	if runuser -u quorum-exporter -- quorum-exporter watch export --storage.path $store >"$staged/list" 2>"$staged/said"; then
+	if runuser -u quorum-exporter -- quorum-exporter watch export --if-any --storage.path $store >"$staged/list" 2>"$staged/said"; then
 		if [ -n "$(settings "$staged/list" | head -n 1)" ]; then mv "$staged/list" "$staged$targets" && fetched=yes; fi
-	elif [ -z "$had_list" ] && ! grep -qE 'knows no target list|has no data' "$staged/said"; then
+	elif [ -z "$had_list" ]; then
 		refuse "$targets is missing, and the active list cannot be read:" "$(cat "$staged/said")"
 	fi
 }
@@ -259,22 +259,42 @@ has_refused_reload() { request_alertmanager /metrics "fail_if_body_not_matches_r
 
 # --- The cluster
 
-# A line for each member, with its name, role and state.
-member_rows() { ask members list 2>/dev/null | sed '1,/^MEMBER  *ROLE/d; s/, leads / /'; }
-has_quorum() { ask status >/dev/null 2>&1 && member_rows | awk '$3 != "unknown" { found = 1 } END { exit !found }'; }
-is_back() { member_rows | awk -v own="$member" '$1 == own && $3 ~ /^(up|degraded|maintenance)$/ { found = 1 } END { exit !found }'; }
-is_voter() { member_rows | awk -v own="$member" '$1 == own && $2 == "voter" { found = 1 } END { exit !found }'; }
+# These two read the program's JSON, which has one key on each line, and two spaces for each level.
+# value KEY: of the outermost object.
+value() { sed -n "/^  \"$1\" *: */ { s///; s/,\$//; s/^\"//; s/\"\$//; p; }"; }
 
-# Maintenance hides a member's state, so the connection to it counts too.
-survives_restart() {
-	# The node also knows of voters that are up, and do not keep up.
-	tolerance=$(ask status --json 2>/dev/null | sed -n '/"tolerance" *:/,/}/s/^ *"quorum" *: *\([0-9]*\).*/\1/p')
-	member_rows | awk -v own="$member" -v tolerance="$tolerance" -v links="$(ask status 2>/dev/null | grep '^Connections:')" '
-		$2 != "voter" { next }
-		{ voters++ }
-		$1 == own { votes = 1; next }
-		$3 ~ /^(up|degraded|maintenance)$/ && !index(links, " " $1 " none") { others++ }
-		END { exit votes && voters >= 3 && (2 * others <= voters || tolerance == "0") }'
+# rows LIST KEY...: a line for each object of a list, with these of its texts.
+rows() {
+	awk -F '"' -v words="$*" '
+		BEGIN { count = split(words, word, " ") }
+		/^  "/ { inside = $2 == word[1] }
+		inside && /^      "/ { found[$2] = $4 }
+		inside && /^    }/ { for (at = 2; at <= count; at++) printf "%s%s", found[word[at]], at < count ? " " : "\n" }'
+}
+
+member_names() { ask status --json 2>/dev/null | rows members member; }
+is_voter() { ask status --json 2>/dev/null | rows members member role | grep -qxF "$member voter"; }
+waiting_states() { ask status --json 2>/dev/null | rows waiting_for state; }
+
+# A member that one other voter cannot reach stays suspect.
+is_back() {
+	ask members list --json >"$staged/view" 2>/dev/null && [ "$(value stale <"$staged/view")" = false ] &&
+		rows members member state <"$staged/view" | grep -qxF -e "$member up" -e "$member suspect" -e "$member degraded" -e "$member maintenance"
+}
+
+# Sets `verdict` to the reason that `members can-stop` gives, and `had_quorum`.
+may_restart() {
+	quorum-exporter members can-stop --json --storage.path $store -- "$member" >"$staged/verdict" 2>/dev/null || true
+	verdict=$(value reason <"$staged/verdict")
+	if [ "$verdict" = no_quorum ]; then looks=$((looks + 1)); else looks=0; fi
+	case $verdict in
+	quorum_holds | too_few_voters) had_quorum=yes ;;
+	needed) had_quorum=yes && [ -n "$force" ] ;;
+	no_such_member) had_quorum='' ;;
+	# For a moment, an election looks the same.
+	no_quorum) had_quorum='' && [ $looks -gt 10 ] ;;
+	*) had_quorum='' && { [ -n "$force" ] || ! is_active quorum-exporter; } ;;
+	esac
 }
 
 # within SECONDS COMMAND...: repeats the command until it succeeds.
@@ -288,22 +308,25 @@ within() {
 }
 
 check_quorum() {
-	needs restart-node && [ -n "$had_quorum" ] && [ -z "$force" ] || return 0
-	# A member that was restarted just now takes a moment to count as up.
-	within 15 survives_restart || refuse "Restarting $member would end the quorum, because too few voters are up and keep up:" \
-		"$(member_rows | awk '{ print "  " $1, $2, $3 }')" \
-		"Bring them back, or remove one that is gone for good: quorum-exporter members remove NAME" \
-		"To restart anyway, without verdicts meanwhile: $0 --force"
+	needs restart-node && is_active quorum-exporter || return 0
+	looks=0
+	# A member that was restarted just now takes a moment to keep up.
+	if within 20 may_restart || [ -n "$force" ]; then return 0; fi
+	case $verdict in
+	needed | no_quorum)
+		refuse "Restarting $member would end the quorum." "$(value message <"$staged/verdict")." \
+			"Repair that first, or remove a voter that is gone for good: quorum-exporter members remove NAME" \
+			"To restart anyway, without verdicts meanwhile: $0 --force"
+		;;
+	*) refuse "$member runs and does not respond, so a restart might end the quorum." "To restart anyway: $0 --force" ;;
+	esac
 }
 
 # Whether the node votes, or only waits for machines that are absent or for an operator.
 has_settled() {
 	if is_back && is_voter; then return 0; fi
-	reasons=$(ask status --json 2>/dev/null | sed -n '/"waiting_for"/,$p' | grep '"reason"') || return 1
-	if echo "$reasons" | grep -qE 'add this node|added yet|not reached yet|not connected|initial-members' &&
-		! echo "$reasons" | grep -q 'members remove'; then
-		looks=0
-	fi
+	states=$(waiting_states | grep .) || return 1
+	case $states in *name_taken*) ;; *pending*) looks=0 ;; esac
 	looks=$((looks + 1))
 	[ $looks -gt 3 ]
 }
@@ -518,15 +541,15 @@ list_silences() {
 
 describe_cluster() {
 	if is_back; then
-		echo "$member is running, in the cluster of $(member_rows | awk '{ printf "%s%s", (NR > 1 ? ", " : ""), $1 }')."
-	elif ask status --json 2>/dev/null | sed -n '/"waiting_for"/,$p' | grep -q 'members remove'; then
+		echo "$member is running, in the cluster of $(member_names | awk '{ printf "%s%s", (NR > 1 ? ", " : ""), $1 }')."
+	elif waiting_states | grep -qx name_taken; then
 		echo "$member is running, but the cluster still has its former machine. It joins once another machine has run:" \
 			"quorum-exporter members remove $member"
 	else
 		echo "$member is running, and waits for the other machines. 'quorum-exporter status' says for which."
 		echo "If they are lost for good, 'quorum-exporter recover --help' has the way back."
 	fi
-	for name in $(member_rows | awk '{ print $1 }'); do
+	for name in $(member_names); do
 		case " $members " in *" $name "*) ;; *) echo "$name is not in setup.yml. To remove it: quorum-exporter members remove $name" ;; esac
 	done
 }
@@ -579,8 +602,6 @@ check_edits
 fetch_list
 check_files
 make_plan
-# An election takes a moment.
-if needs restart-node && is_active quorum-exporter && within 5 has_quorum; then had_quorum=yes; fi
 report
 check_quorum
 if [ -n "$dry_run" ]; then

@@ -10,7 +10,8 @@ public struct MembersCommand: ParsableCommand {
             Run this on any node: it passes the command on to the leader. A command returns once its change is committed. It exits \
             with 1 if the change was refused or its outcome is unknown, and says which.
             """,
-        subcommands: [List.self, Add.self, Promote.self, Demote.self, Remove.self, Replace.self], defaultSubcommand: List.self)
+        subcommands: [List.self, CanStop.self, Add.self, Promote.self, Demote.self, Remove.self, Replace.self], defaultSubcommand: List.self
+    )
 
     public init() {}
 }

@@ -1,0 +1,97 @@
+import ClusterHealth
+import RaftCore
+import StatusDocuments
+
+/// What `members can-stop --json` prints.
+struct StopVerdict: Encodable, Equatable {
+    let member: String
+    let canStop: Bool
+    let reason: Reason
+    let message: String
+
+    enum Reason: String, Encodable {
+        case quorumHolds = "quorum_holds"
+        case needed
+        case tooFewVoters = "too_few_voters"
+        case noQuorum = "no_quorum"
+        case noSuchMember = "no_such_member"
+        case noResponse = "no_response"
+    }
+
+    /// The keys as written.
+    enum CodingKeys: String, CodingKey {
+        case member, reason, message
+        case canStop = "can_stop"
+    }
+
+    init(_ member: String, _ reason: Reason, _ message: String) {
+        (self.member, canStop, self.reason, self.message) = (member, reason == .quorumHolds, reason, message)
+    }
+}
+
+/// Puts the question of `members can-stop` to `QuorumReach`, with the facts in one node's documents.
+struct StopCheck {
+    let status: StatusDocument
+    let view: ViewDocument
+
+    func verdict(on member: String) -> StopVerdict {
+        func refusal(_ reason: StopVerdict.Reason, _ cause: String) -> StopVerdict {
+            StopVerdict(member, reason, "\(member) cannot stop safely: \(cause)")
+        }
+        let names: [String] = status.members.map(\.member)
+        guard !names.isEmpty else { return refusal(.noQuorum, "\(own) belongs to no cluster yet") }
+        guard names.contains(member) else {
+            return StopVerdict(member, .noSuchMember, "no member is named \(member); the members are \(names.joined(separator: ", "))")
+        }
+        guard status.leader != nil else { return refusal(.noQuorum, "\(own) knows of no leader, so the quorum may be lost already") }
+        let isStale: Bool = view.isStale != false
+        if isStale, !isToldFaults { return refusal(status.tolerance?.quorum ?? 0 > 0 ? .needed : .noQuorum, "\(own) has no recent view") }
+
+        let links: [VoterLink] = brokenLinks.map(ids).filter { $0.count == 2 }.map { VoterLink($0[0], $0[1]) }
+        let reach: QuorumReach = QuorumReach(voters: ids(voters), faults: VoterFaults(lagging: ids(lagging), brokenLinks: links))
+        if reach.survives(losing: ids([member]), andAny: unnamed(beside: lagging)) {
+            return StopVerdict(member, .quorumHolds, "\(member) can stop: the cluster keeps its quorum")
+        }
+        let faults: String = Words.faults(lagging: lagging, brokenLinks: brokenLinks) ?? "too few voters keep up"
+        if isStale, !reach.survives(losing: []) { return refusal(.noQuorum, "the quorum is lost already, because \(faults)") }
+        guard Quorum.tolerance(of: voters.count) > 0 else {
+            return refusal(.tooFewVoters, "a cluster with fewer than three voters needs all of them for its quorum")
+        }
+        return refusal(.needed, "the quorum needs it, because \(faults)")
+    }
+
+    private var own: String { status.node.member }
+    private var voters: [String] { status.members.filter { $0.role == "voter" }.map(\.member) }
+
+    /// A leader before 0.5.0 tells only how many voters may fail. The view then has to say which ones have faults.
+    private var isToldFaults: Bool { status.tolerance?.lagging != nil }
+
+    private func ids(_ names: [String]) -> [NodeID] { names.compactMap(voters.firstIndex).map { NodeID(UInt64($0)) } }
+
+    private var brokenLinks: [[String]] {
+        if let told = status.tolerance?.brokenLinks { return told }
+        // A member that nobody hears is gone, and its links are not to blame.
+        let heard: [String] = voters.filter { name in view.links.contains { $0.to == name && $0.isUp } }
+        let lost: [[String]] = view.links.filter { !$0.isUp }.map { [$0.from, $0.to].sorted() }
+        return heard.flatMap { one in heard.map { [one, $0] } }.filter { lost.contains($0) }
+    }
+
+    private var lagging: [String] {
+        let reported: [String] = status.tolerance?.lagging ?? view.members.filter { $0.isUp != true }.map(\.member)
+        let known: [String] = voters.filter { reported.contains($0) || hasJustGone($0) }
+        guard unnamed(beside: known) > 0 else { return known }
+        let slow: [String] = view.members.filter { $0.sample?.degradedReasons.contains(HealthSample.slowStorage) == true }.map(\.member)
+        return voters.filter { known.contains($0) || slow.contains($0) }
+    }
+
+    /// The leader counts a voter for an election timeout after it has exited. A script asks about the next one sooner.
+    private func hasJustGone(_ voter: String) -> Bool {
+        status.peers.contains { $0.member == voter && !$0.isLinkUp } && !brokenLinks.contains([own, voter].sorted())
+    }
+
+    /// How many more voters a leader before 0.5.0 does not count.
+    private func unnamed(beside known: [String]) -> Int {
+        guard !isToldFaults, let told = status.tolerance?.quorum else { return 0 }
+        return max(0, voters.count - known.count - Quorum.majority(of: voters.count) - told)
+    }
+}

@@ -1,0 +1,142 @@
+"""`members` commands and the installer's guard, alone and beside nodes of the release in FORMER_BINARY. For `make test-upgrade`."""
+
+import json
+import os
+import signal
+import subprocess
+import time
+from contextlib import ExitStack
+
+import pytest
+from programs import ROOT, eventually, free_addresses, start
+from sites import Sites
+from slow_disks import slow_down
+from test_sites import drop
+
+needs_root = pytest.mark.skipif(os.geteuid() != 0, reason="namespaces and strace need root")
+
+
+@pytest.fixture
+def start_led_by_a(start_cluster):
+    """The nodes in `former` run the former release. Commands are always of this one."""
+    def begin(former="", sites=None):
+        def launcher(name):
+            swap = ["sh", "-c", 'shift; exec "$0" "$@"', os.path.abspath(os.environ["FORMER_BINARY"])] if name in former else []
+            return (sites.hosts[name].launcher if sites else []) + swap
+        cluster = start_cluster(launcher=launcher, hosts=sites and [host.address for host in sites.hosts.values()])
+        cluster.succeed("transfer-leadership", "--to=a")
+        expect_stoppable(cluster, "abc")
+        return cluster
+    return begin
+
+
+def expect_stoppable(cluster, names):
+    def check():
+        for asked in cluster.running:
+            assert "".join(name for name in "abc" if cluster.run("members", "can-stop", name, name=asked).returncode == 0) == names, asked
+    eventually(check)
+
+
+def refusal(cluster, *words):
+    result = cluster.run("members", *words, name="b")
+    assert result.returncode == 1, result.stdout
+    return result.stderr
+
+
+def roles(cluster):
+    return {member["member"]: member["role"] for member in json.loads(cluster.get("/api/v1/status"))["members"]}
+
+
+def start_empty(cluster, name, address, join):
+    start(cluster.stack, cluster.directory, "new", cluster.command[0], "serve", f"--cluster.member={name}", "--storage.path=new",
+          f"--web.listen-address={free_addresses(1)[0]}", f"--cluster.listen-address={address}", f"--cluster.join={join}",
+          "--cluster.allow-plaintext", "--admin.socket=new.socket")
+
+    def responds():
+        assert cluster.run("status", name="new").stdout
+    eventually(responds, pause=0.05)
+
+
+def installer(cluster, name, commands):
+    """Runs the installer's functions against a node. `make test-package` runs the whole script under systemd."""
+    functions = (ROOT / "packaging/install-machine.sh").read_text().split("# --- The run")[0]
+    tools = cluster.directory / f"install-{name}"
+    if not tools.exists():
+        tools.mkdir()
+        (tools / "quorum-exporter").symlink_to(cluster.command[0])
+        (tools / "admin.sock").symlink_to(f"../{name}.socket")
+    setting = f"PATH=$PWD:$PATH store=. staged=. member={name} plan=restart-node force= had_quorum="
+    script = f"{functions}\n{setting}\nis_active() {{ {str(name in cluster.running).lower()}; }}\n{commands}"
+    return subprocess.run(["sh", "-c", script], cwd=tools, text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=150).stdout
+
+
+@needs_root
+@pytest.mark.parametrize("former", ["", "ac"])
+def test_only_the_ends_of_a_broken_link_can_go(start_led_by_a, cleanup, tmp_path, former):
+    sites = Sites(cleanup, tmp_path, "abc")
+    cluster = start_led_by_a(former, sites)
+    drop(sites.hosts["b"], f"ip saddr {sites.hosts['c'].address}")
+    expect_stoppable(cluster, "bc")
+    assert "b and c cannot reach each other" in refusal(cluster, "can-stop", "a")
+    if not former:
+        assert cluster.metrics()["quorum_raft_failure_tolerance"] == 0
+        assert "No failure tolerance left: b and c cannot reach each other." in cluster.run("status", name="c").stdout
+        assert "too few voters" in refusal(cluster, "remove", "a")
+    cluster.kill("b")
+    cluster.start("b")
+    assert installer(cluster, "b", "within 60 is_back; check_quorum; is_voter; member_names") == "a\nb\nc\n"
+    assert cluster.run("members", "remove", "c", name="b").returncode == 0
+
+
+@pytest.mark.parametrize("former", ["", "a"])
+@pytest.mark.parametrize("successor", ["c", "d"])
+def test_replace_removes_only_a_voter_that_has_failed(start_led_by_a, former, successor):
+    cluster = start_led_by_a(former)
+    assert "members remove c" in refusal(cluster, "replace", "c", cluster.peers["b"], "--with=b")
+    assert "nothing to replace" in refusal(cluster, "replace", "c", cluster.peers["c"])
+    cluster.kill("c")
+    assert "c does not keep up" in refusal(cluster, "can-stop", "b")
+    expect_stoppable(cluster, "c")
+    # For an election timeout, the leader still counts c.
+    time.sleep(1)
+    # d reaches no member, and so joins at the moment when the command dials it.
+    address, join = (cluster.peers["c"], cluster.peers["a"]) if successor == "c" else free_addresses(2)
+    start_empty(cluster, successor, address, join)
+
+    def waits():
+        assert installer(cluster, "new", "waiting_states") == ("name_taken\n" if successor == "c" else "unreachable\n")
+    eventually(waits)
+    assert installer(cluster, "new", "ask watch export --if-any; echo done") == "done\n"
+    result = cluster.run("members", "replace", "c", address, f"--with={successor}", name="b")
+    assert result.returncode == 0, result.stderr
+    cluster.succeed("members", "promote", successor, name="b")
+    assert roles(cluster) == dict.fromkeys(["a", "b", successor], "voter")
+
+
+@needs_root
+@pytest.mark.parametrize("former", ["", "a"])
+def test_a_member_whose_disk_hangs_can_stop_and_gets_no_vote(start_led_by_a, former):
+    cluster = start_led_by_a(former)
+    with ExitStack() as hanging:
+        slow_down(hanging, [cluster.running["c"]], 600_000)
+        del cluster.running["c"]
+        expect_stoppable(cluster, "c")
+        cluster.succeed("members", "demote", "c")
+        assert "has not caught up" in refusal(cluster, "promote", "c")
+    cluster.succeed("members", "promote", "c", name="b")
+
+
+def test_the_installer_takes_no_silence_for_permission(start_led_by_a):
+    def check(name, before=""):
+        return installer(cluster, name, f'{before} check_quorum; echo "passed $had_quorum"').strip()
+    cluster = start_led_by_a()
+    assert check("a") == "passed yes"
+    cluster.kill("c")
+    assert (check("c"), check("a", "force=yes;")) == ("passed", "passed yes")
+    assert "c does not keep up" in (said := check("a")) and "passed" not in said
+    cluster.running["b"].send_signal(signal.SIGSTOP)
+    assert "does not respond" in (said := check("b")) and "--force" in said and "passed" not in said
+    assert (check("b", "force=yes;"), check("a")) == ("passed", "passed")
+    cluster.running["b"].send_signal(signal.SIGCONT)
+    cluster.succeed("members", "remove", "c")
+    assert check("a") == "passed yes" and "fewer than three voters" in refusal(cluster, "can-stop", "a")
