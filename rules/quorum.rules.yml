@@ -244,12 +244,17 @@ groups:
           or
           (job:quorum_raft_term:max and job:quorum_job:recent)
 
-      # --- Terms of the last 15 minutes that began without a handover. Leaders before 0.4.0 count no handovers.
+      # --- Leaders of the last 15 minutes that were elected without a handover. Nodes before 0.5.0 do not count them, so their terms
+      # stand in, without the two of the bootstrap. Leaders before 0.4.0 count no handovers either.
+      - record: job:quorum_view_unplanned_elections:max
+        expr: max by (cluster, job) (quorum_view_unplanned_elections_total)
       - record: job:quorum_view_handovers:max
         expr: max by (cluster, job) (quorum_view_handovers_total)
       - record: job:quorum_raft_elections:unplanned15m
         expr: |
-          job:quorum_raft_term:max - min_over_time(job:quorum_raft_term:max[15m])
+          last_over_time(job:quorum_view_unplanned_elections:max[15m]) - min_over_time(job:quorum_view_unplanned_elections:max[15m])
+          or
+          clamp_min(job:quorum_raft_term:max, 2) - clamp_min(min_over_time(job:quorum_raft_term:max[15m]), 2)
           - (
             last_over_time(job:quorum_view_handovers:max[15m]) - min_over_time(job:quorum_view_handovers:max[15m])
             or 0 * job:quorum_raft_term:max
@@ -445,9 +450,9 @@ groups:
         annotations:
           summary: Cluster {{ or $labels.cluster $labels.job }} has no failure tolerance, although no voter is down
           description: |-
-            If one more voter fails, the quorum is lost. The leader cannot count on a voter that seems up: it is far behind, or its
-            store went back.
-            `quorum-exporter status` shows all of them. Repair that voter before you restart another.
+            One more failure can end the quorum. Either two voters cannot reach each other, or a voter that seems up is far behind, or
+            its store went back.
+            `quorum-exporter status` names the cause. Ask `quorum-exporter members can-stop NAME` before you restart a voter.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumnospare{{ end }}'
 
       - alert: QuorumAtRisk

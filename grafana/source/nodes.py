@@ -7,7 +7,7 @@ from members import NOT_TARGET, VOTERS, behind, each, heard
 from panels import NAME_AND_VALUE, TEXT_WIDTH, Column, Panel, graph, mappings, matrix, tile, timeline, with_origin
 from promql import (
     CLUSTER, MEMBER, NO_DATA, NODE, RUNNING, VIEW, WITHOUT_VIEW, apart, coded, complete, copied, first, interrupted, labelled, latest,
-    missing_seconds, named, peak, rate, series, view, view_peak, when,
+    missing_seconds, named, of_highest, peak, rate, series, view, view_peak, when,
 )
 
 TERM = series("quorum_raft_term")
@@ -16,6 +16,11 @@ LEADERLESS = f"(max by ({CLUSTER}) ({series('quorum_raft_has_leader')}) == 0)"
 ROLES = {
     "leader": ("★ leader", "green"), "follower": ("follower", "blue"), "learner": ("learner", "purple"),
     "precandidate": ("pre-candidate", "orange"), "candidate": ("candidate", "red"),
+}
+# Worst last.
+CAUSES = {
+    "start": ("start", "blue"), "handover": ("handover", "blue"), "leader_exited": ("leader exited", "purple"),
+    "slow_link": ("slow link", "purple"), "timeout": ("timeout", "purple"),
 }
 
 
@@ -35,7 +40,8 @@ def failure_tolerance() -> Panel:
     return tile(
         "Failure tolerance",
         "Voters that can fail before the quorum is lost, in the worst cluster. A voter counts as failed if it lags more than "
-        "ten election timeouts (10 s by default) or a minute. One or two voters always have 0. At 0, restart no node.",
+        "ten election timeouts (10 s by default) or a minute. One or two voters always have 0. A broken link between voters can lower it "
+        "too. At 0, ask `members can-stop` before you restart a node.",
         first(when(LEADERLESS, -1), complete(f"min({view('quorum_raft_failure_tolerance')} or {limit})")),
         {0: "red", 1: "green"}, {-1: ("quorum lost", "red")},
     )
@@ -56,6 +62,15 @@ def gap() -> Panel:
 def new_term() -> str:
     """It looks further back than one step, because all nodes may have been down then."""
     return f"max by ({CLUSTER}) {peak(TERM)} - max by ({CLUSTER}) (last_over_time({TERM}[1h] offset $__interval)) > 0"
+
+
+def last_election() -> Panel:
+    codes = {cause: code for code, cause in enumerate(CAUSES)}
+    return tile(
+        "Last election", "Why the leader last changed, in the worst cluster. Leaders before version 0.5.0 do not say.",
+        complete(f"max({of_highest(coded('quorum_view_election_info', 'cause', codes), VIEW)})"),
+        {0: "blue"}, dict(enumerate(CAUSES.values())),
+    )
 
 
 def terms() -> Panel:

@@ -23,7 +23,7 @@ def build() -> Board:
             line(4, (2, 4, members.down()), (3, 5, nodes.leader()), (4, 4, nodes.failure_tolerance()), (6, 3, alerts.count()),
                  (31, 3, targets.down()), (5, 5, nodes.gap())),
             line(8, (8, 24, members.table())),
-            line(8, (16, 8, nodes.terms()), (40, 8, nodes.elections()), (17, 8, nodes.lag())),
+            line(8, (16, 7, nodes.terms()), (40, 7, nodes.elections()), (62, 3, nodes.last_election()), (17, 7, nodes.lag())),
             line(8, (9, 24, alerts.table())),
             line(6, (7, 24, members.states())),
             line(8, (61, 24, members.machines())),

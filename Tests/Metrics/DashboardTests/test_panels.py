@@ -217,6 +217,11 @@ def test_a_dead_follower_has_a_rising_lag_and_counts_once(show):
     assert (screen["Failure tolerance"], show("frozen and behind")["Failure tolerance"]) == ((1, "green"), (0, "red"))
 
 
+def test_the_last_election_has_its_cause(show):
+    shown = [show(cluster)["Last election"] for cluster in ["healthy", "leader dead", "quorum lost"]]
+    assert shown == [("start", "blue"), ("leader exited", "purple"), NO_DATA]
+
+
 def test_probers_are_green_only_if_all_are_ready(show):
     assert show("four of five")["Probers ready"] == (4, "orange")
 

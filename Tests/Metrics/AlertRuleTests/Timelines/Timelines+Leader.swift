@@ -102,6 +102,19 @@ extension Timeline {
             timeline.firing(at: 720)
             timeline.firing(at: 1_020, Alert("QuorumLeaderFlapping"))
         },
+        Timeline("split-votes", "Two failovers are no flapping, however many terms they take. Four are.", World(voters: ["a", "b", "c"])) {
+            timeline in
+            timeline.at(30) { $0.unplannedElections = 0 }
+            for (number, time) in [(1, 240), (2, 270), (3, 600), (4, 630)] {
+                timeline.at(time) {
+                    $0.elect(["a", "b", "c"][number % 3], term: 1 + 3 * number)
+                    $0.unplannedElections = number
+                }
+            }
+            timeline.fires(Alert("QuorumLeaderFlapping"))
+            timeline.firing(at: 600)
+            timeline.firing(at: 900, Alert("QuorumLeaderFlapping"))
+        },
         Timeline("two-leaders", "Two nodes of one cluster call themselves leader for ten minutes.", World(voters: ["a", "b", "c"])) {
             $0.at(300) {
                 $0.change({ $0.name == "a" }) {

@@ -8,7 +8,8 @@ extension World {
         servers.advance(to: wall)
         let (members, index) = (members, indexAhead + seconds)
         let view = View(
-            term: 0, states: standings, failureTolerance: failureTolerance, unwatched: unwatched, handovers: handovers, further: further,
+            term: 0, states: standings, failureTolerance: failureTolerance, unwatched: unwatched, handovers: handovers,
+            unplannedElections: unplannedElections, further: further,
             servers: servers)
         change({ $0.follows }) { node in
             node.applied = index
@@ -68,6 +69,7 @@ extension World {
             "quorum_unwatched_seconds_total{\(target)}": view.unwatched,
         ]
         series["quorum_view_handovers_total{\(target)}"] = view.handovers
+        series["quorum_view_unplanned_elections_total{\(target)}"] = view.unplannedElections
         for (member, standing) in view.states {
             let labels = target + ",member=\"" + member + "\""
             if let up = standing.state.up { series["quorum_member_up{\(labels)}"] = up }

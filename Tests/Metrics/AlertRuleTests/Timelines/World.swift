@@ -41,6 +41,7 @@ struct World {
         var failureTolerance: Int
         var unwatched: Int
         var handovers: Int?
+        var unplannedElections: Int?
         /// Further series of members: by name, then by member.
         var further: [String: [String: Int]]
         var servers: Servers
@@ -85,6 +86,8 @@ struct World {
     var unwatched = 0
     /// Terms that began with a handover; nil under a leader before 0.4.0.
     var handovers: Int?
+    /// Nil for nodes before 0.5.0.
+    var unplannedElections: Int?
     /// Voters that the leader cannot count on although they are up.
     var unreliable = 0
     /// Further series of members in the view: by name, then by member.
