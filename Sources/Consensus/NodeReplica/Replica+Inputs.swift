@@ -32,7 +32,9 @@ extension Replica {
         let instant = now
         if let report = health?.report, report.observer == member {
             planner?.note(report, at: instant)
-            for (other, seen) in report.observations { raft.reported(by: member, hears: seen == .reaching, member: other, now: instant) }
+            for (other, seen) in report.observations where seen != .noOpinion {
+                raft.reported(by: member, hears: seen == .reaching, member: other, now: instant)
+            }
         }
         if let report = health?.targets, report.observer == member { rosterPlanner?.received(report, at: instant) }
     }

@@ -6,8 +6,8 @@ import RaftCore
 struct ChangeGuards {
     private let electionTimeout: Duration
     private let promotionLag: UInt64
-    /// By leader, the latest report that each voter has sent it.
-    private var reports: [NodeID: [NodeID: ObserverReport]] = [:]
+    /// By leader, the latest opinion that each voter has sent it of each member.
+    private var reports: [NodeID: [NodeID: [NodeID: Observation]]] = [:]
 
     init(_ configuration: RaftConfiguration) {
         electionTimeout = configuration.electionTimeout
@@ -30,7 +30,11 @@ struct ChangeGuards {
         var lags: NodeMap<Duration> = NodeMap()
     }
 
-    mutating func delivered(_ report: ObserverReport, to leader: NodeID) { reports[leader, default: [:]][report.observer] = report }
+    mutating func delivered(_ report: ObserverReport, to leader: NodeID) {
+        for (member, seen) in report.observations where seen != .noOpinion {
+            reports[leader, default: [:]][report.observer, default: [:]][member] = seen
+        }
+    }
 
     // MARK: Taken
 
@@ -150,7 +154,7 @@ struct ChangeGuards {
     /// Whether the leader has no report against the link between two members that respond to it.
     private func areLinked(_ one: NodeID, _ other: NodeID, _ leader: Leader) -> Bool {
         if one == leader.id || other == leader.id { return true }
-        return [(one, other), (other, one)].allSatisfy { reports[leader.id]?[$0.0]?.observations[$0.1] ?? .reaching == .reaching }
+        return [(one, other), (other, one)].allSatisfy { reports[leader.id]?[$0.0]?[$0.1] ?? .reaching == .reaching }
     }
 
     private func hasPendingChange(_ leader: Leader, _ node: SimulatedNode) -> Bool {
