@@ -66,10 +66,11 @@ HEALTHY = {
     "Targets down": (0, "green"), "Up": (48, "blue"), "Members down": ("none", "green"),
     "Failure tolerance": (1, "green"), "Alerts": ("no rules", GREY), "Uptime": (1, "blue"), "Leader": blue(a=1),
     "Time without target data": (0, "blue"), "Probers ready": (3, "green"), "Time without a view": blue(cluster=0, Prometheus=0),
+    "Last election": ("start", "blue"),
 }
 RACK_DOWN = {"Targets down": (24, "red"), "Up": (24, "blue"), "Uptime": (0.95, "red")}
 WITHOUT_VIEW = {
-    "Targets down": NO_DATA, "Up": NO_DATA, "Members down": NO_DATA,
+    "Targets down": NO_DATA, "Up": NO_DATA, "Members down": NO_DATA, "Last election": NO_DATA,
     "Failure tolerance": NO_DATA, "Time without target data": (360, "orange"), "Probers ready": NO_DATA, "Leader": {"": NO_DATA},
     "Time without a view": {"cluster": NO_DATA, "Prometheus": (360, "orange")},
 }
@@ -93,6 +94,7 @@ TILES = {
     "leader dead": {
         "Targets down": (1, "red"), "Up": (47, "blue"), "Uptime": (approx(1 - 0.2 / 48), "orange"),
         "Members down": ("a", "red"), "Failure tolerance": (0, "red"), "Probers ready": (2, "orange"), "Leader": blue(b=2),
+        "Last election": ("leader exited", "purple"),
     },
     "unknown minute": RACK_DOWN | {"Uptime": (approx(56 / 59), "red"), "Time without target data": (60, "orange")},
     "gap": {
@@ -215,11 +217,6 @@ def test_a_dead_follower_has_a_rising_lag_and_counts_once(show):
     (line,) = (values for labels, values in screen.series(screen.panels["Replication lag"]["targets"][0]) if labels["member"] == "d")
     assert line[-13:] == [0, *range(14, 180, 15)]
     assert (screen["Failure tolerance"], show("frozen and behind")["Failure tolerance"]) == ((1, "green"), (0, "red"))
-
-
-def test_the_last_election_has_its_cause(show):
-    shown = [show(cluster)["Last election"] for cluster in ["healthy", "leader dead", "quorum lost"]]
-    assert shown == [("start", "blue"), ("leader exited", "purple"), NO_DATA]
 
 
 def test_probers_are_green_only_if_all_are_ready(show):
