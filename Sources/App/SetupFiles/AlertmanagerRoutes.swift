@@ -9,7 +9,7 @@ struct AlertmanagerRoutes: Sendable {
     let requirement: AlertmanagerRequirement
     /// For the user: each receiver's format, and what is unlikely to work.
     let notes: [String]
-    private let route: [String]
+    private var route: [String]
     private let owners: [OwnerRoute]
     /// Each with the indented lines below its name.
     private let receivers: [(name: String, lines: [String])]
@@ -71,6 +71,11 @@ struct AlertmanagerRoutes: Sendable {
             "\($0.title) go to: \($0.receivers.map(\.summary).joined(separator: ", "))"
         }
         notes = formats + Set(people.compactMap(\.warning)).sorted() + owners.indices.flatMap { owners[$0].notes(after: owners[..<$0]) }
+    }
+
+    /// Lets the routes of targets wait longer for the rest of an incident.
+    mutating func lengthenTargetWait(bySeconds seconds: Int) {
+        route = route.map { $0.replacing("group_wait: 7s", with: "group_wait: \(7 + seconds)s") }
     }
 
     /// The whole configuration of an Alertmanager that serves only this cluster.

@@ -32,6 +32,13 @@ struct NodeSettings: Equatable, Sendable {
     /// Of an option that has an address.
     func port(_ key: String) -> Int? { texts(key).first?.split(separator: ":").last.flatMap { Int($0) } }
 
+    /// How much later than its ports the URLs of a dead rack can go down. It is bounded, because every page waits that long.
+    var urlDelaySeconds: Int {
+        let others: Duration = texts("watch.interval").first.flatMap(DurationText.parse) ?? .seconds(5)
+        guard let urls = texts("watch.url-interval").first.flatMap(DurationText.parse), urls > others else { return 0 }
+        return Int(min(urls, .seconds(30)).components.seconds)
+    }
+
     func overridden(by other: NodeSettings) -> NodeSettings {
         var result: NodeSettings = self
         result.values.merge(other.values) { $1 }

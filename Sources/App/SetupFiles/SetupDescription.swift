@@ -27,8 +27,11 @@ public struct SetupDescription: Sendable {
         parts["notify"] = .texts(receivers.compactMap(\.text))
         parts["heartbeat"] = heartbeat.map(YAMLValue.text)
         parts["existing-alertmanagers"] = .texts(alertmanagers)
-        // Not among the generated settings, because it would change the verdicts of a set-up that exists.
-        parts["settings"] = .map([YAMLValue.Entry(key: "watch.follow-redirects", value: .text("true"))])
+        // Not among the generated settings, because they would change the verdicts of a set-up that exists.
+        parts["settings"] = .map([
+            YAMLValue.Entry(key: "watch.follow-redirects", value: .text("true")),
+            YAMLValue.Entry(key: "watch.url-interval", value: .text("15s")),
+        ])
     }
 
     var file: SetupFile { SetupFile(SetupDescription.fileName, text) }
@@ -60,6 +63,9 @@ public struct SetupDescription: Sendable {
         \(parts["heartbeat"].map { "heartbeat: " + $0.flow } ?? "#heartbeat: https://switch.example/quorum")
 
         # Options of all nodes: man quorum-exporter. Put the files that they name beside this one.
+        #
+        # watch.url-interval is how often each node probes a URL. Other targets are probed every 5 s. A shorter interval pages sooner, and
+        # costs your sites more traffic. Pages wait for it too, so that a dead rack is one notification.
         #
         # For a password, web.yml has this line, with the hash from `htpasswd -nBC 10 admin`:
         #   basic_auth_users: {admin: "$2y$10$…"}

@@ -41,9 +41,11 @@ struct SetupPlan: Sendable {
             flag: "\(path): existing-alertmanagers")
         settings = try reader.settings(document, of: machines)
         let global: YAMLValue? = existingAlertmanagers.isEmpty ? document["alertmanager"]?["global"] ?? .nothing : nil
-        routes = try reader.routes(
+        var routes: AlertmanagerRoutes = try reader.routes(
             document, defaults: ReceiverDefaults(global: global, hosts: machines.map(\.host)),
             fixedLabels: SetupPlan.alertLabels(cluster: cluster) + settings.values.flatMap { $0.elements("alert.label") })
+        routes.lengthenTargetWait(bySeconds: settings.values.map(\.urlDelaySeconds).max() ?? 0)
+        self.routes = routes
         var additions: YAMLValue = document["alertmanager"] ?? .nothing
         try reader.check(additions, hasOnly: RouteChanges.keys + ["flags"])
         guard additions.isEmpty || existingAlertmanagers.isEmpty else {

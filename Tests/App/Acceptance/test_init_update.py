@@ -76,6 +76,15 @@ def test_an_update_without_an_edit_changes_nothing_however_the_file_was_saved(ne
         assert "up to date" in new.update() and new.files() == before | {"setup.yml": saved}
 
 
+@pytest.mark.parametrize("setting, wait", [("", "7s"), ("watch.url-interval: 5s", "7s"), ("watch.url-interval: 10m", "37s")])
+def test_pages_wait_for_the_interval_of_urls(new, setting, wait):
+    assert "watch.url-interval: 15s" in new.text(f"a/{NODE}/config.yml") and new.text(f"a/{ROUTES}").count("group_wait: 22s") == 2
+    new.edit("setup.yml", "watch.url-interval: 15s", setting)
+    new.update()
+    assert new.text(f"a/{ROUTES}").count(f"group_wait: {wait}") == 2
+    assert ("url-interval" in new.text(f"a/{NODE}/config.yml")) == bool(setting)
+
+
 def test_later_machines_only_join_and_one_that_leaves_is_named(new):
     before = new.files()
     new.edit("setup.yml", "  a: a.example\n", "  a: a.example\n  b: b.example\n  c: c.example\n")
@@ -127,7 +136,7 @@ def test_the_examples_in_the_comments_work(new):
     ("setup.yml", "\nsettings:", "\nalertmanager: {receivers: [{name: x, slack_config: []}]}\nsettings:", "did you mean slack_configs"),
     ("setup.yml", "\nsettings:", "\nalertmanager: {inhibit_rules: [{equals: [a]}]}\nsettings:", "did you mean equal"),
     ("setup.yml", "  a: a.example", "  b: b.example", "no machine to join"),
-    (f"a/{ROUTES}", "group_wait: 7s", "group_wait: 2s", f"(?s)edited.*a/{ROUTES}"),
+    (f"a/{ROUTES}", "group_wait: 22s", "group_wait: 2s", f"(?s)edited.*a/{ROUTES}"),
 ])
 def test_an_error_is_named_and_writes_nothing(new, file, old, text, message):
     new.edit(file, old, text)
@@ -161,7 +170,7 @@ def test_a_former_directory_keeps_its_receivers_routes_settings_and_cas(former):
     for name in "abc":
         configuration = former.text(f"{name}/{NODE}/config.yml")
         assert "watch.protect: true" in configuration and "web.yml" in configuration and ("debug" in configuration) == (name == "b")
-        assert "follow-redirects" not in configuration, "a takeover changes no verdict"
+        assert "follow-redirects" not in configuration and "url-interval" not in configuration, "a takeover changes no verdict"
     assert "up to date" in former.update()
 
 
@@ -203,5 +212,5 @@ def test_the_machine_that_gets_the_target_file_is_named(new):
 
 def test_without_its_record_an_update_overwrites_nothing(new):
     (new.path / ".generated").unlink()
-    new.edit(f"a/{ROUTES}", "group_wait: 7s", "group_wait: 2s")
+    new.edit(f"a/{ROUTES}", "group_wait: 22s", "group_wait: 2s")
     assert f"a/{ROUTES}" in new.refusal()

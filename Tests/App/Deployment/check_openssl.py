@@ -14,12 +14,12 @@ from programs import HOST, ROOT, eventually, free_addresses, start
 
 
 def versions():
-    """The oldest and the newest of each 3.x series that conda-forge has."""
+    """The oldest and the newest of each 3.x series that conda-forge has, and that of Ubuntu 22.04."""
     found = json.loads(subprocess.check_output(["micromamba", "search", "--channel=conda-forge", "--json", "openssl=3"], timeout=600))
     numbers = {tuple(map(int, one["version"].split("."))) for one in found["result"]["pkgs"]}
     ends = {end(one for one in numbers if one[1] == minor) for _, minor, _ in numbers for end in (min, max)}
     assert {0, 5} <= {minor for _, minor, _ in ends}, "the series of Debian 12 and 13 are missing"
-    return [".".join(map(str, one)) for one in sorted(ends)]
+    return [".".join(map(str, one)) for one in sorted(ends | {(3, 0, 2)})]
 
 
 @pytest.fixture(params=versions())

@@ -114,6 +114,7 @@ def test_an_outage_by_a_check_pages_once_and_survives_an_edit(cleanup, tmp_path,
     browser.open(f"http://{cluster.web['b']}/?target=shop")
     browser.wait(text("#probers .cause"), re.compile(re.escape(f'body.status is "<i>SICK</i>"; expected: {HEALTH}')))
     browser.wait(text("#facts"), re.compile(re.escape(f"quorum_json: {HEALTH}")))
+    browser.wait(text("#facts"), re.compile(r"About [\d,]+ requests and [\d.]+ MB a day, from 3 probers"))
     browser.open(f"http://{cluster.web['b']}/?target=alive")
     browser.wait(text("#probers .cause"), re.compile("the redirect was not followed"))
 
