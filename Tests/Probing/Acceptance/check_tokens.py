@@ -82,7 +82,7 @@ def test_nodes_that_revoke_each_others_tokens_take_no_healthy_target_down(begin,
     server, cluster = begin(revokes=True, forbidden=forbidden)
     time.sleep(180)
     print(f"{server.issued} tokens")
-    assert ever_down(cluster) == set(forbidden)
+    assert ever_down(cluster) == set(forbidden), cluster.get("/api/v1/events")
     server.forbidden = [*forbidden, NAMES[-1]]
 
     def is_found():
