@@ -113,8 +113,16 @@ struct ReceiverTests {
 
     @Test func aSuccessBeforeTheTestCanHaveLeftDoesNotPassIt() throws {
         var outcome = TestOutcome([Inspection(counters: .success(try counters(0)), roles: roles)], receivers: [["pager"]])
-        outcome.take(try counters(1), from: 0, after: .seconds(1))
+        for seconds in [1, 6, 7] { outcome.take(try counters(1), from: 0, after: .seconds(seconds)) }
         #expect(outcome.awaited == [0])
+    }
+
+    @Test func aRequestThatIsReadBeforeItsFailureDoesNotPassATest() throws {
+        var outcome = TestOutcome([Inspection(counters: .success(try counters(0)), roles: roles)], receivers: [["pager"]])
+        for read in [try counters(1), try counters(1, 1, unfinished: 1)] {
+            outcome.take(read, from: 0, after: .seconds(6))
+            #expect(outcome.awaited == [0])
+        }
     }
 
     @Test(arguments: [(1, 0, AlertingDocument.TestResult.sent), (2, 1, .sent), (3, 3, .failed), (0, 0, .missing)])

@@ -10,6 +10,7 @@ struct CounterHistory: Sendable {
     /// The failures that follow each other within `warningLasts`, as the retries of a warning do.
     private(set) var lasting: Streak?
     private(set) var succeededAt: MonotonicInstant?
+    private var successes: ConfirmedSuccesses = ConfirmedSuccesses()
     /// How many of the unfinished notifications belong to an earlier configuration, and so block nothing.
     private var leftOver: Int64 = 0
     private var unfinished: Int64 = 0
@@ -32,7 +33,7 @@ struct CounterHistory: Sendable {
 
     /// Takes what was counted between two reads.
     mutating func take(_ change: NotificationCounters.Count, after formerRead: MonotonicInstant, at now: MonotonicInstant) {
-        if change.successes > 0 { succeededAt = now }
+        if successes.take(change) { succeededAt = formerRead }
         guard change.failures > 0 else { return }
         // The notification now waits for its next attempt, which says nothing more about the receiver.
         hangsSince = nil

@@ -29,6 +29,9 @@ public struct TestOutcome: Sendable {
         var hasFailed: Bool = false
         /// A notification from before the post can hang too. That of an earlier test keeps this one from being tried at all.
         var isBlocked: Bool = false
+        var successes: ConfirmedSuccesses = ConfirmedSuccesses()
+        /// Whether the test's notification could have left by the last read.
+        var wasDue: Bool = false
         var unfinished: Int64 = 0
         /// When it fails, unless its notifications have succeeded by then.
         var deadline: Duration?
@@ -37,7 +40,8 @@ public struct TestOutcome: Sendable {
 
         /// - Parameter isExact: false if `unfinished` can include a skipped resolve, as that of an earlier test.
         mutating func take(_ change: NotificationCounters.Count, isExact: Bool, isDue: Bool, after elapsed: Duration) {
-            if change.successes > 0 { (mayHaveWorked, hasWorked) = (true, hasWorked || isDue) }
+            if successes.take(change) { (mayHaveWorked, hasWorked) = (true, hasWorked || wasDue) }
+            wasDue = isDue
             unfinished = max(0, unfinished + change.unfinished)
             let isInFlight: Bool = unfinished > 0 && (isExact || change.successes == 0)
             let allowed: Duration = change.failures > 0 ? TestOutcome.retrying : TestOutcome.hanging
