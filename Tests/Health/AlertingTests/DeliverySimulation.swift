@@ -165,11 +165,14 @@ struct DeliverySimulation {
         } else if let position = members.firstIndex(where: { $0.name == name }) {
             (members[position].downSince, members[position].changedAt) = (isDown ? now : nil, now)
         }
+        // A story makes its changes between two rounds.
+        if isCalm { record() }
     }
 
     /// It is up for so short a time that only the history shows it.
     mutating func crash(_ name: String) {
         for isDown in [false, true] {
+            if !isCalm { now += isDown ? 200 : -200 }
             set(name, isDown: isDown)
             record()
         }
@@ -221,8 +224,10 @@ struct DeliverySimulation {
         (targets, members) = (targets.map(aged), members.map(aged))
         // A target that has left the list counts as up, so that its outage ends.
         guard let all = roster(of: Array(targets.enumerated())) else { return }
+        let rows = memberRows
         recorder = ClusterHealthView(
-            membership: nil, rows: memberRows, clusterTime: recorder.clusterTime, wallTime: recorder.wallTime, transitions: [], roster: all,
+            membership: membership(of: rows), rows: rows, clusterTime: recorder.clusterTime, wallTime: recorder.wallTime, transitions: [],
+            roster: all,
             uptime: recorder.uptime)
         var round = HealthRound(clusterTime: time(now), wallTime: wall(now), ruleVersion: 0, settings: VerdictSettings())
         round.roster = RosterRound()
@@ -313,13 +318,17 @@ struct DeliverySimulation {
         return rows
     }
 
+    private func membership(of rows: NodeMap<MemberRow>) -> Membership {
+        let listed = rows.map { Membership.Member(id: $0, name: $1.name, role: $1.role, address: "", webURL: "") }
+        return Membership(clusterID: ClusterID(high: 1, low: 1), members: listed)
+    }
+
     private var currentView: ClusterHealthView? {
         let rows = memberRows
-        let listed = rows.map { Membership.Member(id: $0, name: $1.name, role: $1.role, address: "", webURL: "") }
-        let membership = Membership(clusterID: ClusterID(high: 1, low: 1), members: listed)
         return roster(of: targets.enumerated().filter(\.element.isListed)).map {
             ClusterHealthView(
-                membership: membership, rows: rows, clusterTime: time(now), wallTime: wall(now), transitions: [], unwatched: unwatched,
+                membership: membership(of: rows), rows: rows, clusterTime: time(now), wallTime: wall(now), transitions: [],
+                unwatched: unwatched,
                 roster: $0,
                 uptime: recorder.uptime)
         }

@@ -15,6 +15,14 @@ struct DeliverySimulationTests {
             resolves.formUnion(simulation.resolves.reached)
             receipts.formUnion(simulation.receipts.reached)
         }
+        // A failure that lasts through two attempts at one unsilenced page is too rare to leave to the seeds.
+        var scheduled = DeliverySimulation(seed: nil)
+        scheduled.wait(20)
+        scheduled.set("pager", isBroken: true)
+        scheduled.set("t0", isDown: true)
+        scheduled.wait(200)
+        #expect(scheduled.violations == [])
+        receipts.formUnion(scheduled.receipts.reached)
         #expect(Set(DeliveryChecks.Premise.allCases).subtracting(reached) == [])
         #expect(Set(ResolveChecks.Premise.allCases).subtracting(resolves) == [])
         #expect(Set(ReceiptChecks.Premise.allCases).subtracting(receipts) == [])

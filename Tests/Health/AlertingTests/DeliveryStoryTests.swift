@@ -107,7 +107,8 @@ struct DeliveryStoryTests {
 
     @Test func aPagerThatWorksAtOneAlertmanagerLeavesTheSwitchFed() {
         calm { world in
-            world.servers[0].model.notifier.failing = ["pager"]
+            world.set("pager", isBroken: true)
+            world.servers[1].model.notifier.failing = []
             world.set("t0", isDown: true, for: 120)
             #expect(world.stored(.pagesAtRisk) == [])
             #expect(world.stored(.receiverFailing).map { $0["integration"] } == ["slack"] && world.stored(.pagesFailing) == [])

@@ -9,7 +9,10 @@ public struct PastIncidents: Sendable {
     /// - Complexity: O(events × outages)
     public init(_ all: [RosterEvent], outages: [Outage]) {
         for start in all.filter({ $0.kind == .down }).map(\.wallTime) {
-            let latest: WallTime? = outages.lazy.filter { $0.start < start && start <= $0.end ?? start }.map(\.start).max()
+            let known: WallTime? = outages.lazy.filter { $0.start < start && start <= $0.end ?? start }.map(\.start).max()
+            // The history lacks the outage of a target that was removed, or in maintenance.
+            let unknown: WallTime? = events.last.flatMap { event in outages.contains { $0.start == event.start } ? nil : event.start }
+            let latest: WallTime? = [known, unknown].compactMap(\.self).max()
             let open: WallTime? = latest.flatMap {
                 start.milliseconds - $0.milliseconds <= Incident.quietMilliseconds ? incident(at: $0) : nil
             }
