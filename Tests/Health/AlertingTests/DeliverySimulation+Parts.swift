@@ -1,0 +1,62 @@
+import Alerting
+
+extension DeliverySimulation {
+    /// What stands between the nodes and one Alertmanager.
+    enum Condition: CaseIterable {
+        case healthy, stopped, loses, delays
+        /// A proxy turns each POST into a GET, whose status is 200.
+        case redirects
+        case redirectsAndRefusesReads, refusesReads, hasSlowReads, refusesLargePosts, refusesOneTarget, dropsBeyondLimit
+
+        var isReadable: Bool { [.healthy, .redirects, .refusesLargePosts, .refusesOneTarget, .dropsBeyondLimit].contains(self) }
+
+        func accepts(_ member: String) -> Bool {
+            [.healthy, .refusesReads, .hasSlowReads, .refusesLargePosts].contains(self) || self == .refusesOneTarget && member != "t0"
+        }
+    }
+
+    struct Server {
+        var model = AlertmanagerModel()
+        var condition = Condition.healthy
+        /// Of the condition, or the last restart.
+        var changedAt: Int64 = 0
+        let clockAhead: Int64
+        /// How far a proxy's `Date` is ahead of that.
+        let dateAhead: Int64
+    }
+
+    struct Node {
+        var delivery: Delivery
+        var boot = 0
+        var isCutOff = false
+        /// How it is cut off: a proxy refuses its certificate with status 400.
+        var isRefused = false
+        /// Of that, or the last restart.
+        var changedAt: Int64 = 0
+    }
+
+    struct Subject {
+        let name: String
+        let isCritical: Bool
+        var isListed = true
+        var downSince: Int64?
+        var changedAt: Int64 = 0
+        var reason = "refused"
+        var incident: Int64?
+        /// The start of its last outage that has outlasted the hold.
+        var lastPagedOutage: Int64 = -1
+        /// When it last came up and died again between two views.
+        var crashedAt: Int64 = -1
+    }
+
+    struct Flight {
+        let request: DeliveryRequest
+        let node: Int
+        let boot: Int
+        let term: UInt64
+        /// Nil when it is lost, or has arrived.
+        var arrivesAt: Int64?
+        var timesOutAt: Int64?
+        var response: (at: Int64, outcome: DeliveryOutcome)?
+    }
+}
