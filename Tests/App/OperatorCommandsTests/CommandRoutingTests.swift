@@ -44,14 +44,17 @@ import Testing
         (["transfer"], "'transfer' is not a command of 'program'; did you mean 'program transfer-leadership'?"),
         (["certificates", "new", "a"], "'new' is not a command of 'program certificates'; did you mean 'program certificates issue a'?"),
         (["version"], "'version' is not a command of 'program'; did you mean 'program --version'?"),
-        (["members", "c"], "'c' is not a command of 'program members'\nCommands: list, add, promote, demote, remove, replace"),
-        (["members", "re"], "'re' is not a command of 'program members'\nCommands: list, add, promote, demote, remove, replace"),
+        (["members", "b"], "'b' is not a command of 'program members'\nCommands: list, can-stop, add, promote, demote, remove, replace"),
+        (["members", "re"], "'re' is not a command of 'program members'\nCommands: list, can-stop, add, promote, demote, remove, replace"),
         (
             ["hidde"],
             "'hidde' is not a command of 'program'\n"
                 + "Commands: members, transfer-leadership, certificates, status, maintenance, serve, check-config"
         ),
-        (["members", "xyzzy"], "'xyzzy' is not a command of 'program members'\nCommands: list, add, promote, demote, remove, replace"),
+        (
+            ["members", "xyzzy"],
+            "'xyzzy' is not a command of 'program members'\nCommands: list, can-stop, add, promote, demote, remove, replace"
+        ),
     ])
     func `an unknown command is told, with the one that was meant`(arguments: [String], text: String) {
         let found = errorText(arguments)
