@@ -18,7 +18,7 @@ import sys
 import tempfile
 import time
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import ExitStack, closing
+from contextlib import ExitStack, closing, suppress
 from pathlib import Path
 from urllib.parse import parse_qs, urlsplit
 
@@ -55,8 +55,9 @@ def start_sites(stack, directory, network, chain):
     (directory / "index.html.gz").write_bytes(gzip.compress(page(), 6))
     paths = " ".join(f"{kind}_temp_path .;" for kind in ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"])
     (directory / "nginx.conf").write_text(
-        f"daemon off; master_process off; pid nginx.pid; events {{}} http {{ {paths} log_format sizes '$msec $host $body_bytes_sent';"
-        "access_log access.log sizes; server { listen 443 ssl http2; ssl_protocols TLSv1.3; ssl_certificate chain.pem;"
+        f"daemon off; master_process off; pid nginx.pid; events {{ worker_connections 4096; }} http {{ {paths}"
+        "log_format sizes '$msec $host $body_bytes_sent';"
+        "access_log access.log sizes; server { listen 443 ssl http2 backlog=4096; ssl_protocols TLSv1.3; ssl_certificate chain.pem;"
         "ssl_certificate_key leaf.key; root .; gzip_static on; } }")
     start(stack, directory, "nginx", "nginx", "-p", directory, "-c", "nginx.conf", "-e", "stderr")
     start(stack, directory, "dnsmasq", "dnsmasq", "--no-daemon", f"--conf-file={os.devnull}", "--no-resolv", "--local=/test/",
@@ -188,6 +189,10 @@ def rack(stack, directory, options, _):
     yield f"after init, a rack of 10 ports and 10 URLs dies: the first page has {count} of them, after {seconds:.1f} s", count == 20
 
 
+def mebibytes(node, field):
+    return round(int(re.search(rf"{field}:\s*(\d+)", Path(f"/proc/{node.running['a'].pid}/status").read_text())[1]) / 1024)
+
+
 def shard(stack, directory, options, network):
     """A stand-in lists 100,000 TCP targets in six pools, with Prometheus's fields."""
     def entry(number):
@@ -206,15 +211,24 @@ def shard(stack, directory, options, network):
             data = {"activeTargets": list(map(entry, range(int(pool[0][-1]), 100_000, 6) if pool else range(100_000)))}
         return json.dumps({"status": "success", "data": data}, separators=",:").encode()
 
+    def up():
+        return json.loads(node.get("/api/v1/status")).get("targets", {}).get("counts", {}).get("up", 0)
+
     def has_settled():
-        assert json.loads(node.get("/api/v1/status")).get("targets", {}).get("counts", {}).get("up") == 16_667 and len(polls) >= 5
+        assert up() == 16_667 and len(polls) >= 5
     polls, (_, launcher) = [], start_sites(stack, directory, network, "ECDSA")
     node = Cluster(stack, directory, options.binary, f"--watch.prometheus=http://{start_site(stack, body).address}",
                    "--watch.prometheus-pool=blackbox-0", "--watch.prometheus-interval=10s", names="a", launcher=lambda _: launcher)
-    eventually(has_settled, seconds=240, pause=2)
-    fetch(f"http://{node.web['a']}/metrics")
-    peak = int(re.search(r"VmHWM:\s*(\d+)", Path(f"/proc/{node.running['a'].pid}/status").read_text())[1]) / 1024
-    yield f"peak memory with a sixth of 100,000 imported targets: {peak:.0f} MiB", peak <= 130
+    with suppress(AssertionError):
+        eventually(has_settled, seconds=100, pause=2)
+    count = up()
+    yield f"{count:,} of 16,667 targets are up after {len(polls)} polls", count == 16_667
+    unscraped = mebibytes(node, "VmHWM")
+    with closing(http.client.HTTPConnection(node.web["a"], timeout=150)) as line:
+        line.request("GET", "/metrics", headers={"Accept-Encoding": "gzip"})
+        assert b"quorum_member_up" in gzip.decompress(line.getresponse().read())
+    peak, parts = mebibytes(node, "VmHWM"), f"{unscraped} before a scrape; {mebibytes(node, 'RssFile')} are the program's files"
+    yield f"peak memory with a sixth of 100,000 imported targets: {peak} MiB ({parts})", peak <= 130
 
 
 PARTS = {"ecdsa": (cpu, "ECDSA", 4.5), "rsa": (cpu, "RSA", 2.5), "shard": (shard,), "traffic": (traffic,),
