@@ -6,7 +6,7 @@ SHELL := /bin/bash
 .PHONY: demo test test-bundle scenarios simulate mutants bench bench-watch soak lab build package container test-package lint
 .PHONY: test-tools docs test-notifications test-upgrade screenshots protobuf dashboard bench-dashboard bench-page test-outage test-prometheus3
 .PHONY: kubernetes test-deploy test-c-ares check-release bench-slow-disks bench-sites bench-public-page test-leaks fuzz
-.PHONY: servers test-plain test-some test-receivers bench-long-list test-conditions test-openssl
+.PHONY: servers test-plain test-some test-receivers bench-record bench-long-list test-conditions test-openssl
 
 # What the build needs, and what the tests need beside it: Debian's packages.
 BUILD_PACKAGES := git zlib1g-dev libcrypt-dev libsqlite3-dev libc-ares-dev libre2-dev libssl-dev libnghttp2-dev libyaml-dev libboost-dev
@@ -338,7 +338,11 @@ bench-watch: servers $(if $(BINARY),,build) $(BLACKBOX_WITH_CEL)
 	$(BUILD_RELEASE) --product quorum-lab
 	@$(call require,iproute2 nftables util-linux openssl ca-certificates chromium)
 	$(LAB) bench-watch $(PROGRAM) --blackbox-with-cel $(abspath $(BLACKBOX_WITH_CEL)) $(BENCH_WATCH_OPTIONS)
-	$(if $(BENCH_WATCH_OPTIONS),,$(MAKE) bench-real-sites BINARY=$(PROGRAM))
+	$(if $(BENCH_WATCH_OPTIONS),,$(MAKE) bench-record bench-real-sites BINARY=$(PROGRAM))
+
+bench-record: $(if $(BINARY),,build) $(PYTHON_READY)
+	@$(call require,valgrind)
+	$(PYTHON) -B Tests/App/Acceptance/bench_record.py $(PROGRAM) $(BENCH_RECORD_OPTIONS)
 
 .PHONY: bench-real-sites test-tokens
 bench-real-sites: servers $(if $(BINARY),,build)

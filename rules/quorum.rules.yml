@@ -1469,7 +1469,7 @@ groups:
             of cluster {{ or $labels.cluster $labels.job }} are down
           description: |-
             A common cause is likely: a shared uplink of the probers, power, or DNS.
-            Reasons:
+            First causes:
             {{- range $at, $_ := printf "topk(3, count by (reason) (server:quorum_server_down:lasting{cluster=%q,job=%q}))"
               $labels.cluster $labels.job | query }}
             {{- if $at }},{{ end }} {{ reReplaceAll "^silent$" "timed out" .Labels.reason }} ({{ .Value }})
@@ -1524,6 +1524,7 @@ groups:
             `curl` on a node says which.
             {{- else if eq $labels.reason "no HTTP" }}Check the address in the list.
             {{- else }}The log of the service says why.{{ end }}
+            This was the first cause. The status page has the present one.
           # Empty without external labels. alertmanager.tmpl leaves these out of titles.
           external_labels: '{{ range $name, $_ := $externalLabels }}{{ if not (index $labels $name) }}{{ $name }} {{ end }}{{ end }}'
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumserverdown{{ end }}'

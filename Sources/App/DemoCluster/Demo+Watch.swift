@@ -72,6 +72,7 @@ extension Demo {
             serversShown = line
             pending.append(timed(line))
         }
+        pending += timelines.lines(after: next)
         for notification in notifications?.received() ?? [] {
             pending.append(timed("notification: \(notification.first ?? "")".printable))
             pending += notification.dropFirst().map { "    \($0)".printable }

@@ -21,6 +21,7 @@ struct Demo {
     var servers: DemoServers?
     /// The last line about the servers that was an event.
     var serversShown: String?
+    var timelines: DemoTimelines = DemoTimelines()
     var notifications: DemoNotifications?
     /// Nil when keys arrive only with Enter.
     var keys: TerminalKeys?

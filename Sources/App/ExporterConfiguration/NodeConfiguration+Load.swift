@@ -86,6 +86,7 @@ extension NodeConfiguration {
         setup = Setup.read(&reader)
         moduleFile = reader.value(of: OptionTable.probeConfigFile)?.value
         maintenanceFile = reader.value(of: OptionTable.maintenanceFile)?.value
+        events = Events.read(&reader)
         let log = Log.read(&reader)
         let recordingPath = storagePath.flatMap { Self.readRecordingPath(&reader, files, storagePath: $0) }
         guard reader.mistakes.isEmpty, let web, let cluster, let storagePath, let socketPath, let raft, let health, let watch, let log,

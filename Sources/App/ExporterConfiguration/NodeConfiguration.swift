@@ -20,6 +20,7 @@ public struct NodeConfiguration: Equatable, Sendable {
     public let moduleFile: String?
     /// The path of the file with recurring maintenance windows.
     public let maintenanceFile: String?
+    public let events: Events
     public let log: Log
     /// Where to record what the replica takes in; nil for nowhere.
     public let recordingPath: String?

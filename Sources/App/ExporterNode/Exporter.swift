@@ -1,6 +1,7 @@
 import ClusterHealth
 import ClusterTransport
 import EventLoops
+import EventRecord
 public import ExporterConfiguration
 import Glibc
 import HealthProbes
@@ -95,8 +96,11 @@ public enum Exporter {
             own: own, hello: hello, start: startingPoint.start(cluster), firstPeers: startingPoint.peers(cluster),
             newClusterID: ClusterID(high: random.next(), low: random.next()), provesNames: cluster.tls != nil)
         settings.protectsList = configuration.watch.protectsList
+        let events: EventInbox? = configuration.events.isOn ? EventInbox() : nil
+        events?.add([RecordedEvent(.node, "started, with version \(BuildInfo.release)", at: SystemClock.wall().milliseconds)])
         let driver = NodeDriver(
-            executor: executor, node: Node(settings: settings, replica: replica), store: store, recorder: recorder, logger: logger)
+            executor: executor, node: Node(settings: settings, replica: replica), store: store, recorder: recorder, events: events,
+            logger: logger)
         let transport = try ClusterTransport(
             configuration: try transportConfiguration(configuration, own: own), hello: hello, executor: executor, logger: logger,
             onEvent: { driver.handle($0) })
@@ -106,6 +110,8 @@ public enum Exporter {
         probing.timing.urlInterval = configuration.watch.urlInterval
         probing.probes.followsRedirects = configuration.watch.followsRedirects
         probing.thresholds = { configuration.watch.thresholds.overridden(by: $0.labels) }
+        probing.probes.keepsErrorResponses = configuration.events.isOn && configuration.events.keepsResponses
+        if let events { probing.causeChanged = { events.add($1, of: $0.name) } }
         // The driver first, because it answers the transport's events.
         let watcher = TargetWatcher(probing, logger: logger) { report in executor.execute { driver.received(report) } }
         let modules = ActiveModules(path: configuration.moduleFile, logger: logger) { watcher.use($0) }
@@ -131,41 +137,6 @@ public enum Exporter {
     }
 
     // MARK: Parts of the configuration
-
-    static func replicaConfiguration(_ configuration: NodeConfiguration) throws -> ReplicaConfiguration {
-        let raft = configuration.raft
-        let health = configuration.health
-        var limits = RaftConfiguration.Limits()
-        limits.compactEntries = raft.snapshotEntries
-        limits.tailEntries = raft.snapshotEntries / 5
-        return ReplicaConfiguration(
-            raft: try RaftConfiguration(
-                heartbeatInterval: raft.heartbeatInterval, electionTimeout: raft.electionTimeout, limits: limits),
-            observer: try ObserverConfiguration(downAfter: health.downAfter),
-            rounds: try RoundPlanner.Configuration(
-                interval: health.interval, reportFreshness: max(.milliseconds(500), min(raft.electionTimeout * 3 / 2, health.downAfter))),
-            verdict: VerdictSettings(upAfterMilliseconds: UInt32(clamping: health.upAfter.wholeNanoseconds / 1_000_000)),
-            roster: try RosterTiming(interval: configuration.watch.interval, timeout: configuration.watch.timeout))
-    }
-
-    static func transportConfiguration(_ configuration: NodeConfiguration, own: Membership.Member) throws -> TransportConfiguration {
-        let cluster = configuration.cluster
-        let security: TransportSecurity =
-            if let tls = cluster.tls {
-                .mutualTLS(.init(certificate: tls.certificatePath, key: tls.keyPath, authority: tls.authorityPath))
-            } else {
-                .plaintext(beyondLoopback: cluster.allowsPlaintext)
-            }
-        var timing = TransportConfiguration.Timing()
-        let patience = configuration.health.downAfter / 2
-        timing.maximumBackoff = patience
-        timing.ping = min(.milliseconds(200), patience / 4)
-        timing.unacknowledged = patience
-        let listen = cluster.listenAddress
-        return try TransportConfiguration(
-            listenAddress: listen.host.isEmpty ? "0.0.0.0:\(listen.port)" : listen.description, advertiseAddress: own.address,
-            security: security, timing: timing)
-    }
 
     fileprivate static func initialNames(_ cluster: NodeConfiguration.Cluster) -> [String] {
         cluster.initialMembers.isEmpty ? [cluster.member] : cluster.initialMembers.map(\.name)
@@ -288,6 +259,26 @@ public enum Exporter {
             telemetryPath: configuration.web.telemetryPath, proofBudget: configuration.raft.electionTimeout,
             exportsLatency: configuration.watch.exportsLatency,
             polledSources: configuration.prometheus.servers, silences: silences?.board)
+        let operations: AdminRoutes = AdminRoutes(
+            driver: driver, clusterName: configuration.cluster.name, listensForMembers: listensForMembers,
+            provesNames: configuration.cluster.tls != nil, thresholds: try ThresholdCheck(configuration.watch),
+            modules: modules, polledSources: configuration.prometheus.servers, alerts: alerts, silences: silences,
+            servesPublicPage: configuration.web.publicAddress != nil, ownList: ownList
+        )
+        let record: EventRecorder? = driver.events.map { inbox in
+            EventRecorder(configuration, inbox: inbox, logger: logger) { problem in
+                if let problem { logger.warning("the record of events is not written: \(problem)") }
+            }
+        }
+        let timeline: TimelineRoute = TimelineRoute(
+            web: routes, exchange: TimelineExchange(driver: driver, recorder: record, logger: logger),
+            keepsResponses: configuration.events.keepsResponses)
+        let commands: CommandEvents = CommandEvents(admin: operations, member: own.name)
+        let adminOnly: [Route] =
+            (operations.routes + [reload.reloader.route(isAllowed: true)]).map { commands.recording($0) } + [
+                timeline.adminRoute, ListedProbeRoute(admin: operations, settings: watcher.settings).route,
+            ]
+        let webReload: Route = commands.recording(reload.reloader.route(isAllowed: configuration.web.allowsReload), isTrusted: false)
         var limits = WebLimits()
         limits.requests = configuration.web.maximumRequests
         let probe =
@@ -312,7 +303,7 @@ public enum Exporter {
         if let warning = configuration.web.certificateWarning { logger.warning("\(warning)") }
         let web = try MetricsServer(
             listenAddresses: configuration.web.listenAddresses.map(\.description),
-            routes: routes.routes + [reload.reloader.route(isAllowed: configuration.web.allowsReload)] + probeRoutes, limits: limits,
+            routes: routes.routes + [webReload, timeline.route] + probeRoutes, limits: limits,
             security: security, logger: logger,
             onListening: { addresses in
                 let url = configuration.web.externalURL(boundPort: addresses.first?.port ?? 0)
@@ -324,14 +315,7 @@ public enum Exporter {
             onRequest: { telemetry.requestAnswered($0) })
         let admin = try MetricsServer(
             socketPath: configuration.adminSocketPath,
-            routes: routes.routes
-                + AdminRoutes(
-                    driver: driver, clusterName: configuration.cluster.name, listensForMembers: listensForMembers,
-                    provesNames: configuration.cluster.tls != nil, thresholds: try ThresholdCheck(configuration.watch),
-                    modules: modules, polledSources: configuration.prometheus.servers, alerts: alerts, silences: silences,
-                    servesPublicPage: configuration.web.publicAddress != nil, ownList: ownList
-                ).routes
-                + [reload.reloader.route(isAllowed: true)], limits: AdminRoutes.limits, logger: logger,
+            routes: routes.routes + adminOnly + [timeline.route], limits: AdminRoutes.limits, logger: logger,
             onListening: {
                 logger.debug("takes the commands of operators at \(configuration.adminSocketPath)")
                 ports.opened()
@@ -345,6 +329,9 @@ public enum Exporter {
             DriverService(driver: driver, store: store, recorder: recorder), TransportService(transport: transport),
             WatcherService(watcher: watcher), WaitingService(driver: driver, logger: logger), sampling, web, admin, reload, setup,
         ]
+        // Only the driver stops later, so the record has the last events of all others.
+        if let record { all.insert(record, at: 1) }
+        all.append(timeline.exchange)
         if !configuration.watch.files.isEmpty {
             all.append(OwnListService(driver: driver, files: ownList, modules: modules, logger: logger))
         }

@@ -2,6 +2,7 @@ import ClusterHealth
 import ClusterTransport
 import Dispatch
 import EventLoops
+import EventRecord
 import LogStorage
 import Logging
 import NodeReplica
@@ -21,6 +22,12 @@ actor NodeDriver {
     let store: LogStore
     private let recorder: FlightRecorder?
     let logger: Logger
+    /// Nil on a node that keeps no record.
+    nonisolated let events: EventInbox?
+    /// For the `TimelineExchange`, each with the member that has sent it.
+    nonisolated let timelineFrames:
+        (stream: AsyncStream<(TimelineFrame, NodeID)>, continuation: AsyncStream<(TimelineFrame, NodeID)>.Continuation) =
+            AsyncStream.makeStream(bufferingPolicy: .bufferingOldest(64))
     private(set) var transport: ClusterTransport?
     private(set) var watcher: TargetWatcher?
     /// By their sequence numbers.
@@ -38,7 +45,8 @@ actor NodeDriver {
     private let ended: (stream: AsyncStream<Void>, continuation: AsyncStream<Void>.Continuation) = AsyncStream.makeStream()
 
     /// - Parameter recorder: keeps the inputs of the replica and their effects; nil without `--debug.record`.
-    init(executor: LoopExecutor, node: Node, store: LogStore, recorder: FlightRecorder? = nil, logger: Logger) {
+    init(executor: LoopExecutor, node: Node, store: LogStore, recorder: FlightRecorder? = nil, events: EventInbox? = nil, logger: Logger) {
+        self.events = events
         self.executor = executor
         self.node = node
         self.store = store
@@ -105,6 +113,8 @@ actor NodeDriver {
         }
     }
 
+    func send(_ frame: TimelineFrame, to peer: NodeID) { transport?.send(.timeline(frame), to: peer) }
+
     /// Ends the timer, and answers all waiting tasks with a failure.
     func shutDown() { end(with: nil) }
 
@@ -159,10 +169,15 @@ actor NodeDriver {
                 logProbers(snapshot)
                 logProberNames(snapshot)
                 logPlans(snapshot)
+                events?.add(snapshot, after: self.snapshot)
                 published.withLock { $0 = snapshot }
             case .log(let fact): log(fact)
-            case .transition(let transition): log(transition)
-            case .unwatched(let gap): log(gap)
+            case .transition(let transition):
+                log(transition)
+                if let event = RecordedEvent(transition) { events?.add([event]) }
+            case .unwatched(let gap):
+                log(gap)
+                events?.add([RecordedEvent(gap)])
             case .rosterEvent(let event): log(event)
             case .tell(let urgency, let line): logger.log(level: urgency.level, "\(line)")
             case .divergenceSuspected(let reason): logger.error("\(reason)")

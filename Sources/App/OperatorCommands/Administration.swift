@@ -24,6 +24,12 @@ struct Administration {
         return given.isEmpty ? "" : "?" + given.joined(separator: "&")
     }
 
+    /// Who gives a command: the user who ran sudo, or this one.
+    static var user: String? {
+        let environment: [String: String] = ProcessInfo.processInfo.environment
+        return (["SUDO_USER", "USER"].compactMap { environment[$0] } + [ProcessInfo.processInfo.userName]).first { !$0.isEmpty }
+    }
+
     static let unknown = "the outcome is unknown. Run 'quorum-exporter status' before you try again"
 
     /// What to print when it was done.

@@ -24,12 +24,9 @@ extension AlertsCommand {
         func validate() throws { _ = try MaintenanceCommand.seconds(duration) }
 
         func run() throws {
-            let environment: [String: String] = ProcessInfo.processInfo.environment
-            let user: String? = (["SUDO_USER", "USER"].compactMap { environment[$0] } + [ProcessInfo.processInfo.userName]).first {
-                !$0.isEmpty
-            }
             let seconds: Int64 = try MaintenanceCommand.seconds(duration)
-            try silenced.perform("POST", [("for", "\(seconds)"), ("reason", reason), ("author", author ?? user)], on: options)
+            try silenced.perform(
+                "POST", [("for", "\(seconds)"), ("reason", reason), ("author", author ?? Administration.user)], on: options)
         }
     }
 

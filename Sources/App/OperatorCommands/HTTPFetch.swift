@@ -3,6 +3,7 @@ import Dispatch
 import Glibc
 import ProbeHTTP
 import ProbeRuntime
+import StatusDocuments
 import Synchronization
 
 /// What is to be fetched.
@@ -64,6 +65,7 @@ package enum HTTPFetch {
         message.headers["Accept"] = "application/json"
         // A node that cannot decide responds half a second before this timeout.
         message.headers["X-Prometheus-Scrape-Timeout-Seconds"] = "\(seconds)"
+        if request.method != "GET" { message.headers["X-Quorum-User"] = Administration.user.map(Words.percentEncoded) }
         if !request.body.isEmpty { message.headers["Content-Type"] = "application/json" }
         return request.endpoint.client.download(message, limit: request.responseLimit, timeout: .seconds(seconds))
     }

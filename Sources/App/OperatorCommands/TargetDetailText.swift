@@ -18,7 +18,7 @@ struct TargetDetailText {
             "\(target.title ?? target.name) \(detail.isStale ? "was last" : "is") \(isInMaintenance ? "in maintenance" : target.state)"
         if isInMaintenance, target.isUp == false { text += " and down" }
         if target.isFlapping { text += " (flapping)" }
-        if let reason = target.reason { text += ": \(Words.reason(reason))" }
+        if let reason = target.reason { text += ": \(target.cause ?? Words.reason(reason))" }
         if let warnings = target.warnings { text += ". Warning: " + warnings.map(WarningDocument.words).joined(separator: ", ") }
         if detail.isStale { text += ". The node has no current view." }
         let levels = ["up": target.warnings == nil ? "ok" : "warning", "down": "critical", "maintenance": "notice"]

@@ -53,7 +53,7 @@ struct TargetsText {
         }
         let state = "\(Words.number(group.folded)) of \(Words.number(group.counts.total)) down\(span(group.since))"
         let reasons: [String] = group.reasons ?? group.reason.map { [$0] } ?? []
-        return ("critical", ["\(group.label) \(group.value)", state, reasons.map(Words.reason).joined(separator: ", ")])
+        return ("critical", ["\(group.label) \(group.value)", state, group.cause ?? reasons.map(Words.reason).joined(separator: ", ")])
     }
 
     /// Targets that are unknown for one cause are one row, which leaves out a cause that the headline has.
@@ -76,7 +76,8 @@ struct TargetsText {
 
     private func note(on target: TargetDocument) -> String {
         let maintenance = target.maintenance.map { "Until \($0.until): \($0.reason)." }
-        let reason = target.reason.map(Words.reason).map { target.maintenance == nil ? $0 : "Down: \($0)" } ?? target.detail
+        let reason =
+            (target.cause ?? target.reason.map(Words.reason)).map { target.maintenance == nil ? $0 : "Down: \($0)" } ?? target.detail
         let title: String = target.title ?? target.name
         let address: String? = title == target.address || title.hasPrefix(target.address + " (") ? nil : target.address
         let labels: [LabelsDocument.Label] = target.labels.labels.filter { $0.value != title && $0.value != target.address }

@@ -31,6 +31,7 @@ public struct SetupDescription: Sendable {
         parts["settings"] = .map([
             YAMLValue.Entry(key: "watch.follow-redirects", value: .text("true")),
             YAMLValue.Entry(key: "watch.url-interval", value: .text("15s")),
+            YAMLValue.Entry(key: "events.responses", value: .text("true")),
         ])
     }
 

@@ -5,7 +5,6 @@ import DocumentFiles
 import ExporterConfiguration
 import ExporterNode
 import Foundation
-import NameResolution
 import OperatorCommands
 import ProbeKinds
 import ProbeOptions
@@ -13,21 +12,22 @@ import ProbeRuntime
 import Redaction
 import StatusDocuments
 import TargetProbes
-import ViewDocuments
 import WatchList
-import WireFormat
 
 /// `quorum-exporter probe`: runs one probe as a node would.
 struct Probe: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        abstract: "Probes one target once, without a cluster.",
+        abstract: "Probes one target once: an address without a cluster, or a listed target on a node.",
         discussion: """
-            Prints each phase with its time, and the cause of a failure. Exits with 0 when the target is up, with 1 when it is down or \
-            the probe has no result, and with 2 for an error in the arguments or the module file.
+            Prints each phase with its time, the cause of a failure, and the beginning of an HTTP error response. Exits with 0 when the \
+            target is up, with 1 when it is down or the probe has no result, and with 2 for an error in the arguments or the module \
+            file.
             """)
 
     @Argument(help: "A URL, a host, or host:port, as in a target list.")
-    var target: String
+    var target: String?
+
+    @OptionGroup var listed: ListedTargetOptions
 
     @Option(
         help: ArgumentHelp(
@@ -55,11 +55,26 @@ struct Probe: AsyncParsableCommand {
     @OptionGroup var output: OutputOptions
 
     /// Before any thread is started, as in `serve`.
-    func validate() throws { try Serve().validate() }
+    func validate() throws {
+        try Serve().validate()
+        guard (target == nil) != (listed.name == nil) else {
+            throw ValidationError("give either an address, or --target with a listed name")
+        }
+        let hasSettings: Bool = [module, moduleFile, hostname, timeout, label.first].contains { $0 != nil } || followsRedirects
+        if listed.name != nil, hasSettings {
+            throw ValidationError("--target takes the module and all settings from the node; leave them out")
+        }
+    }
 
     func run() async throws {
+        let report: ProbeReport = if let target { try await probe(target) } else { try listed.probe(as: ProbeReport.self) }
+        try output.write(report.document, or: (TextColumns.lines(report.rows) + [""] + report.conclusion).map(\.printable))
+        guard report.document.result == "success" else { throw ExitCode.failure }
+    }
+
+    private func probe(_ address: String) async throws -> ProbeReport {
         let modules = try readModules()
-        var target: Target = try makeTarget(ListModules(definedInFile: modules.definedNames))
+        var target: Target = try makeTarget(address, ListModules(definedInFile: modules.definedNames))
         target.labels = try checks()
         if let module, !module.hasPrefix(Target.builtInPrefix), let builtIn = target.builtInModule {
             let remedy: String = modules.digest == nil ? "name its file with --probe.config-file" : "add it to the module file"
@@ -72,11 +87,11 @@ struct Probe: AsyncParsableCommand {
         var settings: ProbeSettings = ProbeSettings(userAgent: "quorum-exporter/\(BuildInfo.release)")
         settings.followsRedirects =
             followsRedirects || NodeConfiguration.followsRedirects(arguments: [], environment: ProcessInfo.processInfo.environment)
+        settings.keepsErrorResponses = true
         let probes: OneOffProbes = OneOffProbes(settings)
         let result = await probes.run(target, modules: modules)
         probes.stop()
-        try output.write(Self.document(result, of: target), or: Self.lines(result, of: target))
-        guard result.isSuccess else { throw ExitCode.failure }
+        return ProbeReport(result, of: target)
     }
 
     private func readModules() throws -> ModuleSet {
@@ -107,7 +122,7 @@ struct Probe: AsyncParsableCommand {
         return labels
     }
 
-    private func makeTarget(_ modules: ListModules) throws -> Target {
+    private func makeTarget(_ target: String, _ modules: ListModules) throws -> Target {
         let name = module ?? (target.lowercased().starts(with: /https?:\/\//) ? "http_2xx" : "tcp_connect")
         guard !name.isEmpty else { throw ValidationError("--module is empty") }
         var made: Target
@@ -128,27 +143,5 @@ struct Probe: AsyncParsableCommand {
         }
         made.timeoutMilliseconds = UInt32(duration / .milliseconds(1))
         return made
-    }
-
-    /// As the API gives a prober's result, under the target's name.
-    private static func document(_ result: ProbeResult, of target: Target) -> ProberDocument {
-        ProberDocument(name: Redaction.text(target.address), TargetMeasurement(result, isFresh: true))
-    }
-
-    private static func lines(_ result: ProbeResult, of target: Target) -> [String] {
-        var rows = [["target", Redaction.text(target.address)], ["module", target.builtInModule ?? target.module]]
-        if let address = result.address { rows.append(["address", address.description]) }
-        if let expiry = result.certificateExpiry {
-            rows.append(["certificate", "expires \(Timestamp(milliseconds: expiry * 1_000))"])
-        }
-        let phases = result.phases.isEmpty ? [] : result.phases + [ProbePhase(name: "total", duration: result.duration)]
-        rows += phases.map { [$0.name, "\(($0.duration / .microseconds(100)).rounded() / 10) ms"] }
-        let verdict =
-            switch result.outcome {
-            case .success: "up"
-            case .failure(let problem): "down: \(problem.label)"
-            case .noResult: "no result"
-            }
-        return TextColumns.lines(rows) + ["", verdict] + (result.detail.isEmpty ? [] : [result.detail])
     }
 }

@@ -11,7 +11,7 @@ struct QuorumExporter: ParsableCommand {
         discussion: "Without a command it runs a node, as 'serve' does. 'quorum-exporter serve --help' lists the options.",
         version: BuildInfo.version,
         subcommands: [
-            Serve.self, InitCommand.self, DemoCommand.self, StatusCommand.self, MembersCommand.self, WatchCommand.self,
+            Serve.self, InitCommand.self, DemoCommand.self, StatusCommand.self, EventsCommand.self, MembersCommand.self, WatchCommand.self,
             MaintenanceCommand.self, NoticeCommand.self, AlertsCommand.self, TransferLeadershipCommand.self, BackupCommand.self,
             RecoverCommand.self, CertificatesCommand.self, CheckConfig.self, Probe.self, DemoNode.self, DemoServersCommand.self,
         ], synonyms: CommandRouting.synonyms)

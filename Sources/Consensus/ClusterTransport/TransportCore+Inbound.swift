@@ -84,7 +84,7 @@ extension TransportCore {
             link?.send(.pong(Pong(to: ping)))
             emit(.contact(connection.id, roundTrip: nil))
         case .pong(let pong): emit(.contact(connection.id, roundTrip: link?.answered(pong)))
-        case .raft, .joinRequest, .joinReply, .operatorRequest, .operatorReply, .measurementRequest, .measurementReply:
+        case .raft, .joinRequest, .joinReply, .operatorRequest, .operatorReply, .measurementRequest, .measurementReply, .timeline:
             emit(.frame(frame, on: connection.id))
         case .padding: return
         case .rejection: end(connection)

@@ -23,6 +23,8 @@ public enum Frame: Equatable, Sendable {
     case measurementReply(sequence: UInt64, TargetMeasurement)
     /// So many bytes, which only measure how fast the link is. Earlier versions skip it.
     case padding(Int)
+    /// Earlier versions skip it.
+    case timeline(TimelineFrame)
 }
 
 /// Who speaks: the first frame of each side of a connection.

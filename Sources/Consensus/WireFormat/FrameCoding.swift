@@ -28,6 +28,10 @@ public enum FrameCoding {
             wire.measurementRequest.sequence = sequence
             wire.measurementRequest.target = target.rawValue
         case .measurementReply(let sequence, let measurement): wire.measurementReply = wireMeasurement(measurement, sequence: sequence)
+        case .timeline(let part):
+            wire.timeline.sequence = part.sequence
+            wire.timeline.reply = part.isReply
+            wire.timeline.content = part.content
         case .padding(let count): wire.padding = [UInt8](repeating: 0, count: count)
         }
         return serialized(wire)
@@ -54,6 +58,9 @@ public enum FrameCoding {
         case .operatorReply(let reply): return .operatorReply(try readOperatorReply(reply))
         case .measurementRequest(let request): return .measurementRequest(sequence: request.sequence, TargetID(request.target))
         case .measurementReply(let reply): return .measurementReply(sequence: reply.sequence, try readMeasurement(reply))
+        case .timeline(let part):
+            try checkedCount(part.content.count, "timeline.content", limit: TimelineFrame.maximumBytes)
+            return .timeline(TimelineFrame(sequence: part.sequence, isReply: part.reply, content: part.content))
         case .padding(let zeros): return .padding(zeros.count)
         case nil: throw .unknownKind(what: "frame")
         }

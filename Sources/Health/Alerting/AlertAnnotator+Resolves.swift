@@ -52,9 +52,17 @@ extension AlertAnnotator {
     func resolved(_ alert: Alert, successor: Alert?) -> Alert {
         let end: Ending? = view.clusterTime == nil ? nil : ending(of: alert, successor: successor)
         return alert.setting([
-            "outcome": end?.outcome.rawValue, "resolution": end?.text, "up_since": end?.upSince?.alertLabel,
+            "page_url": Self.timelineURL(of: alert), "outcome": end?.outcome.rawValue, "resolution": end?.text,
+            "up_since": end?.upSince?.alertLabel,
             "duration": end?.seconds.map { Words.span(seconds: Double($0)) }, "duration_seconds": end?.seconds.map { String($0) },
         ])
+    }
+
+    /// The target's page, with the timeline of this outage open.
+    private static func timelineURL(of alert: Alert) -> String? {
+        let page: String? = alert.annotations.value(of: "page_url")
+        guard alert.name == .serverDown, let page, let start = alert.startWall, !page.contains("&outage=") else { return page }
+        return "\(page)&outage=\(start.milliseconds / 1_000)"
     }
 
     private func ending(of alert: Alert, successor: Alert?) -> Ending? {

@@ -36,7 +36,7 @@ struct AlertAnnotator: Sendable {
     }
 
     /// The same alert with its start, its failed group and its exact cause. Without data, it stays as it is.
-    func annotated(_ alert: Alert, probes: OwnProbes.Lookup) -> Alert {
+    func annotated(_ alert: Alert, reports: [TargetReport] = [], probes: OwnProbes.Lookup) -> Alert {
         if alert.subject.name == Alert.Name.nodeDown.rawValue {
             guard let row = member(of: alert), row.state == .down else { return alert }
             return alert.setting(["down_since": alert.labels.value(of: "since") ?? row.sinceWall.alertLabel])
@@ -45,19 +45,31 @@ struct AlertAnnotator: Sendable {
             return alert
         }
         let group: FailedGroups.Group? = blamesGroups ? groups?.group(ofTargetAt: position) : nil
-        return withCause(alert, at: position, probes).setting([
+        return withCause(alert, at: position, reports, probes).setting([
             "down_since": alert.annotations.value(of: "down_since") ?? start(of: alert, view.roster.rows[position]),
             "failed_group": group?.name, "failed_group_size": group.map { String($0.size) },
             "failed_group_all": group?.isAllDown == true ? "true" : nil,
         ])
     }
 
-    /// The label `reason` stays, but another address can fail for another one. And the leader's probes see when a certificate expired.
-    private func withCause(_ alert: Alert, at position: Int, _ probes: OwnProbes.Lookup) -> Alert {
-        let row: TargetRow = view.roster.rows[position]
-        guard let reason = row.problem?.label, reason == "certificate" || reason != alert.labels.value(of: "reason") else { return alert }
-        var (cause, advice): (String, String) = AlertSender.words(for: reason, of: view.roster.targets[position])
-        if reason == "certificate", let expiry = probes(row.id, view.roster.targets[position])?.certificateExpiry, let now = view.wallTime,
+    /// The label `reason` stays, so that nothing pages twice, and the texts follow what most probers report now. Only the leader's own
+    /// probes see a redirect, and when a certificate expired.
+    private func withCause(_ alert: Alert, at position: Int, _ reports: [TargetReport], _ probes: OwnProbes.Lookup) -> Alert {
+        let (row, target): (TargetRow, Target) = (view.roster.rows[position], view.roster.targets[position])
+        guard let first = row.problem?.label else { return alert }
+        let own: OwnProbes? = probes(row.id, target)
+        let seen: [TargetException] = reports.compactMap { report in
+            report.exceptions.position(of: row.id, by: \.target).map { report.exceptions[$0] }
+        }
+        let present: PresentCause? = PresentCause(
+            among: seen.filter { $0.stage != .unprobed }.map(\.problem.label), first: first, own: own?.cause)
+        // A new leader has no reports yet, and keeps the texts that it has found.
+        guard present != nil || first == "certificate" || first != alert.labels.value(of: "reason") else { return alert }
+        var (cause, advice): (String, String) = AlertSender.words(for: present?.reason ?? first, of: target)
+        if let host = present?.host { advice = "The target redirects to \(host.plain), so check that server." }
+        if let text = present?.text(first: first) {
+            cause = text.plain
+        } else if first == "certificate", let expiry = own?.certificateExpiry, let now = view.wallTime,
             expiry < now
         {
             cause = "its certificate expired \(OwnProbes.text(seconds: now.milliseconds / 1_000 - expiry.milliseconds / 1_000)) ago"

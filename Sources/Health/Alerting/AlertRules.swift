@@ -40,7 +40,8 @@ public struct AlertRules: Sendable {
     ///   - tolerance: Raft's. The view does not show a voter that is up and does not keep up.
     /// - Complexity: O(targets + alerts × log alerts)
     public mutating func evaluate(
-        _ view: ClusterHealthView, titles: [String], tolerance: Int? = nil, probes: @escaping OwnProbes.Lookup = { _, _ in nil }
+        _ view: ClusterHealthView, titles: [String], tolerance: Int? = nil, reports: [TargetReport] = [],
+        probes: @escaping OwnProbes.Lookup = { _, _ in nil }
     ) {
         guard let time = view.clusterTime else { return entries = [] }
         let (overview, former): (RosterOverview, [Alert]) = (RosterOverview(view.roster, at: time), firing)
@@ -48,7 +49,9 @@ public struct AlertRules: Sendable {
         all += warnings.evaluate(view, overview, titles: titles, probes: probes, former: former).map { Entry(alert: $0) }
         entries = all.sorted { $0.alert.precedes($1.alert) }
         annotator.observe(view, overview, titles: titles, firing: firing)
-        for position in entries.indices { entries[position].alert = annotator.annotated(entries[position].alert, probes: probes) }
+        for position in entries.indices {
+            entries[position].alert = annotator.annotated(entries[position].alert, reports: reports, probes: probes)
+        }
     }
 
     /// An alert that no longer fires, with the same labels and the annotations of its end, by the latest view.

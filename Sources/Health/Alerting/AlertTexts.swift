@@ -49,7 +49,7 @@ extension AlertSender {
                 "summary": "\(down == all ? "All" : "\(down) of") \(all) targets of cluster \(title) are down",
                 "description": """
                 A common cause is likely: a shared uplink of the probers, power, or DNS.
-                Reasons: \(reasons.joined(separator: ", ")). Some of them: \(some.joined(separator: ", ")).
+                First causes: \(reasons.joined(separator: ", ")). Some of them: \(some.joined(separator: ", ")).
                 """, "page_url": url + "/?state=down",
             ])
     }

@@ -1,6 +1,6 @@
 import StatusDocuments
 
-/// Reads the value of `maintenance on --at`. Times are seconds since 1970.
+/// Reads the value of `maintenance on --at`, and the times of `events`. Times are seconds since 1970.
 public enum StartTime {
     /// Why a text is no start. It follows the text in a message.
     public struct Refusal: Error, Equatable {
@@ -17,6 +17,32 @@ public enum StartTime {
         guard seconds("\(text)T00:00:00Z") == nil else {
             throw Refusal(text: "has no time of day; write \"\(text) HH:MM\" with the quotes, or \(text)THH:MM")
         }
+        let (written, east, hasDate): Parts = try parts(of: text)
+        if let east { return try first(of: [written - east], after: now) }
+        guard let zone else { throw Refusal(text: "has no offset, and TZ names no time zone that is installed") }
+        guard !hasDate else { return try first(of: zone.instants(showing: written), after: now) }
+        let local: Int64 = now + zone.offset(at: now).seconds
+        let today: Int64 = local - local % 86_400 + written
+        let isToday: Bool = today > local || zone.instants(showing: today).contains { $0 > now }
+        return try first(of: zone.instants(showing: isToday ? today : today + 86_400), after: now)
+    }
+
+    /// A time without a date is the last one, and a date alone is its midnight. A local time that occurs twice is the first.
+    public static func parsePast(_ text: String, zone: ZoneRules?, now: Int64) throws(Refusal) -> Int64 {
+        let (written, east, hasDate): Parts = try parts(of: seconds("\(text)T00:00:00Z") == nil ? text : text + " 00:00")
+        if let east { return written - east }
+        guard let zone else { throw Refusal(text: "has no offset, and TZ names no time zone that is installed") }
+        let local: Int64 = now + zone.offset(at: now).seconds
+        let today: Int64 = local - local % 86_400 + written
+        let shown: Int64 = hasDate ? written : today > local ? today - 86_400 : today
+        // A time that the clocks skip is read by the offset of the day before.
+        return zone.instants(showing: shown).first ?? shown - zone.offset(at: shown - 86_400).seconds
+    }
+
+    /// The time as if it were in UTC, and the offset if the text has one.
+    private typealias Parts = (written: Int64, east: Int64?, hasDate: Bool)
+
+    private static func parts(of text: String) throws(Refusal) -> Parts {
         let upper: String = text.uppercased()
         let separator: String.Index? = upper.firstIndex { "T ".contains($0) }
         let date: Substring? = separator.map { upper[..<$0] }
@@ -31,13 +57,7 @@ public enum StartTime {
         else {
             throw Refusal(text: "is no time such as 02:00, \"2027-03-01 02:00\" or 2027-03-01T02:00:00+01:00")
         }
-        if let east { return try first(of: [written - east], after: now) }
-        guard let zone else { throw Refusal(text: "has no offset, and TZ names no time zone that is installed") }
-        guard date == nil else { return try first(of: zone.instants(showing: written), after: now) }
-        let local: Int64 = now + zone.offset(at: now).seconds
-        let today: Int64 = local - local % 86_400 + written
-        let isToday: Bool = today > local || zone.instants(showing: today).contains { $0 > now }
-        return try first(of: zone.instants(showing: isToday ? today : today + 86_400), after: now)
+        return (written, east, date != nil)
     }
 
     private static func seconds(_ text: String) -> Int64? { Timestamp(text).map { $0.milliseconds / 1_000 } }

@@ -13,6 +13,7 @@ struct HTTP1Parser {
     private var finishedHeaderBytes: Int = 0
     private var version: String = ""
     private var status: Int = 0
+    private var phrase: String = ""
     private var fields: [(name: String, value: String)] = []
     /// Whether a folded line continues the last of `fields`.
     private var mayFold: Bool = false
@@ -78,6 +79,7 @@ struct HTTP1Parser {
             let code: ArraySlice<UInt8> = content[written.endIndex...].drop { $0 == .space }.prefix { $0 != .space }
             guard code.count == 3, let number = Self.number(code, radix: 10) else { throw Self.invalid("status") }
             (version, status, fields, mayFold, state) = (written.prefix(8).text, number, [], false, .headers)
+            phrase = number >= 400 ? content[code.endIndex...].trimmed.text : ""
         case .headers where line.first == .space || line.first == UInt8(ascii: "\t"):
             if mayFold, !content.isEmpty { fields[fields.count - 1].value += (fields.last?.value == "" ? "" : " ") + content.text }
         case .headers where content.isEmpty:
@@ -123,7 +125,8 @@ struct HTTP1Parser {
         state =
             isHeadRequest || isEmpty || length == 0
             ? .done : isChunked ? .chunkSize : length.map { .data(remaining: $0, isChunk: false) } ?? .untilClose
-        return ResponseHead(version: version, status: status, headers: headers, contentLength: isEmpty && !isHeadRequest ? 0 : length)
+        return ResponseHead(
+            version: version, status: status, headers: headers, contentLength: isEmpty && !isHeadRequest ? 0 : length, phrase: phrase)
     }
 
     /// Without a sign.

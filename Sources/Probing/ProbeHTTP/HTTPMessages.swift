@@ -76,6 +76,8 @@ public struct ResponseHead: Sendable {
     public let headers: HeaderFields
     /// The length of the body as it is sent, if it is known in advance.
     public let contentLength: Int?
+    /// The words after a status of 400 or more, in HTTP/1.
+    var phrase: String = ""
 }
 
 /// What the bytes of a response turn into. Nothing follows `end` or `failure`.

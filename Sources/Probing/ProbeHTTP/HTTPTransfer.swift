@@ -89,6 +89,7 @@ public final class HTTPTransfer {
     private func send(isRepeated: Bool = false) {
         (isResolved, self.isRepeated) = (true, isRepeated)
         if let token, !token.hasAsked { return token.obtain { self.send() } }
+        run.beginRequest(redirectedTo: chain.isAtFirstServer ? nil : url.shortAuthority)
         var request: HTTPRequest = chain.request
         if let token, chain.isAtFirstServer { request.headers["Authorization"] = token.authorization }
         let destination = HTTPClient.Destination(
@@ -113,6 +114,7 @@ public final class HTTPTransfer {
         case .head(let head): receive(head)
         case .body(let bytes):
             remainingAtLastBytes = run.remaining
+            run.errorResponse?.append(bytes)
             body.append(bytes)
             advance()
         case .end(let trailers):
@@ -142,6 +144,7 @@ public final class HTTPTransfer {
         }
         if !isRefusal { token?.accepted() }
         self.head = head
+        if head.status >= 400, run.keepsErrorResponses { run.errorResponse = ErrorResponse(head) }
         run.begin("transfer")
         guard let body = handler.body(for: head, of: self) else { return finish(nil) }
         self.body = body

@@ -11,6 +11,8 @@ public struct ProbeSettings: Sendable {
     public var followsRedirects: Bool = false
     /// Whether the built-in HTTP probe may ask for gzip.
     public var allowsCompression: Bool = true
+    /// Whether results have the beginning of an HTTP error response.
+    public var keepsErrorResponses: Bool = false
     /// Copies of the settings share it.
     public let traffic: TrafficMeter = TrafficMeter()
 
@@ -27,6 +29,7 @@ public final class ProbeEnvironment: Sendable {
     let userAgent: String
     let followsRedirects: Bool
     let allowsCompression: Bool
+    let keepsErrorResponses: Bool
     let traffic: TrafficMeter
     let tlsClients: TLSClients
     let background = BackgroundWork()
@@ -37,6 +40,7 @@ public final class ProbeEnvironment: Sendable {
         resolver = Resolver(ResolverSettings(server: settings.nameServer))
         userAgent = settings.userAgent
         followsRedirects = settings.followsRedirects
+        keepsErrorResponses = settings.keepsErrorResponses
         (allowsCompression, traffic) = (settings.allowsCompression, settings.traffic)
         tlsClients = TLSClients(systemFile: settings.authorities)
         sockets = SocketBudget(maximum: maximumSockets)

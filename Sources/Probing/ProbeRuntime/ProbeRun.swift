@@ -25,6 +25,11 @@ public final class ProbeRun {
     public var retry: ((TargetProblem) -> Bool)?
     /// Masked like those of the module, such as a token.
     public var learnedSecrets: [Secret] = []
+    /// See `ProbeScene`.
+    public var errorResponse: ErrorResponse?
+    private var redirectHost: String?
+    /// Nil for a proxy.
+    var dialled: NetworkAddress?
     public var traffic: ProbeTraffic = ProbeTraffic()
     /// Set from `onFinish` on.
     public private(set) var outcome: ProbeResult.Outcome?
@@ -83,6 +88,8 @@ public final class ProbeRun {
     public var allowsCompression: Bool { worker.environment.allowsCompression }
     /// Whether it is one of a listed target's regular probes, so that another follows.
     public var isScheduled: Bool { request.isScheduled }
+    /// `ProbeSettings.keepsErrorResponses`.
+    public var keepsErrorResponses: Bool { worker.environment.keepsErrorResponses }
     /// Until the timeout.
     public var remaining: Duration { .nanoseconds(max(0, clockStart + request.timeout - loop.now)) }
     public var connectTimeout: Duration { .nanoseconds(request.connectTimeout) }
@@ -105,6 +112,11 @@ public final class ProbeRun {
         let carried = phases.count == ProbeRun.maximumPhases ? phases.removeLast().duration : .zero
         phases.append(ProbePhase(name: phase, duration: carried))
     }
+
+    /// Forgets the scene of the request before.
+    ///
+    /// - Parameter host: the server to which a redirect has led; nil for the target's own.
+    public func beginRequest(redirectedTo host: String?) { (redirectHost, dialled, errorResponse) = (host, nil, nil) }
 
     /// Text from the target, without the module's secrets.
     public func masking(_ text: String) -> String { Secret.masking(request.secrets + learnedSecrets, in: text) }
@@ -166,7 +178,9 @@ public final class ProbeRun {
             for socket in sockets { socket.close() }
             if retry(problem) { return }
         }
-        finish(.failure(speaksToProxy ? problem.withoutResponse : problem), detail)
+        // The detail of a wrong status names the server itself.
+        let place: String? = redirectHost.flatMap { detail.contains("://" + $0) ? nil : ", after a redirect to \($0)" }
+        finish(.failure(speaksToProxy ? problem.withoutResponse : problem), detail + (place ?? ""))
     }
 
     /// Finishes without a result, because of trouble at the prober.
@@ -192,9 +206,17 @@ public final class ProbeRun {
         if reportsLookup { result.lookupDuration = lookup.began.map { .nanoseconds((lookup.ended ?? phaseBegan) - $0) } }
         (result.address, result.tls, result.certificateExpiry, result.metrics) = (lookup.address, tls, certificateExpiry, metrics)
         result.traffic = traffic
+        if result.problem != nil || (errorResponse != nil && !isScheduled) { result.scene = scene }
         worker.environment.traffic.add(traffic)
         let completion = completion.take()
         completion?(result)
+    }
+
+    private var scene: ProbeScene {
+        var response: ErrorResponse? = errorResponse
+        response?.secrets = request.secrets + learnedSecrets
+        let isAtFirstHost: Bool = redirectHost == nil && reportsLookup
+        return ProbeScene(address: dialled ?? (isAtFirstHost ? lookup.address : nil), host: redirectHost.map(masking), response: response)
     }
 
     private func endPhase() {

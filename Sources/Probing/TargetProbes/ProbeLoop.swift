@@ -22,6 +22,8 @@ public final class ProbeLoop: Sendable {
         public var timing: RosterTiming
         public var probes: ProbeSettings
         public var thresholds: @Sendable (Target) -> WarningThresholds = { _ in WarningThresholds() }
+        /// Gets a target's first failure, each change of its cause, and the first success afterwards. It must not block.
+        public var causeChanged: (@Sendable (Target, ProbeResult) -> Void)?
 
         public init(
             observer: NodeID, timing: RosterTiming = .standard, userAgent: String = "quorum-exporter", authorities: String? = nil,

@@ -14,6 +14,13 @@ public struct ProbeMeasurements: Sendable {
         let result: ProbeResult
 
         init(_ result: ProbeResult) { self.result = result }
+
+        /// The address is no part of a cause, because a name may have another one at each probe.
+        fileprivate func hasCause(of other: Latest?) -> Bool {
+            guard let problem = result.problem else { return other?.result.problem == nil }
+            guard let other, problem == other.result.problem else { return false }
+            return result.phases.last?.name == other.result.phases.last?.name && result.scene?.host == other.result.scene?.host
+        }
     }
 
     /// What is kept of a probe that failed.
@@ -73,8 +80,11 @@ public struct ProbeMeasurements: Sendable {
         ids = wanted
     }
 
-    mutating func record(_ latest: Latest, recent: RecentProbes, of target: TargetID) {
-        guard let position = ids.position(of: target) else { return }
+    /// - Returns: whether the probe has a result with another cause than the result before. A target begins as healthy.
+    @discardableResult
+    mutating func record(_ latest: Latest, recent: RecentProbes, of target: TargetID) -> Bool {
+        guard let position = ids.position(of: target) else { return false }
+        let hasChanged: Bool = latest.result.obstacle == nil && !latest.hasCause(of: entries[position].conclusive)
         (entries[position].latest, entries[position].recent) = (latest, recent)
         if latest.result.obstacle == nil { entries[position].conclusive = latest }
         if let problem = latest.result.problem { entries[position].lastFailure = Failure(problem, latest.result) }
@@ -85,5 +95,6 @@ public struct ProbeMeasurements: Sendable {
             // It may have another one by now, which this prober cannot see.
             entries[position].certificate = nil
         }
+        return hasChanged
     }
 }

@@ -79,6 +79,7 @@ final class ProbeScheduler {
         for (target, latest) in ended { judge(latest.result, of: target) }
         let formerOverruns = prober.overruns
         let started = loop.now >= nextStart ? startDue() : 0
+        var changed: [ProbeThreads.Ended] = []
         owner.results.withLock { results in
             results.statistics.begun += UInt64(started)
             results.isIsolated = prober.isIsolated
@@ -86,12 +87,15 @@ final class ProbeScheduler {
             results.statistics.overloaded += prober.overruns - formerOverruns
             for (target, latest) in ended {
                 results.statistics.count(latest.result)
-                results.measurements.record(latest, recent: prober.recent(of: target), of: target)
+                if results.measurements.record(latest, recent: prober.recent(of: target), of: target) { changed.append((target, latest)) }
             }
         }
         if loop.now >= nextReport {
             (lastReport, reportedRevision) = (loop.now, prober.revision)
             owner.report(prober.report(observer: owner.settings.observer, at: now))
+        }
+        for (target, latest) in changed {
+            if let order, let position = ids.position(of: target) { owner.settings.causeChanged?(order.targets[position].1, latest.result) }
         }
         loop.cancel(timer)
         timer = loop.schedule(at: threads.sleep(until: min(nextStart, nextReport), soon: loop.now + startSpacing), tick)

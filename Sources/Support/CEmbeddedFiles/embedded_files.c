@@ -84,6 +84,9 @@ static const unsigned char planned_js[] = {
 static const unsigned char report_js[] = {
 #embed "../../Web/StatusPage/Resources/report.js"
 };
+static const unsigned char timeline_js[] = {
+#embed "../../Web/StatusPage/Resources/timeline.js"
+};
 static const unsigned char silences_js[] = {
 #embed "../../Web/StatusPage/Resources/silences.js"
 };
@@ -132,6 +135,7 @@ static const struct {
     {"planned.js", planned_js, sizeof planned_js},
     {"report.js", report_js, sizeof report_js},
     {"silences.js", silences_js, sizeof silences_js},
+    {"timeline.js", timeline_js, sizeof timeline_js},
     {"target.js", target_js, sizeof target_js},
     {"targets.js", targets_js, sizeof targets_js},
     {"tools.js", tools_js, sizeof tools_js},

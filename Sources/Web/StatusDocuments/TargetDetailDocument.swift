@@ -67,6 +67,8 @@ public struct ProberDocument: Codable, Equatable, Sendable {
     public var recent: [Probe]?
     /// Since the prober's start.
     public var lastFailure: Failure?
+    /// The lines of an error response. Only the command `probe` has them.
+    public var response: [String]?
 
     public struct Probe: Codable, Equatable, Sendable {
         /// `success`, `failure` or `no_result`.
@@ -97,7 +99,7 @@ public struct ProberDocument: Codable, Equatable, Sendable {
     }
 
     enum CodingKeys: String, CodingKey {
-        case name, result, reason, detail, phases, recent
+        case name, result, reason, detail, phases, recent, response
         case lastFailure = "last_failure"
         case ageSeconds = "age_seconds"
         case latencySeconds = "latency_seconds"

@@ -57,8 +57,10 @@ public struct TargetDocument: Codable, Equatable, Sendable {
     public var isUp: Bool?
     /// When `up` last changed; absent while unknown.
     public var since: Timestamp?
-    /// Why it is down, such as `refused` or `status 503`.
+    /// Why it went down, such as `refused` or `status 503`.
     public var reason: String?
+    /// Why it fails now, as `PresentCause.text`; absent when `reason` says it all.
+    public var cause: String?
     public var isFlapping: Bool
     /// Of `unreliable`, `slow`, `partial` and `certificate`; absent when it has none.
     public var warnings: [String]?
@@ -72,7 +74,7 @@ public struct TargetDocument: Codable, Equatable, Sendable {
     /// The keys as written.
     enum CodingKeys: String, CodingKey {
         case name, title, address, probe, module, detail, phases, labels, state, since, reason, warnings, transitions, maintenance
-        case silences
+        case silences, cause
         case isUp = "up"
         case isFlapping = "flapping"
     }
@@ -133,6 +135,8 @@ public struct TargetGroupDocument: Codable, Equatable, Sendable {
     public var reason: String?
     /// Only with `fold=true`, and when it stands for targets with several reasons. The most frequent is first.
     public var reasons: [String]?
+    /// Only with `fold=true`: why most of them fail now, as in `TargetDocument`.
+    public var cause: String?
     /// Only with `fold=true`, and when it stands for fewer than `counts.down`: for how many.
     public var together: Int?
     /// Only with `fold=true`, and when all of them are in the same maintenance.
@@ -145,7 +149,7 @@ public struct TargetGroupDocument: Codable, Equatable, Sendable {
     public var folded: Int { isPutAside ? counts.maintenance : together ?? counts.down }
 
     /// The keys as written.
-    enum CodingKeys: String, CodingKey { case label, value, counts, since, reason, reasons, together, maintenance }
+    enum CodingKeys: String, CodingKey { case label, value, counts, since, reason, reasons, together, cause, maintenance }
 
     public init(
         label: String, value: String, counts: TargetCountsDocument, since: Timestamp? = nil, reason: String? = nil,

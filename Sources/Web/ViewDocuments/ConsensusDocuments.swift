@@ -1,7 +1,7 @@
 import ClusterHealth
 import MetricCatalog
-import RaftCore
-import StatusDocuments
+package import RaftCore
+package import StatusDocuments
 
 extension ToleranceDocument {
     init(_ tolerance: FailureTolerance, members: Membership?) {
@@ -17,7 +17,7 @@ extension ToleranceDocument {
 }
 
 extension ElectionDocument {
-    init(_ cause: ElectionCause) {
+    package init(_ cause: ElectionCause) {
         let reason: String =
             switch cause {
             case .start: "there was no leader when it started"

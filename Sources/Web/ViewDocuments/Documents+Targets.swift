@@ -133,6 +133,11 @@ extension Documents {
             (item.since, item.reason) = (timestamp(outage.since), outage.reasons.first)
             if outage.positions.count < item.counts.down { item.together = outage.positions.count }
             if outage.reasons.count > 1 { item.reasons = outage.reasons }
+            if let first = item.reason, let cause = explainer?.causes() {
+                let seen: [PresentCause] = outage.positions.compactMap { cause(roster.rows[$0].id) }
+                let common: PresentCause? = seen.allSatisfy { $0 == seen.first } ? seen.first : nil
+                item.cause = PresentCause(among: seen.map(\.reason), first: first, own: common)?.text(first: first)
+            }
             return item
         }
     }

@@ -6,6 +6,8 @@ package protocol OwnResults: Sendable {
     /// The recent latency of each target, from one copy of the results.
     func latencies() -> (TargetID) -> Duration?
 
+    /// Why each target's latest probe has failed, from one copy of the results.
+    func causes() -> (TargetID) -> PresentCause?
     /// Which of its checks have no effect, and why; nil when all have one.
     func ignoredChecks(of target: Target) -> String?
 

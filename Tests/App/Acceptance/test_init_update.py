@@ -93,7 +93,7 @@ def test_later_machines_only_join_and_one_that_leaves_is_named(new):
     for name in "abc":
         configuration = new.text(f"{name}/{NODE}/config.yml")
         assert "initial-members" not in configuration and "cluster.join" in configuration and "watch.protect: true" in configuration
-        assert "watch.follow-redirects: true" in configuration
+        assert "watch.follow-redirects: true" in configuration and "events.responses: true" in configuration
     assert re.search(r"36\d\d days left", new.run("certificates", "show", f"setup/c/{NODE}/member.pem"))
 
     new.edit("setup.yml", "  a: a.example\n", "  d: d.example\n")
@@ -171,6 +171,7 @@ def test_a_former_directory_keeps_its_receivers_routes_settings_and_cas(former):
         configuration = former.text(f"{name}/{NODE}/config.yml")
         assert "watch.protect: true" in configuration and "web.yml" in configuration and ("debug" in configuration) == (name == "b")
         assert "follow-redirects" not in configuration and "url-interval" not in configuration, "a takeover changes no verdict"
+        assert "events.responses" not in configuration, "and stores nothing that may be secret"
     assert "up to date" in former.update()
 
 

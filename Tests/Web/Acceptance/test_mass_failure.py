@@ -26,4 +26,7 @@ def test_the_event_counts_its_causes_and_the_headline_links_to_the_common_runboo
     assert (status["targets"]["most_down"], status["headline"]["runbook"]) == (True, "QuorumMostServersDown")
     browser = Browser(cleanup, tmp_path)
     browser.open(f"http://{node.web['a']}/")
-    browser.wait(text("#events"), re.compile(r"5 targets went down: connection refused \(3\), status 503 \(2\)"))
+    browser.wait(text("#events"), re.compile("is down"))
+    browser.value("$('more-events').click()")
+    for address, cause in zip(addresses, ["status 503"] * 2 + ["connection refused"] * 3, strict=True):
+        browser.wait(text("#events"), re.compile(f"{address} is down: {cause}"))

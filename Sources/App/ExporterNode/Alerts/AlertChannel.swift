@@ -1,19 +1,25 @@
 import Alerting
+import ClusterHealth
 import ExporterConfiguration
+import Synchronization
 
 /// Carries out the requests of the node's `Delivery`, each in a task of its own. It decides nothing.
-struct AlertChannel {
+final class AlertChannel: Sendable {
     private let board: DeliveryBoard
     private let clients: [AlertmanagerClient]
+    private let inbox: EventInbox?
+    private let events: Mutex<AlertEvents> = Mutex(AlertEvents())
 
     private static let tick: Duration = .milliseconds(200)
 
-    init(_ settings: NodeConfiguration.Alerts, board: DeliveryBoard) {
+    init(_ settings: NodeConfiguration.Alerts, board: DeliveryBoard, inbox: EventInbox? = nil) {
+        self.inbox = inbox
         self.board = board
         clients = settings.alertmanagers.map { AlertmanagerClient(url: $0, settings: settings, timeout: DeliveryRequest.timeout) }
     }
 
     func run() async {
+        defer { inbox?.add(events.withLock { $0.release(acceptedBefore: .max) }) }
         let (turns, next) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
         await withDiscardingTaskGroup { group in
             group.addTask {
@@ -24,12 +30,13 @@ struct AlertChannel {
             }
             for await _ in turns where !Task.isCancelled {
                 for request in board.with({ $0.requests(at: $1) }) {
-                    group.addTask {
+                    group.addTask { [self] in
                         var client: AlertmanagerClient = clients[request.alertmanager]
                         let outcome: DeliveryOutcome = await client.perform(request.action)
                         guard !Task.isCancelled else { return }
                         board.with { $0.finish(request, outcome, at: $1, wall: SystemClock.wall()) }
                         next.yield()
+                        inbox?.add(events.withLock { $0.events(after: request.action, outcome, at: SystemClock.wall().milliseconds) })
                     }
                 }
             }

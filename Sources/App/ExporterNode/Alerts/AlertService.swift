@@ -34,7 +34,7 @@ struct AlertService: Service {
         if let summary = settings.summary { logger.info("\(summary)") }
         await cancelWhenGracefulShutdown {
             await withDiscardingTaskGroup { group in
-                group.addTask { await AlertChannel(settings, board: board).run() }
+                group.addTask { await AlertChannel(settings, board: board, inbox: driver.events).run() }
                 await followView()
             }
         }
@@ -63,7 +63,9 @@ struct AlertService: Service {
         let probes: OwnProbes.Lookup = watcher.ownProbes
         let successor: NodeID? = board.with { delivery, now in
             delivery.lead(check, at: now) {
-                $0.evaluate(snapshot.view, titles: titles, tolerance: snapshot.status.failureTolerance, probes: probes)
+                $0.evaluate(
+                    snapshot.view, titles: titles, tolerance: snapshot.status.failureTolerance, reports: snapshot.targetReports,
+                    probes: probes)
             }
             return delivery.successor(of: snapshot.status.id, in: snapshot.view, at: now)
         }

@@ -37,7 +37,7 @@ extension NodeDriver {
         }
     }
 
-    /// Handles a member's frame about measurements, and gives every other event to the node.
+    /// Handles a member's frame about measurements or timelines, and gives every other event to the node.
     func route(_ event: NetworkEvent) {
         if case .frame(.measurementRequest(let sequence, let target), let connection) = event {
             guard let member = node.member(on: connection), let measurement = watcher?.measurement(of: target) else { return }
@@ -47,6 +47,8 @@ extension NodeDriver {
             polls[sequence]?.awaited.remove(at: index)
             polls[sequence]?.received[member] = measurement
             if polls[sequence]?.awaited.isEmpty == true { finishPoll(sequence) }
+        } else if case .frame(.timeline(let frame), let connection) = event {
+            if let member = node.member(on: connection) { timelineFrames.continuation.yield((frame, member)) }
         } else {
             perform(.network(event))
         }

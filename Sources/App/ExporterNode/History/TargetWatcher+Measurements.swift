@@ -4,6 +4,7 @@ import MetricCatalog
 import NodeReplica
 package import ProbeRuntime
 import RaftCore
+import StatusDocuments
 import TargetProbes
 package import WireFormat
 
@@ -22,12 +23,16 @@ extension TargetWatcher {
         return measurement
     }
 
+    var presentCauses: (TargetID) -> PresentCause? { { [measurements] id in measurements?.result(of: id)?.presentCause } }
+
     /// The measurements as they are now, for the figures in alerts.
     var ownProbes: OwnProbes.Lookup {
         { [measurements, thresholds = settings.thresholds] id, target in
             guard let measurements, measurements.result(of: id) != nil else { return nil }
             let expiry: WallTime? = measurements.certificateEnd(of: id).map { WallTime(milliseconds: $0 * 1_000) }
-            return OwnProbes(recent: measurements.recent(of: id), certificateExpiry: expiry, thresholds: thresholds(target))
+            return OwnProbes(
+                recent: measurements.recent(of: id), certificateExpiry: expiry, thresholds: thresholds(target),
+                cause: measurements.result(of: id)?.presentCause)
         }
     }
 
@@ -42,6 +47,10 @@ extension TargetWatcher {
             return TargetLatency(target: roster.targets[position].name, duration: result.duration)
         }
     }
+}
+
+extension ProbeResult {
+    var presentCause: PresentCause? { problem.map { PresentCause(reason: $0.label, host: scene?.host) } }
 }
 
 extension TargetTiming {

@@ -92,7 +92,7 @@ extension Node {
         case .operatorReply(let reply): received(reply, from: sender)
         case .joinRequest(let request): received(request, from: sender)
         case .joinReply(let reply): received(reply, from: sender)
-        case .hello, .rejection, .ping, .pong, .measurementRequest, .measurementReply, .padding: break
+        case .hello, .rejection, .ping, .pong, .measurementRequest, .measurementReply, .timeline, .padding: break
         }
     }
 

@@ -80,6 +80,7 @@ struct WireFrame: ProtobufMessage {
     var measurementRequest: WireMeasurementRequest { get { if case .measurementRequest(let value)? = body { value } else { WireMeasurementRequest() } } set { body = .measurementRequest(newValue) } }
     var measurementReply: WireMeasurementReply { get { if case .measurementReply(let value)? = body { value } else { WireMeasurementReply() } } set { body = .measurementReply(newValue) } }
     var padding: [UInt8] { get { if case .padding(let value)? = body { value } else { [] } } set { body = .padding(newValue) } }
+    var timeline: WireTimelineFrame { get { if case .timeline(let value)? = body { value } else { WireTimelineFrame() } } set { body = .timeline(newValue) } }
     var unknownFields: [UInt8] = []
     var body: OneOfBody?
     indirect enum OneOfBody {
@@ -95,6 +96,7 @@ struct WireFrame: ProtobufMessage {
         case measurementRequest(WireMeasurementRequest)
         case measurementReply(WireMeasurementReply)
         case padding([UInt8])
+        case timeline(WireTimelineFrame)
     }
     init() {}
     mutating func read(tag: UInt32, from reader: inout ProtobufReader) throws(MalformedProtobuf) -> Bool {
@@ -111,6 +113,7 @@ struct WireFrame: ProtobufMessage {
             case 322: let earlier = measurementRequest; body = nil; measurementRequest = try reader.message(consume earlier)
             case 330: let earlier = measurementReply; body = nil; measurementReply = try reader.message(consume earlier)
             case 338: padding = try reader.bytes()
+            case 482: let earlier = timeline; body = nil; timeline = try reader.message(consume earlier)
             default: return false
         }
         return true
@@ -128,6 +131,7 @@ struct WireFrame: ProtobufMessage {
         if case .measurementRequest(let value)? = body { writer.tag(322); writer.message(value) }
         if case .measurementReply(let value)? = body { writer.tag(330); writer.message(value) }
         if case .padding(let value)? = body { writer.tag(338); writer.bytes(value) }
+        if case .timeline(let value)? = body { writer.tag(482); writer.message(value) }
     }
 }
 
@@ -3062,5 +3066,27 @@ struct WireObserverReport: ProtobufMessage {
         if observer != 0 { writer.tag(9); writer.fixed64(observer) }
         if !members.isEmpty { writer.tag(18); writer.packed(members) { $0.fixed64($1) } }
         if !observations.isEmpty { writer.tag(26); writer.bytes(observations) }
+    }
+}
+
+struct WireTimelineFrame: ProtobufMessage {
+    var sequence: UInt64 = 0
+    var reply: Bool = false
+    var content: [UInt8] = []
+    var unknownFields: [UInt8] = []
+    init() {}
+    mutating func read(tag: UInt32, from reader: inout ProtobufReader) throws(MalformedProtobuf) -> Bool {
+        switch tag {
+            case 8: sequence = try reader.uint64()
+            case 16: reply = try reader.bool()
+            case 26: content = try reader.bytes()
+            default: return false
+        }
+        return true
+    }
+    func write(to writer: inout ProtobufWriter) {
+        if sequence != 0 { writer.tag(8); writer.uint64(sequence) }
+        if reply != false { writer.tag(16); writer.bool(reply) }
+        if !content.isEmpty { writer.tag(26); writer.bytes(content) }
     }
 }

@@ -21,6 +21,8 @@ public struct ProbeResult: Sendable {
     /// When the first of the certificates that the probe was shown expires, in seconds since 1970. Refused ones count too.
     public var certificateExpiry: Int64?
     public var metrics: (any ProbeMetrics)?
+    /// Of a failure, and of an unscheduled probe that has accepted an error response.
+    public var scene: ProbeScene?
     public var traffic: ProbeTraffic = ProbeTraffic()
     public var endedAt = WallTime(milliseconds: MonotonicClock.wallMilliseconds)
     /// The same on the monotonic clock.

@@ -8,6 +8,7 @@ extension ProbeRun {
         to addresses: [NetworkAddress], port: UInt16, source: NetworkAddress? = nil, then: @escaping (ProbeConnection) -> Void
     ) {
         begin("connect")
+        dialled = speaksToProxy ? nil : addresses.first
         Dialer(run: self, addresses: addresses, port: port, source: source, then: then).dialNext()
     }
 }
@@ -73,6 +74,7 @@ final class Dialer {
         waiting = []
         for other in attempts where other !== socket { other.close() }
         run.hasConnected = true
+        if !run.speaksToProxy { run.dialled = socket.address }
         let connection = ProbeConnection(socket, error: code)
         connection.handle(events) { then(connection) }
     }

@@ -1,5 +1,5 @@
 "use strict";
-// What happened lately, and the tables behind "Raft details".
+// The events that the view has, and the tables behind "Raft details".
 
 const reasons = { refused: "connection refused", closed: "connections closed", silent: "timed out", stopped: "stopped on purpose" };
 
@@ -59,22 +59,6 @@ function eventLines({ events, unwatched, targets }) {
     lines.push({ at: Date.parse(event.at), state: event.event === "blind" ? "gap" : event.event, text: targetEventText(event) });
   }
   return lines.sort((one, other) => other.at - one.at);
-}
-
-/** The latest dozen, newest first. */
-function showEvents(record, now) {
-  const latest = eventLines(record).slice(0, 12);
-  const key = JSON.stringify(latest.map(line => [line.at, line.text, ago(now - line.at)]));
-  $("recent").hidden = latest.length === 0;
-  if ($("events").dataset.key === key) return;
-  $("events").dataset.key = key;
-  $("events").replaceChildren(...latest.map(({ at, state, text }) => {
-    const time = el("time", "", now - at < 86400000 ? clock(at) : day(at));
-    time.dateTime = time.title = new Date(at).toISOString();
-    const item = el("li", "", time, el("span", "what", text), el("span", "quiet", ago(now - at)));
-    item.dataset.state = state;
-    return item;
-  }));
 }
 
 /** Fills the tables, and only while they are open. */

@@ -2,7 +2,7 @@
 // The page of one target or node, at `?target=NAME`. Its banner says why it is down, since when, from where and how often.
 /* global $, el, say, patch, span, ago, moment, plural, milliseconds, sentence, reasonText, phaseText, maintenance, targetStates, stateOf */
 /* global titleOf, warningText, shownLabels, Feed, answer, clusterNow, banner, signs, silence, patience, drawHistory, plannedTime */
-/* global silenceLines */
+/* global silenceLines, showStory */
 /* exported subject, requestSubject */
 
 const subject = new URLSearchParams(location.search).get("target");
@@ -34,6 +34,7 @@ function drawSubject() {
   const slowest = Math.max(0, ...successes.map(probe => probe.seconds));
   patch($("probers"), response.probers.map(prober => proberCard(prober, slowest)));
   drawHistory(response.history, now);
+  showStory(response);
   patch($("facts"), facts(response, now).flatMap(([name, value]) => value ? [el("dt", "quiet", name), el("dd", "", value)] : []));
 }
 
@@ -47,7 +48,7 @@ function verdict({ target, stale, blind, kind, probers, hint, history }, now) {
   const since = target.since && `${moment(target.since, now)} (${span(now - Date.parse(target.since))}).`;
   // A target's `since` ignores maintenance and flapping.
   const lead = kind === "node" ? "Since" : target.up ? "Up since" : "Down since";
-  const cause = blind && kind === "target" ? "too few probers are ready" : reasonText(target.reason) || target.detail;
+  const cause = blind && kind === "target" ? "too few probers are ready" : target.cause || reasonText(target.reason) || target.detail;
   const predicate = stateOf(target) === "warning" ? `up, ${word}` : word;
   const outages = history?.windows.map(({ uptime }) => uptime.outages);
   return [

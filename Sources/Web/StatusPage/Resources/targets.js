@@ -133,7 +133,8 @@ function showTarget(row, target, now) {
 }
 
 /** The majority's reason and this node's detail, which often has the same words. */
-function causeText({ reason, detail: whole, address }) {
+function causeText({ reason, cause, detail: whole, address }) {
+  if (cause) return sentence(cause);
   // It starts with the IP address that failed, which is news only for a host name.
   const detail = whole?.replace(/^([\d.]+|[\da-f]*:[\da-f:]+): /, (start, ip) => address.includes(ip) ? "" : start);
   const text = reasonText(reason);
@@ -171,7 +172,7 @@ function groupRow({ label, value }, state) {
 function showGroup(row, group, state, now) {
   const { total } = group.counts;
   const count = foldedCount(group);
-  const reasons = group.reasons ?? (group.reason ? [group.reason] : []);
+  const reasons = group.cause ? [group.cause] : group.reasons ?? (group.reason ? [group.reason] : []);
   row.item.dataset.level = targetStates[state].level;
   say(row.name, `${group.label} ${group.value}`);
   say(row.state, `${count === total ? `all ${number(total)}` : `${number(count)} of ${number(total)}`} ${targetStates[state].word}`);

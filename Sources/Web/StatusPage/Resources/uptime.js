@@ -1,6 +1,6 @@
 "use strict";
 // The history on a target's page: uptime, a bar for each day, and the latest outages.
-/* global $, el, say, patch, span, moment, plural, sentence, reasonText, followArrows */
+/* global $, el, say, patch, span, moment, plural, sentence, reasonText, followArrows, outageLink */
 /* exported drawHistory */
 
 const windowNames = { "24h": "24 hours", "7d": "7 days", "30d": "30 days", "90d": "90 days" };
@@ -26,7 +26,8 @@ function drawHistory(record, now) {
   patch($("days"), record.days.map((one, at) => dayBar(one, at === record.days.length - 1)));
   describeDay($("days").querySelector(":hover") || $("days").querySelector("[tabindex='0']"));
   patch($("outages"), record.outages.length === 0 ? [el("li", "quiet", "None recorded.")] : record.outages.map(outage => el("li", "",
-    el("time", "", moment(outage.start, now)), el("span", "what", outage.reason ? sentence(reasonText(outage.reason)) : ""),
+    outageLink(outage, el("time", "", moment(outage.start, now))),
+    el("span", "what", outage.reason ? sentence(reasonText(outage.reason)) : ""),
     el("span", "state", `${span(1000 * outage.down_seconds)}${outage.end ? "" : ", ongoing"}`))));
 }
 

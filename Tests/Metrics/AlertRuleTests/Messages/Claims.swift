@@ -101,7 +101,7 @@ struct Claims {
             expect(match.1.split(separator: ", ").allSatisfy { label in firing.allSatisfy { has($0, label) } })
         } else if let match = line.wholeMatch(of: #/(\d+) of \d+ targets (?:is|are) still down/#) {
             expect(Int(match.1) ?? 0 > 0)
-        } else if !["A common cause is likely", "Reasons: ", "All targets are up"].contains(where: line.hasPrefix) {
+        } else if !["A common cause is likely", "First causes: ", "All targets are up"].contains(where: line.hasPrefix) {
             try read(ending: line)
         }
     }

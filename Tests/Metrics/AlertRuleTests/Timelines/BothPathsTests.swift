@@ -187,7 +187,11 @@ struct BothPathsTests {
                 let expected = (firing[seconds] ?? []).filter { $0.name == name }.map { alert in
                     let own: [String] = ["cause", "down_since", "failed_group", "failed_group_size", "failed_group_all"]
                     var texts = values(alert.annotations, without: own + (name == .mostServersDown ? ["description"] : []))
-                    if name == .serverDown { texts["external_labels"] = "" }
+                    if name == .serverDown {
+                        texts["external_labels"] = ""
+                        // Only the cluster knows the present cause.
+                        texts["description"]? += "\nThis was the first cause. The status page has the present one."
+                    }
                     return [
                         "exp_labels": values(alert.labels, without: ["alertname"] + Self.ownLabels(of: alert)), "exp_annotations": texts,
                     ]

@@ -97,7 +97,8 @@ struct NotificationTextTests {
         Notification(
             alert: "QuorumServerDown",
             labels: "cluster: \(cluster), member: \(member), address: '\(member):22', rack: r1, reason: \(reason), "
-                + "since: \(onset), incident: \(onset)", summary: "\(member) at \(member):22 is down: \(why)", description: advice)
+                + "since: \(onset), incident: \(onset)", summary: "\(member) at \(member):22 is down: \(why)",
+            description: advice + "\nThis was the first cause. The status page has the present one.")
     }
 
     private static let onset = "1970-01-01 00:01:40 UTC"
@@ -168,7 +169,7 @@ struct NotificationTextTests {
         Notification(
             alert: "QuorumMostServersDown", labels: "cluster: dark, incident: \(onset)", summary: "3 of 4 targets of cluster dark are down",
             description: "A common cause is likely: a shared uplink of the probers, power, or DNS.\n"
-                + "Reasons: refused (3). Some of them: r1-1, r1-2, r1-3."),
+                + "First causes: refused (3). Some of them: r1-1, r1-2, r1-3."),
         targetDown("dark", "r1-1", "refused", "connection refused", "Start the service."),
         targetDown("dark", "r1-2", "refused", "connection refused", "Start the service."),
         targetDown("dark", "r1-3", "refused", "connection refused", "Start the service."),

@@ -1,0 +1,60 @@
+import ClusterHealth
+import EventRecord
+import Foundation
+import MetricsServer
+import NodeReplica
+import RaftCore
+
+/// Records each command that has changed something, or may have. Every route but a `GET` counts, so a new command cannot be forgotten.
+struct CommandEvents: Sendable {
+    let admin: AdminRoutes
+    let member: String
+
+    /// A route that is missing here is recorded by its method and path.
+    private static let words: [String: String] = [
+        "POST members": "added", "DELETE members": "removed", "POST members/replace": "replaced", "POST members/promote": "promoted",
+        "POST members/demote": "demoted", "POST members/maintenance": "maintenance started",
+        "DELETE members/maintenance": "maintenance ended",
+        "POST maintenance/planned": "maintenance planned", "DELETE maintenance/planned": "planned maintenance cancelled",
+        "POST leadership": "leadership transferred", "POST alerts/test": "test alert sent", "POST alerts/silences": "silenced",
+        "DELETE alerts/silences": "silence ended", "POST targets": "target list applied", "DELETE targets/sources": "source dropped",
+        "POST notices": "notice added", "DELETE notices": "notice ended", "POST /-/reload": "reload requested",
+    ]
+    private static let maximumUserScalars: Int = 64
+
+    /// - Parameter isTrusted: whether only operators reach the route, so that the client may say who its user is.
+    func recording(_ route: Route, isTrusted: Bool = true) -> Route {
+        guard route.method != .get, let inbox = admin.driver.events else { return route }
+        let command: String = "\(route.method.rawValue) \(route.path.trimmingPrefix("/api/v1/"))"
+        return Route(route.method, route.path, label: route.label, admission: route.admission) { request in
+            // Before the command, which may remove its subject.
+            let (subjects, time): ([String], Int64) = (isTrusted ? subjects(of: request) : [], SystemClock.wall().milliseconds)
+            let response: WebResponse = try await route.handler(request)
+            let isDryRun: Bool = command == "POST targets" && request.queryValue("dry-run") == "true"
+            guard response.status == 200 || response.status == 504, !isDryRun else { return response }
+            let user: String = isTrusted ? Self.user(of: request) : "a web client"
+            let reason: String? = isTrusted ? ["reason", "text", "source"].lazy.compactMap(request.queryValue).first : nil
+            let doubt: String = response.status == 504 ? ", with an unknown outcome" : ""
+            let summary: String = "\(Self.words[command] ?? command) by \(user) on \(member)\(doubt)" + (reason.map { ": \"\($0)\"" } ?? "")
+            inbox.add([RecordedEvent(.command, of: subjects, summary, fields: ["user": user], at: time)])
+            return response
+        }
+    }
+
+    private static func user(of request: WebRequest) -> String {
+        let name: String = request.header("X-Quorum-User")?.removingPercentEncoding ?? request.queryValue("author") ?? ""
+        return name.isEmpty ? "an unnamed user" : String(name.unicodeScalars.prefix(maximumUserScalars))
+    }
+
+    private func subjects(of request: WebRequest) -> [String] {
+        if request.queryValue("all") == "true" {
+            let roster: Roster = admin.driver.snapshot.view.roster
+            return zip(roster.rows, roster.targets).filter { row, _ in row.isUp == false }.map { $1.name }
+        }
+        return switch admin.maintained(request) {
+        case .success(.member(let member)): [member.name]
+        case .success(.targets(let names, _)): names
+        case .failure: [request.queryValue("member") ?? request.queryValue("to")].compactMap(\.self)
+        }
+    }
+}

@@ -1,0 +1,35 @@
+import EventRecord
+import Logging
+
+/// Writes events to the log. Each kind has a rate limit of its own, so that failing probes hide no command.
+struct EventLog {
+    private let logger: Logger
+    private var limits: [RecordedEvent.Kind: RateLimit] = [:]
+    private var omitted: [String: Int] = [:]
+
+    private static let allowance: RateLimit = RateLimit(burst: 50, thenEveryMilliseconds: 1_000)
+
+    init(_ logger: Logger) { self.logger = logger }
+
+    /// - Parameter now: milliseconds of a clock that never goes back.
+    mutating func write(_ event: RecordedEvent, at now: Int64) {
+        // `FindingBoard` and the node's own lines have told these.
+        guard event.kind != .finding, event.kind != .node else { return }
+        guard limits[event.kind, default: Self.allowance].admits(at: now) else {
+            return omitted[event.kind.rawValue, default: 0] += max(1, event.count)
+        }
+        var fields: Logger.Metadata = event.fields
+        fields["event"] = event.kind.rawValue
+        if event.count > 0 { fields["names"] = event.subjects.joined(separator: ",") }
+        if event.count > 1 { fields["count"] = "\(event.count)" }
+        logger.info(event.summary + event.detail, metadata: fields)
+    }
+
+    mutating func reportOmitted() {
+        for (kind, count) in exchange(&omitted, with: [:]).sorted(by: { $0.key < $1.key }) {
+            logger.info(
+                "the rate limit has left events out of this log; 'quorum-exporter events' shows them",
+                metadata: ["event": kind, "omitted": "\(count)"])
+        }
+    }
+}

@@ -1,0 +1,85 @@
+import ClusterHealth
+import EventRecord
+import ExporterConfiguration
+import HealthProbes
+import RaftCore
+import StatusDocuments
+import Synchronization
+
+/// Uses the record's file on a thread of its own, so that a hung disk holds up nobody for long.
+final class RecordDisk: Sendable {
+    private let member: String
+    private let lane: BlockingLane = BlockingLane(name: "events", timeout: .milliseconds(1_500))
+    /// Only the lane takes this lock.
+    private let file: Mutex<RecordFile>
+    private let state: Mutex<State> = Mutex(State())
+
+    private struct State {
+        var rows: [EventRow] = []
+        var bytes: Int = 0
+        /// Events that the record will never have. It says so once it can be written again.
+        var lost: Int = 0
+        var problem: String?
+    }
+
+    private static let maximumQueuedBytes: Int = 8 << 20
+    private static let hangsAfter: Duration = .seconds(30)
+    /// A caller waits for its turn so many times for 20 ms.
+    private static let maximumAttempts: Int = 40
+
+    init(_ settings: NodeConfiguration.Events, directory: String, member: String) {
+        self.member = member
+        file = Mutex(
+            RecordFile(
+                directory: directory, retentionMilliseconds: settings.retention.wholeNanoseconds / 1_000_000,
+                maximumBytes: Int64(settings.maximumMebibytes) << 20))
+    }
+
+    var problem: String? { state.withLock(\.problem) }
+    var hasQueuedRows: Bool { state.withLock { !$0.rows.isEmpty } }
+
+    func enqueue(_ rows: [EventRow], lost: Int) {
+        state.withLock { state in
+            state.lost += lost
+            guard state.bytes < Self.maximumQueuedBytes else { return state.lost += Self.events(in: rows) }
+            state.rows += rows
+            state.bytes += rows.reduce(0) { $0 + $1.bytes }
+        }
+    }
+
+    /// Writes the queued rows, and then runs `body`. So readers see the latest events, and cannot keep them from being written.
+    ///
+    /// - Returns: nil if the disk is too slow or too busy.
+    @discardableResult
+    func flush<Value: Sendable>(then body: @escaping @Sendable (inout RecordFile) -> Value) async -> Value? {
+        for _ in 0..<Self.maximumAttempts {
+            switch await lane.run({ self.work(body) }) {
+            case .returned(let value, _): return value
+            case .timedOut: return nil
+            case .occupied(let since) where since > Self.hangsAfter:
+                state.withLock { $0.problem = "the disk does not finish a write to the record" }
+                return nil
+            case .occupied: do { try await Task.sleep(for: .milliseconds(20)) } catch { return nil }
+            }
+        }
+        return nil
+    }
+
+    private func work<Value: Sendable>(_ body: @Sendable (inout RecordFile) -> Value) -> Value {
+        let taken: State = state.withLock { exchange(&$0, with: State(problem: $0.problem)) }
+        let now: Int64 = SystemClock.wall().milliseconds
+        let gap: [RecordedEvent] =
+            taken.lost == 0
+            ? [] : [RecordedEvent(.gap, "node \(member) could not record \(Words.number(taken.lost)) of its earlier events", at: now)]
+        let (isWritten, value, problem): (Bool, Value, String?) = file.withLock { file in
+            (file.write(taken.rows + EventRow.rows(of: gap), now: now), body(&file), file.problem)
+        }
+        state.withLock { state in
+            state.problem = problem
+            if !isWritten { state.lost += taken.lost + Self.events(in: taken.rows) }
+        }
+        return value
+    }
+
+    private static func events(in rows: [EventRow]) -> Int { rows.reduce(0) { $0 + max(1, $1.event.count) } }
+}

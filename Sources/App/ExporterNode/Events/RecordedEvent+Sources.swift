@@ -1,0 +1,68 @@
+import ClusterHealth
+import EventRecord
+import MetricCatalog
+import NameResolution
+import ProbeHTTP
+import ProbeRuntime
+import StatusDocuments
+
+// The words for what a node's parts report.
+extension RecordedEvent {
+    init(_ result: ProbeResult, of target: String) {
+        let time: Int64 = result.endedAt.milliseconds
+        guard let problem = result.problem else {
+            let address: String? = result.address?.description
+            self.init(
+                .probeSucceeded, of: [target], "probe succeeded", detail: address.map { " at \($0)" } ?? "", fields: ["address": address],
+                at: time)
+            return
+        }
+        let (address, host, phase): (String?, String?, String?) = (
+            result.scene?.address?.description, result.scene?.host, result.phases.last?.name
+        )
+        let (step, preposition): (String, String) = Self.words(for: problem, in: phase)
+        // Other details can quote the target, which must not reach the log.
+        let parts: [String?] = [
+            address.map { " \(preposition) \($0)" },
+            problem.kind == .certificate ? ": \(result.detail)" : host.map { ", after a redirect to \($0)" },
+        ]
+        self.init(
+            .probeFailed, of: [target], Words.failure(problem.label) + step, detail: parts.compactMap(\.self).joined(),
+            fields: ["reason": problem.label, "address": address, "phase": phase, "host": host], at: time)
+        response = result.scene?.response?.lines.map(\.printable)
+    }
+
+    /// The phase, where the cause does not imply it, and the word before the address.
+    private static func words(for problem: TargetProblem, in phase: String?) -> (step: String, preposition: String) {
+        if problem.kind == .status { return ("", "from") }
+        if problem.kind == .refused { return ("", "by") }
+        guard problem.kind == .silent || problem.kind == .closed, let phase else { return ("", "at") }
+        return switch phase {
+        case "connect": (" while connecting", "to")
+        case "tls": (" in the TLS handshake", "with")
+        case "processing": (" while waiting for the response", "from")
+        case "transfer": (" while reading the body", "from")
+        default: (" in the \(phase) phase", "at")
+        }
+    }
+
+    /// Nil for a suspicion, because most are over in a moment, and for a member's first report.
+    init?(_ transition: ClusterHealthView.Transition) {
+        let isRoutine: Bool = transition.to == .up && (transition.from == .suspect || transition.from == .unknown)
+        guard transition.to != .suspect, !isRoutine else { return nil }
+        let reason: String? = transition.reason?.label
+        let (kind, summary): (Kind, String) =
+            switch transition.to {
+            case .up: (.up, transition.from == .maintenance ? "up, and out of maintenance" : "up")
+            case .down: (.down, "down" + (reason.map { ": \(Words.failure($0))" } ?? ""))
+            case .maintenance: (.maintenance, "in maintenance")
+            case .degraded, .suspect, .unknown: (.state, transition.to.label)
+            }
+        self.init(kind, of: [transition.name], summary, fields: ["reason": reason], at: transition.wallTime.milliseconds)
+    }
+
+    init(_ gap: Unwatched) {
+        let span: String = Words.span(seconds: Double(gap.milliseconds) / 1_000)
+        self.init(.gap, "monitoring resumed, after \(span) without a quorum", at: gap.to.milliseconds)
+    }
+}

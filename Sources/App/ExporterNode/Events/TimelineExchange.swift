@@ -1,0 +1,123 @@
+import ClusterHealth
+import EventRecord
+import Foundation
+import Lifecycle
+import Logging
+import NodeReplica
+import RaftCore
+import WireFormat
+
+/// Asks the other members for their events, and replies to them. It needs no leader.
+///
+/// Its frames share the links with Raft, and anybody who reaches a web port can cause them. So their size and their rate are capped.
+actor TimelineExchange: Service {
+    private let driver: NodeDriver
+    /// Nil on a node that records nothing.
+    private let recorder: EventRecorder?
+    private let logger: Logger
+    /// By their sequence numbers.
+    private var awaited: [UInt64: (peer: NodeID, reply: AsyncStream<[UInt8]>.Continuation)] = [:]
+    private var repliesInFlight: Int = 0
+    /// Both count KiB, for all peers together: 32 at once, and 25 a second.
+    private var requestLimit: RateLimit = RateLimit(burst: 32, thenEveryMilliseconds: 40)
+    private var replyLimit: RateLimit = RateLimit(burst: 32, thenEveryMilliseconds: 40)
+
+    /// The status page waits for 3 s.
+    private static let replyTimeout: Duration = .seconds(2)
+    private static let maximumWaitMilliseconds: Int64 = 700
+    private static let maximumRepliesInFlight: Int = 8
+
+    init(driver: NodeDriver, recorder: EventRecorder?, logger: Logger) {
+        self.driver = driver
+        self.recorder = recorder
+        self.logger = logger
+    }
+
+    func run() async throws {
+        await cancelWhenGracefulShutdown { [self] in
+            await withDiscardingTaskGroup { group in
+                for await (frame, peer) in driver.timelineFrames.stream {
+                    guard await takes(frame, from: peer) else { continue }
+                    group.addTask { await self.reply(to: frame, of: peer) }
+                }
+            }
+        }
+    }
+
+    /// The page of each member. Only this node's own has error responses.
+    func pages(_ query: EventQuery, ownName: String) async -> [(node: String, page: EventPage)] {
+        let snapshot: ReplicaSnapshot = driver.snapshot
+        return await withTaskGroup(of: (node: String, page: EventPage).self) { group in
+            group.addTask { (ownName, await self.ownPage(query)) }
+            for member in snapshot.status.membership?.members ?? [] where member.id != snapshot.status.id {
+                group.addTask { (member.name, await self.page(query, of: member.id, snapshot)) }
+            }
+            var pages: [(node: String, page: EventPage)] = []
+            for await page in group { pages.append(page) }
+            return pages
+        }
+    }
+
+    private func ownPage(_ query: EventQuery) async -> EventPage {
+        await recorder?.page(query, names: query.names(in: driver.snapshot.view.roster)) ?? EventPage(absence: .noRecord)
+    }
+
+    private func page(_ query: EventQuery, of peer: NodeID, _ snapshot: ReplicaSnapshot) async -> EventPage {
+        guard snapshot.peers[peer]?.isUp == true else { return EventPage(absence: .silent) }
+        // An earlier version skips the frame. It is asked all the same, because without a quorum its known version may be out of date.
+        let isOld: Bool = snapshot.view.rows[peer]?.sample.map { $0.version.starts(with: #/0\.[0-4]\./#) } ?? false
+        // Random, so that a late reply to this node's former process matches nothing.
+        let sequence: UInt64 = UInt64.random(in: 0 ... .max)
+        let (replies, reply) = AsyncStream.makeStream(of: [UInt8].self, bufferingPolicy: .bufferingOldest(1))
+        defer { awaited[sequence] = nil }
+        do {
+            let content: [UInt8] = Array(try JSONEncoder().encode(query))
+            guard let wait = Self.reserve(content, in: &requestLimit) else { return EventPage(absence: .busy) }
+            try await Task.sleep(for: wait)
+            awaited[sequence] = (peer, reply)
+            await driver.send(TimelineFrame(sequence: sequence, isReply: false, content: content), to: peer)
+            let timeout: Task<Void, any Error> = Task {
+                try await Task.sleep(for: isOld ? Self.replyTimeout / 4 : Self.replyTimeout)
+                reply.finish()
+            }
+            defer { timeout.cancel() }
+            for await packed in replies { return packed.isEmpty ? EventPage(absence: .busy) : try EventPage(packed: packed) }
+        } catch {
+            logger.debug("got no events from node \(peer): \(error)")
+        }
+        return EventPage(absence: isOld ? .tooOld : .silent)
+    }
+
+    /// - Returns: whether the frame is a request that has got a place among the replies in flight.
+    private func takes(_ frame: TimelineFrame, from peer: NodeID) async -> Bool {
+        if frame.isReply {
+            if let request = awaited[frame.sequence], request.peer == peer { request.reply.yield(frame.content) }
+            return false
+        }
+        guard repliesInFlight < Self.maximumRepliesInFlight else {
+            await driver.send(TimelineFrame(sequence: frame.sequence, isReply: true, content: []), to: peer)
+            return false
+        }
+        repliesInFlight += 1
+        return true
+    }
+
+    private func reply(to request: TimelineFrame, of peer: NodeID) async {
+        defer { repliesInFlight -= 1 }
+        do {
+            let content: [UInt8] = try await ownPage(JSONDecoder().decode(EventQuery.self, from: Data(request.content))).packed()
+            let wait: Duration? = Self.reserve(content, in: &replyLimit)
+            try await Task.sleep(for: wait ?? .zero)
+            await driver.send(TimelineFrame(sequence: request.sequence, isReply: true, content: wait == nil ? [] : content), to: peer)
+        } catch {
+            logger.debug("sends no events to node \(peer): \(error)")
+        }
+    }
+
+    /// - Returns: how long these bytes have to wait; nil if they may not be sent.
+    private static func reserve(_ content: [UInt8], in limit: inout RateLimit) -> Duration? {
+        guard content.count <= TimelineFrame.maximumBytes else { return nil }
+        let units: Int = content.count / 1_024 + 1
+        return limit.reserve(units, waitingAtMost: maximumWaitMilliseconds, at: SystemClock.steadyMilliseconds).map { .milliseconds($0) }
+    }
+}

@@ -1,0 +1,82 @@
+import ClusterHealth
+import EventRecord
+import MetricsServer
+import NodeReplica
+import RaftCore
+import Redaction
+import StatusDocuments
+import ViewDocuments
+
+/// Serves the merged timeline.
+struct TimelineRoute: Sendable {
+    let web: WebRoutes
+    let exchange: TimelineExchange
+    /// The value of `--events.responses`.
+    let keepsResponses: Bool
+
+    private struct BadRequest: Error {
+        let text: String
+    }
+
+    /// The query travels to every peer.
+    private static let maximumQueryBytes: Int = 2_560
+
+    var route: Route { Route(.get, "/api/v1/timeline") { try await respond(to: $0, withResponses: false) } }
+    /// A path of its own, so that no parameter can make the web port show a response.
+    var adminRoute: Route { Route(.get, "/api/v1/timeline/responses") { try await respond(to: $0, withResponses: true) } }
+
+    private func respond(to request: WebRequest, withResponses: Bool) async throws -> WebResponse {
+        let view: ClusterHealthView = web.driver.snapshot.view
+        let titles: TargetTitles = web.documents.titleCache.titles(of: view.roster)
+        var (query, advice): (EventQuery, String?) = (EventQuery(), nil)
+        do throws(BadRequest) {
+            query = try Self.query(request)
+            if let text = query.subject, !view.rows.contains(where: { $1.name == text }) {
+                let meant: [Int] = titles.positions(meantBy: text)
+                if let ambiguity = titles.ambiguity(of: text, meant) { throw BadRequest(text: ambiguity) }
+                query.subject = meant.first.map { view.roster.targets[$0].name } ?? text
+                if meant.isEmpty { advice = "No target or node is called \"\(Redaction.text(text))\" now; \(titles.advice(for: text))" }
+            }
+        } catch {
+            return try web.json(ErrorDocument(error: "bad_request", message: error.text), status: 400)
+        }
+        var pages: [(node: String, page: EventPage)] = await exchange.pages(query, ownName: web.documents.own.name)
+        for node in pages.indices where !withResponses {
+            for position in pages[node].page.events.indices { pages[node].page.events[position].response = nil }
+        }
+        var document: TimelineDocument = Timeline(pages).document(isOfOneSubject: query.subject != nil) {
+            Redaction.text(titles.title(of: $0))
+        }
+        if withResponses, !keepsResponses { document.note = "This node runs without --events.responses, so it keeps no new responses." }
+        if query.names(in: view.roster)?.isEmpty == true { document.note = "No target has these labels now." }
+        if let advice, document.events.allSatisfy({ $0.names.isEmpty }) { document.note = advice }
+        return try web.json(document)
+    }
+
+    private static func query(_ request: WebRequest) throws(BadRequest) -> EventQuery {
+        guard request.query.reduce(0, { $0 + $1.name.utf8.count + $1.value.utf8.count }) <= maximumQueryBytes else {
+            throw BadRequest(text: "the query is too long; allowed are \(maximumQueryBytes) bytes")
+        }
+        var query: EventQuery = EventQuery()
+        for (name, value) in request.query {
+            switch name {
+            case "target":
+                guard !value.isEmpty else { throw BadRequest(text: "target is empty") }
+                query.subject = value
+            case "label":
+                let parts: [String] = value.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false).map { String($0) }
+                guard parts.count == 2, !parts[0].isEmpty else {
+                    throw BadRequest(text: "label is \"\(value)\"; allowed is name:value, such as rack:r7")
+                }
+                query.labels.append(parts)
+            case "since", "until":
+                guard let time = Timestamp(value) else {
+                    throw BadRequest(text: "\(name) is \"\(value)\"; allowed is a time such as 2027-03-01T02:00:00Z")
+                }
+                if name == "since" { query.since = time.milliseconds } else { query.until = time.milliseconds }
+            default: break
+            }
+        }
+        return query
+    }
+}

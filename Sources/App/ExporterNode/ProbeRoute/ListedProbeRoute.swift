@@ -1,0 +1,36 @@
+import ClusterHealth
+import MetricsServer
+import NodeReplica
+import ProbeRuntime
+import Redaction
+import TargetProbes
+import ViewDocuments
+
+/// Probes a listed target once, for `probe --target`. The node does it, because it has the modules, their secrets and its own network.
+///
+/// Only for the admin socket, because the report has the error response.
+struct ListedProbeRoute: Sendable {
+    let admin: AdminRoutes
+    let settings: ProbeLoop.Settings
+
+    var route: Route { Route(.get, "/api/v1/probe", handler: probe) }
+
+    private func probe(_ request: WebRequest) async throws -> WebResponse {
+        let (roster, name): (Roster, String) = (admin.driver.snapshot.view.roster, request.queryValue("target") ?? "")
+        let titles: TargetTitles = TargetTitles(roster.targets)
+        let meant: [Int] = titles.positions(meantBy: name)
+        guard meant.count == 1 else {
+            let message: String = titles.ambiguity(of: name, meant) ?? "no target is called \"\(name)\"; \(titles.advice(for: name))"
+            return try admin.refused(admin.refusal(404, "not_found", message))
+        }
+        let target: Target = roster.hasWaitingChecks ? roster.targets[meant[0]].withoutChecks : roster.targets[meant[0]]
+        var own: ProbeSettings = settings.probes
+        own.keepsErrorResponses = true
+        let probes: OneOffProbes = OneOffProbes(own)
+        let result: ProbeResult = await request.cancellingOnHangUp {
+            await probes.run(target, modules: admin.modules.current, defaults: settings.timing)
+        }
+        await onOwnThread(probes.stop)
+        return try admin.json(ProbeReport(result, of: target))
+    }
+}

@@ -1,0 +1,39 @@
+package import ClusterHealth
+import NameResolution
+import ProbeHTTP
+import ProbeKinds
+package import ProbeRuntime
+import Redaction
+package import StatusDocuments
+import ViewDocuments
+import WatchList
+import WireFormat
+
+/// All that the command `probe` prints, whether it has probed by itself or has asked a node to.
+package struct ProbeReport: Codable, Sendable {
+    /// As the API gives a prober's result, under the target's address.
+    package private(set) var document: ProberDocument
+    /// Each has a name and a value.
+    package private(set) var rows: [[String]]
+    /// The verdict, its detail and the error response.
+    package let conclusion: [String]
+
+    package init(_ result: ProbeResult, of target: Target) {
+        document = ProberDocument(name: Redaction.text(target.address), TargetMeasurement(result, isFresh: true))
+        document.response = result.scene?.response?.lines.map(\.printable)
+        rows = [["target", document.name], ["module", target.builtInModule ?? target.module]]
+        if let address = result.address { rows.append(["address", address.description]) }
+        if let expiry = result.certificateExpiry { rows.append(["certificate", "expires \(Timestamp(milliseconds: expiry * 1_000))"]) }
+        let phases: [ProbePhase] = result.phases.isEmpty ? [] : result.phases + [ProbePhase(name: "total", duration: result.duration)]
+        rows += phases.map { [$0.name, "\(($0.duration / .microseconds(100)).rounded() / 10) ms"] }
+        let verdict: String =
+            switch result.outcome {
+            case .success: "up"
+            case .failure(let problem): "down: \(problem.label)"
+            case .noResult: "no result"
+            }
+        // The verdict stays at the end, where scripts find it. The bar keeps a response from passing for it.
+        let response: [String] = document.response.map { $0.map { $0.isEmpty ? "|" : "| \($0)" } + [""] } ?? []
+        conclusion = response + [verdict] + (result.detail.isEmpty ? [] : [result.detail])
+    }
+}

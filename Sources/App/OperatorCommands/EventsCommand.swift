@@ -1,0 +1,83 @@
+public import CommandParsing
+import DocumentFiles
+import FoundationEssentials
+import MaintenanceCalendar
+import RaftCore
+import StatusDocuments
+
+/// `quorum-exporter events`.
+public struct EventsCommand: ParsableCommand {
+    public static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "events", abstract: "Shows what happened: what each prober saw, verdicts, alerts and commands.",
+        discussion: """
+            Merges the records of all nodes that respond, and needs no quorum. A time is a duration before now, such as 12h, or 03:00, \
+            2027-03-01, "2027-03-01 03:00" or RFC 3339. Local time is that of this machine, or of TZ.
+            """)
+
+    @Option(help: ArgumentHelp("Only this target or node. A removed target needs its exact name.", valueName: "name")) var target: String?
+    @Option(help: ArgumentHelp("Only targets that have this label now. Can be repeated.", valueName: "name=value")) var label: [String] = []
+    @Option(help: ArgumentHelp("The start. The default is 24 hours before the end.", valueName: "time")) var since: String?
+    @Option(help: ArgumentHelp("The end. The default is now.", valueName: "time")) var until: String?
+    @Option(help: ArgumentHelp("The most events to show; the newest are kept.", valueName: "number")) var limit: Int = 1_000
+    @Flag(name: "responses", help: "Also shows the error responses that this node has kept. Needs its admin socket.") var showsResponses:
+        Bool = false
+    @OptionGroup var source: DocumentSource
+    @OptionGroup var output: OutputOptions
+
+    private static let maximumLimit: Int = 100_000
+    private static let maximumRequests: Int = 2_000
+
+    public init() {}
+
+    public func validate() throws {
+        _ = try label.map(WatchCommand.label)
+        _ = try period()
+        guard (1...Self.maximumLimit).contains(limit) else {
+            throw ValidationError("--limit: \(limit) is not from 1 to \(Self.maximumLimit)")
+        }
+        if showsResponses, source.web.url != nil {
+            throw ValidationError("--responses needs the node's admin socket, so it excludes --url")
+        }
+    }
+
+    public func run() throws {
+        let (start, end): (Timestamp, Timestamp?) = try period()
+        var timeline: TimelineDocument = try page(from: start, to: end)
+        for _ in 1..<Self.maximumRequests {
+            guard let older = timeline.older, timeline.events.count < limit else { break }
+            let next: TimelineDocument = try page(from: start, to: older)
+            (timeline.events, timeline.older) = (next.events + timeline.events, next.older)
+            timeline.missing += next.missing.filter { [known = timeline.missing] in !known.contains($0) }
+        }
+        if let cut = timeline.events.dropLast(limit).last {
+            (timeline.events, timeline.older) = (timeline.events.suffix(limit), Timestamp(milliseconds: cut.at.milliseconds + 1))
+        }
+        try output.write(timeline, or: TimelineText.lines(timeline))
+    }
+
+    private func page(from start: Timestamp, to end: Timestamp?) throws -> TimelineDocument {
+        let labels: [(name: String, value: String?)] = try label.map { ("label", try WatchCommand.label($0)) }
+        let query: String = Administration.query([("target", target), ("since", start.description), ("until", end?.description)] + labels)
+        return try source.get(TimelineDocument.self, "/api/v1/timeline" + (showsResponses ? "/responses" : "") + query)
+    }
+
+    private func period() throws -> (start: Timestamp, end: Timestamp?) {
+        let now: Int64 = SystemCalls.wallMilliseconds()
+        let end: Timestamp? = try until.map { try Self.time($0, of: "--until", now: now) }
+        let start: Timestamp =
+            try since.map { try Self.time($0, of: "--since", now: now) } ?? Timestamp(milliseconds: (end?.milliseconds ?? now) - 86_400_000)
+        if let end, end <= start { throw ValidationError("--since is not before --until") }
+        return (start, end)
+    }
+
+    private static func time(_ text: String, of flag: String, now: Int64) throws -> Timestamp {
+        if let exact = Timestamp(text) { return exact }
+        if let ago = DurationText.parse(text) { return Timestamp(milliseconds: now - Int64(min(ago / .milliseconds(1), Double(now)))) }
+        do throws(StartTime.Refusal) {
+            let zone: ZoneRules? = ZoneRules.local(environment: ProcessInfo.processInfo.environment)
+            return Timestamp(milliseconds: try StartTime.parsePast(text, zone: zone, now: now / 1_000) * 1_000)
+        } catch {
+            throw ValidationError("\(flag): \(text.quoted) is no duration such as 12h, and \(error.text)")
+        }
+    }
+}

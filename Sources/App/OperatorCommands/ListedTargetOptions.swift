@@ -1,0 +1,24 @@
+package import CommandParsing
+
+/// The part of `probe` that asks a node.
+package struct ListedTargetOptions: ParsableArguments {
+    @Option(
+        name: "target", help: ArgumentHelp("A listed target. This machine's node probes it with its module and checks.", valueName: "name"))
+    package var name: String?
+    @OptionGroup var options: NodeOptions
+
+    /// The probe ends at its own timeout, so this only bounds the wait for a node that hangs.
+    private static let budgetSeconds: Double = 150
+
+    package init() {}
+
+    package func validate() throws {
+        if name == nil, options.isGiven { throw ValidationError("--admin.socket and --storage.path need --target") }
+    }
+
+    package func probe<Report: Decodable>(as type: Report.Type) throws -> Report {
+        let node: AskedNode = try options.node()
+        let request: HTTPRequest = node.request("/api/v1/probe" + Administration.query([("target", name)]))
+        return try Administration.document(type, HTTPFetch.all([request], within: Self.budgetSeconds)[0], of: node)
+    }
+}

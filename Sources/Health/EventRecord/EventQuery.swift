@@ -1,0 +1,21 @@
+public import ClusterHealth
+
+/// Which events a reader wants. A node sends it to its peers as JSON.
+public struct EventQuery: Codable, Equatable, Sendable {
+    /// The name of a target or member, which may have been removed.
+    public var subject: String?
+    /// Each has a label's name and value. They select among the targets that are listed now.
+    public var labels: [[String]] = []
+    /// Milliseconds since 1970. `until` is excluded.
+    public var since: Int64 = 0
+    public var until: Int64 = .max
+
+    public init() {}
+
+    /// The subjects that it asks for; nil for all events.
+    public func names(in roster: Roster) -> Set<String>? {
+        guard !labels.isEmpty else { return subject.map { [RecordedEvent.key($0)] } }
+        let selector: TargetSelector = TargetSelector(labels.map { Target.Label(name: $0.first ?? "", value: $0.last ?? "") })
+        return Set(roster.targets.filter { selector.matches($0) && $0.name == subject ?? $0.name }.map { RecordedEvent.key($0.name) })
+    }
+}

@@ -1,0 +1,64 @@
+import StatusDocuments
+
+/// Summarises the events of a subject that changes all the time.
+///
+/// After a burst, a subject gets two events every five minutes: one that counts what was left out, and the latest. Probes, states,
+/// warnings and alerts are counted apart, so that lost packets hide no verdict.
+public struct FlapDamper: Sendable {
+    private var limits: [Key: RateLimit] = [:]
+    private var held: [Key: Held] = [:]
+
+    private struct Key: Hashable {
+        let subject: String
+        let topic: String
+    }
+
+    private struct Held {
+        let since: Int64
+        var latest: RecordedEvent
+        var omitted: Int = 0
+        var summaries: [String] = []
+
+        mutating func add(_ event: RecordedEvent) {
+            if summaries.count < FlapDamper.maximumSummaries, !summaries.contains(latest.summary) { summaries.append(latest.summary) }
+            (latest, omitted) = (event, omitted + 1)
+        }
+
+        var events: [RecordedEvent] {
+            guard omitted > 0 else { return [latest] }
+            let span: String = Words.span(seconds: Double(latest.at - since) / 1_000)
+            let detail: String = ": \(omitted) more in \(span) (\(summaries.sorted().joined(separator: "; ")))"
+            return [RecordedEvent(.flapping, of: latest.subjects, "too many changes to list", detail: detail, at: since), latest]
+        }
+    }
+
+    private static let allowance: RateLimit = RateLimit(burst: 20, thenEveryMilliseconds: 300_000)
+    private static let maximumSummaries: Int = 6
+    private static let topics: [RecordedEvent.Kind: String] = [
+        .probeFailed: "probe", .probeSucceeded: "probe", .down: "state", .up: "state", .state: "state", .warning: "warning",
+        .alert: "alert",
+    ]
+
+    public init() {}
+
+    /// What `release` will give. A reader gets it at once, so that a timeline always ends with the present.
+    public var pending: [RecordedEvent] { held.values.flatMap(\.events) }
+
+    /// - Parameter now: milliseconds of a clock that never goes back.
+    /// - Returns: false if it holds the event back.
+    public mutating func admits(_ event: RecordedEvent, at now: Int64) -> Bool {
+        guard event.count == 1, let topic = Self.topics[event.kind] else { return true }
+        let key: Key = Key(subject: event.subjects[0], topic: topic)
+        if held[key]?.add(event) != nil { return false }
+        if limits[key, default: Self.allowance].admits(at: now) { return true }
+        held[key] = Held(since: event.at, latest: event)
+        return false
+    }
+
+    /// The summaries that are due. It also forgets the subjects that have calmed down.
+    public mutating func release(at now: Int64) -> [RecordedEvent] {
+        let due: [Key] = held.keys.filter { limits[$0, default: Self.allowance].admits(at: now) }
+        limits = limits.filter { !$0.value.isRested(at: now) }
+        return due.flatMap { held.removeValue(forKey: $0)?.events ?? [] }
+    }
+}

@@ -1,0 +1,22 @@
+/// Allows a burst, and then a steady rate. Times are milliseconds of a clock that never goes back.
+public struct RateLimit: Sendable {
+    private let spacing: Int64
+    private let burst: Int64
+    /// When all that was taken has been earned back.
+    private var restedAt: Int64 = .min
+
+    public init(burst: Int, thenEveryMilliseconds spacing: Int64) { (self.burst, self.spacing) = (Int64(burst), spacing) }
+
+    func isRested(at now: Int64) -> Bool { restedAt <= now }
+
+    public mutating func admits(at now: Int64) -> Bool { reserve(1, waitingAtMost: 0, at: now) != nil }
+
+    /// - Returns: how long the caller has to wait. Nil if that is too long, and then nothing is taken.
+    public mutating func reserve(_ units: Int, waitingAtMost limit: Int64, at now: Int64) -> Int64? {
+        let next: Int64 = max(restedAt, now) + Int64(units) * spacing
+        let wait: Int64 = max(0, next - burst * spacing - now)
+        guard wait <= limit else { return nil }
+        restedAt = next
+        return wait
+    }
+}

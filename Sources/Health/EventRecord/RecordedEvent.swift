@@ -1,0 +1,93 @@
+import Redaction
+import StatusDocuments
+
+/// One thing that a node has seen or done. Nodes store and exchange it as JSON, so properties may only be added.
+///
+///     RecordedEvent(.probeFailed, of: ["orders"], "status 503", detail: " from 10.0.2.3", at: now)
+public struct RecordedEvent: Codable, Equatable, Sendable {
+    /// Milliseconds since 1970.
+    public var at: Int64
+    public let kind: Kind
+    /// The names of targets or members. An event that was read from a record has only the first `maximumNames`.
+    public var subjects: [String]
+    public var count: Int
+    /// What it has in common with the same event of another subject.
+    public let summary: String
+    /// Continues the summary with what is particular to its subject.
+    public var detail: String
+    /// For programs: `reason`, `address`, `phase`, `host`, `user`, `alert`, `finding` and `cause`.
+    public var fields: [String: String]
+    /// The lines of an error response. They have no coding key, so that no encoded event can carry them off the node.
+    public var response: [String]?
+
+    private enum CodingKeys: String, CodingKey { case at, kind, subjects, count, summary, detail, fields }
+
+    /// An open value, because a peer may run a later version.
+    public struct Kind: RawRepresentable, Codable, Hashable, Sendable {
+        public let rawValue: String
+
+        public static let probeFailed: Kind = Kind(rawValue: "probe_failed")
+        public static let probeSucceeded: Kind = Kind(rawValue: "probe_succeeded")
+        public static let down: Kind = Kind(rawValue: "down")
+        public static let up: Kind = Kind(rawValue: "up")
+        /// Any other state.
+        public static let state: Kind = Kind(rawValue: "state")
+        public static let warning: Kind = Kind(rawValue: "warning")
+        public static let maintenance: Kind = Kind(rawValue: "maintenance")
+        public static let member: Kind = Kind(rawValue: "member")
+        public static let leader: Kind = Kind(rawValue: "leader")
+        public static let list: Kind = Kind(rawValue: "list")
+        /// Nothing was monitored or recorded. It is part of every target's timeline.
+        public static let gap: Kind = Kind(rawValue: "gap")
+        public static let finding: Kind = Kind(rawValue: "finding")
+        public static let alert: Kind = Kind(rawValue: "alert")
+        public static let command: Kind = Kind(rawValue: "command")
+        /// A node has started or stopped, or has lost its leader.
+        public static let node: Kind = Kind(rawValue: "node")
+        /// Stands for events that `FlapDamper` has left out.
+        public static let flapping: Kind = Kind(rawValue: "flapping")
+
+        public init(rawValue: String) { self.rawValue = rawValue }
+
+        /// Whether it matters which nodes have recorded it.
+        var isObservation: Bool { [.probeFailed, .probeSucceeded, .node, .flapping].contains(self) }
+        /// Whether its summary follows "is" or "are".
+        var isPredicate: Bool { [.down, .up, .state, .warning, .maintenance, .member, .leader, .list].contains(self) }
+    }
+
+    static let maximumNames: Int = 5
+    private static let maximumScalars: Int = 400
+
+    /// The texts are shortened, and lose credentials and control characters.
+    public init(
+        _ kind: Kind, of subjects: [String] = [], _ summary: String, detail: String = "", fields: [String: String?] = [:], at: Int64
+    ) {
+        (self.at, self.kind, self.subjects, count) = (at, kind, subjects.map(Self.key), subjects.count)
+        (self.summary, self.detail) = (Self.cleaned(summary), Self.cleaned(detail))
+        self.fields = fields.compactMapValues { $0.map(Self.cleaned) }
+    }
+
+    /// A name as the record has it: without the tabs and line feeds that separate names there.
+    static func key(_ name: String) -> String { name.utf8.allSatisfy { (32..<127).contains($0) } ? name : name.printable }
+
+    /// Events that have the same one can be told as one.
+    var likeness: String { "\(kind.rawValue) \(summary)" }
+
+    /// This event and later ones that are like it, with what they have in common.
+    func joined(with others: some Sequence<RecordedEvent>) -> RecordedEvent {
+        var all: RecordedEvent = self
+        all.subjects = Array(subjects.prefix(Self.maximumNames))
+        for other in others {
+            all.subjects += other.subjects.prefix(Self.maximumNames - all.subjects.count)
+            (all.at, all.count, all.response) = (min(all.at, other.at), all.count + other.count, nil)
+            if all.detail != other.detail { all.detail = "" }
+            if all.fields != other.fields { all.fields = all.fields.filter { other.fields[$0.key] == $0.value } }
+        }
+        return all
+    }
+
+    private static func cleaned(_ text: String) -> String {
+        let masked: String = Redaction.text(text)
+        return key(masked.utf8.count <= maximumScalars ? masked : String(masked.unicodeScalars.prefix(maximumScalars)))
+    }
+}

@@ -1,0 +1,97 @@
+public import StatusDocuments
+
+/// Merges the nodes' pages. What several nodes have recorded is one line, and so is what happened to many targets at once.
+public struct Timeline {
+    private let pages: [(node: String, page: EventPage)]
+    /// Before this time some node's page is incomplete, and a line would seem to lack that node.
+    private let older: Int64?
+
+    private struct Line {
+        var event: RecordedEvent
+        var nodes: [String]
+    }
+
+    /// So many subjects with the same event within `crowdMilliseconds` share a line. Fewer keep their own times.
+    private static let crowd: Int = 4
+    private static let crowdMilliseconds: Int64 = 10_000
+    /// Probers take turns, so they see the same change at different times.
+    private static let agreementMilliseconds: Int64 = 60_000
+
+    public init(_ pages: [(node: String, page: EventPage)]) {
+        self.pages = pages.sorted { $0.node < $1.node }
+        older = pages.compactMap(\.page.older).max()
+    }
+
+    /// - Parameters:
+    ///   - isOfOneSubject: whether the reader knows whom the lines are about.
+    ///   - title: what people call a name.
+    public func document(isOfOneSubject: Bool, title: (String) -> String) -> TimelineDocument {
+        let events: [TimelineDocument.Event] = lines.map { line in
+            let event: RecordedEvent = line.event
+            var item: TimelineDocument.Event = TimelineDocument.Event(
+                at: Timestamp(milliseconds: event.at), kind: event.kind.rawValue, text: Self.text(event, isOfOneSubject, title),
+                fields: LabelsDocument(event.fields.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }))
+            (item.names, item.count, item.response) = (event.subjects, event.count, event.response)
+            (item.nodes, item.isObservation) = (line.nodes.sorted(), event.kind.isObservation)
+            return item
+        }
+        let missing: [TimelineDocument.Missing] = pages.compactMap { node, page in
+            page.absence.map { TimelineDocument.Missing(node: node, reason: $0.rawValue, text: "Node \(node) \($0.words).") }
+        }
+        return TimelineDocument(events: events, missing: missing, older: older.map { Timestamp(milliseconds: $0) })
+    }
+
+    private var lines: [Line] {
+        let all: [(node: String, event: RecordedEvent)] = pages.flatMap { node, page in
+            Self.folded(page.events.reversed().filter { $0.at >= older ?? .min }).map { (node, $0) }
+        }
+        var lines: [Line] = []
+        // The latest line with each content, and each node's latest observation of each subject.
+        var (byContent, observed): ([[String]: Int], [[String]: Int]) = ([:], [:])
+        for (node, event) in all.sorted(by: { $0.event.at < $1.event.at }) {
+            // The probers of a crowd each meet its targets in another order.
+            let content: [String] = [event.likeness] + (event.count >= Self.crowd ? [] : [event.detail] + event.subjects)
+            let track: [String] = [node] + event.subjects
+            let known: Int? = byContent[content].flatMap { position in
+                let isNear: Bool = event.at - lines[position].event.at <= Self.agreementMilliseconds
+                let keepsOrder: Bool = !event.kind.isObservation || position > observed[track] ?? -1
+                return isNear && keepsOrder && !lines[position].nodes.contains(node) ? position : nil
+            }
+            let position: Int = known ?? lines.count
+            if known == nil { lines.append(Line(event: event, nodes: [])) }
+            lines[position].nodes.append(node)
+            lines[position].event.count = max(lines[position].event.count, event.count)
+            lines[position].event.response = lines[position].event.response ?? event.response
+            byContent[content] = position
+            if event.kind.isObservation { observed[track] = position }
+        }
+        return lines
+    }
+
+    /// - Parameter events: of one node, oldest first.
+    private static func folded(_ events: [RecordedEvent]) -> [RecordedEvent] {
+        var (groups, open): ([[Int]], [String: Int]) = ([], [:])
+        for (position, event) in events.enumerated() {
+            let group: Int? = open[event.likeness].flatMap { group in
+                let isNear: Bool = event.at - events[groups[group][0]].at <= crowdMilliseconds
+                return isNear && !groups[group].contains { events[$0].subjects == event.subjects } ? group : nil
+            }
+            if let group, event.response == nil {
+                groups[group].append(position)
+            } else {
+                open[event.likeness] = event.response == nil ? groups.count : nil
+                groups.append([position])
+            }
+        }
+        let parts: [[Int]] = groups.flatMap { group in group.reduce(0) { $0 + events[$1].count } >= crowd ? [group] : group.map { [$0] } }
+        return parts.sorted { $0[0] < $1[0] }.map { events[$0[0]].joined(with: $0.dropFirst().map { events[$0] }) }
+    }
+
+    private static func text(_ event: RecordedEvent, _ isOfOneSubject: Bool, _ title: (String) -> String) -> String {
+        let (phrase, more): (String, Int) = (event.summary + event.detail, event.count - event.subjects.count)
+        let who: String = Words.list(event.subjects.map(title) + (more > 0 ? ["\(Words.number(more)) more"] : []))
+        if event.kind.isPredicate { return "\(who) \(event.count == 1 ? "is" : "are") \(phrase)" }
+        // A finding names its member itself.
+        return isOfOneSubject || who.isEmpty || event.kind == .finding ? phrase : "\(who): \(phrase)"
+    }
+}

@@ -1,0 +1,64 @@
+import ProbeOptions
+public import ProbeRuntime
+import Redaction
+
+extension ErrorResponse {
+    private static let shownBytes: Int = 512
+    /// More than is shown, so that a secret at the edge is still recognised, and a compressed body yields enough.
+    private static let (plainBytes, compressedBytes): (Int, Int) = (640, 1_024)
+    private static let maximumHeaderScalars: Int = 128
+    private static let harmlessHeaders: [String] = [
+        "Content-Type", "Server", "Via", "Retry-After", "X-Request-Id", "Request-Id", "X-Correlation-Id", "Traceparent", "X-Trace-Id",
+        "X-Amzn-RequestId", "X-Amz-Request-Id", "X-Amz-Cf-Id", "X-Azure-Ref", "CF-Ray", "X-Cache",
+    ]
+
+    init(_ head: ResponseHead) {
+        let status: String = "\(head.version) \(head.status)" + (head.phrase.isEmpty ? "" : " \(head.phrase)")
+        let headers: [String] = Self.harmlessHeaders.compactMap { name in head.headers[name].map { "\(name): \($0)" } }
+        var decode: (@Sendable ([UInt8]) -> [UInt8]?)?
+        if let coding = ContentCoding(of: head) {
+            decode = { coding.decode($0, limit: Self.compressedBytes * ContentCoding.largestExpansion, reserved: nil)?.content?.bytes }
+        }
+        self.init(head: ([status] + headers).map { String($0.unicodeScalars.prefix(Self.maximumHeaderScalars)) }, decode: decode)
+    }
+
+    /// Takes bytes that the probe reads anyway.
+    mutating func append(_ bytes: ArraySlice<UInt8>) {
+        body += bytes.prefix((decode == nil ? Self.plainBytes : Self.compressedBytes) - body.count)
+    }
+
+    /// The head, an empty line and the beginning of the body, with secrets masked. They may have control characters. Never call it on a loop.
+    public var lines: [String] {
+        let shownHead: [String] = head.map(masked)
+        guard !body.isEmpty else { return shownHead }
+        guard let plain = (decode ?? { $0 })(body)?.prefix(Self.plainBytes), !plain.contains(0) else {
+            return shownHead + ["", "(the body is not text)"]
+        }
+        let text: [UInt8] = Array(masked(String(decoding: plain, as: UTF8.self)).utf8)
+        let isCut: Bool = text.count > Self.shownBytes || plain.count == Self.plainBytes
+        let shown: String = String(decoding: text.prefix(Self.shownBytes), as: UTF8.self) + (isCut ? "…" : "")
+        return shownHead + [""] + shown.split { $0 == "\n" || $0 == "\r\n" }.map { String($0) }
+    }
+
+    private func masked(_ text: String) -> String { Self.maskingFields(Redaction.text(Secret.masking(secrets, in: text))) }
+
+    /// Masks what follows a suspicious name, as in `"token": "…"`, `password=…` and `Bearer …`.
+    private static func maskingFields(_ text: String) -> String {
+        var (result, rest): (String, Substring) = ("", text[...])
+        while !rest.isEmpty {
+            let word: Substring = rest.prefix { $0.isLetter || $0.isNumber || $0 == "_" || $0 == "-" }
+            let gap: Substring = rest[word.endIndex...].prefix { " :=\"'\\".contains($0) }
+            let end: Substring.Index = max(gap.endIndex, rest.index(after: rest.startIndex))
+            result += rest[..<end]
+            rest = rest[end...]
+            let isField: Bool = gap.contains { $0 == ":" || $0 == "=" }
+            let isSuspicious: Bool = Redaction.suggestsSecret(name: String(word)) || Redaction.isSecret(name: String(word))
+            guard (isField && isSuspicious && word.lowercased() != "unauthorized") || word == "Bearer" else { continue }
+            let ends: String = gap.last == "\"" ? "\"" : gap.last == "'" ? "'" : "\"&,<}"
+            let value: Substring = rest.prefix { !ends.contains($0) && !$0.isNewline }
+            if !value.isEmpty { result += "xxxxx" }
+            rest = rest[value.endIndex...]
+        }
+        return result
+    }
+}

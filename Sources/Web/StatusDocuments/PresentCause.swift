@@ -1,0 +1,44 @@
+/// Why a target fails now. The verdict, and with it the label `reason`, keeps the first cause of an outage.
+public struct PresentCause: Equatable, Sendable {
+    /// A value of the label `reason`.
+    public let reason: String
+    /// The other server to which a redirect has led.
+    public let host: String?
+
+    public init(reason: String, host: String? = nil) { (self.reason, self.host) = (reason, host) }
+
+    /// The most frequent cause; nil without any. A tie goes to the first cause, so that one prober's trouble is not told as a change.
+    ///
+    /// - Parameter own: this node's, which alone knows of a redirect.
+    public init?(among reasons: [String], first: String, own: PresentCause?) {
+        var counts: [(reason: String, count: Int)] = [(first, 0)]
+        for reason in reasons.sorted() {
+            if let known = counts.firstIndex(where: { $0.reason == reason }) {
+                counts[known].count += 1
+            } else {
+                counts.append((reason, 1))
+            }
+        }
+        guard let most = counts.max(by: { $0.count < $1.count }), most.count > 0 else { return nil }
+        self.init(reason: most.reason, host: own?.reason == most.reason ? own?.host : nil)
+    }
+
+    /// Such as `first status 503, now times out`. Nil when the first cause says it all.
+    public func text(first: String) -> String? {
+        let place: String? = host.map { " at \($0), after a redirect" }
+        guard reason != first else { return place.map { Words.failure(reason) + $0 } }
+        return "first \(Words.failure(first)), now \(reason == "silent" ? "times out" : Words.failure(reason))\(place ?? "")"
+    }
+}
+
+extension Words {
+    /// A value of the label `reason`, in words that can stand alone.
+    public static func failure(_ label: String) -> String {
+        switch label {
+        case "refused", "closed": "connection \(label)"
+        case "unreachable": "host unreachable"
+        case "certificate": "certificate not valid"
+        default: reason(label)
+        }
+    }
+}

@@ -1,0 +1,229 @@
+"""The morning after: real nodes live through an outage, and the command and the status page say what happened."""
+
+import contextlib
+import gzip
+import json
+import re
+import socketserver
+import ssl
+import subprocess
+import time
+from concurrent.futures import ThreadPoolExecutor
+
+import pytest
+import records
+from alertmanagers import Alertmanager, Target, Webhook, watch
+from browser import PHONE, Browser, each, text
+from programs import HOST, Cluster, eventually, free_addresses, request, serve
+
+BODY = b'pool exhausted \x1b[2J\n{"api_token": "hunter2hunter2"}\n' + b"." * 600 + b"beyond"
+
+
+def response(status, body=b"", *headers):
+    return "\r\n".join([f"HTTP/1.1 {status}", f"Content-Length: {len(body)}", *headers, "", ""]).encode() + body
+
+
+ERROR = response("503 Try Later", BODY, "X-Request-Id: req-4711", "Set-Cookie: id=cookievalue")
+
+
+class Service:
+    """Sends `reply` to each request. Without one, it accepts connections and stays silent."""
+
+    class Server(socketserver.ThreadingTCPServer):
+        allow_reuse_address, block_on_close = True, False
+
+    def __init__(self, stack, reply, tls=None):
+        self.reply, self.tls, self.running = reply, tls, stack.enter_context(contextlib.ExitStack())
+        (self.address,) = free_addresses(1)
+        self.url = f"{'https' if tls else 'http'}://{self.address}/"
+        self.start()
+
+    def start(self):
+        serve(self.running, self.Server((HOST, int(self.address.split(":")[1])), self.handle))
+
+    def handle(self, connection, *_):
+        connection.settimeout(60)
+        with contextlib.suppress(OSError):
+            if (reply := self.reply) is None:
+                connection.makefile("rb").read(65_536)
+                return
+            with self.tls.wrap_socket(connection, server_side=True) if self.tls else connection as stream:
+                stream.recv(65_536)
+                stream.sendall(reply)
+
+
+def self_signed(directory):
+    subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", "/CN=orders",
+                    "-addext", f"subjectAltName=IP:{HOST}", "-keyout", "key.pem", "-out", "ca.pem"], cwd=directory, check=True)
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context.load_cert_chain(directory / "ca.pem", directory / "key.pem")
+    return context
+
+
+def listing(directory, **targets):
+    (directory / "targets.json").write_text(json.dumps(
+        [{"targets": [address], "labels": {"member": name, **labels}} for name, (address, labels) in targets.items()]))
+    return "--watch.file=targets.json"
+
+
+def shows(cluster, words, *patterns, name="a"):
+    """Waits until a command prints these patterns in order."""
+    def check():
+        result = cluster.run(*words.split(), name=name)
+        assert re.search(".*".join(patterns), result.stdout, re.S), result.stdout + result.stderr
+        return result.stdout
+
+    return eventually(check, 60)
+
+
+def restart(cluster, *flags, meanwhile=lambda: None):
+    for process in cluster.running.values():
+        process.terminate()
+    for process in cluster.running.values():
+        assert process.wait(60) == 0
+    meanwhile()
+    for name in list(cluster.running):
+        cluster.start(name, *flags)
+
+
+def test_three_causes_of_one_outage_outlive_a_restart_of_every_node(cleanup, tmp_path, binary, monkeypatch):
+    monkeypatch.setenv("SUDO_USER", "ada")
+    service, webhook = Service(cleanup, response("200 OK"), self_signed(tmp_path)), Webhook(cleanup)
+    alertmanager = Alertmanager(cleanup, tmp_path / "alertmanager", webhook)
+    cluster = Cluster(cleanup, tmp_path, binary, listing(tmp_path, orders=(service.url, {"team": "shop"})), "--watch.interval=1s",
+                      "--watch.timeout=2s", "--events.responses", "--alert.for=1s", f"--alert.alertmanager={alertmanager.url}",
+                      launcher=lambda name: ["env", "SSL_CERT_FILE=ca.pem"])
+    browser, events = Browser(cleanup, tmp_path), "events --target orders --since 12h"
+    causes = [f"status 503 from {HOST}", f"timed out in the TLS handshake with {HOST}", f"connection refused by {HOST}"]
+    cluster.wait_for({"orders": "up"})
+
+    service.reply = ERROR
+    shows(cluster, events, f"a b c  {causes[0]}", "orders is down", "accepted by Alertmanager, for the receiver pager")
+    webhook.wait_for("firing", "QuorumServerDown")
+    service.reply = None
+    shows(cluster, events, f"a b c  {causes[1]}")
+    shows(cluster, "status", "first status 503, now times out")
+    for query, part in [("", "#targets"), ("?target=orders", "#banner")]:
+        browser.open(f"http://{cluster.web['a']}/{query}")
+        browser.wait(text(part), re.compile("First status 503, now times out"))
+
+    def has_present_cause():
+        assert [(alert["labels"]["reason"], alert["annotations"]["cause"]) for alert in alertmanager.alerts("QuorumServerDown")] == [
+            ("status 503", "first status 503, now times out")]
+
+    eventually(has_present_cause)
+    service.running.close()
+    shows(cluster, events, f"a b c  {causes[2]}")
+    service.reply = response("200 OK")
+    service.start()
+    webhook.wait_for("resolved", "QuorumServerDown")
+    assert webhook.statuses("QuorumServerDown") == ["firing", "resolved"]
+    cluster.succeed("maintenance", "on", "orders", "--for", "1h", "--reason", "<b>rolling back", name="b")
+
+    restart(cluster)
+    story = [*(rf"a b c\s+{cause}" for cause in causes), "orders is up, after", "resolved at Alertmanager",
+             'by ada on b: "<b>rolling back"']
+    print(shows(cluster, events, *story))
+    shows(cluster, "events --label team=shop", *(f"a b c  orders: {cause}" for cause in causes), name="c")
+    print(shows(cluster, "events", "is the leader of term", "elected because", "stopped", "started"))
+    (link,) = {alert["annotations"]["page_url"] for one in webhook.notifications for alert in one["alerts"]
+               if alert["status"] == "resolved" and alert["labels"].get("member") == "orders"}
+    browser.open(link, PHONE)
+    browser.wait(text("#story"), re.compile(".*".join([r"Timeline of the outage at .*\d UTC", *story]), re.S))
+    browser.picture("outage-timeline")
+    browser.open(f"http://{cluster.web['a']}/")
+    browser.wait(each("#more-events") + ".length", 1)
+    browser.value("$('more-events').click()")
+    browser.wait(text("#events"), re.compile(rf"\d UTC\s+a b c orders: {causes[0]}"))
+    browser.picture("older-events")
+
+    assert "hunter2" not in shows(cluster, f"{events} --responses", r"\| HTTP/1.1 503 Try Later", "req-4711", r"pool exhausted \\u001b")
+    public = [cluster.succeed("events", "--json"), cluster.get("/api/v1/timeline?responses=true"),
+              cluster.get("/api/v1/target?name=orders"), json.dumps(webhook.notifications), *map(cluster.log, "abc")]
+    assert not re.search("req-4711|exhausted", "".join(public))
+    assert [request(f"http://{cluster.web['a']}/api/v1/{path}")[0] for path in ["timeline/responses", "probe?target=orders"]] == [404, 404]
+    assert (tmp_path / "a/events.sqlite").stat().st_mode & 0o077 == 0
+    assert f'address={HOST} event=probe_failed names=orders phase=tls reason=silent' in cluster.log("c")
+
+    cluster.kill("c")
+    shows(cluster, events, *(f"a b  {cause}" for cause in causes), "Node c does not respond")
+    browser.open(f"http://{cluster.web['a']}/?target=orders")
+    browser.wait(each("#outages a") + ".length > 0")
+    browser.open(browser.value(each("#outages a", "href"))[0])
+    browser.wait(text("#story"), re.compile(".*".join(["Node c does not respond", *(f"a b {cause}" for cause in causes)]), re.S))
+    cluster.kill("b")
+    shows(cluster, events, *(f" a  {cause}" for cause in causes), "Node b does not", "Node c does not")
+    assert browser.errors == []
+
+
+def test_a_redirect_a_check_and_an_edit_are_named(cleanup, tmp_path, binary):
+    (login,) = free_addresses(1)
+    wiki, api = Service(cleanup, response("302 Found", b"", f"Location: http://{login}/")), Service(cleanup, ERROR)
+    targets = {"wiki": (wiki.url, {}), "api": (api.url, {"quorum_status": "503"}), "old": (api.url, {"quorum_probers": "b"})}
+    cluster = Cluster(cleanup, tmp_path, binary, listing(tmp_path, **targets), "--watch.interval=1s", "--watch.follow-redirects",
+                      names="ab")
+    cluster.wait_for({"wiki": "down", "api": "up", "old": "down"})
+    shows(cluster, "status", f"connection refused at {login}, after a redirect")
+    shows(cluster, "events --target wiki", f"a b  connection refused by {HOST}, after a redirect to {login}")
+    assert "req-4711" not in shows(cluster, "events --target old --responses", " b  status 503", "without --events.responses", name="b")
+
+    checked, plain, unknown = (cluster.run("probe", "--target", name) for name in ["api", "old", "wikki"])
+    assert (checked.returncode, plain.returncode, unknown.returncode) == (0, 1, 1)
+    assert "req-4711" in plain.stdout and 'did you mean "wiki"' in unknown.stderr
+    # Node a does not probe it.
+    api.reply = response("500 Oops")
+    shows(cluster, "status", "first status 503, now status 500")
+
+    listing(tmp_path, wiki=(wiki.url, {"team": "docs"}), api=targets["api"], new=(api.address, {}))
+    shows(cluster, "events", "new is added by the files of", "wiki is changed by", "old is removed by")
+    shows(cluster, "events --target old", "status 503", "old is removed")
+    shows(cluster, "events --until 1h", "No events")
+    cluster.succeed("watch", "apply", "--dry-run", "targets.json")
+    assert "applied" not in cluster.succeed("events")
+
+    with ThreadPoolExecutor(20) as pool:
+        began = time.monotonic()
+        replies = list(pool.map(lambda _: json.loads(cluster.get("/api/v1/timeline")), range(100)))
+    assert 0 < sum(not reply["missing"] for reply in replies) <= 32 + 25 * (time.monotonic() - began)
+
+
+def test_the_record_obeys_its_limits_and_a_damaged_one_is_only_a_finding(cleanup, tmp_path, binary):
+    target, path = Target(cleanup), tmp_path / "a/events.sqlite"
+    cluster = Cluster(cleanup, tmp_path, binary, watch(tmp_path, {"db": target}), "--watch.interval=200ms", names="a")
+    cluster.wait_for({"db": "up"})
+    restart(cluster, "--events.max-mib=4", meanwhile=lambda: records.fill(path, 5, [f"noisy-{number:0200}" for number in range(50)]))
+    shows(cluster, "events --since 30d --limit 300", "status 500", "For older events")
+    restart(cluster, "--events.retention=1d", meanwhile=lambda: path.stat().st_size <= 4 << 20 or pytest.fail("the record is too large"))
+    assert "status 500" not in shows(cluster, "events --since 30d", "started")
+
+    restart(cluster, meanwhile=lambda: path.write_bytes(b"damaged" * 1000))
+    target.kill()
+    cluster.wait_for({"db": "down"})
+    shows(cluster, "events", "Node a keeps no record")
+    path.unlink()
+    shows(cluster, "events", r"could not record \d+ of its")
+    target.start()
+    shows(cluster, "events", "db is up")
+    assert "events.sqlite is damaged" in cluster.log()
+
+
+@pytest.mark.parametrize(("reply", "shown"), [
+    (ERROR, r'\| HTTP/1.1 503 Try Later\n\| X-Request-Id: req-4711\n\|\n'
+            r'\| pool exhausted \\u001b\[2J\n\| {"api_token": "xxxxx"}\n\| \.+…\n'),
+    (response("500 Oops", gzip.compress(BODY), "Content-Encoding: gzip"), "pool exhausted"),
+    (response("404 No", b"\x89PNG\0\0"), "the body is not text"),
+    (response("401 No", b"Unauthorized: got Bearer hunter2\npassword=hunter2&user=me"), "got Bearer xxxxx\n. password=xxxxx&user=me"),
+    (response("200 OK", b"hunter2"), r"ms\n\nup\n$"),
+], ids=["plain", "gzip", "binary", "echo", "healthy"])
+def test_probe_shows_the_beginning_of_an_error_response(cleanup, binary, reply, shown):
+    output = subprocess.run([binary, "probe", Service(cleanup, reply).url], capture_output=True, text=True, timeout=60).stdout
+    assert re.search(shown, output) and not re.search("hunter2|cookievalue|beyond|\x1b", output), output
+
+
+@pytest.mark.parametrize(("words", "error"), [
+    ("events --since yesterday", "is no duration"), ("events --since 1h --until 2h", "not before"), ("events --limit 0", "--limit"),
+    ("events --responses --url http://127.0.0.1:1", "admin socket"), ("probe --target db --module icmp", "from the node"),
+])
+def test_a_wrong_argument_is_refused(binary, words, error):
+    result = subprocess.run([binary, *words.split()], capture_output=True, text=True, timeout=60)
+    assert result.returncode == 2 and error in result.stderr, result.stderr

@@ -1,0 +1,66 @@
+import StatusDocuments
+import Testing
+
+@testable import EventRecord
+
+struct TimelineTests {
+    private func failure(_ summary: String, of name: String = "db", at seconds: Int64) -> RecordedEvent {
+        RecordedEvent(.probeFailed, of: [name], summary, at: seconds * 1_000)
+    }
+
+    private func lines(_ records: [String: [RecordedEvent]]) -> [String] {
+        let pages: [(node: String, page: EventPage)] = records.map { node, events in
+            var page: EventPage = EventPage()
+            page.events = events.reversed()
+            return (node, page)
+        }
+        return Timeline(pages).document(isOfOneSubject: false) { $0 }.events.map {
+            "\($0.at.milliseconds / 1_000) \($0.nodes.joined()) \($0.text)"
+        }
+    }
+
+    @Test func `probers share a line only where each keeps its own order`() {
+        let found: [String] = lines([
+            "a": [failure("x", at: 1), failure("y", at: 5)], "b": [failure("y", at: 6), failure("x", at: 7)],
+            "c": [failure("x", at: 2), failure("y", at: 300)],
+        ])
+        #expect(found == ["1 ac db: x", "5 ab db: y", "7 b db: x", "300 c db: y"])
+    }
+
+    @Test func `a rack is one line, and a later failure has its own time`() {
+        let rack: [RecordedEvent] = (1...7).map { failure("x", of: "r\($0)", at: $0) } + [failure("x", at: 47)]
+        #expect(lines(["a": rack, "b": Array(rack.dropFirst())]) == ["1 ab r1, r2, r3, r4, r5 and 2 more: x", "47 ab db: x"])
+    }
+
+    @Test func `a night of flapping is summarised, counts every change, and ends with the last`() {
+        var (damper, kept): (FlapDamper, [RecordedEvent]) = (FlapDamper(), [])
+        for second in stride(from: Int64(0), to: 28_800, by: 5) {
+            let event: RecordedEvent = failure("cause \(second % 2)", at: second)
+            if damper.admits(event, at: event.at) { kept.append(event) }
+            kept += damper.release(at: event.at)
+        }
+        kept += damper.pending
+        #expect(kept.count < 220 && kept.last?.at == 28_795_000)
+        #expect(kept.reduce(0) { $0 + ($1.kind == .flapping ? Int($1.detail.split(separator: " ")[1]) ?? 0 : 1) } == 5_760)
+        let others: [Bool] = [failure("x", of: "other", at: 0), RecordedEvent(.down, of: ["db"], "down", at: 0)].map {
+            damper.admits($0, at: 28_800_000)
+        }
+        #expect(others == [true, true])
+    }
+
+    @Test func `a reply is capped, says where it ends, and has no error response`() throws {
+        var (page, seed): (EventPage, UInt64) = (EventPage(), 1)
+        for second in (Int64(0)..<200).reversed() {
+            let noise: [String] = (0..<30).map { _ in
+                seed = seed &* 6_364_136_223_846_793_005 &+ 1
+                return String(seed, radix: 36)
+            }
+            page.events.append(failure(noise.joined(), at: second))
+            page.events[page.events.count - 1].response = ["private"]
+        }
+        let packed: [UInt8] = try page.packed()
+        let reply: EventPage = try EventPage(packed: packed)
+        #expect(packed.count <= 16_384 && reply.events.count > 10 && reply.events.allSatisfy { $0.response == nil })
+        #expect(reply.events.map(\.at) == page.events.map(\.at).filter { $0 >= reply.older ?? 0 })
+    }
+}
