@@ -13,8 +13,8 @@ def elected_by(cluster, cause, words):
         leader = cluster.leader()
         metrics = cluster.metrics(leader)
         assert metrics.get(f'quorum_view_election_info{{cause="{cause}"}}') == 1
-        assert metrics[f'quorum_raft_election_causes_total{{cause="{cause}"}}'] == 1
-        assert metrics[f'quorum_member_raft_election_causes_total{{cause="{cause}",member="{leader}"}}'] == 1
+        assert metrics.get(f'quorum_raft_election_causes_total{{cause="{cause}"}}') == 1
+        assert metrics.get(f'quorum_member_raft_election_causes_total{{cause="{cause}",member="{leader}"}}') == 1
         assert all(words in cluster.run("status", name=name).stdout for name in cluster.running)
         return leader, metrics["quorum_view_unplanned_elections_total"]
     return eventually(check, pause=0.2)
