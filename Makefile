@@ -6,7 +6,7 @@ SHELL := /bin/bash
 .PHONY: demo test test-bundle scenarios simulate mutants bench bench-watch soak lab build package container test-package lint
 .PHONY: test-tools docs test-notifications test-upgrade screenshots protobuf dashboard bench-dashboard bench-page test-outage test-prometheus3
 .PHONY: kubernetes test-deploy test-c-ares check-release bench-slow-disks bench-sites bench-public-page test-leaks fuzz
-.PHONY: servers test-plain test-some test-receivers bench-record bench-long-list test-conditions test-openssl
+.PHONY: servers test-plain test-some test-receivers bench-record bench-long-list test-conditions test-openssl test-findings
 
 # What the build needs, and what the tests need beside it: Debian's packages.
 BUILD_PACKAGES := git zlib1g-dev libcrypt-dev libsqlite3-dev libc-ares-dev libre2-dev libssl-dev libnghttp2-dev libyaml-dev libboost-dev
@@ -144,6 +144,11 @@ BLACKBOX_WITH_CEL := .build-blackbox/usr/bin/prometheus-blackbox-exporter
 
 $(BLACKBOX_WITH_CEL):
 	Tests/Support/unpack-debian-packages.sh .build-blackbox sid prometheus-blackbox-exporter
+
+# Some minutes, as root: findings have to last before they alert.
+test-findings: test-tools $(PYTHON_READY)
+	@$(if $(BINARY),,$(call build,--product quorum-exporter $(QUICK)))
+	$(PYTHON) -B -m pytest -q --tb=short --binary=$(or $(BINARY),$(DEBUG)/quorum-exporter) Tests/App/Acceptance/check_findings.py
 
 test-conditions: $(BLACKBOX_WITH_CEL) $(PYTHON_READY)
 	@$(if $(BINARY),,$(call build,--product quorum-exporter $(QUICK)))

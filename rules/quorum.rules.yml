@@ -13,9 +13,8 @@
 # scrape configuration gives the nodes labels of their own, see the rule server:quorum_server_labels:checksum.
 #
 # ALERTS FROM THE CLUSTER. With --alert.alertmanager, the nodes post QuorumNoLeader, QuorumNodeDown, QuorumServerDown,
-# QuorumMostServersDown, QuorumServersUnwatched and QuorumProbersMissing themselves, and with --alert.warnings also QuorumProberImpaired
-# and the warnings of targets, held lists, certificates and Alertmanagers. While they deliver, these rules start none of those, and end none
-# early.
+# QuorumMostServersDown, QuorumServersUnwatched and QuorumProbersMissing themselves, and with --alert.warnings also the warnings of
+# targets and all findings. While they deliver, these rules start none of those, and end none early.
 #
 # MISSING DATA RESOLVES NOTHING. Only the leader serves the view, so its `instance` changes, and at times there is none. The records drop
 # `instance`, and a record that reads itself holds its last value while the data is missing.
@@ -103,6 +102,18 @@ groups:
           )
           or on (cluster, job)
           (member:quorum_member_info:newest and on (cluster, job) job:quorum_job:recent)
+
+      # --- Present while the leader also posts all findings, which needs version 0.5.0 on all members. Held while no node serves the view.
+      - record: job:quorum_findings:delivering
+        expr: |
+          (
+            max by (cluster, job) (quorum_alert_findings_enabled and on (cluster, job, instance) instance:quorum_view:newest) == 1
+            or
+            (job:quorum_findings:delivering unless on (cluster, job) instance:quorum_view:newest)
+          )
+          and job:quorum_alerts:delivering == 1
+      - record: member:quorum_findings:delivering
+        expr: group by (cluster, job, member) (member:quorum_member_info:newest and on (cluster, job) job:quorum_findings:delivering)
 
       # --- Scrape targets that a replacement left behind: they do not respond, and their member was removed or responds elsewhere.
       - record: instance:quorum_node:former
@@ -443,6 +454,7 @@ groups:
           and on (cluster, job) job:quorum_voters:count > 2
           unless on (cluster, job)
           (member:quorum_member:excused and on (cluster, job, member) member:quorum_member_info:newest{role="voter"})
+          unless (job:quorum_findings:delivering unless on (cluster, job) ALERTS{alertname="QuorumNoSpare",alertstate="firing"})
           or ignoring (alertname) alert:quorum_alerts:held{alertname="QuorumNoSpare"}
         for: 5m
         labels:
@@ -570,7 +582,10 @@ groups:
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumnodedown{{ end }}'
 
       - alert: QuorumMemberStatusUnknown
-        expr: member:quorum_member_state:last == 4
+        expr: |
+          member:quorum_member_state:last == 4
+          unless on (cluster, job, member)
+          (member:quorum_findings:delivering unless on (cluster, job, member) ALERTS{alertname="QuorumMemberStatusUnknown",alertstate="firing"})
         for: 5m
         labels:
           severity: warning
@@ -584,6 +599,8 @@ groups:
         expr: |
           last_over_time(member:quorum_member_flapping:newest[2m]) == 1
           unless on (cluster, job, member) member:quorum_member:excused
+          unless on (cluster, job, member)
+          (member:quorum_findings:delivering unless on (cluster, job, member) ALERTS{alertname="QuorumMemberFlapping",alertstate="firing"})
           or ignoring (alertname) alert:quorum_alerts:held{alertname="QuorumMemberFlapping"}
         for: 1m
         labels:
@@ -598,6 +615,8 @@ groups:
         expr: |
           last_over_time(member:quorum_member_raft_lag_seconds:newest[2m]) > 60
           unless on (cluster, job, member) member:quorum_member:excused
+          unless on (cluster, job, member)
+          (member:quorum_findings:delivering unless on (cluster, job, member) ALERTS{alertname="QuorumMemberBehind",alertstate="firing"})
           or ignoring (alertname) alert:quorum_alerts:held{alertname="QuorumMemberBehind"}
         for: 3m
         labels:
@@ -617,6 +636,8 @@ groups:
           member:quorum_member_state:last == 5
           unless on (cluster, job, member) last_over_time(member:quorum_member_raft_lag_seconds:newest[2m]) > 60
           unless on (cluster, job, member) alert:quorum_alerts:held{alertname="QuorumMemberBehind"}
+          unless on (cluster, job, member)
+          (member:quorum_findings:delivering unless on (cluster, job, member) ALERTS{alertname="QuorumMemberDegraded",alertstate="firing"})
         for: 5m
         labels:
           severity: warning
@@ -632,6 +653,8 @@ groups:
           max without (metric) (instance:quorum_node_metric:last{metric="quorum_node_ready"}) == 0
           unless on (cluster, job, member) member:quorum_member:excused
           and on (cluster, job) last_over_time(instance:quorum_view:newest[2m])
+          unless on (cluster, job, member)
+          (member:quorum_findings:delivering unless on (cluster, job, member) ALERTS{alertname="QuorumNodeNotReady",alertstate="firing"})
           or ignoring (alertname) alert:quorum_alerts:held{alertname="QuorumNodeNotReady"}
         for: 5m
         labels:
@@ -647,6 +670,8 @@ groups:
         # For a day after it happened.
         expr: |
           time() - max without (metric) (instance:quorum_node_metric:last{metric="quorum_replica_diverged_timestamp_seconds"}) < 86400
+          unless on (cluster, job, member)
+          (member:quorum_findings:delivering unless on (cluster, job, member) ALERTS{alertname="QuorumReplicaDiverged",alertstate="firing"})
         labels:
           severity: warning
         annotations:
@@ -684,6 +709,8 @@ groups:
           unless
           max without (metric) (instance:quorum_node_metric:last{metric="quorum_web_certificate_expiry_timestamp_seconds"})
           == max without (metric) (instance:quorum_node_metric:last{metric="quorum_tls_certificate_expiry_timestamp_seconds"})
+          unless on (cluster, job, member)
+          (member:quorum_findings:delivering unless on (cluster, job, member) ALERTS{alertname="QuorumWebCertificateEnds",alertstate="firing"})
         for: 10m
         labels:
           severity: warning
@@ -698,6 +725,8 @@ groups:
       - alert: QuorumReloadFailed
         expr: |
           max without (metric) (instance:quorum_node_metric:last{metric="quorum_config_last_reload_successful"}) == 0
+          unless on (cluster, job, member)
+          (member:quorum_findings:delivering unless on (cluster, job, member) ALERTS{alertname="QuorumReloadFailed",alertstate="firing"})
         for: 1m
         labels:
           severity: warning
@@ -734,6 +763,7 @@ groups:
             ALERTS{alertname="QuorumServersUnwatched"}
             unless on (cluster, job) ALERTS{alertname="QuorumResolverFailing",alertstate="firing"}
           )
+          unless (job:quorum_findings:delivering unless on (cluster, job) ALERTS{alertname="QuorumResolverFailing",alertstate="firing"})
         for: 5m
         labels:
           severity: warning
@@ -819,6 +849,8 @@ groups:
             unless on (cluster, job, instance) instance:quorum_prober:explained
             or ALERTS{alertname="QuorumPlaceUnfit",alertstate="firing"}
           )
+          unless on (cluster, job, member)
+          (member:quorum_findings:delivering unless on (cluster, job, member) ALERTS{alertname="QuorumPlaceUnfit",alertstate="firing"})
         for: 15m
         labels:
           severity: warning
@@ -852,6 +884,8 @@ groups:
       - alert: QuorumModuleFileRefused
         expr: |
           max without (metric) (instance:quorum_node_metric:last{metric="quorum_module_file_refused"}) == 1
+          unless on (cluster, job, member)
+          (member:quorum_findings:delivering unless on (cluster, job, member) ALERTS{alertname="QuorumModuleFileRefused",alertstate="firing"})
         for: 5m
         labels:
           severity: warning
@@ -874,6 +908,7 @@ groups:
             ALERTS{alertname="QuorumModuleFileRefused",alertstate="firing"}
             unless on (cluster, job) ALERTS{alertname="QuorumModulesDiffer",alertstate="firing"}
           )
+          unless (job:quorum_findings:delivering unless on (cluster, job) ALERTS{alertname="QuorumModulesDiffer",alertstate="firing"})
         for: 15m
         labels:
           severity: warning
@@ -887,6 +922,8 @@ groups:
       - alert: QuorumMaintenanceFileRefused
         expr: |
           max without (metric) (instance:quorum_node_metric:last{metric="quorum_maintenance_file_refused"}) == 1
+          unless on (cluster, job, member)
+          (member:quorum_findings:delivering unless on (cluster, job, member) ALERTS{alertname="QuorumMaintenanceFileRefused",alertstate="firing"})
         for: 5m
         labels:
           severity: warning
@@ -909,6 +946,7 @@ groups:
             ALERTS{alertname="QuorumMaintenanceFileRefused",alertstate="firing"}
             unless on (cluster, job) ALERTS{alertname="QuorumMaintenanceFilesDiffer",alertstate="firing"}
           )
+          unless (job:quorum_findings:delivering unless on (cluster, job) ALERTS{alertname="QuorumMaintenanceFilesDiffer",alertstate="firing"})
         for: 15m
         labels:
           severity: warning
@@ -922,6 +960,8 @@ groups:
       - alert: QuorumWatchListRefused
         expr: |
           max without (metric) (instance:quorum_node_metric:last{metric="quorum_target_list_refused"}) == 1
+          unless on (cluster, job, member)
+          (member:quorum_findings:delivering unless on (cluster, job, member) ALERTS{alertname="QuorumWatchListRefused",alertstate="firing"})
         for: 5m
         labels:
           severity: warning
@@ -953,6 +993,11 @@ groups:
       - alert: QuorumTargetSourceStale
         expr: |
           source:quorum_target_source_stale:last == 1
+          unless on (cluster, job, source)
+          (
+            source:quorum_target_source_stale:last and on (cluster, job) job:quorum_findings:delivering
+            unless on (cluster, job, source) ALERTS{alertname="QuorumTargetSourceStale",alertstate="firing"}
+          )
         for: 5m
         labels:
           severity: warning
@@ -967,6 +1012,8 @@ groups:
           max without (metric) (instance:quorum_node_metric:last{metric="quorum_target_list_differs"}) == 1
           unless max without (metric) (instance:quorum_node_metric:last{metric="quorum_target_list_refused"}) == 1
           unless max without (metric) (instance:quorum_node_metric:last{metric="quorum_target_list_held"}) == 1
+          unless on (cluster, job, member)
+          (member:quorum_findings:delivering unless on (cluster, job, member) ALERTS{alertname="QuorumWatchListDiffers",alertstate="firing"})
         for: 1h
         labels:
           severity: warning
@@ -975,6 +1022,39 @@ groups:
           description: |-
             The active list is the one that changed last. The files of `--watch.file` should be the same on all nodes.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumwatchlistdiffers{{ end }}'
+
+      # --- Findings without an alert of their own, once a node says that they are due. A node that has restarted waits for the hold again,
+      # so a finding stays for as long as any node shows it. Held while no node has a leader.
+      - record: finding:quorum_finding:due
+        expr: |
+          group by (cluster, job, kind, subject, finding, member) (
+            quorum_finding_due and on (cluster, job, instance) quorum_raft_has_leader == 1
+          )
+          or
+          (finding:quorum_finding:due and on (cluster, job, kind, subject) last_over_time(quorum_finding[90s]))
+          or
+          (finding:quorum_finding:due and on (cluster, job) job:quorum_job:recent unless on (cluster, job) quorum_raft_has_leader == 1)
+
+      - alert: QuorumFinding
+        # The nodes apply each kind's hold. This one only lets a Prometheus that has just started scrape the leader first.
+        expr: |
+          finding:quorum_finding:due
+          unless
+          (
+            finding:quorum_finding:due and on (cluster, job) job:quorum_findings:delivering
+            unless on (cluster, job, finding) ALERTS{alertname="QuorumFinding",alertstate="firing"}
+          )
+        for: 35s
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            Cluster {{ or $labels.cluster $labels.job }}:
+            {{ with printf "last_over_time(quorum_finding_due{cluster=%q,job=%q,finding=%q}[5m])" $labels.cluster $labels.job $labels.finding
+            | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.finding }}{{ end }}
+          description: |-
+            `quorum-exporter status` has the details, and the runbook has a section on {{ $labels.kind }}.
+          runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumfinding{{ end }}'
 
       # --- Scrapes of the nodes.
       - alert: QuorumAllTargetsGone
@@ -1049,13 +1129,18 @@ groups:
 
       # --- Alerts from the cluster.
       - alert: QuorumAlertmanagerFailing
-        # The leader warns only of its own failures.
+        # A leader of version 0.4 warns only of its own failures.
         expr: |
           min by (cluster, job, alertmanager) (last_over_time(quorum_alertmanager_up[2m])) == 0
           unless on (cluster, job, alertmanager)
           (
             quorum_alertmanager_up == 0 and on (cluster, job, instance) instance:quorum_servers:view
             and on (cluster, job) job:quorum_setup_warnings:delivering
+            unless on (cluster, job, alertmanager) ALERTS{alertname="QuorumAlertmanagerFailing",alertstate="firing"}
+          )
+          unless on (cluster, job, alertmanager)
+          (
+            last_over_time(quorum_alertmanager_up[2m]) and on (cluster, job) job:quorum_findings:delivering
             unless on (cluster, job, alertmanager) ALERTS{alertname="QuorumAlertmanagerFailing",alertstate="firing"}
           )
         for: 5m
@@ -1073,6 +1158,11 @@ groups:
           min by (cluster, job, alertmanager) (last_over_time(quorum_alertmanager_confirmed[2m])) == 0
           unless
           min by (cluster, job, alertmanager) (last_over_time(quorum_alertmanager_up[2m])) == 0
+          unless on (cluster, job, alertmanager)
+          (
+            last_over_time(quorum_alertmanager_up[2m]) and on (cluster, job) job:quorum_findings:delivering
+            unless on (cluster, job, alertmanager) ALERTS{alertname="QuorumAlertsUnconfirmed",alertstate="firing"}
+          )
         for: 5m
         labels:
           severity: warning
@@ -1092,6 +1182,7 @@ groups:
             and on (cluster, job) instance:quorum_node_metric:last{metric="quorum_alert_settings_differ"}
             unless on (cluster, job, instance) instance:quorum_node_metric:last{metric="quorum_alert_settings_differ"}
           )
+          unless (job:quorum_findings:delivering unless on (cluster, job) ALERTS{alertname="QuorumAlertSettingsDiffer",alertstate="firing"})
         for: 15m
         labels:
           severity: warning
@@ -1714,8 +1805,12 @@ groups:
           quorum_display_name: ""
         annotations:
           title: '{{ or $labels.quorum_display_name $labels.member }}'
-          summary: "{{ or $labels.quorum_display_name $labels.member }} is lost by some probers"
-          description: The others reach it, so check the network between them. Its page names the probers.
+          summary: >-
+            {{ or $labels.quorum_display_name $labels.member }} is lost by some probers
+            {{- range $at, $_ := printf "max by (from) (quorum_cluster_link_up{cluster=%q,job=%q,to=%q}) == 0"
+              $labels.cluster $labels.job $labels.member | query | sortByLabel "from" }}
+            {{- if $at }},{{ else }}:{{ end }} {{ .Labels.from }}{{ end }}
+          description: The others reach it, so check the network between them. Its page shows what each prober gets.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumserverpartial{{ end }}'
           page_url: >-
             {{ with printf "job:quorum_page:info{cluster=%q,job=%q}" $labels.cluster $labels.job | query -}}

@@ -70,7 +70,7 @@ extension OptionTable {
         parse: label)
     fileprivate static let alertWarnings: ConfigurationOption<Bool> = ConfigurationOption(
         "alert.warnings", "", .boolean, default: "false",
-        help: "Posts the warnings of targets and probers too, once all members run version 0.3.0 or later.", parse: ValueParsers.boolean)
+        help: "Also posts the warnings of targets, and the findings about the monitoring itself.", parse: ValueParsers.boolean)
 
     private static func label(_ text: String) throws(ValueProblem) -> Target.Label {
         guard text.utf8.count <= 256, let match = text.unquoted.wholeMatch(of: /([a-zA-Z_][a-zA-Z0-9_]*)=(\P{Cc}+)/),

@@ -1,5 +1,7 @@
 import ClusterHealth
 import DocumentFiles
+import Findings
+import Glibc
 
 extension NodeConfiguration {
     /// The options that protect a node, and what follows without each.
@@ -22,6 +24,18 @@ extension NodeConfiguration {
     ) throws(ConfigurationMistakes) -> NodeConfiguration {
         var reader = gather(arguments, environment, files)
         return try NodeConfiguration(&reader, files: files, hostName: hostName)
+    }
+
+    /// Reads a node's configuration on another machine: without the options that name the node's addresses, certificates and store.
+    ///
+    /// - Returns: nil if the store is here, because then this machine is the node.
+    public static func loadElsewhere(arguments: [String], environment: [String: String]) throws(ConfigurationMistakes) -> NodeConfiguration?
+    {
+        var all: SettingsReader = gather(arguments, environment, .system)
+        if let storage = all.value(of: OptionTable.storagePath), unsafe access(storage.value + "/quorum.sqlite", F_OK) == 0 { return nil }
+        var portable: SettingsReader = all.without(["web.", "cluster.", "storage.", "admin.", "debug."])
+        let files: ConfigurationFiles = ConfigurationFiles(read: ConfigurationFiles.system.read, folderProblem: { _ in nil })
+        return try NodeConfiguration(&portable, files: files, hostName: "localhost")
     }
 
     /// The values of `--watch.file`, also when other settings have mistakes. Takes the same parameters as `load`.
@@ -168,10 +182,12 @@ extension NodeConfiguration.Health {
         let downAfter = reader.value(of: OptionTable.healthDownAfter)
         let upAfter = reader.value(of: OptionTable.healthUpAfter)
         let reportsResources = reader.value(of: OptionTable.healthResourceMetrics)
+        let limits: ResourceLimits = ResourceLimits.read(&reader)
         guard let interval, let downAfter, let upAfter, let reportsResources else { return nil }
         if let raft { check(downAfter, interval.value, raft, &reader) }
         return NodeConfiguration.Health(
-            interval: interval.value, downAfter: downAfter.value, upAfter: upAfter.value, reportsResources: reportsResources.value)
+            interval: interval.value, downAfter: downAfter.value, upAfter: upAfter.value, reportsResources: reportsResources.value,
+            limits: limits)
     }
 
     /// An election waits up to two timeouts, and the next leader's first round may wait an interval: a view must not be called stale,

@@ -1,4 +1,5 @@
 public import ClusterHealth
+public import Findings
 
 /// How one node runs: complete, checked, and never changed.
 ///
@@ -120,6 +121,7 @@ public struct NodeConfiguration: Equatable, Sendable {
         public let upAfter: Duration
         /// Whether the machine's processors, memory and filesystem are reported.
         public let reportsResources: Bool
+        public var limits: ResourceLimits = ResourceLimits()
     }
 
     /// The servers that are watched and need nothing installed.

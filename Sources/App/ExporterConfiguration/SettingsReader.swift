@@ -14,6 +14,11 @@ struct SettingsReader {
         self.mistakes = mistakes
     }
 
+    /// Without the options whose keys begin like this.
+    func without(_ prefixes: [String]) -> SettingsReader {
+        SettingsReader(settings: settings.filter { !prefixes.contains(where: $0.key.hasPrefix) }, mistakes: mistakes)
+    }
+
     /// Whether any source gives the option.
     func isGiven<Value>(_ option: ConfigurationOption<Value>) -> Bool { settings[option.description.key] != nil }
 

@@ -1,4 +1,5 @@
 import ClusterHealth
+import Findings
 import Foundation
 import MetricsServer
 import NodeReplica
@@ -73,9 +74,10 @@ extension AdminRoutes {
             return try answer(.refused(OperatorWords.reason(error)), done: "")
         }
         var document = TargetChangesDocument(change, of: view.roster)
-        let warnings =
-            modules.current.obstacles(for: list.targets) + list.targets.strangeProbers(besides: view.membership?.voterNames ?? [])
-            + thresholds.warnings(about: list.targets, modules.current) + modules.current.ignoredChecks(among: list.targets)
+        let audit: TargetAudit = TargetAudit(targets: list.targets, modules: modules.current, thresholds: thresholds)
+        let warnings: [String] =
+            (audit.forecast + audit.findings()).flatMap { $0?.lines ?? [] }
+            + list.targets.strangeProbers(besides: view.membership?.voterNames ?? [])
         if !warnings.isEmpty { document.warnings = warnings }
         return try json(document)
     }

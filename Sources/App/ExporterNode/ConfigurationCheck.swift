@@ -2,6 +2,7 @@ import ClusterHealth
 import ClusterTransport
 import EventLoops
 public import ExporterConfiguration
+public import Findings
 import Glibc
 import LogStorage
 import Logging
@@ -15,6 +16,18 @@ import ViewDocuments
 public import WatchList
 import WebSecurity
 
+/// What `check-config` has found.
+public struct CheckReport: Sendable {
+    /// How the node would start in a few words, then lines about its alerts and windows, and a line for each warning.
+    public var summary: String = ""
+    /// What keeps a node from starting, or from using a file.
+    public var errors: [String] = []
+    /// With advice, and with the errors in target, module and maintenance files.
+    public var findings: [Finding] = []
+
+    public init() {}
+}
+
 extension Exporter {
     /// Reads a configuration to check it.
     ///
@@ -25,15 +38,10 @@ extension Exporter {
         do throws(ConfigurationMistakes) {
             return try NodeConfiguration.load(arguments: arguments, environment: environment, files: files)
         } catch {
-            let mistakes = error.lines
-            do throws(ConfigurationMistakes) {
-                _ = try checkLists(
-                    NodeConfiguration.watchFiles(arguments: arguments, environment: environment),
-                    moduleFile: NodeConfiguration.moduleFile(arguments: arguments, environment: environment))
-            } catch {
-                throw ConfigurationMistakes(lines: mistakes + error.lines)
-            }
-            throw error
+            let lists: FileCheck = FileCheck(
+                NodeConfiguration.watchFiles(arguments: arguments, environment: environment),
+                moduleFile: NodeConfiguration.moduleFile(arguments: arguments, environment: environment))
+            throw ConfigurationMistakes(lines: error.lines + lists.errors)
         }
     }
 
@@ -41,28 +49,44 @@ extension Exporter {
     /// store that is damaged or belongs to another node. Leaves the ports and the store alone, since a running node may use them.
     ///
     /// It also finds the mistakes in the lists of watched servers, although a node would start with its former list.
-    ///
-    /// - Returns: how the node would start, in a few words. Each warning about the lists has a line of its own behind them.
-    /// - Throws: all mistakes at once.
-    public static func check(_ configuration: NodeConfiguration) throws(ConfigurationMistakes) -> String {
-        try checkSystem()
-        var store = StoreCheck.absent
-        var watched: (summary: String, targets: [Target]?) = ("", nil)
-        var windows: WindowFile?
-        try run(
-            [
-                { store = try checkStore($0) },
-                { watched = try checkLists($0.watch.files, moduleFile: $0.moduleFile, thresholds: ThresholdCheck($0.watch)) },
-                { windows = try $0.maintenanceFile.map { try WindowFile(path: $0) } },
-            ] + checksOfEachStart, configuration)
-        let planned: [String] = windows?.summary(targets: configuration.prometheus.servers.isEmpty ? watched.targets : nil) ?? []
-        let strangers: [String] = strangeProbers(of: watched.targets ?? [], configuration.cluster, store)
-        let warnings: [String] =
-            strangers + configuration.warnings + [configuration.web.certificateWarning].compactMap(\.self)
-            + WatchedCertificates(configuration).errors
-        let alerts: String = configuration.alerts.summary.map { "\nit \($0)" } ?? ""
-        return start(configuration.cluster, store) + watched.summary + alerts
-            + (planned + warnings.map { "warning: \($0)" }).map { "\n\($0)" }.joined()
+    public static func report(on configuration: NodeConfiguration) -> CheckReport {
+        var (report, store): (CheckReport, StoreCheck) = (CheckReport(), .absent)
+        var files: FileCheck = FileCheck([], moduleFile: nil)
+        func checkFiles(_ configuration: NodeConfiguration) throws {
+            files = FileCheck(configuration, thresholds: try ThresholdCheck(configuration.watch))
+            guard files.errors.isEmpty else { throw ConfigurationMistakes(lines: files.errors) }
+        }
+        do throws(ConfigurationMistakes) {
+            try checkSystem()
+            try run([{ store = try checkStore($0) }, checkFiles] + checksOfEachStart, configuration)
+        } catch {
+            report.errors = error.lines
+        }
+        let others: [Finding?] = [
+            strangeProbers(of: files.targets ?? [], configuration.cluster, store),
+            Finding(.advice, lines: configuration.warnings + [configuration.web.certificateWarning].compactMap(\.self)),
+            Finding(.certificateUnwatched, lines: WatchedCertificates(configuration).errors),
+        ]
+        report.findings = files.findings + others.compactMap(\.self)
+        let lines: [String] =
+            [start(configuration.cluster, store) + files.summary] + (configuration.alerts.summary.map { ["it \($0)"] } ?? [])
+            + files.planned
+        report.summary = (lines + report.findings.flatMap(\.lines).map { "warning: \($0)" }).joined(separator: "\n")
+        return report
+    }
+
+    /// Only the part of `report` about the target, module and maintenance files.
+    public static func reportOnFiles(of configuration: NodeConfiguration) -> CheckReport {
+        var report: CheckReport = CheckReport()
+        do {
+            let files: FileCheck = FileCheck(configuration, thresholds: try ThresholdCheck(configuration.watch))
+            (report.errors, report.findings) = (files.errors, files.findings)
+            let warnings: [String] = files.findings.flatMap(\.lines).map { "warning: \($0)" }
+            report.summary = (["a node accepts these files" + files.summary] + files.planned + warnings).joined(separator: "\n")
+        } catch {
+            report.errors = ["\(error)"]
+        }
+        return report
     }
 
     /// How a node with this configuration reads the names of modules in its lists.
@@ -70,41 +94,16 @@ extension Exporter {
         ListModules(definedInFile: try ModuleSet(checking: configuration.moduleFile).definedNames)
     }
 
-    private static func checkLists(_ files: [String], moduleFile: String?, thresholds: ThresholdCheck = ThresholdCheck())
-        throws(ConfigurationMistakes) -> (String, [Target]?)
-    {
-        var (modules, errors) = (ModuleSet.builtIn, [String]())
-        do { modules = try ModuleSet(checking: moduleFile) } catch { errors = error.lines }
-        let names: ListModules = errors.isEmpty ? ListModules(definedInFile: modules.definedNames) : .allInFile
-        var (summary, warnings) = ("", modules.warnings)
-        var targets: [Target]?
-        do throws(WatchMistakes) {
-            if !files.isEmpty {
-                let servers = try WatchFiles(patterns: files, modules: names).read()
-                let count = servers.list.targets.count
-                summary = ", and probes \(count) target\(count == 1 ? "" : "s")" + (count == 0 ? "" : ": \(servers.list.countsByModule)")
-                warnings += servers.warnings + servers.guesses + modules.obstacles(for: servers.list.targets)
-                warnings += modules.ignoredChecks(among: servers.list.targets)
-                warnings += modules.invalidAddresses(among: servers.list.targets) + PublicSelection(servers.list.targets).warnings
-                warnings += thresholds.warnings(about: servers.list.targets, modules)
-                targets = servers.list.targets
-            }
-        } catch {
-            errors += error.lines
-        }
-        guard errors.isEmpty else { throw ConfigurationMistakes(lines: errors) }
-        return (summary + warnings.map { "\nwarning: \($0)" }.joined(), targets)
-    }
-
     /// The store of a running node is not read, and a node that joins knows no members yet.
-    private static func strangeProbers(of targets: [Target], _ cluster: NodeConfiguration.Cluster, _ store: StoreCheck) -> [String] {
+    private static func strangeProbers(of targets: [Target], _ cluster: NodeConfiguration.Cluster, _ store: StoreCheck) -> Finding? {
         if case .found(let recovered) = store, let members = recovered.membership {
-            return targets.strangeProbers(besides: members.voterNames)
+            return Finding(.proberUnknown, lines: targets.strangeProbers(besides: members.voterNames))
         }
         let initial: [String] = cluster.initialMembers.map(\.name)
         // Others may have joined a node that runs.
-        if case .inUse = store, initial.count == 1 { return [] }
-        return initial.isEmpty ? [] : targets.strangeProbers(besides: initial, noun: "initial voter")
+        if case .inUse = store, initial.count == 1 { return nil }
+        // The cluster may have grown, so this is no more than advice.
+        return initial.isEmpty ? nil : Finding(.advice, lines: targets.strangeProbers(besides: initial, noun: "initial voter"))
     }
 
     private static func start(_ cluster: NodeConfiguration.Cluster, _ store: StoreCheck) -> String {

@@ -236,10 +236,11 @@ public enum Exporter {
         let windows: ActiveWindows = ActiveWindows(path: configuration.maintenanceFile, logger: logger)
         try windows.reload()
         let board = ProbeBoard()
+        let findings: FindingBoard = FindingBoard(member: own.name, hold: configuration.alerts.hold, logger: logger)
         let isStopping = StopFlag()
         let security = try configuration.web.file.map { try WebSecurity($0) }
         let setup: SetupWatch = SetupWatch(
-            configuration, driver: driver, ownList: ownList, transport: transport, security: security, logger: logger)
+            configuration, driver: driver, ownList: ownList, transport: transport, security: security, findings: findings)
         let documents = Documents(
             own: own, clusterName: configuration.cluster.name, version: BuildInfo.version,
             freshness: ViewFreshness(
@@ -253,7 +254,7 @@ public enum Exporter {
             telemetry: telemetry, probes: board, log: log.output, reloader: reload.reloader, member: own.name, isStopping: isStopping,
             watcher: watcher, ownList: ownList, divergedAt: DivergenceMark.found(in: configuration.storagePath, logger: logger)?.at,
             modules: modules, windows: windows, servesProbeRoute: configuration.web.allowsProbe, deliveries: alerts?.board,
-            sendsWarnings: alerts?.settings.sendsWarnings, setup: setup)
+            sendsWarnings: alerts?.settings.sendsWarnings, setup: setup, findings: findings)
         let routes = WebRoutes(
             driver: driver, facts: facts, renderer: ScrapeRenderer(), documents: documents, telemetry: telemetry,
             telemetryPath: configuration.web.telemetryPath, proofBudget: configuration.raft.electionTimeout,
@@ -324,7 +325,7 @@ public enum Exporter {
             driver: driver, runner: ProbeRunner(folder: configuration.storagePath), board: board,
             storage: StorageWatch(store, logger: logger), interval: configuration.health.interval,
             measuresResources: configuration.health.reportsResources, modules: modules, windows: windows, deliveries: alerts?.board,
-            setup: setup)
+            setup: setup, inspection: routes.inspection, limits: configuration.health.limits)
         var all: [any Service] = [
             DriverService(driver: driver, store: store, recorder: recorder), TransportService(transport: transport),
             WatcherService(watcher: watcher), WaitingService(driver: driver, logger: logger), sampling, web, admin, reload, setup,
@@ -333,23 +334,25 @@ public enum Exporter {
         if let record { all.insert(record, at: 1) }
         all.append(timeline.exchange)
         if !configuration.watch.files.isEmpty {
-            all.append(OwnListService(driver: driver, files: ownList, modules: modules, logger: logger))
+            all.append(OwnListService(driver: driver, files: ownList, modules: modules, findings: findings, logger: logger))
         }
         if configuration.moduleFile != nil {
             reload.reloader.add(ReloadStep(name: "the module file") { try modules.reload() })
-            all.append(SharedFileService(file: modules, driver: driver, member: own.name, logger: logger))
+            all.append(SharedFileService(file: modules, findings: findings))
         }
         if configuration.maintenanceFile != nil {
             reload.reloader.add(ReloadStep(name: "the maintenance file") { try windows.reload() })
-            all.append(SharedFileService(file: windows, driver: driver, member: own.name, logger: logger))
+            all.append(SharedFileService(file: windows, findings: findings))
         }
-        all.append(WindowService(file: windows, driver: driver, logger: logger))
+        all.append(WindowService(file: windows, driver: driver, findings: findings))
         let thresholds: ThresholdCheck = try ThresholdCheck(configuration.watch)
-        all.append(AdviceService(driver: driver, modules: modules, windows: windows, thresholds: thresholds, logger: logger))
+        all.append(
+            AuditService(driver: driver, modules: modules, windows: windows, watcher: watcher, thresholds: thresholds, findings: findings))
         all += try configuration.prometheus.servers.map {
-            try PrometheusService(server: $0, options: configuration.prometheus, driver: driver, modules: modules, logger: logger)
+            try PrometheusService(
+                server: $0, options: configuration.prometheus, driver: driver, modules: modules, findings: findings, logger: logger)
         }
-        all += followed.map { FileFollower(files: $0, logger: logger) }
+        all += followed.map { FileFollower(files: $0, findings: findings, logger: logger) }
         all += probe
         if let address = configuration.web.publicAddress {
             let site: PublicSite = PublicSite(driver: driver, documents: documents, look: configuration.web.publicLook, logger: logger)

@@ -1,18 +1,24 @@
 import ClusterHealth
+import Findings
 import Lifecycle
 import Logging
 
 /// Applies changes of some files while the node runs, and warns before a certificate ends.
 struct FileFollower: Service {
     let files: FollowedFiles
+    let findings: FindingBoard
     let logger: Logger
     /// How long the disk may take, before the log says that it does not answer.
     var patience: Duration = .seconds(5)
 
     func run() async throws {
-        let poller: FilePoller = FilePoller(name: files.name, logger: logger, interval: files.interval, timeout: patience)
+        let poller: FilePoller = FilePoller(name: files.name, findings: findings, interval: files.interval, timeout: patience)
         await poller.run(FileWatch(words: files.words), read: { Result { try files.reload() } }) { outcome, watch in
-            if let outcome { say(watch.looked(outcome, expirySeconds: files.expirySeconds())) }
+            if let outcome, let line = watch.looked(outcome, expirySeconds: files.expirySeconds()) {
+                let errors: [String] = line.level == .error ? [line.text] : []
+                findings.report([Finding(.securityFileRefused, of: findings.member, lines: errors)], from: files.name)
+                if errors.isEmpty { say(line) }
+            }
             say(watch.reminder(expirySeconds: files.expirySeconds(), nowSeconds: SystemClock.wall().milliseconds / 1_000))
         }
     }

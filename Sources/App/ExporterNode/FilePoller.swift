@@ -1,14 +1,14 @@
+import Findings
 import HealthProbes
 import Lifecycle
-import Logging
 
 /// Reads files at an interval until shutdown, on a thread that may hang with its disk.
 struct FilePoller {
     /// Such as `the target list`.
     let name: String
-    let logger: Logger
+    let findings: FindingBoard
     var interval: Duration = .seconds(1)
-    /// How long the disk may take before the log says so.
+    /// How long the disk may take before that is a finding.
     var timeout: Duration = .seconds(5)
 
     /// - Parameters:
@@ -19,13 +19,12 @@ struct FilePoller {
     ) async {
         await cancelWhenGracefulShutdown {
             let lane: BlockingLane = BlockingLane(name: "files", timeout: timeout)
-            var (state, wasHanging): (State, Bool) = (state, false)
+            var state: State = state
             while !Task.isCancelled {
                 let value: Value? = if case .returned(let value, _) = await lane.run(read) { value } else { nil }
                 if Task.isCancelled { return }
-                if value == nil, !wasHanging { logger.error("\(name) cannot be read: the disk does not respond") }
-                if value != nil, wasHanging { logger.notice("\(name) can be read again") }
-                wasHanging = value == nil
+                let lines: [String] = value == nil ? ["\(name) cannot be read: the disk does not respond"] : []
+                findings.report([Finding(.fileUnreadable, of: findings.member, lines: lines)], from: "disk of \(name)")
                 await then(value, &state)
                 do { try await Task.sleep(for: interval) } catch { return }
             }

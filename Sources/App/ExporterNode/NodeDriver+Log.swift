@@ -98,32 +98,6 @@ extension NodeDriver {
         logger.info("has caught up with the cluster of \(NodeDriver.names(membership))")
     }
 
-    /// Tells which probers are in trouble from now on, and which no longer. What is applied again after a start is no news.
-    func logProbers(_ new: ReplicaSnapshot) {
-        guard new.caughtUp else { return }
-        let (old, now): (ReplicaSnapshot, NodeMap<ProberTrouble>) = (snapshot, new.view.roster.warnings.probers)
-        let former: NodeMap<ProberTrouble> = old.caughtUp ? old.view.roster.warnings.probers : NodeMap()
-        guard now != former else { return }
-        for (id, row) in new.view.rows where now[id] != former[id] {
-            switch now[id] {
-            case .isolated: logger.warning("prober \(row.name) is isolated: it reaches almost no targets, and the others decide without it")
-            case .overloaded: logger.warning("prober \(row.name) is overloaded: it lacks the CPU or the file descriptors for its probes")
-            case .notReady: logger.warning("prober \(row.name) is not ready: it reports no results")
-            case nil: if row.isUp != false, row.role == .voter { logger.info("prober \(row.name) works again") }
-            }
-        }
-    }
-
-    /// Warns of the names in `quorum_probers` that no voter has, when the targets or the voters have changed.
-    func logProberNames(_ new: ReplicaSnapshot) {
-        guard new.caughtUp, new.view.roster.hasNamedProbers else { return }
-        let (old, voters): (ReplicaSnapshot, [String]) = (snapshot, new.view.membership?.voterNames ?? [])
-        let formerVoters: [String] = old.view.membership?.voterNames ?? []
-        guard !old.caughtUp || voters != formerVoters || new.view.roster.proberGroups != old.view.roster.proberGroups else { return }
-        let known: [String] = old.caughtUp ? old.view.roster.targets.strangeProbers(besides: formerVoters) : []
-        for line in new.view.roster.targets.strangeProbers(besides: voters) where !known.contains(line) { logger.warning("\(line)") }
-    }
-
     /// Tells which planned maintenance of targets has begun, also when it has found none.
     func logPlans(_ new: ReplicaSnapshot) {
         let (roster, former): (Roster, [MaintenancePlan]) = (new.view.roster, snapshot.view.roster.schedule.plans)

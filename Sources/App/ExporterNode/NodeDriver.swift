@@ -166,8 +166,6 @@ actor NodeDriver {
             case .stopAnnounced: askers.answerStops()
             case .publish(let snapshot):
                 logCatchingUp(snapshot)
-                logProbers(snapshot)
-                logProberNames(snapshot)
                 logPlans(snapshot)
                 events?.add(snapshot, after: self.snapshot)
                 published.withLock { $0 = snapshot }

@@ -2,6 +2,7 @@ import Alerting
 import ClusterHealth
 import ClusterTransport
 import Exposition
+import Findings
 import HealthProbes
 import LogStorage
 import MetricCatalog
@@ -38,6 +39,7 @@ struct NodeFactsSource: Sendable {
     /// `--alert.warnings`; nil without an Alertmanager.
     var sendsWarnings: Bool?
     var setup: SetupWatch?
+    var findings: FindingBoard = FindingBoard()
 
     /// Whether the node has caught up with the cluster and goes on: what `/-/ready` answers, and every document and metric that says so.
     func isReady(_ snapshot: ReplicaSnapshot) -> Bool { snapshot.caughtUp && !isStopping.isSet }
@@ -82,6 +84,9 @@ struct NodeFactsSource: Sendable {
         }
         facts.alerting = deliveries?.facts
         facts.postsWarnings = sendsWarnings.map { $0 && snapshot.view.supportsWarningAlerts }
+        facts.postsFindings = sendsWarnings.map { $0 && snapshot.view.member(below: FeatureLevel.findings) == nil }
+        let tracker: FindingTracker = findings.tracker
+        (facts.findings, facts.dueFindings) = (tracker.shown, tracker.due)
         facts.targetListDiffers = ownList.differ(from: snapshot.view.roster.list?.digest)
         return facts
     }

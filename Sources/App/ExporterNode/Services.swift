@@ -1,6 +1,7 @@
 import ClusterHealth
 import ClusterTransport
 import ExporterConfiguration
+import Findings
 import HealthProbes
 import Lifecycle
 import LogStorage
@@ -67,6 +68,8 @@ struct SamplingService: Service {
     var windows: ActiveWindows = ActiveWindows()
     var deliveries: DeliveryBoard?
     var setup: SetupWatch?
+    var inspection: NodeInspection?
+    var limits: ResourceLimits = ResourceLimits()
 
     func run() async throws {
         await cancelWhenGracefulShutdown {
@@ -88,10 +91,12 @@ struct SamplingService: Service {
         sample.windowsDigest = windows.content?.sharedDigest
         deliveries?.describe(in: &sample)
         if let setup { sample.setup = await setup.report() }
-        guard measuresResources else { return sample }
-        let round = await runner.measure()
-        board.post(round)
-        sample.resources = round.resources
+        if measuresResources {
+            let round = await runner.measure()
+            board.post(round)
+            sample.resources = round.resources
+        }
+        await inspection?.describe(in: &sample, limits: limits)
         return sample
     }
 }

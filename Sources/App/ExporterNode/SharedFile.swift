@@ -1,21 +1,19 @@
 import ClusterHealth
 import DocumentFiles
 import ExporterConfiguration
+import Findings
 import Foundation
 import Lifecycle
 import Logging
-import NodeReplica
 import ProbeOptions
 import RaftCore
-import StatusDocuments
 import Synchronization
 
 /// What a node reads from a file that should be the same on all nodes.
 protocol SharedContent: Sendable {
     /// Such as `the module file`.
     static var fileName: String { get }
-    /// Such as `probe modules`.
-    static var contentName: String { get }
+    static var findingKinds: (refused: FindingKind, differing: FindingKind) { get }
     /// For the log.
     var warnings: [String] { get }
     var counts: Logger.Metadata { get }
@@ -65,6 +63,14 @@ final class SharedFile<Content: SharedContent>: Sendable {
         }.sorted()
     }
 
+    func findings(in view: ClusterHealthView, own: String) -> [Finding?] {
+        let others: [String] = differingVoters(in: view, own: own)
+        return [
+            Finding(Content.findingKinds.refused, of: own, lines: errors), Finding(.advice, lines: content?.warnings ?? []),
+            others.isEmpty ? nil : Finding(Content.findingKinds.differing, count: others.count, names: [own] + others),
+        ]
+    }
+
     /// Reads the files now. Waits for the disk.
     func reload() throws(ConfigurationMistakes) {
         if let errors = stamps.withLock({ read(&$0.read) }) { throw errors }
@@ -75,9 +81,7 @@ final class SharedFile<Content: SharedContent>: Sendable {
         stamps.withLock { stamps in
             let now: [FileStamp] = stamps.read.map { FileStamp(path: $0.path) }
             defer { stamps.polled = now }
-            guard now != stamps.read, now == stamps.polled, let errors = read(&stamps.read) else { return }
-            for line in errors.lines { logger.error("\(line)") }
-            logger.error("\(Content.fileName) has errors, so the last good one stays active")
+            if now != stamps.read, now == stamps.polled { _ = read(&stamps.read) }
         }
     }
 
@@ -89,7 +93,6 @@ final class SharedFile<Content: SharedContent>: Sendable {
             let content: Content = try Content(reading: file)
             state.withLock { $0 = (content, [], $0.readings + 1) }
             changed(content)
-            for line in content.warnings { logger.warning("\(line)") }
             logger.info("read \(Content.fileName)", metadata: content.counts)
             return nil
         } catch {
@@ -99,23 +102,12 @@ final class SharedFile<Content: SharedContent>: Sendable {
     }
 }
 
-/// Reloads a shared file when it changes, and logs when other voters have another content.
+/// Reloads a shared file when it changes.
 struct SharedFileService<Content: SharedContent>: Service {
     let file: SharedFile<Content>
-    let driver: NodeDriver
-    let member: String
-    let logger: Logger
-
-    /// A file that changes on all nodes at once differs for fewer polls than this.
-    private static var pollsBeforeWarning: Int { 5 }
+    let findings: FindingBoard
 
     func run() async throws {
-        await FilePoller(name: Content.fileName, logger: logger).run(0, read: { file.poll() }) { _, differingPolls in
-            let others: [String] = file.differingVoters(in: driver.snapshot.view, own: member)
-            differingPolls = others.isEmpty ? 0 : differingPolls + 1
-            if differingPolls == Self.pollsBeforeWarning {
-                logger.warning("this node's \(Content.contentName) differ from those of \(Words.list(others))")
-            }
-        }
+        await FilePoller(name: Content.fileName, findings: findings).run((), read: { file.poll() }) { _, _ in }
     }
 }

@@ -2,6 +2,7 @@ import Alerting
 import ClusterHealth
 import ExporterConfiguration
 import Exposition
+import Findings
 import Foundation
 import MetricCatalog
 import MetricsServer
@@ -26,6 +27,10 @@ struct WebRoutes: Sendable {
     /// The values of `--watch.prometheus`.
     var polledSources: [String] = []
     var silences: SilenceBoard?
+
+    var inspection: NodeInspection {
+        NodeInspection(driver: driver, facts: facts, startedAt: documents.freshness.startedAt.monotonic, polledSources: polledSources)
+    }
 
     var routes: [Route] {
         [
@@ -172,10 +177,12 @@ struct WebRoutes: Sendable {
         facts.windows.describe(in: &document, view: snapshot.view)
         document.alerting = facts.deliveries?.document
         if let silenced = silences?.summary.documents, !silenced.isEmpty { document.silences = silenced }
+        await inspection.run()
         // Last: it names the nodes that are waited for.
         let now = SystemClock.moment()
-        document.headline = HeadlineDocument(
-            document, documents.replicatedView(snapshot, at: now), isStarting: documents.freshness.isStarting(snapshot, at: now))
+        document.conclude(
+            facts.findings.tracker, view: documents.replicatedView(snapshot, at: now),
+            isStarting: documents.freshness.isStarting(snapshot, at: now))
         return try json(document)
     }
 

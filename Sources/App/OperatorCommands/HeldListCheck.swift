@@ -1,6 +1,7 @@
 import ClusterHealth
 import ClusterRecovery
 package import ExporterConfiguration
+package import Findings
 import RaftCore
 import StatusDocuments
 package import WatchList
@@ -8,7 +9,7 @@ package import WatchList
 /// The part of `check-config` that needs the cluster's data.
 package enum HeldListCheck {
     /// Says that the node holds its target files as they are now, or will. Nil when it does not, or knows no cluster.
-    package static func warning(_ configuration: NodeConfiguration, modules: ListModules) -> String? {
+    package static func finding(_ configuration: NodeConfiguration, modules: ListModules) -> Finding? {
         guard configuration.watch.protectsList, !configuration.watch.files.isEmpty else { return nil }
         do {
             let socket: String = configuration.adminSocketPath
@@ -23,12 +24,12 @@ package enum HeldListCheck {
                 !roster.supersedes(reading.list.digest, formerReadings: known.record(reading, accepted: roster.files[own]), of: own)
             else { return nil }
             let held: HeldListDocument = HeldListDocument(files: files.paths(), wouldRemove: roster.countMissing(in: reading.list))
-            return "the target list is held. " + held.explanation
+            return Finding(.listHeld, cause: "the target list is held. " + held.explanation)
         } catch is RecoveryError {
             // The store of a node that has not joined yet has no data.
             return nil
         } catch {
-            return "the target list was not compared with the active one: \(error)"
+            return Finding(.advice, cause: "the target list was not compared with the active one: \(error)")
         }
     }
 }

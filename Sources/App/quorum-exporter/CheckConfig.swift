@@ -1,6 +1,7 @@
 import CommandParsing
 import ExporterConfiguration
 import ExporterNode
+import Findings
 import Foundation
 import OperatorCommands
 
@@ -8,7 +9,7 @@ import OperatorCommands
 struct CheckConfig: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "check-config", abstract: "Checks the configuration without starting a node.",
-        usage: "quorum-exporter check-config [--json] [--flag=value …]",
+        usage: "quorum-exporter check-config [--strict] [--json] [--flag=value …]",
         discussion: """
             Without options, it checks what the installed service would read: its flags, its variables and its configuration file. \
             Run by root, it reads them as the service's user.
@@ -18,34 +19,77 @@ struct CheckConfig: ParsableCommand {
 
             Prints every error, and then exits with 2. It does not check whether the ports are free, and can be used beside a \
             running node.
+            With --strict, it also exits with 2 when something in these files has no effect, but not for advice. On a machine that \
+            is no node, it then ignores what only that machine lacks, such as addresses, certificates and password files.
             """)
 
-    @Argument(passingThrough: [OptionSummary(flag: "--json", help: "Prints JSON.")] + OptionTable.summaries)
+    @Argument(
+        passingThrough: [
+            OptionSummary(flag: "--json", help: "Prints JSON."),
+            OptionSummary(flag: "--strict", help: "Also fails for a finding about the files."),
+        ] + OptionTable.summaries)
     var flags: [String]
 
     /// What `--json` prints.
     private struct Outcome: Encodable {
         let ok: Bool
         var summary: String?
-        var errors: [String] = []
+        let errors: [String]
+        let findings: [Item]
+    }
+
+    /// One line of a finding or of advice.
+    private struct Item: Encodable {
+        let kind: String
+        let level: String
+        let position: String?
+        let text: String
     }
 
     func run() throws {
-        let (isJSON, flags) = (flags.contains("--json"), flags.filter { $0 != "--json" })
+        let (isJSON, isStrict): (Bool, Bool) = (flags.contains("--json"), flags.contains("--strict"))
         var notes: [String] = []
-        do {
-            let configuration = try read(flags, notes: &notes)
-            let start = try Exporter.check(configuration)
-            if let held = HeldListCheck.warning(configuration, modules: try Exporter.listModules(configuration)) {
-                notes.insert("warning: \(held)", at: 0)
+        let report: CheckReport = check(flags.filter { $0 != "--json" && $0 != "--strict" }, isStrict: isStrict, notes: &notes)
+        let failing: [Finding] = report.findings.filter { isStrict && $0.row.isAboutFiles && $0.row.level != .error }
+        let errors: [String] = report.errors + failing.flatMap(\.lines)
+        let summary: String? = errors.isEmpty ? ([report.summary] + notes).joined(separator: "\n") : nil
+        if isJSON {
+            let items: [Item] = report.findings.flatMap { finding in
+                finding.lines.map {
+                    Item(kind: finding.kind.rawValue, level: finding.row.level.rawValue, position: Finding.position(in: $0), text: $0)
+                }
             }
-            let summary = (["member \(configuration.cluster.member) of \(configuration.cluster.name) \(start)"] + notes).joined(
-                separator: "\n")
-            print(isJSON ? try OutputOptions.json(Outcome(ok: true, summary: summary)) : "ok: " + summary)
-        } catch let error as ConfigurationMistakes {
-            if isJSON { print(try OutputOptions.json(Outcome(ok: false, errors: error.lines))) }
-            StandardError.write((error.lines + notes).joined(separator: "\n"))
-            throw ExitCode(ConfigurationMistakes.exitStatus)
+            print(try OutputOptions.json(Outcome(ok: errors.isEmpty, summary: summary, errors: errors, findings: items)))
+        } else if let summary {
+            print("ok: " + summary)
+        }
+        guard !errors.isEmpty else { return }
+        StandardError.write((errors + notes).joined(separator: "\n"))
+        throw ExitCode(ConfigurationMistakes.exitStatus)
+    }
+
+    private func check(_ flags: [String], isStrict: Bool, notes: inout [String]) -> CheckReport {
+        var report: CheckReport = CheckReport()
+        do throws(ConfigurationMistakes) {
+            let configuration: NodeConfiguration = try read(flags, notes: &notes)
+            report = Exporter.report(on: configuration)
+            report.summary = "member \(configuration.cluster.member) of \(configuration.cluster.name) \(report.summary)"
+            if report.errors.isEmpty, let held = HeldListCheck.finding(configuration, modules: try Exporter.listModules(configuration)) {
+                report.findings.append(held)
+                report.summary += held.lines.map { "\nwarning: \($0)" }.joined()
+            }
+        } catch {
+            report.errors = error.lines
+        }
+        guard isStrict, !report.errors.isEmpty, !InstalledService.exists else { return report }
+        do throws(ConfigurationMistakes) {
+            guard let portable = try NodeConfiguration.loadElsewhere(arguments: flags, environment: ProcessInfo.processInfo.environment)
+            else { return report }
+            let files: CheckReport = Exporter.reportOnFiles(of: portable)
+            notes += report.errors.filter { !files.errors.contains($0) }.map { "ignored, because this machine is no node: \($0)" }
+            return files
+        } catch {
+            return report
         }
     }
 

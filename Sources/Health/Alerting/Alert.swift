@@ -1,4 +1,5 @@
 public import ClusterHealth
+import Findings
 import StatusDocuments
 
 /// An alert as Alertmanager keeps it. Its labels are its identity.
@@ -9,7 +10,7 @@ public struct Alert: Equatable, Sendable {
     /// The label `alertname`, and that of `subjectLabel`. A cluster has at most one alert for each pair.
     let subject: Subject
 
-    /// What the cluster sends.
+    /// What the cluster sends, beside the alerts of findings.
     public enum Name: String, Sendable, CaseIterable {
         case mostServersDown = "QuorumMostServersDown"
         case nodeDown = "QuorumNodeDown"
@@ -21,10 +22,6 @@ public struct Alert: Equatable, Sendable {
         case serverSlow = "QuorumServerSlow"
         case serverPartial = "QuorumServerPartial"
         case certificateEnds = "QuorumServerCertificateEnds"
-        case proberImpaired = "QuorumProberImpaired"
-        case listHeld = "QuorumWatchListHeld"
-        case ownCertificateEnds = "QuorumCertificateEnds"
-        case alertmanagerFailing = "QuorumAlertmanagerFailing"
         case noLeader = "QuorumNoLeader"
         case pagesFailing = "QuorumPagesFailing"
         case pagesAtRisk = "QuorumPagesAtRisk"
@@ -53,15 +50,16 @@ public struct Alert: Equatable, Sendable {
         switch name {
         case Name.probersMissing.rawValue: "probers"
         case Name.receiverFailing.rawValue: "integration"
-        case Name.alertmanagerFailing.rawValue: "alertmanager"
-        default: "member"
+        case Name.serverDown.rawValue: "member"
+        case FindingRow.sharedAlert: "finding"
+        default: FindingKind.ownAlerts.first { $0.name == name && $0.scope != .cluster }?.scope.rawValue ?? "member"
         }
     }
 
     public var name: Name? { Name(rawValue: subject.name) }
 
     /// Whether it lasts until somebody resolves it. The others expire.
-    public var isLasting: Bool { name != nil && name != .heartbeat && name != .test }
+    public var isLasting: Bool { name.map { $0 != .heartbeat && $0 != .test } ?? (finding != nil) }
 
     /// When its outage began. In a mass failure, the label `since` is the incident's start.
     var start: String? { annotations.value(of: "down_since") ?? labels.value(of: "since") }
@@ -89,7 +87,6 @@ extension Alert.Name {
     /// Those whose labels no view tells. They are few, so every node reads them from Alertmanager.
     static let watched: [Alert.Name] = [
         .heartbeat, .noLeader, .serversUnwatched, .probersMissing, .pagesFailing, .pagesAtRisk, .receiverFailing, .test,
-        .alertmanagerFailing,
     ]
 }
 

@@ -11,7 +11,7 @@ extension AlertAnnotator {
     private struct Ending {
         let outcome: Outcome
         /// A sentence without its full stop.
-        let text: String
+        var text: String
         var upSince: WallTime?
         var seconds: Int64?
 
@@ -38,6 +38,9 @@ extension AlertAnnotator {
             (upSince, self.seconds) = (end, seconds)
         }
     }
+
+    /// The window in which changes count for flapping.
+    private static let repetitionMilliseconds: Int64 = 600_000
 
     /// The alerts about warnings, each with what a target is when it has ended.
     private static let warnings: [(name: Alert.Name, kind: TargetWarnings, relief: String)] = [
@@ -80,12 +83,23 @@ extension AlertAnnotator {
         guard let isUp = row.isUp, !row.hasNoData, !view.roster.isBlind else {
             return Ending(.unknown, "\(name) \(states[position] == .maintenance ? "is in maintenance, and " : "")has no data")
         }
-        if isUp { return Ending(recoveryOf: name, from: start, to: row.sinceWall, history: OutageCourse(row, in: view).history) }
+        if isUp {
+            let history: [Outage] = OutageCourse(row, in: view).history
+            var end: Ending = Ending(recoveryOf: name, from: start, to: row.sinceWall, history: history)
+            if hasFailedRepeatedly(row, history) { end.text += " (it has failed repeatedly, so its next page may wait five minutes)" }
+            return end
+        }
         if states[position] == .maintenance { return Ending(.maintenance, "\(name) is in maintenance, but still down") }
         if let successor, successor.labels.value(of: "since") == alert.labels.value(of: "since") {
             return Ending(.down, "\(name) is still down, and now alerts with other labels")
         }
         return Ending(.down, "\(name) is \(Self.isLater(row.sinceWall, than: start) ? "down again" : "still down")")
+    }
+
+    /// Whether it is flapping, or on its way there. This may be its owner's last message before pages begin to wait.
+    private func hasFailedRepeatedly(_ row: TargetRow, _ history: [Outage]) -> Bool {
+        let recent: Int = history.count { row.sinceWall.milliseconds &- $0.start.milliseconds < Self.repetitionMilliseconds }
+        return recent > 1 || view.clusterTime.map(row.isFlapping) == true
     }
 
     private func ending(ofMember alert: Alert) -> Ending {

@@ -13,6 +13,7 @@ public struct AlertRules: Sendable {
     private var entries: [Entry] = []
     private(set) var annotator: AlertAnnotator = AlertAnnotator()
     private var warnings: WarningRules
+    private var findings: FindingRules
 
     private struct Entry {
         var alert: Alert
@@ -24,7 +25,7 @@ public struct AlertRules: Sendable {
     /// How long the probers may need to find a target up that was repaired at the end of its maintenance.
     private static let shortestHoldAfterMaintenance: Duration = .seconds(10)
 
-    public init(_ sender: AlertSender) { (self.sender, warnings) = (sender, WarningRules(sender)) }
+    public init(_ sender: AlertSender) { (self.sender, warnings, findings) = (sender, WarningRules(sender), FindingRules(sender)) }
 
     /// Sorted, as `Outbox` needs them.
     public var firing: [Alert] { entries.map(\.alert) }
@@ -38,6 +39,7 @@ public struct AlertRules: Sendable {
     /// - Parameters:
     ///   - titles: at the positions of the targets.
     ///   - tolerance: Raft's. The view does not show a voter that is up and does not keep up.
+    ///   - reports: the probers' latest ones, which tell who has lost a target.
     /// - Complexity: O(targets + alerts × log alerts)
     public mutating func evaluate(
         _ view: ClusterHealthView, titles: [String], tolerance: Int? = nil, reports: [TargetReport] = [],
@@ -46,7 +48,8 @@ public struct AlertRules: Sendable {
         guard let time = view.clusterTime else { return entries = [] }
         let (overview, former): (RosterOverview, [Alert]) = (RosterOverview(view.roster, at: time), firing)
         var all: [Entry] = members(view, tolerance: tolerance, at: time) + targets(view, overview, titles, at: time)
-        all += warnings.evaluate(view, overview, titles: titles, probes: probes, former: former).map { Entry(alert: $0) }
+        all += warnings.evaluate(view, overview, titles: titles, probes: probes, reports: reports, former: former).map { Entry(alert: $0) }
+        all += findings.evaluate(view, at: time, former: former).map { Entry(alert: $0) }
         entries = all.sorted { $0.alert.precedes($1.alert) }
         annotator.observe(view, overview, titles: titles, firing: firing)
         for position in entries.indices {

@@ -60,8 +60,15 @@ public struct AlertSender: Equatable, Sendable {
         _ name: Alert.Name, _ own: KeyValuePairs<String, String?>, listed: [Target.Label] = [],
         texts: KeyValuePairs<String, String?> = KeyValuePairs()
     ) -> Alert {
+        alert(named: name.rawValue, runbook: name == .test ? nil : name.rawValue, own, listed: listed, texts: texts)
+    }
+
+    func alert(
+        named name: String, runbook: String?, _ own: KeyValuePairs<String, String?>, listed: [Target.Label] = [],
+        texts: KeyValuePairs<String, String?>
+    ) -> Alert {
         var all: [Target.Label] = [Target.Label](own)
-        all += [Target.Label](["alertname": name.rawValue, "sender": "cluster", Self.clusterIDLabel: clusterID])
+        all += [Target.Label](["alertname": name, "sender": "cluster", Self.clusterIDLabel: clusterID])
         let taken: [String] = all.map(\.name) + ["cluster", "job", "instance"]
         for var label in listed where label.name != "severity" {
             if taken.contains(label.name) {
@@ -71,9 +78,9 @@ public struct AlertSender: Equatable, Sendable {
         }
         let fixed: [Target.Label] = labels.filter { all.value(of: $0.name) == nil }
         let common: [Target.Label] = [Target.Label]([
-            "runbook_url": name == .test ? nil : "\(url)/runbooks#\(name.rawValue.lowercased())",
+            "runbook_url": runbook.map { "\(url)/runbooks#\($0.lowercased())" },
             // alertmanager.tmpl leaves these out of titles.
-            "external_labels": name == .serverDown ? (fixed.map(\.name) + ["sender "]).joined(separator: " ") : nil,
+            "external_labels": name == Alert.Name.serverDown.rawValue ? (fixed.map(\.name) + ["sender "]).joined(separator: " ") : nil,
         ])
         return Alert(labels: all + fixed, annotations: [Target.Label](texts) + common)
     }

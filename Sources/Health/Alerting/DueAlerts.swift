@@ -1,4 +1,5 @@
 public import ClusterHealth
+import Findings
 import RaftCore
 
 /// The alerts that a view gives cause for: what `AlertRules` makes of it when it waits for nothing. So every node can tell what a silence
@@ -20,17 +21,11 @@ public struct DueAlerts: Sendable {
         immediate.isImmediate = true
         var rules: AlertRules = AlertRules(immediate)
         rules.evaluate(view, titles: view.roster.targets.map(\.name))
-        let isOwn: Bool = sender.sendsWarnings && view.supportsWarningAlerts
         let ofView: [Alert] = rules.firing.map { alert in
-            isOwn || alert.isCritical || alert.name?.isOutage == true ? alert : sender.fromRules(alert.subject.name, like: alert)
+            let isOwn: Bool = sender.sendsWarnings && alert.finding?.row.isPosted(in: view) ?? view.supportsWarningAlerts
+            return isOwn || alert.isCritical || alert.name?.isOutage == true ? alert : sender.fromRules(alert.subject.name, like: alert)
         }
-        // Only the rules have these.
-        let ofMembers: [Alert] = view.rows.map(\.value).filter { $0.state != .down }.flatMap { row in
-            [row.flapping ? "QuorumMemberFlapping" : nil, row.state == .degraded ? "QuorumMemberDegraded" : nil].compactMap { name in
-                name.map { sender.fromRules($0, like: sender.alert(.nodeDown, ["member": row.name, "severity": "warning"])) }
-            }
-        }
-        self.init(ofView + ofMembers + listed, sender: sender)
+        self.init(ofView + listed, sender: sender)
         annotator = rules.annotator
     }
 

@@ -1,7 +1,7 @@
 public import ClusterHealth
 import RaftCore
 
-/// The part of `AlertRules` about the warnings of targets, probers and machines, and about targets that have no data.
+/// The part of `AlertRules` about the warnings of targets, and about targets that have no data.
 ///
 /// Each finding has to last before it alerts, as with `for` in a Prometheus rule. A new leader waits anew, unless the alert fires already.
 struct WarningRules: Sendable {
@@ -23,10 +23,21 @@ struct WarningRules: Sendable {
         let time: ClusterTime
         let wall: WallTime
         let probes: OwnProbes.Lookup
+        let reports: [TargetReport]
         /// The alerts that have fired so far, ascending by subject.
         let former: [Alert]
 
         func held(_ subject: Alert.Subject) -> Alert? { former.position(of: subject, by: \.subject).map { former[$0] } }
+
+        /// The probers that have lost a target, each with the reason, ascending.
+        func losses(of target: TargetID) -> [(prober: String, reason: String)] {
+            reports.compactMap { report -> (prober: String, reason: String)? in
+                guard let name = view.rows[report.observer]?.name, let position = report.exceptions.position(of: target, by: \.target),
+                    report.exceptions[position].stage == .lost
+                else { return nil }
+                return (name, report.exceptions[position].problem.label)
+            }.sorted { $0 < $1 }
+        }
 
         func isDown(_ position: Int) -> Bool {
             held(Alert.Subject(name: Alert.Name.serverDown.rawValue, member: overview.roster.targets[position].name)) != nil
@@ -41,17 +52,18 @@ struct WarningRules: Sendable {
 
     /// Those of the rules, unless the operator wants quicker alerts. A start of all probers must not page, so that wait has a floor.
     private var targetWait: Duration { min(sender.hold * 2, .seconds(60)) }
-    private var proberWait: Duration { targetWait * 2 }
-    private var unwatchedWait: Duration { max(proberWait, .seconds(30)) }
+    private var unwatchedWait: Duration { max(targetWait * 2, .seconds(30)) }
 
     init(_ sender: AlertSender) { self.sender = sender }
 
     /// - Parameter former: all alerts that have fired so far, sorted.
     mutating func evaluate(
-        _ view: ClusterHealthView, _ overview: RosterOverview, titles: [String], probes: @escaping OwnProbes.Lookup, former: [Alert]
+        _ view: ClusterHealthView, _ overview: RosterOverview, titles: [String], probes: @escaping OwnProbes.Lookup,
+        reports: [TargetReport], former: [Alert]
     ) -> [Alert] {
         guard let time = view.clusterTime, let wall = view.wallTime else { return [] }
-        let moment: Moment = Moment(view: view, overview: overview, time: time, wall: wall, probes: probes, former: former)
+        let moment: Moment = Moment(
+            view: view, overview: overview, time: time, wall: wall, probes: probes, reports: reports, former: former)
         let losses: [ProberLoss] = overview.count(.unknown) > 0 ? view.proberLosses : []
         var results: [Result] = unwatched(besides: losses, at: moment).map { [$0] } ?? []
         for loss in losses where !loss.isPlanned {
@@ -60,9 +72,8 @@ struct WarningRules: Sendable {
             results.append((finding, isDue(finding, after: targetWait, at: moment) ? alert : nil))
         }
         if sender.isImmediate || sender.sendsWarnings && view.supportsWarningAlerts {
-            results += probers(at: moment) + targets(titles, at: moment)
+            results += targets(titles, at: moment)
         }
-        if sender.isImmediate || sender.sendsWarnings && view.identifiesOutages { results += machines(at: moment) }
         findings = results.map(\.finding).sorted { $0.subject < $1.subject }
         return results.compactMap(\.alert)
     }
@@ -110,36 +121,6 @@ struct WarningRules: Sendable {
         return unknown.count { roster.rows[$0].hasNoData || moment.probes(roster.rows[$0].id, roster.targets[$0]) != nil } > half
     }
 
-    private func probers(at moment: Moment) -> [Result] {
-        moment.view.roster.warnings.probers.compactMap { node, trouble in
-            guard let row = moment.view.rows[node], row.isUp != false, row.state != .maintenance else { return nil }
-            let finding: Finding = finding(.proberImpaired, row.name, at: moment)
-            return (finding, isDue(finding, after: proberWait, at: moment) ? sender.proberImpaired(row.name, trouble) : nil)
-        }
-    }
-
-    /// A member that is down, or has just started, says nothing new. Its alerts stay as they are.
-    private func machines(at moment: Moment) -> [Result] {
-        var results: [Result] = []
-        for (_, row) in moment.view.rows {
-            func add(_ name: Alert.Name, _ alert: Alert?, isKnown: Bool) {
-                let finding: Finding = finding(name, row.name, at: moment)
-                if !isKnown || row.isUp == false {
-                    if let held = moment.held(finding.subject) { results.append((finding, held)) }
-                } else if let alert {
-                    results.append((finding, isDue(finding, after: sender.setupWait, at: moment) ? alert : nil))
-                }
-            }
-            let setup: MemberSetup = row.sample?.setup ?? MemberSetup()
-            add(.listHeld, setup.isListHeld == true ? sender.listHeld(row.name) : nil, isKnown: setup.isListHeld != nil)
-            let expiring: Alert? = setup.certificateExpiry.map {
-                sender.certificateEnds(row.name, setup.certificate, at: $0, now: moment.wall)
-            }
-            add(.ownCertificateEnds, expiring, isKnown: setup.isReported)
-        }
-        return results
-    }
-
     private func targets(_ titles: [String], at moment: Moment) -> [Result] {
         var results: [Result] = []
         for (position, row) in moment.view.roster.rows.enumerated() where moment.overview.states[position] != .maintenance {
@@ -164,7 +145,8 @@ struct WarningRules: Sendable {
         let raisedAt: ClusterTime = min(finding.since, moment.view.roster.warnings.item(of: id)?.raisedAt ?? finding.since)
         let age: Int64 = Int64(clamping: moment.time.millisecondsSince(raisedAt))
         let facts: AlertSender.WarningFacts = AlertSender.WarningFacts(
-            raisedAt: WallTime(milliseconds: moment.wall.milliseconds &- age), now: moment.wall, probes: moment.probes(id, target))
+            raisedAt: WallTime(milliseconds: moment.wall.milliseconds &- age), now: moment.wall, probes: moment.probes(id, target),
+            losses: name == .serverPartial ? moment.losses(of: id) : [])
         return (finding, sender.warning(name, target, title, facts, continuing: held))
     }
 }

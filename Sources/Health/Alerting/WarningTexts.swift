@@ -8,6 +8,7 @@ extension AlertSender {
         let raisedAt: WallTime
         let now: WallTime
         let probes: OwnProbes?
+        let losses: [(prober: String, reason: String)]
     }
 
     /// - Parameter held: the alert so far, whose start and settings stay.
@@ -27,9 +28,13 @@ extension AlertSender {
             figure = facts.probes?.failures
             summary = "\(title) is unreliable\(figure.map { ": " + $0 } ?? ""), \(since)"
             advice = "Its probes fail again and again, from most probers. Its page has the last failures."
+        case .serverPartial where !facts.losses.isEmpty:
+            let losses: [String] = facts.losses.map { "\($0.prober) (\(Words.reason($0.reason)))" }
+            summary = "\(title) fails from prober\(losses.count == 1 ? "" : "s") \(Words.list(losses)), \(since)"
+            advice = "The other probers reach it. Check the network from there, and whether the target blocks that address."
         case .serverPartial:
             summary = "\(title) is lost by some probers, \(since)"
-            advice = "The others reach it, so check the network between them. Its page names the probers."
+            advice = "The others reach it, so check the network between them. Its page shows what each prober gets."
         case .certificateEnds:
             summary = "The certificate of \(title) \(facts.probes?.expiry(at: facts.now) ?? "expires soon, or has expired")"
             advice = "Clients that verify it refuse an expired certificate. Renew it."
@@ -48,18 +53,6 @@ extension AlertSender {
                 "title": title.plain, "summary": summary.plain,
                 "description": figure == nil ? advice : "\(advice)\nThe figure is from prober \(member).",
                 "page_url": "\(url)/?target=\(Words.percentEncoded(target.name))", "raised_at": name == .serverFlapping ? nil : raisedAt,
-            ])
-    }
-
-    func proberImpaired(_ name: String, _ trouble: ProberTrouble) -> Alert {
-        alert(
-            .proberImpaired, ["member": name, "severity": "warning"],
-            texts: [
-                "title": name, "summary": "Prober \(name) of cluster \(title) is \(trouble.words)", "page_url": url + "/",
-                "description": """
-                It reaches almost no targets, or almost none of a private network, or cannot keep up with its probes.
-                If one more prober fails, there may be no data about the targets.
-                """,
             ])
     }
 

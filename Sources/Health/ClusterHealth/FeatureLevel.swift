@@ -32,8 +32,11 @@ public enum FeatureLevel {
     /// Probers apply the labels of `Target.Check`. Below this level none does, because their results would differ.
     public static let checks: UInt32 = 6
 
+    /// A leader continues the alerts of all findings. No entry needs it.
+    public static let findings: UInt32 = 7
+
     /// The level of this program. Those before the first level tell 0.
-    public static let own: UInt32 = checks
+    public static let own: UInt32 = findings
 }
 
 extension RosterCommand {

@@ -17,6 +17,7 @@ extension HealthSample {
         return version != other.version || featureLevel != other.featureLevel || stopping != other.stopping
             || degradedReasons != other.degradedReasons || modulesDigest != other.modulesDigest || windowsDigest != other.windowsDigest
             || reachesAlertmanager != other.reachesAlertmanager || hasHandedOver != other.hasHandedOver || setup != other.setup
+            || findings != other.findings || areFindingsPending != other.areFindingsPending
             || resources.movedMeaningfully(from: other.resources) || RaftCounters.differ(raft, other.raft)
             || distance(measuredAt.milliseconds, other.measuredAt.milliseconds) >= UInt64(HealthSample.maximumAgeMilliseconds)
     }

@@ -23,6 +23,10 @@ public struct HealthSample: Equatable, Sendable {
     /// Whether the member has recently given up its leadership because it reached no Alertmanager.
     public var hasHandedOver: Bool = false
     public var setup: MemberSetup = MemberSetup()
+    /// The problems that the member has detected itself.
+    public var findings: [ReportedFinding] = []
+    /// The member has just started, so a finding that it does not report may still be there.
+    public var areFindingsPending: Bool = false
     /// Fields of a later version, encoded: they are kept as they came, here and in each part.
     public var extra: [UInt8] = []
 
@@ -85,7 +89,7 @@ public struct HealthSample: Equatable, Sendable {
     /// About how many bytes it has when it is encoded, never less than its texts and extras have together.
     public var size: Int {
         let texts = (degradedReasons + [setup.filesVersion, setup.certificate]).reduce(version.utf8.count) { $0 + $1.utf8.count }
-        let parts = extra.count + resources.extra.count + (raft?.extra.count ?? 0)
+        let parts = extra.count + resources.extra.count + (raft?.extra.count ?? 0) + findings.reduce(0) { $0 + $1.size }
         return resources.filesystems.reduce(128 + texts + parts) { $0 + 32 + $1.mountpoint.utf8.count + $1.extra.count }
     }
 
@@ -94,6 +98,7 @@ public struct HealthSample: Equatable, Sendable {
         extra = []
         raft?.extra = []
         resources.extra = []
+        for place in findings.indices { findings[place].extra = [] }
         for place in resources.filesystems.indices { resources.filesystems[place].extra = [] }
     }
 

@@ -10,6 +10,9 @@ public struct MemberSetup: Equatable, Sendable {
     public var certificate: String = ""
     public var certificateExpiry: WallTime?
 
+    /// One value of `certificate`.
+    public static let webCertificate: String = "the web port's certificate"
+
     public init() {}
 
     /// Whether the member's program knows these fields.

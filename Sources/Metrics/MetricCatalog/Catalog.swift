@@ -11,7 +11,7 @@ public enum Catalog {
     public static let all: [MetricDefinition] = (committed + tracked).map(\.definition) + node.map(\.definition)
 
     private static let committed = states + view + targets + reports
-    private static let node = [cluster, raft, storage, transport, host, prober, proberHealth, alerting, program].flatMap { $0 }
+    private static let node = [cluster, raft, storage, transport, host, prober, proberHealth, alerting, findings, program].flatMap { $0 }
 
     /// The families that every node exports, in the order of `all`. Families without series are among them and leave no trace.
     public static func nodeFamilies(_ facts: NodeFacts) -> [MetricFamily] { node.map { $0.family(facts) } }

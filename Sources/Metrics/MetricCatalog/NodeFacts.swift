@@ -1,5 +1,6 @@
 public import ClusterHealth
 public import Exposition
+public import Findings
 public import RaftCore
 
 /// What a node knows of itself, as the metrics that every node exports need it. What is nil or empty is left out of the scrape.
@@ -60,6 +61,10 @@ public struct NodeFacts: Sendable {
     public var alerting: AlertingFacts?
     /// Whether `--alert.warnings` is in effect; nil without an Alertmanager.
     public var postsWarnings: Bool?
+    public var postsFindings: Bool?
+    /// Those of the whole cluster that are shown, and those that alert.
+    public var findings: [Finding] = []
+    public var dueFindings: [Finding] = []
     /// This node's probes of targets; nil while it probes none.
     public var targetProbes: TargetProbeFacts?
     /// No target twice.

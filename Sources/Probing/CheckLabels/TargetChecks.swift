@@ -17,9 +17,21 @@ public struct TargetChecks: Sendable {
 
     public init(_ labels: [Target.Label] = []) {
         for label in labels {
+            if label.check == .status, label.value.hasSuffix(Self.tooLong) {
+                errors.append("the label \(label.value.dropLast(Self.tooLong.count).description.quoted)\(Self.tooLong)")
+                continue
+            }
             guard let check = label.check, let flaw = take(label.value, for: check) else { continue }
             errors.append("the label \(label.name) is \(label.value.quoted); \(flaw)")
         }
+    }
+
+    private static let tooLong: String = " is too long"
+
+    /// Takes the place of a check that is too long to be replicated. Any text is a valid `quorum_body`, so the stand-in is a bad
+    /// `quorum_status`, which probers of all versions refuse.
+    public static func standIn(for check: Target.Check) -> Target.Label {
+        Target.Label(name: Target.Check.status.rawValue, value: check.rawValue + tooLong)
     }
 
     /// - Returns: what is wrong with the value.

@@ -91,6 +91,8 @@ public struct OptionError: Error, Equatable, Sendable, CustomStringConvertible {
     /// `file:line:column`, or only the file.
     public let location: String
     public let reason: String
+    /// Whether it is only that this machine cannot read a file which the options name.
+    public internal(set) var isLocal: Bool = false
 
     public init(location: String, reason: String) {
         self.location = location

@@ -87,7 +87,7 @@ extension OptionSection {
         do {
             return try file.content(of: path)
         } catch {
-            unusable(key, error.text)
+            unreadable(key, error.text)
             return nil
         }
     }

@@ -74,6 +74,13 @@ public final class OptionSection {
     /// Marks the options as unusable for a fault that blackbox_exporter finds only when it probes. The file stays valid.
     public func unusable(_ key: String, _ text: String) { ownObstacle = ownObstacle ?? error(key, text) }
 
+    /// The same for a file that cannot be read, which another machine may have.
+    func unreadable(_ key: String, _ text: String) {
+        guard ownObstacle == nil else { return }
+        unusable(key, text)
+        ownObstacle?.isLocal = true
+    }
+
     /// The first reason, here or below, why the options must not be used.
     public var obstacle: OptionError? { ownObstacle ?? descendants.compactMap(\.obstacle).first }
 

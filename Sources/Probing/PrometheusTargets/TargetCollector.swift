@@ -17,6 +17,8 @@ struct TargetCollector {
     private var othersHaveNew = (target: false, job: false)
     /// The number of targets, by the words about them.
     private var remarks: [String: Int] = [:]
+    /// Those words that are about something that the user has asked for, and does not get.
+    private var losses: Set<String> = []
 
     /// Addresses that differ only in a secret may have the same name at first.
     private struct Key: Hashable {
@@ -25,7 +27,10 @@ struct TargetCollector {
         var secretAddress: String?
     }
 
-    private struct Omission: Error { let cause: String }
+    private struct Omission: Error {
+        let cause: String
+        var wasAskedFor: Bool = true
+    }
 
     private static let maximumWarnings = 100
     private static let maximumExporters = 1_000
@@ -37,7 +42,15 @@ struct TargetCollector {
         ownEndpoints = Set(settings.ownEndpoints)
     }
 
-    var warnings: [String] { remarks.map { "\($0) (\($1) target\($1 == 1 ? "" : "s"))" }.sorted() }
+    var warnings: [String] { Self.lines(remarks) }
+
+    /// The warnings about targets and labels that are not imported, and the number of these targets.
+    var ignored: (lines: [String], count: Int) {
+        let lost: [String: Int] = remarks.filter { losses.contains($0.key) }
+        return (Self.lines(lost), lost.values.reduce(0, +))
+    }
+
+    private static func lines(_ remarks: [String: Int]) -> [String] { remarks.map { "\($0) (\($1) target\($1 == 1 ? "" : "s"))" }.sorted() }
 
     var result: SourcePoll.Result {
         // These nodes count as one exporter. Imported jobs that move to them one at a time raise no doubt.
@@ -63,7 +76,9 @@ struct TargetCollector {
             guard sharesLoopback || !Endpoint(target.address).isLoopback else {
                 throw Omission(cause: "a loopback address would be another machine for the nodes")
             }
-            (target.source, target.labels) = (active.pool, try labels(of: active, named: target.name))
+            (target.source, target.labels) = (
+                FittedLabels.cut(active.pool, to: PublishedLabels.maximumNameBytes), labels(of: active, named: target.name)
+            )
             if settings.knownAddresses[target.name] == nil, !ownEndpoints.contains(active.endpoint.canonical) {
                 othersHaveNew = (true, othersHaveNew.job || !settings.knownJobs.contains(active.pool))
             }
@@ -72,7 +87,7 @@ struct TargetCollector {
                 remark("in job \(active.pool.quoted), --watch.interval applies, because the server does not tell the scrape interval")
             }
         } catch {
-            omit(active.pool, error.cause)
+            omit(active.pool, error.cause, isLoss: error.wasAskedFor)
         }
         guard targets.count <= TargetList.maximumTargets else {
             throw ListProblem(text: "it has more than \(TargetList.maximumTargets) targets to import; \(Self.advice)")
@@ -85,7 +100,9 @@ struct TargetCollector {
         }
         guard active.hasProbePath else { throw Omission(cause: "a connection to its exporter would say nothing about the target") }
         if let sign = active.signOfOtherExporter {
-            throw Omission(cause: "\(sign) belongs to another exporter; if it is a blackbox job, give it the parameter module")
+            throw Omission(
+                cause: "\(sign) belongs to another exporter; if it is a blackbox job, give it the parameter module",
+                wasAskedFor: settings.jobs != nil)
         }
         let (module, hostname) = (active.parameters["module"] ?? "http_2xx", active.parameters["hostname"] ?? "")
         var target: Target
@@ -140,7 +157,7 @@ struct TargetCollector {
         return named
     }
 
-    private mutating func labels(of active: ActiveTarget, named name: String) throws(Omission) -> [Target.Label] {
+    private mutating func labels(of active: ActiveTarget, named name: String) -> [Target.Label] {
         var all: [String: String] = active.labels
         if active.parameters["target"] != nil {
             let job: MetricRelabelling.Job = settings.relabelling.job(active.configuredJob)
@@ -148,20 +165,11 @@ struct TargetCollector {
             if job.isPending, let last = settings.knownLabels[name] { return last }
             all = active.probeLabels(after: job.rules)
         }
-        let kept = all.filter { !$0.key.hasPrefix("__") }.sorted { $0.key < $1.key }
-        guard kept.count <= PublishedLabels.maximumCount else {
-            throw Omission(cause: "there are more than \(PublishedLabels.maximumCount) labels")
+        let fitted: FittedLabels = FittedLabels(all)
+        for loss in fitted.losses + fitted.labels.compactMap(SettingLabel.complaint) {
+            remark("in job \(active.pool.quoted), \(loss)", isLoss: true)
         }
-        let labels = zip(PublishedLabels.names(for: kept.map(\.key)), kept).map { name, label in
-            // Masking would change what a check means.
-            Target.Label(name: name, value: Target.Check(rawValue: name) == nil ? Redaction.text(label.value) : label.value)
-        }
-        let (nameBytes, valueBytes) = (PublishedLabels.maximumNameBytes, PublishedLabels.maximumValueBytes)
-        guard active.pool.utf8.count <= nameBytes,
-            labels.allSatisfy({ $0.name.utf8.count <= nameBytes && $0.value.utf8.count <= valueBytes })
-        else { throw Omission(cause: "a label or the job's name is too long") }
-        for complaint in labels.compactMap(SettingLabel.complaint) { remark("in job \(active.pool.quoted), \(complaint)") }
-        return labels.sorted { $0.name < $1.name }
+        return fitted.labels
     }
 
     /// One probe is one target, however many jobs ask for it. The shortest interval wins, and then the first job by name.
@@ -175,12 +183,16 @@ struct TargetCollector {
         }
         let (first, second) = rank(other) < rank(target) ? (other, target) : (target, other)
         targets[key] = first
-        omit(second.source, "the same probe is imported already")
+        omit(second.source, "the same probe is imported already", isLoss: !second.checkLabels.allSatisfy(first.labels.contains))
     }
 
-    private mutating func omit(_ job: String, _ cause: String) { remark("skipped in job \(job.quoted), because \(cause)") }
+    private mutating func omit(_ job: String, _ cause: String, isLoss: Bool) {
+        remark("skipped in job \(job.quoted), because \(cause)", isLoss: isLoss)
+    }
 
-    private mutating func remark(_ words: String) {
-        if remarks.count < Self.maximumWarnings || remarks[words] != nil { remarks[words, default: 0] += 1 }
+    private mutating func remark(_ words: String, isLoss: Bool = false) {
+        guard (isLoss ? losses.count : remarks.count) < Self.maximumWarnings || remarks[words] != nil else { return }
+        remarks[words, default: 0] += 1
+        if isLoss { losses.insert(words) }
     }
 }

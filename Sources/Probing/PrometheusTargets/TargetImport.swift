@@ -13,6 +13,8 @@ public struct TargetImport: Sendable {
     public private(set) var isPartial: Bool = false
     /// About the targets that are left out or differ from Prometheus's, one line for each job and cause.
     public private(set) var warnings: [String] = []
+    /// Those of them that are about targets and labels that the user has asked for, and the number of these targets.
+    public private(set) var ignored: (lines: [String], count: Int) = ([], 0)
 
     public static let maximumResponseBytes = 256 << 20
 
@@ -29,7 +31,9 @@ public struct TargetImport: Sendable {
         result = reader.failure.map { .failed($0) } ?? reader.collector.result
         guard reader.failure == nil else { return }
         isPartial = reader.isPartial
-        warnings = reader.collector.warnings + reader.emptyPools.map { "the scrape pool \($0.quoted) has no targets, or does not exist" }
+        let empty: [String] = reader.emptyPools.map { "the scrape pool \($0.quoted) has no targets, or does not exist" }
+        warnings = reader.collector.warnings + empty
+        ignored = (reader.collector.ignored.lines + empty, reader.collector.ignored.count + empty.count)
         if isPartial { warnings.append("no target is removed, because the response has warnings and may be partial") }
     }
 

@@ -5,6 +5,8 @@ struct FileNotes {
     private let path: String
     private(set) var mistakes = NoteLines()
     private(set) var warnings = NoteLines()
+    /// The warnings about what has no effect.
+    private(set) var ignored: NoteLines = NoteLines()
 
     /// - Parameter path: as the user would write it.
     init(path: String) { self.path = path }
@@ -14,6 +16,12 @@ struct FileNotes {
 
     /// The list can be used, but differs from what its writer may expect.
     mutating func warn(_ place: TextPlace, _ text: @autoclosure () -> String) { warnings.add(at(place), text()) }
+
+    /// The list can be used, but its writer has asked for something that has no effect.
+    mutating func ignore(_ place: TextPlace, _ text: @autoclosure () -> String) {
+        warn(place, text())
+        ignored.add(at(place), text())
+    }
 
     /// `path:line:column`, or the path alone.
     func at(_ place: TextPlace?) -> String { place.map { "\(path):\($0.line):\($0.column)" } ?? path }
@@ -28,6 +36,7 @@ struct NoteLines {
     private var more = 0
 
     var isEmpty: Bool { first.isEmpty }
+    var count: Int { first.count + more }
 
     /// The same text about several places is one line.
     mutating func add(_ place: String, _ makeText: @autoclosure () -> String) {

@@ -33,7 +33,7 @@ struct GroupProbe {
         timeoutMilliseconds = Self.milliseconds(Self.timingLabels[1], from: .milliseconds(10), texts, &notes)
         for (name, label) in texts.filter({ $0.key.hasPrefix("__watch") }).sorted(by: { $0.key < $1.key }) {
             guard !Self.timingLabels.contains(name) else { continue }
-            notes.warn(label.place, "the label \(name.quoted) has no effect; known are \(Self.timingLabels.joined(separator: ", "))")
+            notes.ignore(label.place, "the label \(name.quoted) has no effect; known are \(Self.timingLabels.joined(separator: ", "))")
         }
     }
 
@@ -64,9 +64,12 @@ struct GroupProbe {
             // The same with and without a module file, so that adding one changes no series.
             if (BuiltInModule(named: label.text) ?? BuiltInModule(prefixed: label.text))?.keepsLabel == false { texts["module"] = nil }
             if select(label, modules, &notes) { return }
-            notes.warn(
-                label.place, "module \(label.text.quoted) is no known probe, so it is an ordinary label; probes are: \(BuiltInModule.names)"
-            )
+            let text: String =
+                "module \(label.text.quoted) is no known probe, so it is an ordinary label; probes are: \(BuiltInModule.names)"
+            let isMistyped: Bool =
+                label.text.utf8.count <= 16
+                && BuiltInModule.exactNames.contains { NearestName.edits(from: label.text.lowercased(), to: $0) <= $0.count / 4 }
+            if isMistyped { notes.ignore(label.place, text) } else { notes.warn(label.place, text) }
         }
         if let name = context.defaultModule, !select(LabelText(text: name, place: .start), modules, &notes) {
             notes.refuse(.start, "the file's default module \(name.quoted) \(unknown)")
@@ -113,7 +116,7 @@ struct GroupProbe {
         }
         for name in ["__param_target", "__param_hostname"] {
             guard let label = texts[name] else { continue }
-            notes.warn(label.place, "\(name) needs a module of --probe.config-file, so the addresses under targets are probed without it")
+            notes.ignore(label.place, "\(name) needs a module of --probe.config-file, so the addresses under targets are probed without it")
         }
     }
 

@@ -41,7 +41,7 @@ struct GroupReader {
             // The names in JSON may have capitals, as in Prometheus.
             switch entry.key.lowercased() {
             case "targets":
-                if written != nil { notes.warn(entry.place, "the group has two lists of targets, and the last one counts") }
+                if written != nil { notes.ignore(entry.place, "the group has two lists of targets, and the last one counts") }
                 written = entry.value
             case "labels": labels = readLabels(entry.value)
             default: notes.refuse(entry.place, "\(entry.key.quoted) is not a key of a group; allowed: targets, labels")
@@ -118,8 +118,11 @@ struct GroupReader {
         let listed = ListedTarget(
             target: target, written: text, module: settings.probe.module ?? target.probedModule, place: notes.at(place))
         targets.append(listed)
-        guard settings.probe.module == nil else { return }
-        let kind = Guess.Kind(of: listed)
+        var kind: Guess.Kind = Guess.Kind(of: listed)
+        if settings.probe.module != nil {
+            guard kind == .bareHost, target.module.isEmpty, target.probe == .tcp else { return }
+            kind = .defaultPort
+        }
         guard let known = guesses.firstIndex(where: { $0.kind == kind }) else { return guesses.append(Guess(kind: kind, first: listed)) }
         guesses[known].count += 1
     }

@@ -40,7 +40,8 @@ struct GroupSettings {
             case .text where check != nil && entry.value.tag == .other:
                 notes.refuse(entry.value.place, "the label \(entry.key) begins with !, which YAML drops; allowed: the value in quotes")
             case .nothing where check != nil:
-                notes.warn(entry.place, "the label \(entry.key) is empty, so it checks nothing; quote null, and a text that begins with #")
+                notes.ignore(
+                    entry.place, "the label \(entry.key) is empty, so it checks nothing; quote null, and a text that begins with #")
             case .text(let text) where !text.isEmpty:
                 // Masking would change released label values, and make an unchanged file count as a new list after an upgrade.
                 if !entry.key.hasPrefix("__"), text.utf8.count <= PublishedLabels.maximumValueBytes, Redaction.text(text) != text {
@@ -72,7 +73,7 @@ struct GroupSettings {
                 ? "a label needs a colon and a space" : "if the label \(entry.key.quoted) goes on behind the comma, write \(whole.quoted)"
             let finding: String = "the key \(first.key.quoted) has no value; \(advice)"
             // The part of a condition before a comma is no valid one, and its error would hide this.
-            if Target.Check(rawValue: entry.key) == .json { notes.refuse(first.place, finding) } else { notes.warn(first.place, finding) }
+            if Target.Check(rawValue: entry.key) == .json { notes.refuse(first.place, finding) } else { notes.ignore(first.place, finding) }
         }
     }
 
@@ -95,7 +96,7 @@ struct GroupSettings {
             }
             let label: Target.Label = Target.Label(name: name, value: value.text)
             if let error = SettingLabel.error(in: label) { notes.refuse(value.place, error) }
-            if let complaint = SettingLabel.complaint(about: label) { notes.warn(value.place, complaint) }
+            if let complaint = SettingLabel.complaint(about: label) { notes.ignore(value.place, complaint) }
             labels.append(label)
         }
         labels.sort { $0.name < $1.name }

@@ -5,6 +5,7 @@ import Redaction
 /// Joins the lists of several files.
 struct ListMerger {
     private var warnings = NoteLines()
+    private var ignored: NoteLines = NoteLines()
     private var guesses = NoteLines()
     private var mistakes = NoteLines()
     private var known: [String: ListedTarget] = [:]
@@ -42,6 +43,7 @@ struct ListMerger {
             moduleNames.formUnion(reader.targets.lazy.map(\.module))
             mistakes.add(reader.notes.mistakes)
             warnings.add(reader.notes.warnings)
+            ignored.add(reader.notes.ignored)
             for guess in reader.guesses { guesses.add(guess.first.place, guess.text) }
         } catch {
             mistakes.add(notes.at(error.place), error.text)
@@ -56,7 +58,7 @@ struct ListMerger {
         }
         if isJSON { return try JSONList.read(bytes) }
         let document = try YAMLList.read(bytes)
-        if let second = document.second { notes.warn(second, "a second document begins here, and only the first one counts") }
+        if let second = document.second { notes.ignore(second, "a second document begins here, and only the first one counts") }
         return document.root
     }
 
@@ -69,10 +71,16 @@ struct ListMerger {
         if mayQualify, listed.isAnotherProbe(of: former) {
             further.append(listed)
         } else if former.target != listed.target {
-            warnings.add(
-                listed.place,
+            let text: String =
+
                 "\(name.quoted) is also at \(former.place) with other labels or another probe. The first one counts"
-                    + (former.target.checkLabels == listed.target.checkLabels ? "" : "; for both checks, name one with the label member"))
+                + (former.target.checkLabels == listed.target.checkLabels ? "" : "; for both checks, name one with the label member")
+            warnings.add(listed.place, text)
+            // Lists often have one machine in several groups, and then only labels are lost.
+            var relabelled: Target = listed.target
+            relabelled.labels = former.target.labels
+            let losesACheck: Bool = !listed.target.checkLabels.allSatisfy(former.target.labels.contains)
+            if relabelled != former.target || losesACheck { ignored.add(listed.place, text) }
         }
     }
 
@@ -90,7 +98,8 @@ struct ListMerger {
         guard mistakes.isEmpty else { throw WatchMistakes(lines: mistakes.lines) }
         let locations = known.filter { !$0.key.utf8.contains(UInt8(ascii: ":")) }.mapValues(\.place)
         return WatchedServers(
-            list: TargetList(known.values.map(\.target)), warnings: warnings.lines, guesses: guesses.lines, locations: locations,
+            list: TargetList(known.values.map(\.target)), warnings: warnings.lines, ignored: ignored.lines, ignoredCount: ignored.count,
+            guesses: guesses.lines, locations: locations,
             moduleNames: moduleNames, content: content.value, files: files)
     }
 }

@@ -19,14 +19,14 @@ struct ListedTarget {
     }
 }
 
-/// The targets of one file that name no module and are probed alike.
+/// The targets of one file that name no module or no port, and are probed alike.
 struct Guess {
     let kind: Kind
     let first: ListedTarget
     var count = 1
 
     enum Kind {
-        case url, hostAndPort, bareHost
+        case url, hostAndPort, bareHost, defaultPort
 
         init(of listed: ListedTarget) {
             let hasPort = listed.written.utf8.contains(UInt8(ascii: ":")) && !listed.written.hasSuffix("]")
@@ -40,8 +40,10 @@ struct Guess {
             case .url: "the built-in http_2xx"
             case .hostAndPort: "tcp_connect, which only connects"
             case .bareHost: "tcp_connect on port \(first.target.address.split(separator: ":").last ?? ""), not a ping"
+            case .defaultPort: "a connection to port \(first.target.address.split(separator: ":").last ?? "")"
             }
         let subject = first.written.quoted + (count == 1 ? " has" : " and \(count - 1) more have")
+        if kind == .defaultPort { return "\(subject) no port, so the probe is \(probe). Write HOST:PORT" }
         return "\(subject) no module, so the probe is \(probe). Add the label module, or give the file as MODULE=FILE"
     }
 }

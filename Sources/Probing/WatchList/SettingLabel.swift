@@ -24,6 +24,10 @@ public enum SettingLabel {
         if isPattern, [.body, .forbiddenBody].contains(label.check) {
             return "the label \(label.name) is plain text, so * is no wildcard in it"
         }
+        if label.value.last?.isNewline == true, [.body, .forbiddenBody].contains(label.check) {
+            return
+                "the label \(label.name) ends with a line feed, so it matches only at the end of a line; write >- or |- instead of > or |"
+        }
         return allowedInstead(of: label).map { "the label \(label.name) is ignored, because it is \(label.value.quoted); allowed: \($0)" }
     }
 

@@ -41,7 +41,10 @@ public struct WatchedServers: Equatable, Sendable {
     public let list: TargetList
     /// One line each: place, finding, consequence.
     public let warnings: [String]
-    /// In the same form: how the targets without a module are probed.
+    /// The first warnings about what has no effect, and how many there are. The other warnings may be about something deliberate.
+    public let ignored: [String]
+    public let ignoredCount: Int
+    /// In the same form: how the targets without a module or a port are probed.
     public let guesses: [String]
     /// `file:line:column` by name, for the targets whose name a member could have too.
     public let locations: [String: String]

@@ -101,34 +101,9 @@ public struct FailingReceiver: Codable, Equatable, Sendable {
 }
 
 extension HeadlineDocument {
-    /// Adds what keeps the node's alerts from arriving.
-    func with(alerting: AlertingDocument?, of node: String) -> HeadlineDocument {
+    /// Adds the receivers that fail.
+    func with(receiversOf alerting: AlertingDocument?) -> HeadlineDocument {
         guard let alerting else { return self }
-        var headline: HeadlineDocument = with(receiversOf: alerting)
-        let failing: [AlertingDocument.Alertmanager] = alerting.alertmanagers.filter { $0.error != nil }
-        if !failing.isEmpty {
-            let all: Int = alerting.alertmanagers.count
-            let place: String = failing.count == all ? "every Alertmanager" : "\(failing.count) of \(all) Alertmanagers"
-            let title: String = "Alerts from \(node) fail at \(place)."
-            let causes: [String] = failing.map { "\($0.url): \($0.error ?? "")." }
-            headline = headline.warning(title, cause: causes.joined(separator: " "), runbook: "QuorumAlertmanagerFailing")
-        }
-        let doubts: [String] = alerting.alertmanagers.compactMap { one in one.warning.map { "\(one.url): \($0)." } }
-        if !doubts.isEmpty {
-            headline = headline.warning(
-                "Not all alerts from \(node) are confirmed.", cause: doubts.joined(separator: " "), runbook: "QuorumAlertsUnconfirmed")
-        }
-        if let missing = alerting.missingPeers {
-            headline = headline.warning(
-                "Alertmanagers are no peers, so each sends every notification.", cause: missing, runbook: "QuorumAlertmanagerFailing")
-        }
-        guard alerting.settingsDiffer else { return headline }
-        return headline.warning(
-            "The leader does not send alerts with the settings of \(node).",
-            cause: "All nodes need the same --alert flags, and must reach the Alertmanagers.", runbook: "QuorumAlertSettingsDiffer")
-    }
-
-    private func with(receiversOf alerting: AlertingDocument) -> HeadlineDocument {
         var failing: [FailingReceiver] = []
         for one in alerting.alertmanagers.flatMap({ $0.failingReceivers ?? [] }) where !failing.contains(one) { failing.append(one) }
         guard !failing.isEmpty else { return self }

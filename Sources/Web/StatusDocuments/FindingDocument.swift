@@ -5,6 +5,15 @@ public struct FindingDocument: Codable, Equatable, Sendable {
     public var title: String
     public var detail: String?
     public var runbook: String?
+    /// These four are only present for a problem of the monitoring itself, and are as in `Finding`.
+    public var kind: String?
+    public var subject: String?
+    public var count: Int?
+    public var position: String?
+
+    public init(level: String, title: String, detail: String? = nil, runbook: String? = nil) {
+        (self.level, self.title, self.detail, self.runbook) = (level, title, detail, runbook)
+    }
 
     /// Title and detail in one line.
     public var line: String { detail.map { "\(title) \($0)" } ?? title }

@@ -3,18 +3,12 @@ extension HeadlineDocument {
     ///   - status: of the node that is asked.
     ///   - view: the same node's view, proven or not.
     ///   - isStarting: whether the node has started so recently that it need not know a leader yet.
-    public init(_ status: StatusDocument, _ view: ViewDocument, isStarting: Bool = false) {
+    ///   - findings: the rows of the cluster's findings. Those that the members' states and connections show already are left out.
+    public init(_ status: StatusDocument, _ view: ViewDocument, isStarting: Bool = false, findings: [FindingDocument] = []) {
         let headline: Headline = Headline(status: status, view: view, isStarting: isStarting)
-        self =
-            headline.document
-            .with(alerting: status.alerting, of: status.node.member)
-            .with(sources: status.targetSources ?? [])
-            .with(listErrors: status.targetListErrors ?? [], of: status.node.member)
-            .with(heldList: status.targetListHeld, of: status.node.member)
-            .with(setup: status.setup)
-            .withModules(of: status)
-            .withWindows(of: status)
-            .withWholeDetail(targets: headline.targets)
+        let states: HeadlineDocument = headline.document.with(receiversOf: status.alerting)
+        let covered: [String?] = [states.runbook] + (states.others ?? []).map(\.runbook)
+        self = states.adding(findings.filter { !covered.contains($0.runbook) }).withWholeDetail(targets: headline.targets)
     }
 }
 

@@ -23,9 +23,3 @@ public struct HeldListDocument: Codable, Equatable, Sendable {
             + "To replace the active list, run 'quorum-exporter watch apply \(file)'."
     }
 }
-
-extension HeadlineDocument {
-    func with(heldList: HeldListDocument?, of node: String) -> HeadlineDocument {
-        heldList.map { warning("The target list of \(node) is held.", cause: $0.explanation, runbook: "QuorumWatchListHeld") } ?? self
-    }
-}

@@ -6,7 +6,6 @@ struct MissingConnections {
 
     /// The observers notice a death one after the other. For this long, one that still hears the member proves nothing.
     private static let settlingMilliseconds: Int64 = 3_000
-    static let advice: String = "Each member must be able to dial each other one: check NAT, firewalls and --cluster.advertise-address."
 
     init(_ status: StatusDocument, _ view: ViewDocument) {
         self.status = status
@@ -34,7 +33,8 @@ struct MissingConnections {
         let all: [String] = sentences
         guard let first = all.first else { return nil }
         return FindingDocument(
-            level: "warning", title: first, detail: (all.dropFirst() + [MissingConnections.advice]).joined(separator: " "))
+            level: "warning", title: first, detail: (all.dropFirst() + [Words.connectionAdvice]).joined(separator: " "),
+            runbook: "link_broken")
     }
 
     /// The members that one cannot dial.

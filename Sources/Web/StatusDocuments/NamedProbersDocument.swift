@@ -39,9 +39,7 @@ public struct NamedProbersDocument: Codable, Equatable, Sendable {
 
     public init() {}
 
-    var findings: [FindingDocument] { [lossFinding, nameFinding, waitingFinding].compactMap { $0 } }
-
-    private var lossFinding: FindingDocument? {
+    var lossFinding: FindingDocument? {
         guard unknown > 0 else { return nil }
         return FindingDocument(
             level: losses.allSatisfy(\.planned) ? "notice" : "warning",
@@ -49,19 +47,4 @@ public struct NamedProbersDocument: Codable, Equatable, Sendable {
             detail: losses.map { "No data on \($0.titles): \($0.missing)." }.joined(separator: " "), runbook: "QuorumProbersMissing")
     }
 
-    private var nameFinding: FindingDocument? {
-        guard !notVoters.isEmpty else { return nil }
-        let names: String = Words.list(notVoters.map(Words.shortened))
-        return FindingDocument(
-            level: "warning",
-            title: "The label quorum_probers names \(names), which \(notVoters.count == 1 ? "is no voter" : "are no voters").",
-            detail: "Such a name counts as an absent prober.", runbook: "QuorumProbersMissing")
-    }
-
-    private var waitingFinding: FindingDocument? {
-        guard isWaiting else { return nil }
-        return FindingDocument(
-            level: "warning", title: "The label quorum_probers has no effect yet.",
-            detail: "All voters probe its targets until every member is upgraded.")
-    }
 }

@@ -60,6 +60,8 @@ public struct StatusDocument: Codable, Equatable, Sendable {
     public var alerting: AlertingDocument?
     /// Ascending by their end; absent when nothing is silenced.
     public var silences: [SilenceDocument]?
+    /// The problems of the monitoring itself, of all nodes; absent when there is none.
+    public var findings: [FindingDocument]?
 
     /// The keys as written.
     enum CodingKeys: String, CodingKey {
@@ -77,7 +79,7 @@ public struct StatusDocument: Codable, Equatable, Sendable {
         case waitingFor = "waiting_for"
         case targetListErrors = "target_list_errors"
         case targetListHeld = "target_list_held"
-        case setup
+        case setup, findings
         case moduleFileErrors = "module_file_errors"
         case modulesDifferFrom = "modules_differ_from"
         case maintenanceFileErrors = "maintenance_file_errors"

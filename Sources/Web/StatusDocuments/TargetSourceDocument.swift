@@ -27,21 +27,3 @@ public struct TargetSourceDocument: Codable, Equatable, Sendable {
         return "\(name): " + counts.map { "\(Words.number($0)) \($1)" }.joined(separator: ", ") + (error.map { "; stale: \($0)" } ?? "")
     }
 }
-
-extension HeadlineDocument {
-    /// Adds the sources whose targets are not all current.
-    func with(sources: [TargetSourceDocument]) -> HeadlineDocument {
-        sources.reduce(self) { headline, source in
-            if let error = source.error {
-                let kept = source.listed > 0 ? " Its last targets are still probed." : ""
-                return headline.warning(
-                    "The target source \(source.name) is stale.", cause: "Cause: \(error).\(kept)", runbook: "QuorumTargetSourceStale")
-            }
-            guard source.skipped > 0 else { return headline }
-            return headline.warning(
-                "Some targets of \(source.name) are not probed.",
-                cause: "The target set has no room or no free name for \(Words.number(source.skipped)).", runbook: "QuorumTargetSourceStale"
-            )
-        }
-    }
-}

@@ -214,13 +214,6 @@ public struct TargetsSummaryDocument: Codable, Equatable, Sendable {
         self.revision = revision
     }
 
-    /// About the labels that configure targets.
-    var labelFindings: [FindingDocument] {
-        let waiting: FindingDocument = FindingDocument(
-            level: "warning", title: "Checks such as quorum_status have no effect yet.",
-            detail: "Their targets are probed without them until every member is upgraded.")
-        return (namedProbers?.findings ?? []) + (hasWaitingChecks == true ? [waiting] : [])
-    }
 }
 
 /// The list of watched servers that is in force.

@@ -22,7 +22,7 @@ struct TargetsHeadline {
 
     private var obstacle: String? { targets.obstacle.map(Words.sentence) }
 
-    private var ofLabels: [FindingDocument] { targets.labelFindings }
+    private var ofLabels: [FindingDocument] { [targets.namedProbers?.lossFinding].compactMap { $0 } }
 
     private var outage: FindingDocument? {
         guard counts.down > 0 else { return nil }

@@ -1,5 +1,8 @@
 /// Lists and times as people read them.
 public enum Words {
+    public static let connectionAdvice: String =
+        "Each member must be able to dial each other one: check NAT, firewalls and --cluster.advertise-address."
+
     /// For a query: everything but letters, digits and `-._` is escaped.
     public static func percentEncoded(_ text: String) -> String {
         var encoded: String = ""
@@ -25,7 +28,7 @@ public enum Words {
     }
 
     /// At most 40 characters: a longer title loses its middle.
-    static func shortened(_ title: String) -> String { title.count > 40 ? "\(title.prefix(27))…\(title.suffix(12))" : title }
+    public static func shortened(_ title: String) -> String { title.count > 40 ? "\(title.prefix(27))…\(title.suffix(12))" : title }
 
     /// A value of the label `reason`, as the page says it.
     public static func reason(_ label: String) -> String {

@@ -23,7 +23,9 @@ import Testing
                 changed: "changed", kept: "the former ones stay", repaired: "usable", certificate: "the certificate",
                 consequence: "it is refused"))
         let group = ServiceGroup(
-            services: [FileFollower(files: files, logger: lines.logger, patience: .milliseconds(10))])
+            services: [
+                FileFollower(files: files, findings: FindingBoard(logger: lines.logger), logger: lines.logger, patience: .milliseconds(10))
+            ])
         async let end: Void = group.run()
         while lines.all.isEmpty || reads.withLock({ $0 }) == 0 { await Task.yield() }
         group.beginShutdown()
@@ -47,7 +49,7 @@ import Testing
             words: .init(
                 changed: "renewed", kept: "the former ones stay", repaired: "usable", certificate: "the certificate",
                 consequence: "it is refused"))
-        let group = ServiceGroup(services: [FileFollower(files: files, logger: lines.logger)])
+        let group = ServiceGroup(services: [FileFollower(files: files, findings: FindingBoard(logger: lines.logger), logger: lines.logger)])
         async let end: Void = group.run()
         while looks.withLock({ $0 }) < 6 { await Task.yield() }
         group.beginShutdown()

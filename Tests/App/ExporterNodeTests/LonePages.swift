@@ -19,6 +19,7 @@ struct LonePages {
     let driver: NodeDriver
     let facts: NodeFactsSource
     let isStopping: StopFlag
+    let documents: Documents
 
     static let proofBudget = Duration.seconds(120)
 
@@ -75,7 +76,7 @@ func withLonePages(
         await driver.start(transport: transport, watcher: watcher)
         let all = LonePages(
             routes: pages.routes + AdminRoutes(driver: driver, listensForMembers: true).routes, driver: driver, facts: facts,
-            isStopping: isStopping)
+            isStopping: isStopping, documents: documents)
         while try await all.answer("/api/v1/view").status != status { try await Task.sleep(for: .milliseconds(10)) }
         try await body(all)
         watcher.stop()

@@ -1,5 +1,6 @@
 import Alerting
 import ClusterHealth
+import Findings
 import RaftCore
 
 /// Three nodes with production's `Delivery` and `AlertRules`, two Alertmanagers with their receivers, and all that can happen between
@@ -251,7 +252,12 @@ struct DeliverySimulation {
         for (number, one) in (nodes.indices.map { Subject(name: "n\($0)", isCritical: true) } + members).enumerated() {
             var row = MemberRow(name: one.name, role: number < nodes.count ? .voter : .learner, address: "", webURL: "")
             var sample = HealthSample(measuredAt: wall(now), version: "", featureLevel: level)
-            if number < nodes.count { nodes[number].delivery.describe(in: &sample, at: instant) }
+            if number < nodes.count {
+                nodes[number].delivery.describe(in: &sample, at: instant)
+                if sendsWarnings {
+                    sample.findings = Finding.report(nodes[number].delivery.findings(of: one.name, urls: ["one", "two"], at: instant))
+                }
+            }
             (row.state, row.isUp, row.sample) = (one.downSince == nil ? .up : .down, one.downSince == nil, sample)
             (row.since, row.sinceWall) = (time(one.changedAt), wall(one.changedAt))
             rows[NodeID(UInt64(number + 1))] = row

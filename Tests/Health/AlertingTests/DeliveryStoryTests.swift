@@ -244,9 +244,9 @@ struct DeliveryStoryTests {
             world.loseLeader(for: 1_000)
             (world.servers[1].condition, world.servers[1].changedAt) = (.refusesOneTarget, world.now)
             world.set("t0", isDown: true, for: 150)
-            #expect(world.stored(.alertmanagerFailing).map { $0["alertmanager"] } == ["two"])
+            #expect(world.failingAlertmanagers == ["two"])
             world.set("t0", isDown: false, for: 60)
-            #expect(world.stored(.alertmanagerFailing) == [])
+            #expect(world.failingAlertmanagers == [])
         }
     }
 
@@ -270,6 +270,12 @@ extension DeliverySimulation {
     }
 
     /// These are about the first Alertmanager.
+    fileprivate var failingAlertmanagers: [String] {
+        servers[0].model.list(at: clock(of: 0)).map(\.alert).filter { $0["alertname"] == "QuorumAlertmanagerFailing" }.map {
+            $0["alertmanager"]
+        }
+    }
+
     fileprivate func stored(_ name: Alert.Name) -> [Alert] { servers[0].model.list(only: [name], at: clock(of: 0)).map(\.alert) }
 
     fileprivate func notified(_ name: Alert.Name) -> [Alert] { servers[0].model.notifier.sent.flatMap(\.firing).filter { $0.name == name } }

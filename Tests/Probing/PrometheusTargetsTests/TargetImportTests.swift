@@ -1,3 +1,4 @@
+import CheckLabels
 import ClusterHealth
 import PrometheusTargets
 import Testing
@@ -97,12 +98,25 @@ import Testing
         #expect(labels(known.reading(status: 200, body: configuration(rule + ", {action: hashmod}"))) == (["web", "pay"], 1))
     }
 
+    @Test func noLabelRemovesATarget() throws {
+        let long = "x" + String(repeating: "é", count: 512)
+        let many = (0..<70).map { #","l\#($0)":"v""# }.joined()
+        for labels in [#","note":"\#(long)""#, #","\#(String(repeating: "n", count: 300))":"v""#, many] {
+            let found = read([entry("box/probe?target=a", labels: labels + #","quorum_body":"ok""#)])
+            let target = try #require(found.targets.first)
+            #expect(found.ignored.count == 1 && target.hasChecks && target.labels.count <= 64)
+            #expect(target.labels.allSatisfy { $0.name.utf8.count <= 256 && $0.value.utf8.count <= 1_024 })
+        }
+        let checked = try #require(read([entry("box/probe?target=a", labels: #","quorum_body":"\#(long)""#)]).targets.first)
+        #expect(TargetChecks(checked.labels).errors == [#"the label "quorum_body" is too long"#])
+    }
+
     @Test func rulesThatGrowWithoutEndOrAreDamagedGiveValidLabelsAtWorst() {
         let growing = Array(repeating: "{source_labels: [job, job], target_label: job}, {action: labelmap, replacement: $1x_$1}", count: 60)
         let found = read([entry("box/probe?target=a")]) {
             $0.relabelling = $0.relabelling.reading(status: 200, body: configuration(growing.joined(separator: ",")))
         }
-        #expect(found.failure.contains("too long"))
+        #expect(found.targets.count == 1 && found.warnings.contains { $0.contains("too long") })
         let whole = configuration(
             "{source_labels: [job], regex: '(w)(.*)', target_label: $2, replacement: $1}, {action: labeldrop, regex: job}")
         var state: UInt64 = 1

@@ -100,10 +100,15 @@ import Testing
         #expect(headline(summary(23), memberDown: true).detail == "1 of 3 members is down: b. No failure tolerance left.")
         #expect(headline(summary(0), memberDown: true).detail == "No failure tolerance left.")
         var (status, view) = members
-        (status.targets, status.targetListErrors) = (summary(0), ["no such file"])
-        #expect(HeadlineDocument(status, view).detail == "no such file. All 10,000 targets are up. \(well)")
+        status.targets = summary(0)
+        let refused = [
+            FindingDocument(level: "warning", title: "The target list of a is refused.", detail: "no such file.", runbook: "list")
+        ]
+        #expect(HeadlineDocument(status, view, findings: refused).detail == "no such file. All 10,000 targets are up. \(well)")
         (view.members[1].state, view.members[1].isUp) = ("down", false)
-        #expect(HeadlineDocument(status, view).detail == "No failure tolerance left. The target list of a is refused. no such file.")
+        #expect(
+            HeadlineDocument(status, view, findings: refused).detail
+                == "No failure tolerance left. The target list of a is refused. no such file.")
     }
 
     @Test func `the line repeats no other finding, whichever version sent it`() {
@@ -167,14 +172,22 @@ import Testing
             counts: TargetCountsDocument(up: 20, down: 2, maintenance: 1, flapping: 1), down: ["api", "db1"])
         status.targets?.counts.warning = 3
         status.targets?.warnings = [WarningDocument(kind: "slow", count: 3, titles: ["x", "y", "z"])]
-        status.targetSources = [TargetSourceDocument(name: "http://b:9090", error: "connection refused")]
-        status.moduleFileErrors = ["modules.yml:3: unknown key"]
         (view.members[1].state, view.members[1].isUp, view.members[2].isFlapping) = ("down", false, true)
         return (status, view)
     }
 
+    private let findings = [
+        FindingDocument(level: "warning", title: "The state of c is flapping.", runbook: "QuorumMemberFlapping"),
+        FindingDocument(
+            level: "warning", title: "The target source http://b:9090 is stale.", detail: "Cause: connection refused.",
+            runbook: "QuorumTargetSourceStale"),
+        FindingDocument(
+            level: "warning", title: "The module file of a is refused.", detail: "modules.yml:3: unknown key.",
+            runbook: "QuorumModuleFileRefused"),
+    ]
+
     @Test func `the headline is about the worst problem, and each other one is a row`() {
-        let found: HeadlineDocument = HeadlineDocument(troubled.status, troubled.view)
+        let found: HeadlineDocument = HeadlineDocument(troubled.status, troubled.view, findings: findings)
         #expect(found.line == "2 of 23 targets are down: api, db1.")
         #expect(
             found.others?.map(\.line) == [
@@ -191,7 +204,7 @@ import Testing
         #expect(electing.title == "2 of 23 targets are down: api, db1.")
         #expect(electing.others?.prefix(2).map(\.line) == ["1 of 3 members is down: b.", "The members are electing a new leader."])
         view.isStale = true
-        let lost: HeadlineDocument = HeadlineDocument(status, view)
+        let lost: HeadlineDocument = HeadlineDocument(status, view, findings: Array(findings.dropFirst()))
         #expect(lost.runbook == "QuorumNoLeader")
         #expect(lost.others?.map(\.runbook) == ["QuorumTargetSourceStale", "QuorumModuleFileRefused"])
     }

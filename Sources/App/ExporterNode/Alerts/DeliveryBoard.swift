@@ -1,5 +1,6 @@
 import Alerting
 import ClusterHealth
+import Findings
 import MetricCatalog
 import NodeReplica
 import RaftCore
@@ -28,6 +29,12 @@ final class DeliveryBoard: Sendable {
         let hashes: [String?] = with { $0.reports(at: $1) }.map(\.configurationHash)
         let known: Int = hashes.count { $0 != nil }
         return zip(urls, hashes).filter { _, hash in hash != nil && 2 * hashes.count { $0 == hash } <= known }.map(\.0)
+    }
+
+    func findings(of member: String, in view: ClusterHealthView) -> [Finding?] {
+        with { $0.findings(of: member, urls: urls, at: $1) }
+            + differingAlertmanagers.map { Finding(.alertmanagersDiffer, of: $0, names: [view.machine(at: $0)].compactMap(\.self)) }
+            + [document.missingPeers.map { Finding(.alertmanagerPeers, names: [member], cause: $0) }]
     }
 
     var facts: AlertingFacts {

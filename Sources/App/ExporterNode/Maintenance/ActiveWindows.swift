@@ -1,5 +1,6 @@
 import ClusterHealth
 import ExporterConfiguration
+import Findings
 import Foundation
 import Logging
 import MaintenanceCalendar
@@ -21,7 +22,7 @@ extension SharedFile<WindowFile> {
 
 extension WindowFile: SharedContent {
     static let fileName: String = "the maintenance file"
-    static let contentName: String = "maintenance windows"
+    static let findingKinds: (refused: FindingKind, differing: FindingKind) = (.maintenanceFileRefused, .maintenanceFilesDiffer)
 
     var counts: Logger.Metadata { ["windows": "\(windows.count)"] }
     var sharedDigest: UInt64? { digest }
@@ -45,7 +46,7 @@ extension WindowFile: SharedContent {
             let count: String = covered.map { ", now \(Words.number($0))" } ?? ""
             let next: [String] = window.nextOccurrences(at: SystemClock.wall()).map { "  \($0)" }
             return ["maintenance \"\(window.reason)\" for \(Documents.title(of: window.labels))\(count):".printable] + next
-        } + ((targets.map(unmatched) ?? []) + warnings).map { "warning: \($0)" }
+        }
     }
 
     /// One line for each window whose labels select nothing.

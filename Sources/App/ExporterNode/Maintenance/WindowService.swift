@@ -1,6 +1,6 @@
 import ClusterHealth
+import Findings
 import Lifecycle
-import Logging
 import MaintenanceCalendar
 import NodeReplica
 import RaftCore
@@ -12,7 +12,7 @@ import WireFormat
 struct WindowService: Service {
     let file: ActiveWindows
     let driver: NodeDriver
-    let logger: Logger
+    let findings: FindingBoard
 
     /// The occurrences of one reading of the file, for as long as none of them has ended.
     private struct Occurrences {
@@ -23,15 +23,16 @@ struct WindowService: Service {
 
     func run() async throws {
         await cancelWhenGracefulShutdown {
-            var (known, refusal): (Occurrences?, String?) = (nil, nil)
+            var known: Occurrences?
             while !Task.isCancelled {
                 let (snapshot, now): (ReplicaSnapshot, WallTime) = (driver.snapshot, SystemClock.wall())
+                var refusal: String?
                 if isAsked(snapshot) {
                     if known?.reading != file.readings || known?.period.contains(now) != true { known = occurrences(at: now) }
-                    let latest: String? = await send(known?.plans ?? [], to: snapshot.view.roster.schedule, at: now)
-                    if let latest, latest != refusal { logger.error("the maintenance windows do not take effect: \(latest)") }
-                    refusal = latest
+                    refusal = await send(known?.plans ?? [], to: snapshot.view.roster.schedule, at: now)
                 }
+                let lines: [String] = refusal.map { ["the maintenance windows do not take effect: \($0)"] } ?? []
+                findings.report([Finding(.windowIgnored, lines: lines, names: [findings.member])], from: "windows")
                 do { try await Task.sleep(for: .seconds(1)) } catch { return }
             }
         }

@@ -2,6 +2,7 @@ import Addresses
 import ClusterHealth
 import DocumentFiles
 import ExporterConfiguration
+import Findings
 import Logging
 import ProbeKinds
 import ProbeOptions
@@ -29,7 +30,7 @@ extension SharedFile<ModuleSet> {
 
 extension ModuleSet: SharedContent {
     static let fileName: String = "the module file"
-    static let contentName: String = "probe modules"
+    static let findingKinds: (refused: FindingKind, differing: FindingKind) = (.moduleFileRefused, .modulesDiffer)
 
     var counts: Logger.Metadata { ["modules": "\(probers.count)"] }
     var sharedDigest: UInt64? { digest }
@@ -48,7 +49,11 @@ extension ModuleSet {
     }
 
     /// One line for each module that these targets need and this node cannot run.
-    func obstacles(for targets: [Target]) -> [String] { unavailable(for: targets).map { Self.line($0.count, $0.reason) } }
+    ///
+    /// - Parameter local: chooses the modules for which this machine only lacks a file, or the others.
+    func obstacles(for targets: [Target], local: Bool) -> [String] {
+        unavailable(for: targets, local: local).map { Self.line($0.count, $0.reason) }
+    }
 
     /// One line for each of the first targets whose module cannot use its address.
     func invalidAddresses(among targets: [Target]) -> [String] {
@@ -63,15 +68,6 @@ extension ModuleSet {
         return Array(lines.prefix(20))
     }
 
-    /// One line for each of the first causes why a check has no effect, with its first target.
-    func ignoredChecks(among targets: [Target]) -> [String] {
-        var (checked, names): (TargetModules, [String: [String]]) = (TargetModules(self), [:])
-        for target in targets where target.hasChecks {
-            for cause in checked.ignoredChecks(of: target) { names[cause, default: []].append(target.name) }
-        }
-        return Array(names.map { "\($1[0].quoted)\($1.count > 1 ? " and \($1.count - 1) more" : ""): \($0)" }.sorted().prefix(20))
-    }
-
     /// The obstacles in one line, with the most frequent causes.
     func obstacleSummary(for targets: [Target]) -> String? {
         let all = unavailable(for: targets)
@@ -81,11 +77,13 @@ extension ModuleSet {
         return Self.line(all.reduce(0) { $0 + $1.count }, shown.joined(separator: "; ") + more)
     }
 
-    private func unavailable(for targets: [Target]) -> [(count: Int, reason: String)] {
+    private func unavailable(for targets: [Target], local: Bool? = nil) -> [(count: Int, reason: String)] {
         var (checked, counts): (TargetModules, [String: Int]) = (TargetModules(self), [:])
         // Only an import's checks can keep a target from being probed.
         for target in targets where !target.module.isEmpty || !target.source.isEmpty {
-            if case .failure(let reason) = target.source.isEmpty ? module(for: target) : checked.module(for: target) {
+            if case .failure(let reason) = target.source.isEmpty ? module(for: target) : checked.module(for: target),
+                reason.isLocal == local ?? reason.isLocal
+            {
                 counts[reason.description, default: 0] += 1
             }
         }

@@ -25,7 +25,6 @@ actor PublicSite {
         let document: PublicDocument
         let plain: [UInt8]
         let compressed: [UInt8]
-        let warnings: [String]
         let madeAt: ContinuousClock.Instant = .now
     }
 
@@ -118,7 +117,6 @@ actor PublicSite {
         rendering = task
         defer { rendering = nil }
         let copy: Copy = try await task.value
-        for warning in copy.warnings where latest?.warnings.contains(warning) != true { logger.warning("\(warning)") }
         latest = copy
         return copy
     }
@@ -134,6 +132,6 @@ actor PublicSite {
         let encoder: JSONEncoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
         let plain: [UInt8] = Array(try encoder.encode(document))
-        return Copy(document: document, plain: plain, compressed: try gzip(plain), warnings: selection.warnings)
+        return Copy(document: document, plain: plain, compressed: try gzip(plain))
     }
 }

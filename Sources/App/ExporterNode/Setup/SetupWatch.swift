@@ -1,8 +1,8 @@
 import ClusterHealth
 import ClusterTransport
 import ExporterConfiguration
+import Findings
 import Lifecycle
-import Logging
 import NodeReplica
 import RaftCore
 import StatusDocuments
@@ -16,7 +16,7 @@ final class SetupWatch: Service {
     private let ownList: OwnListFiles
     private let transport: ClusterTransport
     private let security: WebSecurity?
-    private let logger: Logger
+    private let board: FindingBoard
     private let certificates: Mutex<WatchedCertificates>
 
     private static let warningSeconds: Int64 = 30 * 86_400
@@ -26,20 +26,17 @@ final class SetupWatch: Service {
     /// Reads the certificates, so that the first report after a restart does not resolve their warning.
     init(
         _ configuration: NodeConfiguration, driver: NodeDriver, ownList: OwnListFiles, transport: ClusterTransport, security: WebSecurity?,
-        logger: Logger
+        findings: FindingBoard
     ) {
         (self.configuration, self.driver, self.ownList) = (configuration, driver, ownList)
-        (self.transport, self.security, self.logger) = (transport, security, logger)
+        (self.transport, self.security, board) = (transport, security, findings)
         certificates = Mutex(WatchedCertificates(configuration))
     }
 
     func run() async throws {
-        let poller: FilePoller = FilePoller(name: "a certificate", logger: logger, interval: .seconds(10))
-        await poller.run([String](), read: { [configuration] in WatchedCertificates(configuration) }) { [self] found, logged in
-            guard let found else { return }
-            certificates.withLock { $0 = found }
-            for error in found.errors where !logged.contains(error) { logger.warning("\(error)") }
-            logged = found.errors
+        let poller: FilePoller = FilePoller(name: "a certificate", findings: board, interval: .seconds(10))
+        await poller.run((), read: { [configuration] in WatchedCertificates(configuration) }) { [self] found, _ in
+            if let found { certificates.withLock { $0 = found } }
         }
     }
 
@@ -59,18 +56,23 @@ final class SetupWatch: Service {
         var document: SetupDocument = SetupDocument(comparing: snapshot.view, own: snapshot.status.id, now: SystemClock.wall())
         document.certificateErrors = certificates.withLock { $0.errors.isEmpty ? nil : $0.errors }
         if let urls = deliveries?.differingAlertmanagers, !urls.isEmpty {
-            document.differingAlertmanagers = urls.map { Self.machine(at: $0, among: snapshot.status.membership?.members ?? []) }
+            document.differingAlertmanagers = urls.map { snapshot.view.machine(at: $0) ?? $0 }
         }
         return document == SetupDocument() ? nil : document
     }
 
-    /// The only member with the URL's host, or else the URL.
-    private static func machine(at url: String, among members: [Membership.Member]) -> String {
-        guard let authority = WebURL(url)?.authority else { return url }
-        let there: [Membership.Member] = members.filter { member in
-            member.address.lastIndex(of: ":").map { (authority + ":").hasPrefix(member.address[...$0]) } ?? false
+    var findings: [Finding?] {
+        let (all, now): ([(name: String, seconds: Int64)], Timestamp) = (expiring, Timestamp(milliseconds: SystemClock.wall().milliseconds))
+        // One certificate may serve both ports.
+        let distinct: [(name: String, seconds: Int64)] = all.filter {
+            $0.name != MemberSetup.webCertificate || $0.seconds != transport.certificateExpirySeconds
         }
-        return there.count == 1 ? there[0].name : url
+        return [Finding(.certificateUnwatched, of: board.member, lines: certificates.withLock(\.errors))]
+            + distinct.map { name, seconds in
+                Finding(
+                    SetupDocument.Certificate(
+                        member: board.member, certificate: name, expires: Timestamp(milliseconds: seconds * 1_000), now: now))
+            }
     }
 
     private var expiring: [(name: String, seconds: Int64)] {
@@ -79,7 +81,7 @@ final class SetupWatch: Service {
         if let end = transport.certificateExpirySeconds { all.append(("the member certificate", end)) }
         all += certificates.withLock(\.expiries)
         if let end = security?.certificateExpirySeconds, end - now < Self.webWarningSeconds {
-            all.append(("the web port's certificate", end))
+            all.append((MemberSetup.webCertificate, end))
         }
         return all.filter { $0.seconds - now < Self.warningSeconds }
     }

@@ -1,4 +1,5 @@
 import ClusterHealth
+import Findings
 import Foundation
 import Lifecycle
 import Logging
@@ -14,6 +15,7 @@ struct OwnListService: Service {
     let driver: NodeDriver
     let files: OwnListFiles
     var modules: ActiveModules = ActiveModules()
+    let findings: FindingBoard
     let logger: Logger
     /// Between two looks at the files. A change is taken at the second look.
     var interval: Duration = .seconds(1)
@@ -27,10 +29,13 @@ struct OwnListService: Service {
         for _ in 0..<Self.firstLooks where !driver.snapshot.caughtUp && !Task.isCancelled {
             do { try await Task.sleep(for: interval / Self.firstLooks) } catch { return }
         }
-        let poller: FilePoller = FilePoller(name: "the target list", logger: logger, interval: interval, timeout: patience)
+        let poller: FilePoller = FilePoller(name: "the target list", findings: findings, interval: interval, timeout: patience)
         await poller.run((), read: read) { _, _ in
             // Also of a reading that took longer than the poller waits for.
-            if let result = files.takeNewest() { log(result) }
+            if case .success(let servers) = files.takeNewest() {
+                findings.report(servers.findings(of: findings.member), from: "target list")
+                logger.info("read a list of \(servers.list.targets.count) targets")
+            }
             if let (list, former) = files.takeContent() { await driver.perform(.ownList(list, formerReadings: former)) }
         }
     }
@@ -46,16 +51,6 @@ struct OwnListService: Service {
         }
     }
 
-    private func log(_ result: Result<WatchedServers, WatchMistakes>) {
-        switch result {
-        case .success(let servers):
-            for line in servers.warnings + servers.guesses { logger.warning("\(line)") }
-            logger.info("read a list of \(servers.list.targets.count) targets")
-        case .failure(let mistakes):
-            for line in mistakes.lines { logger.error("\(line)") }
-            logger.error("the target list has errors, so the last good one stays active")
-        }
-    }
 }
 
 extension NodeDriver {

@@ -1,5 +1,6 @@
 import ClusterHealth
 import ExporterConfiguration
+import Findings
 import FoundationEssentials
 import HealthProbes
 import Lifecycle
@@ -19,14 +20,19 @@ struct PrometheusService: Service {
     private let jobs: JobPattern?
     private let driver: NodeDriver
     private let modules: ActiveModules
+    private let findings: FindingBoard
     private let logger: Logger
     private let lane = BlockingLane(name: "prometheus", timeout: .seconds(60))
 
     private static let requestTimeout = Duration.seconds(30)
     private static let maximumRemembered = 256
 
-    init(server: String, options: NodeConfiguration.Prometheus, driver: NodeDriver, modules: ActiveModules, logger: Logger) throws {
+    init(
+        server: String, options: NodeConfiguration.Prometheus, driver: NodeDriver, modules: ActiveModules, findings: FindingBoard,
+        logger: Logger
+    ) throws {
         (self.server, self.options, self.driver, self.modules, self.logger) = (server, options, driver, modules, logger)
+        self.findings = findings
         jobs = try options.jobPattern()
     }
 
@@ -41,6 +47,7 @@ struct PrometheusService: Service {
                     next = .now + options.interval
                     let found = await poll(&relabelling)
                     guard !Task.isCancelled else { return }
+                    report(found)
                     logged = log(found, after: logged)
                     await driver.perform(
                         .polled(SourcePoll(source: server, interval: options.interval, result: found.result, isPartial: found.isPartial)))
@@ -134,11 +141,19 @@ struct PrometheusService: Service {
         return settings
     }
 
+    /// A poll that fails says nothing about the targets that are left out.
+    private func report(_ found: TargetImport) {
+        if case .failed = found.result, found.ignored.lines.isEmpty { return }
+        let lines: [String] = found.ignored.lines.map { "\(server): \($0)" }
+        findings.report(
+            [Finding(.importIncomplete, of: server, lines: lines, count: found.ignored.count, names: [findings.member])], from: server)
+    }
+
     /// Logs only what differs from the poll before.
     ///
     /// - Returns: the warnings of this poll. Without a list, also the former ones, so that errors that alternate are logged once.
     private func log(_ found: TargetImport, after former: [String]?) -> [String] {
-        var warnings = found.warnings
+        var warnings = found.warnings.filter { !found.ignored.lines.contains($0) }
         switch found.result {
         case .failed(let cause): warnings.append("no targets are imported: \(cause)")
         case .listed(let list) where list.targets.isEmpty: warnings.append("no job has targets to import")

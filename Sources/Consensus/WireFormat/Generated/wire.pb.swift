@@ -2907,7 +2907,37 @@ struct WireHealthSample: ProtobufMessage {
     private var _certificateExpiryMilliseconds: Int64?
     var certificateExpiryMilliseconds: Int64 { get { _certificateExpiryMilliseconds ?? 0 } set { _certificateExpiryMilliseconds = newValue } }
     var hasCertificateExpiryMilliseconds: Bool { _certificateExpiryMilliseconds != nil }
+    var findings: [WireHealthSample.Finding] = []
+    var findingsPending: Bool = false
     var unknownFields: [UInt8] = []
+
+    struct Finding: ProtobufMessage {
+        var kind: String = ""
+        var subject: String = ""
+        var count: UInt32 = 0
+        var position: String = ""
+        var names: [String] = []
+        var unknownFields: [UInt8] = []
+        init() {}
+        mutating func read(tag: UInt32, from reader: inout ProtobufReader) throws(MalformedProtobuf) -> Bool {
+            switch tag {
+                case 10: kind = try reader.string()
+                case 18: subject = try reader.string()
+                case 24: count = try reader.uint32()
+                case 34: position = try reader.string()
+                case 42: names.append(try reader.string())
+                default: return false
+            }
+            return true
+        }
+        func write(to writer: inout ProtobufWriter) {
+            if !kind.isEmpty { writer.tag(10); writer.string(kind) }
+            if !subject.isEmpty { writer.tag(18); writer.string(subject) }
+            if count != 0 { writer.tag(24); writer.uint32(count) }
+            if !position.isEmpty { writer.tag(34); writer.string(position) }
+            for value in names { writer.tag(42); writer.string(value) }
+        }
+    }
 
     struct Resources: ProtobufMessage {
         private var _cpuUsageMillionths: UInt32?
@@ -3022,6 +3052,8 @@ struct WireHealthSample: ProtobufMessage {
             case 112: listHeld = try reader.bool()
             case 122: certificate = try reader.string()
             case 128: certificateExpiryMilliseconds = try reader.sint64()
+            case 322: findings.append(try reader.message())
+            case 328: findingsPending = try reader.bool()
             default: return false
         }
         return true
@@ -3043,6 +3075,8 @@ struct WireHealthSample: ProtobufMessage {
         if let value = _listHeld { writer.tag(112); writer.bool(value) }
         if !certificate.isEmpty { writer.tag(122); writer.string(certificate) }
         if let value = _certificateExpiryMilliseconds { writer.tag(128); writer.sint64(value) }
+        for value in findings { writer.tag(322); writer.message(value) }
+        if findingsPending != false { writer.tag(328); writer.bool(findingsPending) }
     }
 }
 

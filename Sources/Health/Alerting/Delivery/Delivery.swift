@@ -19,8 +19,6 @@ public struct Delivery: Sendable {
     private var receivers: ReceiverWatch
     private var newestPage: DuePage?
     private var handover: Handover
-    /// Since when each Alertmanager has an error, while this node leads and sends warnings.
-    private var losses: [Trouble?] = []
     /// This node has a view and believes that it leads, but no leadership check passes, so it posts nothing.
     private var unconfirmed: Trouble?
 
@@ -84,7 +82,6 @@ public struct Delivery: Sendable {
         guard let standing else { return }
         if leader?.term != check.term {
             leader = LeaderAlerts(term: check.term, sender: standing.sender, alertmanagers: couriers.count, at: now)
-            losses = couriers.map { _ in nil }
             for position in couriers.indices {
                 let alarms: [Alert] = couriers[position].poster.outbox.records.map(\.alert).filter { $0.name == .noLeader }
                 couriers[position].begin()
@@ -93,15 +90,7 @@ public struct Delivery: Sendable {
             }
         }
         let findings: ReceiverFindings = findings(at: now)
-        for position in couriers.indices where standing.sender.sendsWarnings {
-            let error: String? = DeliveryReport(couriers[position], sender: nil, receivers, position: position, at: now).error
-            losses[position] = error.map { Trouble($0, since: now, after: losses[position]) }
-        }
-        // A pulse that is accepted is no success while alerts are lost.
-        let pulses: [Courier.Routine] = zip(couriers, losses).map { courier, loss in
-            loss == nil || courier.pulse.worked == nil ? courier.pulse : Courier.Routine(trouble: loss)
-        }
-        guard let decision = leader?.confirm(check, findings, pulses: pulses, at: now, evaluate: evaluate), let leader,
+        guard let decision = leader?.confirm(check, findings, at: now, evaluate: evaluate), let leader,
             let firing = leader.firing
         else {
             return

@@ -6,7 +6,6 @@ struct LeaderAlerts: Sendable {
     let term: Term
     private(set) var rules: AlertRules
     private var receivers: ReceiverRules
-    private var failures: AlertmanagerRules
     /// Sorted by identity. Nil until the Alertmanagers have had their chance to say which alerts a former leader has left.
     private(set) var firing: [Alert]?
     private(set) var confirmedAt: MonotonicInstant
@@ -34,7 +33,7 @@ struct LeaderAlerts: Sendable {
 
     init(term: Term, sender: AlertSender, alertmanagers: Int, at now: MonotonicInstant) {
         (self.term, rules, receivers, unread) = (term, AlertRules(sender), ReceiverRules(sender), Array(0..<alertmanagers))
-        (failures, confirmedAt, waitsUntil) = (AlertmanagerRules(sender), now, now + DeliveryRequest.timeout)
+        (confirmedAt, waitsUntil) = (now, now + DeliveryRequest.timeout)
     }
 
     mutating func take(_ listing: Courier.Listing, from alertmanager: Int, at now: MonotonicInstant) {
@@ -52,7 +51,7 @@ struct LeaderAlerts: Sendable {
     ///
     /// - Returns: nil if it has evaluated no view.
     mutating func confirm(
-        _ check: LeadershipCheck, _ findings: ReceiverFindings, pulses: [Courier.Routine], at now: MonotonicInstant,
+        _ check: LeadershipCheck, _ findings: ReceiverFindings, at now: MonotonicInstant,
         evaluate: (inout AlertRules) -> Void
     ) -> Decision? {
         confirmedAt = now
@@ -67,7 +66,6 @@ struct LeaderAlerts: Sendable {
             let latest: [Alert] = Self.latestOfEachSubject(others)
             rules.adopt(latest)
             receivers.adopt(latest)
-            failures.adopt(latest)
         }
         evaluate(&rules)
         let own: [Alert] = rules.firing
@@ -79,7 +77,6 @@ struct LeaderAlerts: Sendable {
         var further: [Alert] = twins
         if case let view = rules.annotator.view, view.identifiesOutages, let wall = view.wallTime {
             further += receivers.evaluate(findings, wall: wall, at: now)
-            further += failures.evaluate(pulses, at: now)
         }
         let all: [Alert] = further.isEmpty ? own : Self.distinct(own + further)
         defer { firing = all }

@@ -1,4 +1,5 @@
 public import ClusterHealth
+import Findings
 
 /// What `alerts silence` or `alerts unsilence` is about.
 public struct SilenceScope: Sendable {
@@ -26,6 +27,9 @@ public struct SilenceScope: Sendable {
 
     func includes(_ subject: Alert.Subject) -> Bool {
         if let alertName { return subject.name == alertName }
+        if subject.name == FindingRow.sharedAlert {
+            return subject.member.split(separator: ":", maxSplits: 1).dropFirst().contains { names.position(of: String($0)) != nil }
+        }
         switch Alert.Name(rawValue: subject.name) {
         case .test, .receiverFailing: return false
         case .serversUnwatched, .mostServersDown: return isAllTargets

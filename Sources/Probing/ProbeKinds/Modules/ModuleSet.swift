@@ -40,7 +40,7 @@ public struct ModuleSet: Sendable {
                 modules[name] = definition.module.mapError { obstacle in
                     let reason = "module \(name.quoted) cannot be used: \(obstacle.reason)"
                     file.warn(OptionError(location: obstacle.location, reason: reason + ". Its targets are unknown"))
-                    return ModuleUnavailable(isDefined: true, description: reason)
+                    return ModuleUnavailable(isDefined: true, description: reason, isLocal: obstacle.isLocal)
                 }
             } catch {
                 if !errors.contains(error.description) { errors.append(error.description) }

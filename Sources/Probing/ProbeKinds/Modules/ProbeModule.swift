@@ -26,4 +26,6 @@ public struct ModuleUnavailable: Error, Equatable, Sendable, CustomStringConvert
     /// Whether the module is defined, but cannot be used.
     public let isDefined: Bool
     public let description: String
+    /// As `OptionError.isLocal`.
+    public var isLocal: Bool = false
 }

@@ -6,8 +6,8 @@ import Testing
 
 /// The cluster's own alerts against the rules, on the same timelines.
 struct BothPathsTests {
-    private static let names: [Alert.Name] =
-        [.serverDown, .mostServersDown, .nodeDown, .serversUnwatched, .probersMissing, .proberImpaired] + ofWarnings
+    private static let ofOutages: [Alert.Name] = [.serverDown, .mostServersDown, .nodeDown, .serversUnwatched, .probersMissing]
+    private static let names: [String] = (ofOutages + ofWarnings).map(\.rawValue) + ["QuorumProberImpaired", "QuorumMemberStatusUnknown"]
     private static let ofWarnings: [Alert.Name] = [.serverFlapping, .serverUnreliable, .serverSlow, .serverPartial, .certificateEnds]
 
     /// The rules tell only the outages of targets apart.
@@ -43,7 +43,7 @@ struct BothPathsTests {
                     isProbed ? OwnProbes(recent: RecentProbes(), certificateExpiry: nil, thresholds: WarningThresholds()) : nil
                 }
             }
-            firing[seconds] = rules.firing
+            firing[seconds] = rules.firing.filter { Self.names.contains($0.labels["alertname"]) }
         }
         return firing
     }
@@ -56,9 +56,9 @@ struct BothPathsTests {
     func theClusterRaisesWhatTheTimelineExpectsOfTheRules(name: String) throws {
         let timeline = try #require(Timeline.all.first { $0.name == name })
         let firing = try alerts(in: timeline)
-        func words(_ alert: Alert) -> String { "\(alert.name?.rawValue ?? "") \(alert.labels.first { $0.name == "member" }?.value ?? "")" }
+        func words(_ alert: Alert) -> String { "\(alert.labels["alertname"]) \(alert.labels.first { $0.name == "member" }?.value ?? "")" }
         func words(_ alerts: [Timeline.Alert]) -> [String] {
-            alerts.filter { Self.names.map(\.rawValue).contains($0.name) }.map { "\($0.name) \($0.member ?? "")" }.sorted()
+            alerts.filter { Self.names.contains($0.name) }.map { "\($0.name) \($0.member ?? "")" }.sorted()
         }
         let starts = firing.flatMap { seconds, alerts in
             alerts.filter { alert in firing[seconds - Timeline.grid]?.contains { $0.labels == alert.labels } != true }.map(words)

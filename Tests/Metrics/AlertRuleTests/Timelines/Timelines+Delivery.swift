@@ -73,6 +73,15 @@ extension Timeline {
             $0.fires(Alert("QuorumAlertmanagerFailing"))
             $0.moments = [(470, [])]
         },
+        Timeline("findings-delivered", "The cluster posts all findings, until a member is downgraded.", delivering) {
+            $0.at(0) { $0.change { $0.further.merge(["quorum_alert_warnings_enabled": 1, "quorum_alert_findings_enabled": 1]) { $1 } } }
+            $0.at(60) {
+                $0.change({ $0.name == "b" }) { $0.further.merge(["quorum_target_list_refused": 1, "quorum_alertmanager_up": 0]) { $1 } }
+            }
+            $0.at(480) { $0.change { $0.further["quorum_alert_findings_enabled"] = 0 } }
+            $0.fires(Alert("QuorumAlertmanagerFailing"), Alert("QuorumWatchListRefused", member: "b"))
+            $0.moments = [(470, [])]
+        },
         Timeline("survivor-cannot-deliver", "The quorum is lost, and the survivor reaches no Alertmanager.", minutes: 10, delivering) {
             $0.at(120) {
                 $0.kill("a", "b")

@@ -1,10 +1,10 @@
-import ClusterHealth
-import RaftCore
-import StatusDocuments
+public import ClusterHealth
+public import RaftCore
+public import StatusDocuments
 
 extension SetupDocument {
     /// What follows from the members' reports. Programs before version 0.4.0 make none.
-    init(comparing view: ClusterHealthView, own: NodeID, now: WallTime) {
+    public init(comparing view: ClusterHealthView, own: NodeID?, now: WallTime) {
         self.init()
         func some<Item>(_ items: [Item]) -> [Item]? { items.isEmpty ? nil : items }
         let all: [(id: NodeID, row: MemberRow, sample: HealthSample)] = view.rows.compactMap { id, row in

@@ -1,0 +1,63 @@
+import ClusterHealth
+import ExporterConfiguration
+import Findings
+import MaintenanceCalendar
+import ProbeKinds
+import WatchList
+
+/// The part of `check-config` about the target, module and maintenance files. It needs nothing else of the machine.
+struct FileCheck {
+    /// Continues the sentence about how the node would start.
+    private(set) var summary: String = ""
+    /// The next occurrences of each window.
+    private(set) var planned: [String] = []
+    /// Nil without target files, and while one is refused.
+    private(set) var targets: [Target]?
+    private var found: [Finding?] = []
+
+    var findings: [Finding] { found.compactMap(\.self) }
+    var errors: [String] { findings.filter { $0.row.level == .error }.flatMap(\.lines) }
+
+    init(_ configuration: NodeConfiguration, thresholds: ThresholdCheck) {
+        self.init(configuration.watch.files, moduleFile: configuration.moduleFile, thresholds: thresholds)
+        guard let path = configuration.maintenanceFile else { return }
+        do throws(ConfigurationMistakes) {
+            let (windows, all): (WindowFile, [Target]?) = (
+                try WindowFile(path: path), configuration.prometheus.servers.isEmpty ? targets : nil
+            )
+            planned = windows.summary(targets: all)
+            found += [Finding(.windowIgnored, lines: all.map(windows.unmatched) ?? []), Finding(.advice, lines: windows.warnings)]
+        } catch {
+            found.append(Finding(.maintenanceFileRefused, lines: error.lines))
+        }
+    }
+
+    init(_ files: [String], moduleFile: String?, thresholds: ThresholdCheck = ThresholdCheck()) {
+        var modules: ModuleSet?
+        do { modules = try ModuleSet(checking: moduleFile) } catch { found.append(Finding(.moduleFileRefused, lines: error.lines)) }
+        found.append(Finding(.advice, lines: modules?.warnings ?? []))
+        guard !files.isEmpty else { return }
+        do throws(WatchMistakes) {
+            let names: ListModules = modules.map { ListModules(definedInFile: $0.definedNames) } ?? .allInFile
+            let servers: WatchedServers = try WatchFiles(patterns: files, modules: names).read()
+            let count: Int = servers.list.targets.count
+            summary = ", and probes \(count) target\(count == 1 ? "" : "s")" + (count == 0 ? "" : ": \(servers.list.countsByModule)")
+            targets = servers.list.targets
+            found += servers.findings(of: "")
+            guard let modules else { return }
+            let audit: TargetAudit = TargetAudit(targets: servers.list.targets, modules: modules, thresholds: thresholds)
+            found += audit.forecast + audit.findings()
+        } catch {
+            found.append(Finding(.listRefused, lines: error.lines))
+        }
+    }
+}
+
+extension WatchedServers {
+    func findings(of member: String) -> [Finding?] {
+        [
+            Finding(.entryIgnored, of: member, lines: ignored, count: ignoredCount),
+            Finding(.advice, lines: warnings.filter { !ignored.contains($0) } + guesses),
+        ]
+    }
+}

@@ -1,0 +1,65 @@
+import ClusterHealth
+import Findings
+import Logging
+import NodeReplica
+import RaftCore
+import Synchronization
+
+/// Takes the findings of this node's detectors, logs them, and holds those of the whole cluster for the status and the metrics.
+final class FindingBoard: Sendable {
+    /// This node's name, which is the subject of most of its findings.
+    let member: String
+    private let logger: Logger
+    private let state: Mutex<State>
+
+    private struct State {
+        var byDetector: [String: [Finding]] = [:]
+        var tracker: FindingTracker
+
+        var own: [Finding] { byDetector.sorted { $0.key < $1.key }.flatMap(\.value) }
+    }
+
+    /// - Parameter hold: the value of `--alert.for`.
+    init(member: String = "", hold: Duration = .seconds(30), logger: Logger = .silent) {
+        (self.member, self.logger) = (member, logger)
+        state = Mutex(State(tracker: FindingTracker(hold: hold)))
+    }
+
+    var tracker: FindingTracker { state.withLock(\.tracker) }
+
+    /// For the node's sample.
+    var reported: [ReportedFinding] { Finding.report(state.withLock(\.own)) }
+
+    /// Replaces all that one detector has found. The lines of a new finding are logged at once, and so are new lines about a file.
+    /// Other causes, such as network errors, can change with every attempt.
+    func report(_ findings: [Finding?], from detector: String) {
+        let found: [Finding] = findings.compactMap(\.self)
+        let former: [Finding] = state.withLock { $0.byDetector.updateValue(found, forKey: detector) ?? [] }
+        for finding in found where !former.contains(finding) {
+            let (row, known): (FindingRow, [String]) = (finding.row, former.filter { $0.key == finding.key }.flatMap(\.lines))
+            guard known.isEmpty || row.scope == .member || row.isAboutFiles || finding.kind == .importIncomplete else { continue }
+            for line in finding.lines where !known.contains(line) { logger.log(level: row.level.logged, line) }
+        }
+    }
+
+    /// Joins this node's findings with those in the view, and logs which have begun and ended.
+    func follow(_ snapshot: ReplicaSnapshot, atMilliseconds now: UInt64) {
+        // What is applied again after a start is no news.
+        let view: ClusterHealthView = snapshot.caughtUp ? snapshot.view : ClusterHealthView()
+        let changes: FindingTracker.Changes = state.withLock { state in
+            state.tracker.update(view, own: (snapshot.status.id, state.own), atMilliseconds: now)
+        }
+        for finding in changes.began { logger.log(level: finding.row.level.logged, finding.phrase, metadata: ["finding": finding.key]) }
+        for finding in changes.ended { logger.info("resolved: \(finding.phrase)", metadata: ["finding": finding.key]) }
+    }
+}
+
+extension FindingRow.Level {
+    fileprivate var logged: Logger.Level {
+        switch self {
+        case .notice: .notice
+        case .advice, .warning: .warning
+        case .error: .error
+        }
+    }
+}

@@ -1,0 +1,88 @@
+import ClusterHealth
+import Findings
+import MetricCatalog
+import NameResolution
+import NodeReplica
+import RaftCore
+import StatusDocuments
+
+/// Detects the findings that the parts of this node show by their state. It runs for each sample and each status, so it must be cheap.
+struct NodeInspection: Sendable {
+    let driver: NodeDriver
+    let facts: NodeFactsSource
+    let startedAt: MonotonicInstant
+    /// The values of `--watch.prometheus`.
+    let polledSources: [String]
+
+    /// After a start, the slowest detectors need this long to find again what the former process knew.
+    private static let startMilliseconds: UInt64 = 30_000
+    /// These two are as in `rules/quorum.rules.yml`.
+    private static let toleratedLag: Duration = .seconds(60)
+    private static let divergenceMilliseconds: Int64 = 86_400_000
+
+    private var member: String { facts.member }
+    private var runningMilliseconds: UInt64 { UInt64(clamping: (SystemClock.moment().monotonic - startedAt).wholeNanoseconds / 1_000_000) }
+
+    func run() async {
+        let (list, sources): (Finding?, [TargetSourceDocument]) = (await ownList(), await driver.sources(polled: polledSources))
+        let snapshot: ReplicaSnapshot = driver.snapshot
+        var found: [Finding?] = [list] + consensus(snapshot) + alerting(snapshot.view) + (facts.setup?.findings ?? [])
+        found += facts.modules.findings(in: snapshot.view, own: member) + facts.windows.findings(in: snapshot.view, own: member)
+        if snapshot.caughtUp { found += sources.flatMap(findings) + strangeProbers(snapshot.view) }
+        if !facts.reloader.state.successful { found.append(Finding(.reloadFailed, of: member)) }
+        if facts.watcher.resolverHealth?.isFailing == true { found.append(Finding(.resolverFailing, names: [member])) }
+        if facts.watcher.facts?.isFit == false, !snapshot.view.roster.rows.isEmpty { found.append(Finding(.proberNotReady, of: member)) }
+        facts.findings.report(found, from: "inspection")
+        facts.findings.follow(snapshot, atMilliseconds: runningMilliseconds)
+    }
+
+    func describe(in sample: inout HealthSample, limits: ResourceLimits) async {
+        facts.findings.report(limits.findings(in: sample.resources, of: member), from: "resources")
+        await run()
+        (sample.findings, sample.areFindingsPending) = (facts.findings.reported, runningMilliseconds < Self.startMilliseconds)
+    }
+
+    private func ownList() async -> Finding? {
+        if let refused = Finding(.listRefused, of: member, lines: await driver.errors(of: facts.ownList) ?? []) { return refused }
+        if let held = await driver.heldDocument(of: facts.ownList) { return Finding(.listHeld, of: member, cause: held.explanation) }
+        let snapshot: ReplicaSnapshot = driver.snapshot
+        guard snapshot.caughtUp, let active = snapshot.view.roster.list, facts.ownList.differ(from: active.digest) == true else {
+            return nil
+        }
+        return Finding(active.isByHand ? .listSuperseded : .listDiffers, of: member)
+    }
+
+    private func consensus(_ snapshot: ReplicaSnapshot) -> [Finding?] {
+        var found: [Finding?] = snapshot.status.progress.filter { $0.value.lag > Self.toleratedLag }.map { id, _ in
+            snapshot.view.rows[id].map { Finding(.memberBehind, of: $0.name) }
+        }
+        let voters: Int = snapshot.view.rows.values.count { $0.role == .voter }
+        if snapshot.tolerance?.ofQuorum == 0, voters > 2 { found.append(Finding(.noTolerance)) }
+        if !snapshot.caughtUp, snapshot.status.leader != nil { found.append(Finding(.nodeNotReady, of: member)) }
+        if let time = facts.divergedAt, SystemClock.wall().milliseconds &- time.milliseconds < Self.divergenceMilliseconds {
+            found.append(Finding(.replicaDiverged, of: member))
+        }
+        return found
+    }
+
+    private func alerting(_ view: ClusterHealthView) -> [Finding?] {
+        if let deliveries = facts.deliveries { return deliveries.findings(of: member, in: view) }
+        let othersAlert: Bool = view.rows.values.contains { $0.name != member && $0.isUp == true && $0.sample?.reachesAlertmanager == true }
+        return othersAlert ? [Finding(.alertSettingsDiffer, names: [member], cause: "\(member) has no --alert.alertmanager")] : []
+    }
+
+    private func findings(of source: TargetSourceDocument) -> [Finding?] {
+        if let error = source.error {
+            let kept: String = source.listed > 0 ? " Its last targets are still probed." : ""
+            return [Finding(.sourceStale, of: source.name, cause: "Cause: \(error).\(kept)")]
+        }
+        let cause: String = "The target set has no room or no free name for \(Words.number(source.skipped))"
+        return source.skipped > 0 ? [Finding(.importIncomplete, of: source.name, count: source.skipped, names: [member], cause: cause)] : []
+    }
+
+    private func strangeProbers(_ view: ClusterHealthView) -> [Finding?] {
+        guard view.roster.hasNamedProbers else { return [] }
+        let names: [String] = Set(view.proberCoverage.flatMap(\.absent)).sorted()
+        return names.isEmpty ? [] : [Finding(.proberUnknown, count: names.count, names: names)]
+    }
+}

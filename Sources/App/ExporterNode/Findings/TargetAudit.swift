@@ -1,0 +1,66 @@
+import CheckLabels
+import ClusterHealth
+import DocumentFiles
+import Findings
+import ProbeKinds
+import ViewDocuments
+import WatchList
+
+/// Finds what does not fit together between a list of targets and a node's modules and flags. The running node, `watch apply` and
+/// `check-config` all ask it.
+struct TargetAudit {
+    let targets: [Target]
+    let modules: ModuleSet
+    let thresholds: ThresholdCheck
+
+    private static let maximumLines: Int = 20
+
+    /// - Parameter unread: the targets whose labels no reader of a file or an import has checked on this node.
+    func findings(unread: [Target] = []) -> [Finding?] {
+        var checked: TargetModules = TargetModules(modules)
+        var causes: [(name: String, text: String)] = targets.filter(\.hasChecks).flatMap { target in
+            checked.ignoredChecks(of: target).map { (target.name, $0) }
+        }
+        causes += unread.flatMap { target in target.labels.compactMap(SettingLabel.complaint).map { (target.name, $0) } }
+        let names: [String] = Set(causes.map(\.name)).sorted()
+        let redirects: [(name: String, text: String)] = targets.filter(checksARedirect).map { ($0.name, Self.redirectAdvice) }
+        return [
+            Finding(.labelIgnored, lines: Self.lines(causes), count: names.count, names: names),
+            Finding(.labelIgnored, lines: PublicSelection(targets).warnings),
+            Finding(.advice, lines: thresholds.warnings(about: targets, modules) + Self.lines(redirects)),
+        ]
+    }
+
+    /// What would become of the targets if the list were active.
+    var forecast: [Finding?] {
+        let (own, local): ([String], [String]) = (
+            modules.obstacles(for: targets, local: false), modules.obstacles(for: targets, local: true)
+        )
+        return [
+            Finding(.targetsUnknown, of: UnknownCause.module.rawValue, lines: own),
+            Finding(.targetsUnknown, of: UnknownCause.other.rawValue, lines: local),
+            Finding(.entryIgnored, lines: modules.invalidAddresses(among: targets)),
+        ]
+    }
+
+    private static let redirectAdvice: String =
+        "quorum_status accepts a redirect, so the redirect's own body is checked. To check the page that it leads to, "
+        + "set quorum_follow_redirects: true"
+
+    private func checksARedirect(_ target: Target) -> Bool {
+        let checks: [Target.Check] = target.labels.compactMap(\.check)
+        guard checks.contains(where: [Target.Check.body, .forbiddenBody, .json].contains), !checks.contains(.followsRedirects) else {
+            return false
+        }
+        return target.builtInModule == Target.Probe.http.label
+            && TargetChecks(target.labels.filter { $0.check == .status }).statuses?.hasRedirect == true
+    }
+
+    /// One line for each of the first causes, with its first target.
+    private static func lines(_ causes: [(name: String, text: String)]) -> [String] {
+        let all: [String] = Dictionary(grouping: causes, by: \.text).map { text, some in
+            "\(some[0].name.quoted)\(some.count > 1 ? " and \(some.count - 1) more" : ""): \(text)"
+        }
+        return Array(all.sorted().prefix(maximumLines))
+    }
+}

@@ -1,0 +1,15 @@
+import ClusterHealth
+public import Findings
+public import RaftCore
+
+extension Delivery {
+    /// What keeps this node's alerts from reaching its Alertmanagers. Failing receivers have alerts of their own.
+    public func findings(of member: String, urls: [String], at now: MonotonicInstant) -> [Finding] {
+        var found: [Finding] = settingsDiffer(at: now) ? [Finding(.alertSettingsDiffer, names: [member])] : []
+        for (url, report) in zip(urls, reports(at: now)) {
+            if let error = report.error { found.append(Finding(.alertmanagerFailing, of: url, names: [member], cause: "\(url): \(error)")) }
+            if let doubt = report.warning { found.append(Finding(.alertsUnconfirmed, of: url, names: [member], cause: "\(url): \(doubt)")) }
+        }
+        return found
+    }
+}

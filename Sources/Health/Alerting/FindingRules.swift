@@ -1,0 +1,54 @@
+import ClusterHealth
+import Findings
+import RaftCore
+
+/// The part of `AlertRules` about findings. It reads only the view, so no node's error text reaches an alert.
+struct FindingRules: Sendable {
+    private let sender: AlertSender
+    private var tracker: FindingTracker
+
+    init(_ sender: AlertSender) { (self.sender, tracker) = (sender, FindingTracker(hold: sender.hold)) }
+
+    /// - Parameter former: all alerts that have fired so far.
+    mutating func evaluate(_ view: ClusterHealthView, at time: ClusterTime, former: [Alert]) -> [Alert] {
+        guard sender.sendsWarnings || sender.isImmediate else { return [] }
+        let held: [(finding: Finding, alert: Alert)] = former.compactMap { alert in alert.finding.map { ($0, alert) } }
+        for one in held { tracker.adopt(one.finding, atMilliseconds: time.milliseconds) }
+        tracker.update(view, atMilliseconds: time.milliseconds)
+        let present: [Finding] = tracker.present
+        if sender.isImmediate { return present.compactMap(sender.alert) }
+        return tracker.due.filter { $0.row.isPosted(in: view) }.compactMap { finding in
+            present.contains(finding) ? sender.alert(about: finding) : held.first { $0.finding.key == finding.key }?.alert
+        }
+    }
+}
+
+extension AlertSender {
+    /// Nil for a finding that is only shown.
+    fileprivate func alert(about finding: Finding) -> Alert? {
+        guard let name = finding.row.alert else { return nil }
+        let own: KeyValuePairs<String, String?> =
+            name == FindingRow.sharedAlert
+            ? [
+                "severity": "warning", "kind": finding.kind.rawValue, "subject": finding.subject, "finding": finding.key,
+                "member": finding.member,
+            ] : ["severity": "warning", Alert.subjectLabel(of: name): finding.subject]
+        return alert(
+            named: name, runbook: finding.kind.runbook, own,
+            texts: [
+                "title": finding.member, "summary": "Cluster \(title): \(finding.phrase)".plain, "description": finding.detail.plain,
+                "page_url": url + "/",
+            ])
+    }
+}
+
+extension Alert {
+    /// The kind and the subject of the finding that it is about, if this version knows the kind.
+    var finding: Finding? {
+        guard name != .serverDown else { return nil }
+        if subject.name == FindingRow.sharedAlert {
+            return FindingKind(rawValue: labels["kind"]).map { Finding($0, of: labels["subject"]) }
+        }
+        return FindingKind.ownAlerts.first { $0.name == subject.name }.map { Finding($0.kind, of: subject.member) }
+    }
+}

@@ -1,0 +1,136 @@
+public import ClusterHealth
+import RaftCore
+
+// Joins the findings of all members, and decides which of them another alert explains.
+
+extension ClusterHealthView {
+    /// A member that restarts keeps its findings about the cluster alive. One that stays down must not outvote those that see a repair.
+    private static let lastWordMilliseconds: UInt64 = 300_000
+    /// Of one member. Joining and explaining compare each finding with each other one.
+    private static let maximumReported: Int = 100
+
+    /// One for each kind and subject, in the order of the table.
+    ///
+    /// - Parameter own: this node's findings, which are newer than its sample and have their lines.
+    func findings(own: (id: NodeID, findings: [Finding])?) -> [Finding] {
+        var all: [Finding] = (own?.findings ?? []).filter { $0.row.level != .advice }
+        for position in all.indices { all[position].isOwn = true }
+        // The node knows better than its last sample whether its list is held.
+        let ownName: String? = own.flatMap { rows[$0.id]?.name }
+        all += evidentFindings.filter { $0.kind != .listHeld || $0.subject != ownName }
+        for (id, row) in rows.sorted(by: { $0.value.name < $1.value.name }) where id != own?.id { all += reported(by: id, row) }
+        guard !all.isEmpty else { return [] }
+        var merged: [Finding] = []
+        for next in all.filter({ !$0.isOutdated }) + all.filter(\.isOutdated) {
+            guard let known = merged.firstIndex(where: { $0.kind == next.kind && $0.subject == next.subject }) else {
+                merged.append(next)
+                continue
+            }
+            if !next.isOutdated { merged[known].add(next) }
+        }
+        let real: [Finding] = merged.filter { isProblem($0, among: merged) }.sorted { $0.subject < $1.subject }
+        return FindingKind.allCases.flatMap { kind in real.filter { $0.kind == kind } }.map { found in
+            var finding: Finding = found
+            if !finding.isOwn, row(named: finding.member)?.isUp == false { finding.isOutdated = true }
+            finding.isExplained = finding.isOutdated || isExplainedByOutage(finding) || real.contains { explains($0, finding) }
+            return finding
+        }
+    }
+
+    /// Whether a finding may be missing only because a member has just started, and has yet to detect it again.
+    func mayLack(_ finding: Finding) -> Bool {
+        rows.values.contains { row in
+            guard row.isUp != false, let sample = row.sample, ["", row.name].contains(finding.member) else { return false }
+            return sample.areFindingsPending || finding.kind == .listHeld && sample.setup.isListHeld == nil
+        }
+    }
+
+    /// The name of the only member that has the host of a URL.
+    public func machine(at url: String) -> String? {
+        guard let authority = url.split(separator: "/").dropFirst().first else { return nil }
+        let there: [MemberRow] = rows.values.filter { row in
+            row.address.lastIndex(of: ":").map { (authority + ":").hasPrefix(row.address[...$0]) } ?? false
+        }
+        return there.count == 1 ? there[0].name : nil
+    }
+
+    private func reported(by id: NodeID, _ row: MemberRow) -> [Finding] {
+        let isCutOffFromLeader: Bool = row.state == .suspect && links[id] == nil
+        let isSilent: Bool = row.isUp == false || isCutOffFromLeader
+        let isLongSilent: Bool = isSilent && clusterTime?.millisecondsSince(row.since) ?? 0 > Self.lastWordMilliseconds
+        return (row.sample?.findings ?? []).prefix(Self.maximumReported).compactMap { reported in
+            guard var finding = Finding(reported), !isLongSilent || finding.member == row.name else { return nil }
+            finding.isOutdated = isSilent
+            return finding
+        }
+    }
+
+    private func row(named name: String) -> MemberRow? { rows.values.first { $0.name == name } }
+
+    private var lacksAVoter: Bool { rows.values.contains { $0.role == .voter && $0.isExcused } }
+
+    /// False for what only looks like a problem from one node.
+    private func isProblem(_ finding: Finding, among all: [Finding]) -> Bool {
+        switch finding.kind {
+        case .noTolerance: !lacksAVoter
+        case .memberBehind: row(named: finding.subject)?.isExcused == false
+        // When no prober reaches the targets, they are down.
+        case .proberNotReady:
+            rows.values.contains { row in
+                row.role == .voter && row.isUp == true && !all.contains { $0.kind == .proberNotReady && $0.subject == row.name }
+            }
+        // A prober that has results cannot tell why the others have none.
+        case .targetsUnknown where finding.subject == UnknownCause.votes.rawValue:
+            finding.count > all.filter { $0.kind == finding.kind && $0.subject != finding.subject }.reduce(0) { $0 + $1.count }
+        default: true
+        }
+    }
+
+    /// Whether the alert about a member, about missing probers or about missing data says it, or the targets' own alerts will.
+    private func isExplainedByOutage(_ finding: Finding) -> Bool {
+        if row(named: member(behind: finding))?.isExcused == true { return true }
+        return switch finding.kind {
+        // It would arrive only once it is over.
+        case .alertmanagerFailing: !rows.values.contains { $0.isUp == true && $0.sample?.reachesAlertmanager == true }
+        case .alertmanagerPeers: lacksAVoter
+        case .targetsUnknown:
+            lacksMostData || finding.subject == UnknownCause.token.rawValue || finding.subject == UnknownCause.votes.rawValue && lacksAVoter
+        case .resolverFailing, .proberNotReady: lacksMostData
+        case .proberUnknown: proberLosses.contains { $0.probers.split(separator: ",").contains { finding.names.contains(String($0)) } }
+        default: false
+        }
+    }
+
+    /// Whether `QuorumServersUnwatched` or `QuorumProbersMissing` is due for most targets.
+    private var lacksMostData: Bool {
+        guard let overview = clusterTime.map({ RosterOverview(roster, at: $0) }) else { return false }
+        return overview.count(.unknown) > (roster.rows.count - overview.count(.maintenance)) / 2
+    }
+
+    /// The member on whose machine the subject is, or empty.
+    private func member(behind finding: Finding) -> String {
+        finding.row.scope == .alertmanager ? machine(at: finding.subject) ?? "" : finding.member
+    }
+
+    private func explains(_ cause: Finding, _ finding: Finding) -> Bool {
+        guard !cause.isOutdated, cause.row.isPosted(in: self) else { return false }
+        if cause.kind == .linkBroken, finding.kind == .alertmanagerFailing {
+            return (finding.names + [member(behind: finding)]).allSatisfy(cause.names.contains)
+        }
+        guard finding.row.explainedBy.contains(cause.kind) else { return false }
+        if cause.row.scope == finding.row.scope { return cause.subject == finding.subject }
+        return cause.row.scope != .link || finding.member.isEmpty || cause.names.contains(finding.member)
+    }
+}
+
+extension Finding {
+    /// Takes another detector's or member's word about the same kind and subject.
+    fileprivate mutating func add(_ other: Finding) {
+        lines += other.lines.filter { !lines.contains($0) }
+        if position.isEmpty { position = other.position }
+        // Each member compares the others with itself, so only one member's list makes sense.
+        guard kind != .modulesDiffer, kind != .maintenanceFilesDiffer else { return }
+        names += other.names.filter { !names.contains($0) }
+        count = max(count, other.count)
+    }
+}

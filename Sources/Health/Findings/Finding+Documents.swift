@@ -1,0 +1,46 @@
+public import StatusDocuments
+
+extension StatusDocument {
+    /// Adds the findings, and the headline from which `status` and the page show them.
+    public mutating func conclude(_ tracker: FindingTracker, view: ViewDocument, isStarting: Bool) {
+        let shown: [Finding] = view.isStale == true ? tracker.shownWithoutView : tracker.shown
+        findings = shown.isEmpty ? nil : shown.map(\.document)
+        headline = HeadlineDocument(self, view, isStarting: isStarting, findings: shown.headlineRows)
+    }
+}
+
+extension Finding {
+    fileprivate var document: FindingDocument {
+        var document: FindingDocument = FindingDocument(
+            level: row.level == .notice ? "notice" : "warning", title: row.title, detail: detail.isEmpty ? nil : detail,
+            runbook: kind.runbook)
+        (document.kind, document.count) = (kind.rawValue, count)
+        (document.subject, document.position) = (subject.isEmpty ? nil : subject, position.isEmpty ? nil : position)
+        return document
+    }
+}
+
+extension [Finding] {
+    /// For the headline. Members with the same problem share a row, but this node's own cause stays apart from the others'.
+    fileprivate var headlineRows: [FindingDocument] {
+        func isAlike(_ one: Finding, _ other: Finding) -> Bool {
+            let hasOwnCause: Bool = [one, other].contains { $0.isOwn && !$0.lines.isEmpty && $0.kind != .certificateExpiring }
+            return one.kind == other.kind && !one.member.isEmpty && !hasOwnCause
+                && (one.position, one.names) == (other.position, other.names)
+        }
+        var groups: [[Finding]] = []
+        for next in FindingKind.allCases.flatMap({ kind in filter { $0.kind == kind } }) {
+            if let known = groups.firstIndex(where: { isAlike($0[0], next) }) {
+                groups[known].append(next)
+            } else {
+                groups.insert([next], at: (next.isOwn ? groups.firstIndex { $0[0].kind == next.kind } : nil) ?? groups.count)
+            }
+        }
+        return groups.map { group in
+            var joined: Finding = group[0]
+            joined.subject = Words.list(group.map(\.subject))
+            for line in group.flatMap(\.lines) where !joined.lines.contains(line) { joined.lines.append(line) }
+            return joined.document
+        }
+    }
+}

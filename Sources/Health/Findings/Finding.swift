@@ -1,0 +1,94 @@
+public import ClusterHealth
+import StatusDocuments
+
+/// A lasting problem of the monitoring itself. Its `row` in the table decides how people hear of it.
+///
+///     board.report([Finding(.listRefused, of: member, lines: errors)], from: "target list")
+public struct Finding: Equatable, Sendable {
+    public let kind: FindingKind
+    /// What the row's `scope` says. A cluster has one finding for each kind and subject.
+    public internal(set) var subject: String
+    /// How many targets, entries or errors it stands for.
+    public var count: Int
+    /// `file:line:column` of the first one, or empty.
+    public var position: String = ""
+    /// Of targets or members. They are replicated, so they must be names that the view has already.
+    public var names: [String]
+    /// Phrases with the cause. They can quote secrets, so those of a detector never leave its node.
+    public var lines: [String] = []
+    /// Whether another alert tells people of it.
+    var isExplained: Bool = false
+    /// Whether it is only the last word of a member that is down or cut off.
+    var isOutdated: Bool = false
+    /// Whether this node has detected it.
+    var isOwn: Bool = false
+
+    /// A sample is replicated every few seconds, and has at most 64 KiB.
+    private static let maximumReportBytes: Int = 16_384
+    private static let maximumNames: Int = 7
+    private static let maximumScalars: Int = 200
+
+    public init(_ kind: FindingKind, of subject: String = "", count: Int = 1, names: [String] = [], cause: String? = nil) {
+        (self.kind, self.subject, self.count, self.names) = (kind, subject, count, Array(names.prefix(Self.maximumNames)))
+        lines = cause.map { [$0] } ?? []
+    }
+
+    /// Nil without lines. The position is that of the first line that begins with one.
+    public init?(_ kind: FindingKind, of subject: String = "", lines: [String], count: Int? = nil, names: [String] = []) {
+        guard !lines.isEmpty else { return nil }
+        self.init(kind, of: subject, count: count ?? lines.count, names: names)
+        self.lines = lines
+        if row.isAboutFiles { position = lines.lazy.compactMap(Self.position).first ?? "" }
+    }
+
+    init?(_ reported: ReportedFinding) {
+        guard let kind = FindingKind(rawValue: reported.kind) else { return nil }
+        self.init(kind, of: reported.subject, count: Int(reported.count), names: reported.names)
+        position = reported.position
+    }
+
+    /// Tells it from the cluster's other findings, such as `disk_low:b`.
+    public var key: String { subject.isEmpty ? kind.rawValue : "\(kind.rawValue):\(subject)" }
+
+    /// The member that it is about, or empty.
+    public var member: String { row.scope == .member ? subject : "" }
+
+    /// The row's title without its capital and its full stop, for a log line or a summary.
+    public var phrase: String {
+        let title: Substring = row.title.dropLast()
+        return title.prefix(1).lowercased() + title.dropFirst()
+    }
+
+    /// The cause as far as this node knows it, and what to do.
+    public var detail: String {
+        let shown: ArraySlice<String> = lines.prefix(row.isAboutFiles ? 1 : Self.maximumNames)
+        var parts: [String] = shown.map { $0.hasSuffix("?") || $0.hasSuffix(".") ? $0 : $0 + "." }
+        if lines.count > shown.count { parts.append("The log has more errors.") }
+        if lines.isEmpty, !position.isEmpty { parts.append("See \(position).") }
+        if lines.isEmpty, !row.inquiry.isEmpty { parts.append(row.inquiry) }
+        return (parts + [row.advice].filter { !$0.isEmpty }).joined(separator: " ")
+    }
+
+    /// What a node tells the others of its own findings.
+    public static func report(_ findings: [Finding]) -> [ReportedFinding] {
+        func cut(_ text: String) -> String { String(text.unicodeScalars.prefix(maximumScalars)) }
+        var room: Int = maximumReportBytes
+        return findings.filter { $0.row.level != .advice }.compactMap { one in
+            let reported: ReportedFinding = ReportedFinding(
+                kind: one.kind.rawValue, subject: one.subject, count: UInt32(clamping: one.count), position: cut(one.position),
+                names: one.names.map(cut))
+            guard reported.size <= room else { return nil }
+            room -= reported.size
+            return reported
+        }
+    }
+
+    /// The `file:line:column` with which a line about a file begins. A line that begins with quoted text has none.
+    public static func position(in line: String) -> String? {
+        let parts: [Substring] = line.split(separator: ":", omittingEmptySubsequences: false)
+        guard let end = parts.firstIndex(where: { $0.hasPrefix(" ") }), end >= 3, !parts[0].contains("\""),
+            parts[(end - 2)..<end].allSatisfy({ UInt32($0) != nil })
+        else { return nil }
+        return parts[..<end].joined(separator: ":")
+    }
+}

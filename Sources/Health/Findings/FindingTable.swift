@@ -1,0 +1,261 @@
+import ClusterHealth
+import StatusDocuments
+
+/// The values of the label `kind`, in the order in which findings of one level are shown.
+public enum FindingKind: String, CaseIterable, Sendable {
+    case linkBroken = "link_broken"
+    case memberUnknown = "member_unknown"
+    case memberFlapping = "member_flapping"
+    case memberBehind = "member_behind"
+    case memberDegraded = "member_degraded"
+    case nodeNotReady = "node_not_ready"
+    case noTolerance = "no_failure_tolerance"
+    case replicaDiverged = "replica_diverged"
+    case diskLow = "disk_low"
+    case proberImpaired = "prober_impaired"
+    case proberNotReady = "prober_not_ready"
+    case resolverFailing = "resolver_failing"
+    case proberUnknown = "prober_unknown"
+    case labelsWaiting = "labels_waiting"
+    case alertmanagerFailing = "alertmanager_failing"
+    case alertsUnconfirmed = "alerts_unconfirmed"
+    case alertmanagerPeers = "alertmanager_peers"
+    case alertSettingsDiffer = "alert_settings_differ"
+    case sourceStale = "source_stale"
+    case listRefused = "list_refused"
+    case listHeld = "list_held"
+    case certificateExpiring = "certificate_expiring"
+    case webCertificateExpiring = "web_certificate_expiring"
+    case certificateUnwatched = "certificate_unwatched"
+    case alertmanagersDiffer = "alertmanagers_differ"
+    case passwordMissing = "password_missing"
+    case filesOutdated = "files_outdated"
+    case moduleFileRefused = "module_file_refused"
+    case modulesDiffer = "modules_differ"
+    case maintenanceFileRefused = "maintenance_file_refused"
+    case maintenanceFilesDiffer = "maintenance_files_differ"
+    case securityFileRefused = "security_file_refused"
+    case reloadFailed = "reload_failed"
+    case fileUnreadable = "file_unreadable"
+    case targetsUnknown = "targets_unknown"
+    case entryIgnored = "entry_ignored"
+    case labelIgnored = "label_ignored"
+    case importIncomplete = "import_incomplete"
+    case windowIgnored = "window_ignored"
+    case listDiffers = "list_differs"
+    case listSuperseded = "list_superseded"
+    case advice
+}
+
+extension Finding {
+    /// The table. A kind with an alert of its own has the hold and the labels of that alert in `rules/quorum.rules.yml`.
+    public var row: FindingRow {
+        switch kind {
+        // Members
+        case .linkBroken:
+            FindingRow(
+                scope: .link, title: "The voters \(Words.list(names)) cannot reach each other.", advice: Words.connectionAdvice,
+                settlingSeconds: 15, holdSeconds: 120, lingeringSeconds: 30)
+        case .memberUnknown:
+            FindingRow(
+                scope: .member, title: "No report has ever come from \(subject).",
+                advice: "Check that the node runs, with the cluster's name and the others' addresses.", alert: "QuorumMemberStatusUnknown",
+                settlingSeconds: 30)
+        case .memberFlapping:
+            FindingRow(
+                scope: .member, title: "The state of \(subject) is flapping.",
+                advice: "Does the process exit again and again, or does the network lose packets?", alert: "QuorumMemberFlapping",
+                holdSeconds: 60, lingeringSeconds: 30)
+        case .memberBehind:
+            FindingRow(
+                scope: .member, title: "The log of \(subject) is more than a minute behind.",
+                advice: "Check the disk, and then the connection to the leader.", alert: "QuorumMemberBehind", settlingSeconds: 15,
+                holdSeconds: 180, lingeringSeconds: 120, explainedBy: [.linkBroken, .memberUnknown])
+        case .memberDegraded:
+            FindingRow(
+                scope: .member, title: "The disk of \(subject) is slow or hangs, or the store was deleted.",
+                advice: "The node's log says which. Read it before you restart the node.", alert: "QuorumMemberDegraded",
+                settlingSeconds: 15, explainedBy: [.memberBehind])
+        case .nodeNotReady:
+            FindingRow(
+                scope: .member, title: "The replica of \(subject) has not caught up with the cluster.", inquiry: askThere,
+                alert: "QuorumNodeNotReady", settlingSeconds: 60, explainedBy: [.linkBroken, .memberBehind, .memberDegraded])
+        case .noTolerance:
+            FindingRow(
+                scope: .cluster, title: "The failure tolerance is 0, although no voter is down.",
+                advice: "Repair the voter that does not keep up before you restart another.", alert: "QuorumNoSpare", settlingSeconds: 60,
+                lingeringSeconds: 60, explainedBy: [.linkBroken, .memberUnknown, .memberBehind, .memberDegraded, .nodeNotReady])
+        case .replicaDiverged:
+            FindingRow(
+                scope: .member, title: "The replica of \(subject) has diverged within the last day.",
+                advice: "Check the machine's memory and disk, and keep the node's log.", alert: "QuorumReplicaDiverged", holdSeconds: 0)
+
+        // Machines
+        case .diskLow:
+            FindingRow(
+                scope: .member, title: "The disk with the store of \(subject) is almost full.",
+                advice: "Make room, because a node that cannot write exits.", holdSeconds: 60, lingeringSeconds: 60, outlastsMember: true)
+        case .certificateExpiring:
+            FindingRow(
+                scope: .member, title: "A certificate of \(subject) \(names.isEmpty ? "expires soon" : "has expired").",
+                advice: SetupDocument.renewal, alert: "QuorumCertificateEnds", postedFrom: FeatureLevel.outageIdentity, outlastsMember: true
+            )
+        case .webCertificateExpiring:
+            FindingRow(
+                scope: .member, title: "The web certificate of \(subject) \(names.isEmpty ? "expires soon" : "has expired").",
+                advice: "Renew it, because browsers and Prometheus refuse an expired one.", alert: "QuorumWebCertificateEnds",
+                holdSeconds: 600)
+        case .certificateUnwatched:
+            FindingRow(scope: .member, title: "The expiry of a certificate of \(subject) cannot be watched.", inquiry: askThere)
+        case .passwordMissing:
+            FindingRow(
+                scope: .member, title: "The web port of \(subject) has no password.",
+                advice: "That of the other members has one. " + Self.regenerate, holdSeconds: 3_600)
+        case .filesOutdated:
+            FindingRow(
+                scope: .member, title: "The generated files of \(subject) are outdated.", advice: "Run \(SetupDocument.update).", alert: nil
+            )
+
+        // Probers
+        case .proberImpaired:
+            FindingRow(
+                scope: .member, title: "Prober \(subject) is \(names.first ?? "impaired").",
+                advice: "If one more prober fails, there may be no data about the targets.", alert: "QuorumProberImpaired",
+                postedFrom: FeatureLevel.warningAlerts, holdSeconds: 120, explainedBy: [.linkBroken])
+        case .proberNotReady:
+            FindingRow(
+                scope: .member, title: "The other probers decide without \(subject).",
+                advice: "Such a prober reaches almost no targets, or lacks the CPU for its probes.", alert: "QuorumPlaceUnfit",
+                settlingSeconds: 120, holdSeconds: 900, explainedBy: [.proberImpaired, .resolverFailing])
+        case .resolverFailing:
+            FindingRow(
+                scope: .cluster, title: "The DNS resolver of \(Words.list(names)) fails.",
+                advice: "Targets are probed at their last known addresses, and those without one are unknown.",
+                alert: "QuorumResolverFailing", settlingSeconds: 30, lingeringSeconds: 30)
+        case .targetsUnknown:
+            FindingRow(
+                scope: .cause, title: "\(Words.number(count)) \(count == 1 ? "target stays" : "targets stay") unknown: \(cause.words).",
+                advice: "A failure of \(someTargets) is not noticed.",
+                inquiry: "'quorum-exporter watch list --state unknown' has the error.", settlingSeconds: 30, lingeringSeconds: 30,
+                explainedBy: cause.explainedBy, isAboutFiles: cause == .module)
+
+        // Alertmanagers
+        case .alertmanagerFailing:
+            FindingRow(
+                scope: .alertmanager, title: "Alerts from \(Words.list(names)) fail at Alertmanager \(subject).", inquiry: askFirstName,
+                alert: "QuorumAlertmanagerFailing", postedFrom: FeatureLevel.outageIdentity, lingeringSeconds: 30)
+        case .alertsUnconfirmed:
+            FindingRow(
+                scope: .alertmanager, title: "Not all alerts from \(Words.list(names)) are confirmed by \(subject).", inquiry: askFirstName,
+                alert: "QuorumAlertsUnconfirmed", lingeringSeconds: 30, explainedBy: [.alertmanagerFailing])
+        case .alertmanagerPeers:
+            FindingRow(
+                scope: .cluster, title: "The Alertmanagers are no peers, so each sends every notification.", inquiry: askFirstName,
+                holdSeconds: 900, lingeringSeconds: 120, explainedBy: [.alertmanagerFailing, .linkBroken])
+        case .alertSettingsDiffer:
+            FindingRow(
+                scope: .cluster, title: "The leader does not send alerts with the settings of \(Words.list(names)).",
+                advice: "All nodes need the same --alert flags, and must reach the Alertmanagers.", alert: "QuorumAlertSettingsDiffer",
+                holdSeconds: 900, lingeringSeconds: 60, explainedBy: [.alertmanagerFailing])
+        case .alertmanagersDiffer:
+            FindingRow(
+                scope: .alertmanager, title: "The Alertmanager configuration of \(names.first ?? subject) differs.",
+                advice: "Pages may go to different receivers. " + Self.regenerate, holdSeconds: 3_600, lingeringSeconds: 120)
+
+        // Files that are refused, or differ
+        case .listRefused: refusal(of: "The target list", alert: "QuorumWatchListRefused", explainedBy: [])
+        case .moduleFileRefused: refusal(of: "The module file", alert: "QuorumModuleFileRefused")
+        case .maintenanceFileRefused: refusal(of: "The maintenance file", alert: "QuorumMaintenanceFileRefused")
+        case .securityFileRefused:
+            FindingRow(
+                scope: .member, level: .error, title: "A certificate or the web configuration of \(subject) is refused.",
+                advice: "The node would not start with it.", inquiry: askThere, explainedBy: [.reloadFailed])
+        case .reloadFailed:
+            FindingRow(
+                scope: .member, title: "The last reload of \(subject) has failed.",
+                advice: "The node's log has the error. Correct it, and reload again.", alert: "QuorumReloadFailed", holdSeconds: 60)
+        case .fileUnreadable:
+            FindingRow(
+                scope: .member, level: .error, title: "A disk with files of \(subject) does not respond.",
+                advice: "Changes of these files take no effect.", inquiry: askThere, explainedBy: [.memberDegraded, .memberBehind])
+        case .modulesDiffer:
+            difference(of: "probe modules", flag: "--probe.config-file", alert: "QuorumModulesDiffer", explainedBy: .moduleFileRefused)
+        case .maintenanceFilesDiffer:
+            difference(
+                of: "maintenance windows", flag: "--maintenance.file", alert: "QuorumMaintenanceFilesDiffer",
+                explainedBy: .maintenanceFileRefused)
+        case .listHeld:
+            FindingRow(
+                scope: .member, title: "The target list of \(subject) is held.",
+                inquiry: "It is no edit of the active list. On \(subject): \(HeldListDocument.waysOut())", alert: "QuorumWatchListHeld",
+                postedFrom: FeatureLevel.outageIdentity, isAboutFiles: true)
+        case .listDiffers:
+            FindingRow(
+                scope: .member, title: "The target list of \(subject) differs from the active one.",
+                advice: "The files of --watch.file should be the same on all nodes.", alert: "QuorumWatchListDiffers", settlingSeconds: 60,
+                holdSeconds: 3_600, explainedBy: [.fileUnreadable])
+        case .listSuperseded:
+            FindingRow(
+                scope: .member, level: .notice, title: "The target list of \(subject) is superseded by 'watch apply'.",
+                advice: "Before you edit the file, update it with 'quorum-exporter watch export --output FILE'.", alert: nil,
+                settlingSeconds: 60)
+
+        // What the user has asked for, and does not get
+        case .sourceStale:
+            FindingRow(
+                scope: .source, title: "The target source \(subject) is stale.",
+                inquiry: "New targets are not probed. 'quorum-exporter status' names the cause.", alert: "QuorumTargetSourceStale")
+        case .importIncomplete:
+            FindingRow(
+                scope: .source, title: "Some targets or labels of \(subject) are not imported.", inquiry: askFirstName,
+                explainedBy: [.sourceStale, .moduleFileRefused])
+        case .entryIgnored:
+            FindingRow(
+                scope: .member, title: "\(count == 1 ? "An entry" : "Entries") in the target list of \(subject) \(have) no effect.",
+                inquiry: askThere, explainedBy: [.listRefused, .listHeld], isAboutFiles: true)
+        case .labelIgnored:
+            FindingRow(
+                scope: .cluster, title: "A label of \(someTargets) has no effect.", inquiry: "'quorum-exporter status' names the label.",
+                isAboutFiles: true)
+        case .proberUnknown:
+            FindingRow(
+                scope: .cluster,
+                title: "The label quorum_probers names \(Words.list(names.map(Words.shortened))), which "
+                    + (names.count == 1 ? "is no voter." : "are no voters."),
+                inquiry: "Such a name counts as an absent prober.", holdSeconds: 900, isAboutFiles: true)
+        case .windowIgnored:
+            FindingRow(
+                scope: .cluster, title: "A maintenance window has no effect.", inquiry: askFirstName, holdSeconds: 900, isAboutFiles: true)
+        case .labelsWaiting:
+            FindingRow(
+                scope: .cluster, title: "Labels such as \(Words.list(names)) have no effect yet.",
+                advice: "Their targets are probed without them until every member is upgraded.", alert: nil)
+        case .advice: FindingRow(scope: .member, level: .advice, title: "Something may not be meant as it is written.", alert: nil)
+        }
+    }
+
+    private static let regenerate: String = "If 'init' wrote the files, run \(SetupDocument.update)."
+
+    private var askThere: String { "'quorum-exporter status' on \(subject) has the details." }
+    private var askFirstName: String { "'quorum-exporter status' on \(names.first ?? "each node") has the details." }
+    private var have: String { count == 1 ? "has" : "have" }
+    private var cause: UnknownCause { UnknownCause(rawValue: subject) ?? .other }
+
+    private var someTargets: String {
+        let shown: [String] = names.prefix(3).map(Words.shortened)
+        return shown.isEmpty ? "a target" : Words.list(shown + (count > shown.count ? ["\(Words.number(count - shown.count)) more"] : []))
+    }
+
+    private func refusal(of file: String, alert: String, explainedBy: [FindingKind] = [.reloadFailed]) -> FindingRow {
+        FindingRow(
+            scope: .member, level: .error, title: "\(file) of \(subject) is refused.",
+            inquiry: "The last good content stays active. " + askThere, alert: alert, explainedBy: explainedBy, isAboutFiles: true)
+    }
+
+    /// The first name is the member that has compared.
+    private func difference(of content: String, flag: String, alert: String, explainedBy: FindingKind) -> FindingRow {
+        FindingRow(
+            scope: .cluster, title: "The \(content) of \(names.first ?? "") differ from those of \(Words.list(Array(names.dropFirst()))).",
+            advice: "All nodes need the same \(flag).", alert: alert, holdSeconds: 900, lingeringSeconds: 120, explainedBy: [explainedBy])
+    }
+}

@@ -1,0 +1,92 @@
+public import ClusterHealth
+public import RaftCore
+
+/// Follows the cluster's findings over time: when each is shown, when it alerts, and when it is over.
+///
+///     let changes = tracker.update(view, own: (id, detected), atMilliseconds: now)
+///     tracker.shown
+///     tracker.due
+public struct FindingTracker: Sendable {
+    /// `--alert.for`, up to `usualHoldMilliseconds`.
+    private let holdMilliseconds: UInt64
+    private var entries: [Entry] = []
+
+    private struct Entry {
+        var finding: Finding
+        /// Since when it is there without a break, and since when nothing explains it. Nil while that does not hold.
+        var since: UInt64?
+        var unexplainedSince: UInt64?
+        var seenAt: UInt64
+        /// These two stay true until the finding is over.
+        var hasSettled: Bool = false
+        var isDue: Bool = false
+    }
+
+    public struct Changes: Equatable, Sendable {
+        public var began: [Finding] = []
+        public var ended: [Finding] = []
+    }
+
+    private static let usualHoldMilliseconds: UInt64 = 30_000
+
+    /// - Parameter hold: the value of `--alert.for`.
+    public init(hold: Duration) { holdMilliseconds = min(Self.usualHoldMilliseconds, UInt64(clamping: hold.wholeNanoseconds / 1_000_000)) }
+
+    /// All that are there now, however briefly.
+    public var present: [Finding] { entries.filter { $0.since != nil }.map(\.finding) }
+
+    public var shown: [Finding] {
+        entries.filter { $0.since != nil && $0.hasSettled && (!$0.finding.isOutdated || $0.finding.row.outlastsMember) }.map(\.finding)
+    }
+
+    /// Those that a node may claim while its view is stale.
+    var shownWithoutView: [Finding] { shown.filter { $0.isOwn || $0.row.outlastsMember } }
+
+    /// Those that alert. One that has just gone stays among them for as long as it may return.
+    public var due: [Finding] { entries.filter(\.isDue).map(\.finding) }
+
+    /// Takes a finding whose alert fires already, such as a former leader's.
+    public mutating func adopt(_ finding: Finding, atMilliseconds now: UInt64) {
+        if let known = entries.firstIndex(where: { $0.finding.key == finding.key }) { return entries[known].isDue = true }
+        entries.append(Entry(finding: finding, seenAt: now, isDue: true))
+    }
+
+    /// - Parameters:
+    ///   - own: what this node has detected. Without it, the result has only what is replicated.
+    ///   - now: by any clock that never goes back.
+    @discardableResult
+    public mutating func update(_ view: ClusterHealthView, own: (id: NodeID, findings: [Finding])? = nil, atMilliseconds now: UInt64)
+        -> Changes
+    {
+        var (former, changes): ([Entry], Changes) = (entries, Changes())
+        func age(_ time: UInt64) -> UInt64 { now - min(now, time) }
+        entries = []
+        for finding in view.findings(own: own) {
+            let row: FindingRow = finding.row
+            var entry: Entry =
+                former.firstIndex { $0.finding.key == finding.key }.map { former.remove(at: $0) } ?? Entry(finding: finding, seenAt: now)
+            (entry.finding, entry.since, entry.seenAt) = (finding, entry.since ?? now, now)
+            // A consequence outlasts its cause by a moment, so its hold begins when the cause has ended.
+            entry.unexplainedSince = finding.isExplained ? nil : entry.unexplainedSince ?? now
+            if !entry.hasSettled, age(entry.since ?? now) >= row.settlingSeconds * 1_000 {
+                entry.hasSettled = true
+                changes.began.append(finding)
+            }
+            let hold: UInt64 = max(scaled(row.holdSeconds), row.settlingSeconds * 1_000)
+            if row.alert != nil, let start = entry.unexplainedSince, age(start) >= hold { entry.isDue = true }
+            entries.append(entry)
+        }
+        for var entry in former where entry.hasSettled || entry.isDue {
+            let isLingering: Bool = age(entry.seenAt) < scaled(entry.finding.row.lingeringSeconds)
+            guard isLingering || !entry.finding.isOwn && view.mayLack(entry.finding) else {
+                changes.ended.append(entry.finding)
+                continue
+            }
+            (entry.since, entry.unexplainedSince) = (nil, nil)
+            entries.append(entry)
+        }
+        return changes
+    }
+
+    private func scaled(_ seconds: UInt64) -> UInt64 { seconds * 1_000 * holdMilliseconds / Self.usualHoldMilliseconds }
+}

@@ -1,0 +1,30 @@
+/// Why targets stay unknown. It is the subject of their finding, so that the cause reaches all nodes without an error text.
+public enum UnknownCause: String, CaseIterable, Sendable {
+    case module, ping, resolver, overload, token, other
+    case certificates = "ca_certificates"
+    /// This prober has results, but no majority agrees on one.
+    case votes
+
+    var words: String {
+        switch self {
+        case .module: "a module or a check is missing or cannot be used"
+        case .ping: "the probers have no permission to ping"
+        case .resolver: "the DNS resolver fails"
+        case .overload: "the probers lack CPU, memory or file descriptors"
+        case .token: "the token server gives no token"
+        case .certificates: "no CA certificates are installed"
+        case .other: "the probes have no result"
+        case .votes: "too few probers agree on a result"
+        }
+    }
+
+    var explainedBy: [FindingKind] {
+        switch self {
+        case .module: [.moduleFileRefused]
+        case .resolver: [.resolverFailing]
+        case .overload: [.proberImpaired]
+        case .votes: [.proberImpaired, .linkBroken]
+        case .ping, .token, .certificates, .other: []
+        }
+    }
+}

@@ -1,0 +1,70 @@
+import ClusterHealth
+import RaftCore
+public import StatusDocuments
+
+// The findings that follow from the view alone. No member has to report them, so they also cover members of earlier versions.
+
+extension ClusterHealthView {
+    var evidentFindings: [Finding] { brokenLinks + memberFindings + setupFindings + waitingLabels }
+
+    private var brokenLinks: [Finding] {
+        let voters: [(id: NodeID, value: MemberRow)] = rows.filter { $0.value.role == .voter && !$0.value.isExcused }
+        func hasLost(_ one: NodeID, _ other: NodeID) -> Bool { links[one]?.observations[other]?.isLost == true }
+        return voters.flatMap { one in
+            voters.filter { one.value.name < $0.value.name && (hasLost(one.id, $0.id) || hasLost($0.id, one.id)) }.map { other in
+                Finding(.linkBroken, of: "\(one.value.name),\(other.value.name)", names: [one.value.name, other.value.name])
+            }
+        }
+    }
+
+    private var memberFindings: [Finding] {
+        var found: [Finding] = []
+        for (id, row) in rows where !row.isExcused {
+            if row.state == .unknown { found.append(Finding(.memberUnknown, of: row.name)) }
+            if row.state == .degraded { found.append(Finding(.memberDegraded, of: row.name)) }
+            if row.flapping { found.append(Finding(.memberFlapping, of: row.name)) }
+            guard let trouble = roster.warnings.probers[id] else { continue }
+            let (state, cause): (String, String) =
+                switch trouble {
+                case .isolated: ("isolated", "It reaches almost no targets, or almost none of a private network")
+                case .overloaded: ("overloaded", "It lacks the CPU or the file descriptors for its probes")
+                case .notReady: ("not ready", "It reports no results")
+                }
+            found.append(Finding(.proberImpaired, of: row.name, names: [state], cause: cause))
+        }
+        return found
+    }
+
+    private var setupFindings: [Finding] {
+        guard let wallTime else { return [] }
+        let setup: SetupDocument = SetupDocument(comparing: self, own: nil, now: wallTime)
+        var found: [Finding] = rows.values.filter { $0.sample?.setup.isListHeld == true }.map { Finding(.listHeld, of: $0.name) }
+        found += (setup.withoutPassword ?? []).map { Finding(.passwordMissing, of: $0) }
+        found += (setup.outdatedFiles ?? []).map {
+            Finding(.filesOutdated, of: $0.member, cause: "Version \($0.version) wrote them, with Alertmanager's routes and template")
+        }
+        // Version 0.4 has one alert for all of a member's certificates.
+        let knowsWeb: Bool = FindingKind.webCertificateExpiring.row.isPosted(in: self)
+        return found + (setup.expiringCertificates ?? []).map { Finding($0, tellsWebApart: knowsWeb) }
+    }
+
+    private var waitingLabels: [Finding] {
+        let labels: [String] =
+            (roster.hasWaitingProbers ? [Target.probersLabel] : []) + (roster.hasWaitingChecks ? [Target.Check.status.rawValue] : [])
+        return labels.isEmpty ? [] : [Finding(.labelsWaiting, names: labels)]
+    }
+}
+
+extension Finding {
+    /// The member is among the names once the certificate has expired.
+    public init(_ expiring: SetupDocument.Certificate, tellsWebApart: Bool = true) {
+        self.init(
+            tellsWebApart && expiring.certificate == MemberSetup.webCertificate ? .webCertificateExpiring : .certificateExpiring,
+            of: expiring.member, names: expiring.isExpired ? [expiring.member] : [], cause: expiring.summary)
+    }
+}
+
+extension MemberRow {
+    /// Whether `QuorumNodeDown` or a maintenance covers whatever else is wrong with it.
+    var isExcused: Bool { isUp == false || state == .maintenance }
+}

@@ -1,0 +1,50 @@
+import CheckLabels
+import ClusterHealth
+import DocumentFiles
+import Redaction
+import WatchList
+
+/// An imported target's labels within the limits of `PublishedLabels`. No label removes a target, because that would resolve its page.
+struct FittedLabels {
+    /// Ascending by name.
+    private(set) var labels: [Target.Label] = []
+    /// What was cut or left out.
+    private(set) var losses: [String] = []
+
+    init(_ written: [String: String]) {
+        let kept: [(key: String, value: String)] = written.filter { !$0.key.hasPrefix("__") }.sorted { $0.key < $1.key }
+        var longCheck: Target.Check?
+        for (name, label) in zip(PublishedLabels.names(for: kept.map(\.key)), kept) {
+            let check: Target.Check? = Target.Check(rawValue: name)
+            // Masking or cutting would change what a check means.
+            let value: String = check == nil ? Redaction.text(label.value) : label.value
+            if name.utf8.count > PublishedLabels.maximumNameBytes {
+                losses.append("the label \(name.quoted) is left out, because its name is too long")
+            } else if value.utf8.count <= PublishedLabels.maximumValueBytes {
+                labels.append(Target.Label(name: name, value: value))
+            } else if let check {
+                longCheck = check
+            } else {
+                labels.append(Target.Label(name: name, value: Self.cut(value, to: PublishedLabels.maximumValueBytes)))
+                losses.append("the label \(name.quoted) is too long, and is cut to \(PublishedLabels.maximumValueBytes) bytes")
+            }
+        }
+        if let marker = longCheck.map(TargetChecks.standIn) { labels = labels.filter { $0.name != marker.name } + [marker] }
+        if labels.count > PublishedLabels.maximumCount {
+            labels = Array((labels.filter(\.isSetting) + labels.filter { !$0.isSetting }).prefix(PublishedLabels.maximumCount))
+            losses.append("labels are left out, because there are more than \(PublishedLabels.maximumCount)")
+        }
+        labels.sort { $0.name < $1.name }
+    }
+
+    /// The longest beginning of whole characters that fits.
+    static func cut(_ text: String, to bytes: Int) -> String {
+        guard text.utf8.count > bytes else { return text }
+        var room: Int = bytes
+        return String(
+            text.unicodeScalars.prefix { scalar in
+                room -= UTF8.width(scalar)
+                return room >= 0
+            })
+    }
+}

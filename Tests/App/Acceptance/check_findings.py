@@ -1,0 +1,152 @@
+"""What one node knows to be wrong reaches the status of another, and a person. No Prometheus runs. It needs root."""
+
+import http.server
+import json
+import os
+import subprocess
+import time
+
+import pytest
+
+from alertmanagers import HURRIED, Alertmanager, Target, Webhook
+from programs import Cluster, eventually, serve
+
+SECRET = "hunter2"
+GROUPS = {"a": 61001, "b": 61002, "c": 61003}
+
+
+class Site(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        self.send_response(403 if self.headers["X-Prober"] == "c" else 200)
+        self.end_headers()
+
+    def log_message(self, *words):
+        pass
+
+
+@pytest.fixture(scope="module")
+def webhook(network, stack):
+    return Webhook(stack)
+
+
+@pytest.fixture(scope="module")
+def healthy(network, stack):
+    return f"- {{targets: {[Target(stack).address for _ in range(3)]}, labels: {{module: tcp_connect}}}}\n"
+
+
+@pytest.fixture(scope="module")
+def cluster(stack, tmp_path_factory, binary, webhook, healthy):
+    """Only b has a target file, and the store of c has a disk of 200 MB. Each node has a group of its own, for the packet filter."""
+    directory = tmp_path_factory.mktemp("findings")
+    changes = HURRIED | {"group_wait: 1m": "group_wait: 1s", "group_interval: 5m": "group_interval: 1s"}
+    alertmanager = Alertmanager(stack, directory / "alertmanager", webhook, changes, receivers=["tickets", "pager"])
+    (directory / "targets.yml").write_text(healthy)
+    (directory / "c").mkdir()
+    subprocess.run(["mount", "-t", "tmpfs", "-o", "size=200M", "none", directory / "c"], check=True)
+    stack.callback(subprocess.run, ["umount", directory / "c"])
+    for name in GROUPS:
+        (directory / f"{name}.yml").write_text(
+            f"modules: {{named: {{prober: http, http: {{http_headers: {{X-Prober: {{secrets: [{name}]}}}}}}}}}}")
+
+    def launcher(name):
+        files = [f"QUORUM_PROBE_CONFIG_FILE={name}.yml", *(["QUORUM_WATCH_FILE=targets.yml"] if name == "b" else [])]
+        return ["setpriv", f"--regid={GROUPS[name]}", "--clear-groups", "env", *files]
+    flags = ["--alert.warnings", "--alert.for=2s", f"--alert.alertmanager={alertmanager.url}", "--watch.partial-after=10s"]
+    cluster = Cluster(stack, directory, binary, *flags, launcher=launcher)
+    lead(cluster)
+    return cluster
+
+
+def lead(cluster):
+    def check():
+        cluster.run("transfer-leadership", "--to", "a")
+        assert cluster.leader() == "a"
+    eventually(check)
+
+
+def alerts(webhook):
+    return [alert for one in webhook.notifications for alert in one["alerts"]]
+
+
+def live_through(cluster, webhook, name, kind, words, repair):
+    """The finding is one message, is shown by a node that has not detected it, and is resolved."""
+    webhook.notifications.clear()
+    webhook.wait_for("firing", name)
+    assert words in " ".join(alerts(webhook)[0]["annotations"].values())
+
+    def is_shown():
+        assert kind in [one["kind"] for one in json.loads(cluster.get("/api/v1/status")).get("findings", [])]
+    eventually(is_shown)
+    assert f'quorum_finding{{kind="{kind}"' in cluster.get("/metrics") and kind in cluster.log()
+    assert SECRET not in cluster.succeed("status") + cluster.log() + json.dumps(alerts(webhook))
+    assert SECRET.encode() not in (cluster.directory / "a/quorum.sqlite").read_bytes()
+    repair()
+    webhook.wait_for("resolved", name)
+    assert [(alert["labels"]["alertname"], alert["status"]) for alert in alerts(webhook)] == [(name, "firing"), (name, "resolved")]
+
+    def is_well():
+        assert json.loads(cluster.get("/api/v1/status"))["headline"]["level"] == "ok"
+    eventually(is_well)
+
+
+@pytest.mark.parametrize(("entry", "name", "kind", "words"), [
+    (f"- {SECRET}: [x]", "QuorumWatchListRefused", "list_refused", "targets.yml:2:3"),
+    ("- {targets: [UP], labels: {module: nmed, member: api}}", "QuorumFinding", "targets_unknown", "1 target stays unknown: a module"),
+    ("- {targets: [UP], labels: {member: api}}\n- {targets: ['127.0.0.1:1'], labels: {member: api}}",
+     "QuorumFinding", "entry_ignored", "targets.yml:3:14"),
+    ("- {targets: [UP], labels: {quorum_jsn: body.ok}}", "QuorumFinding", "entry_ignored", "targets.yml:2:"),
+])
+def test_an_error_in_a_followers_target_file(stack, cluster, webhook, healthy, entry, name, kind, words):
+    file = cluster.directory / "targets.yml"
+    file.write_text(healthy + entry.replace("UP", repr(Target(stack).address)))
+    live_through(cluster, webhook, name, kind, words, lambda: file.write_text(healthy))
+
+
+def test_a_disk_with_2_mb_left(cluster, webhook):
+    space, ballast = os.statvfs(cluster.directory / "c"), cluster.directory / "c/ballast"
+    ballast.write_bytes(bytes(space.f_bavail * space.f_frsize - 2_000_000))
+    live_through(cluster, webhook, "QuorumFinding", "disk_low", "the store of c is almost full", ballast.unlink)
+
+
+def test_two_followers_that_cannot_reach_each_other(cluster, webhook):
+    lead(cluster)
+    drops = "".join(f"meta skgid {GROUPS[one]} tcp dport {cluster.peers[other].split(':')[1]} drop;" for one, other in ["bc", "cb"])
+    subprocess.run(["nft", f"table inet cut {{ chain out {{ type filter hook output priority 0; {drops} }}; }}"], check=True)
+
+    def repair():
+        time.sleep(60)  # Until the lost failure tolerance would alert too.
+        subprocess.run(["nft", "delete table inet cut"], check=True)
+    live_through(cluster, webhook, "QuorumFinding", "link_broken", "b and c cannot reach each other", repair)
+
+
+def test_a_rolling_restart_neither_sends_nor_resolves_a_warning(cluster, webhook, healthy):
+    file = cluster.directory / "targets.yml"
+    webhook.notifications.clear()
+    file.write_text(healthy + "- target: [x]")
+    webhook.wait_for("firing", "QuorumWatchListRefused")
+    for name in GROUPS:
+        cluster.running[name].terminate()
+        cluster.running[name].wait()
+        cluster.start(name)
+        eventually(lambda name=name: cluster.get("/-/ready", name))
+    time.sleep(45)
+    assert [alert["status"] for alert in alerts(webhook) if alert["labels"]["severity"] == "warning"] == ["firing"]
+    file.write_text(healthy)
+    webhook.wait_for("resolved", "QuorumWatchListRefused")
+
+
+def test_the_texts_name_a_prober_that_is_refused_and_a_target_that_fails_repeatedly(stack, cluster, webhook, healthy):
+    site, database = serve(stack, http.server.ThreadingHTTPServer(("127.0.0.1", 0), Site)), Target(stack)
+    (cluster.directory / "targets.yml").write_text(
+        f"{healthy}- {{targets: ['http://127.0.0.1:{site.server_port}/'], labels: {{module: named, member: shop}}}}\n"
+        f"- {{targets: ['{database.address}'], labels: {{member: db}}}}")
+    webhook.notifications.clear()
+    webhook.wait_for("firing", "QuorumServerPartial")
+    assert "shop fails from prober c (status 403)" in alerts(webhook)[0]["annotations"]["summary"]
+    for is_repeated in [False, True]:
+        webhook.notifications.clear()
+        database.kill()
+        webhook.wait_for("firing", "QuorumServerDown")
+        database.start()
+        webhook.wait_for("resolved", "QuorumServerDown")
+        assert ("next page may wait five minutes" in alerts(webhook)[-1]["annotations"]["resolution"]) == is_repeated

@@ -1,0 +1,71 @@
+"""`check-config --strict` fails for what has no effect, and not for advice or for what only this machine lacks."""
+
+import json
+import subprocess
+
+import pytest
+
+MODULES = """modules:
+  private: {prober: http, http: {bearer_token_file: /nonexistent/token}}
+  quic: {prober: http, http: {enable_http3: true, enable_http2: false}}
+"""
+WINDOW = "windows: [{reason: patching, labels: {team: nobody}, time_intervals: [{weekdays: [monday], location: UTC}]}]"
+
+
+def group(labels, target="http://shop.example/"):
+    return f"- targets: ['{target}']\n  labels: {{{labels}}}\n"
+
+
+@pytest.fixture
+def check(binary, tmp_path):
+    def run(targets, *flags):
+        for name, text in {"targets.yml": targets, "modules.yml": MODULES, "windows.yml": WINDOW}.items():
+            (tmp_path / name).write_text(text)
+        command = [binary, "check-config", "--json", "--watch.file=targets.yml", *flags]
+        result = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True)
+        return result.returncode, json.loads(result.stdout)
+    return run
+
+
+@pytest.mark.parametrize(("targets", "flags", "kind", "position"), [
+    (group("member: api") + group("member: api", "http://other.example/"), [], "entry_ignored", "targets.yml:3:13"),
+    (group("quorum_jsn: body.ok"), [], "entry_ignored", "targets.yml:2:12"),
+    (group("module: htp_2xx"), [], "entry_ignored", "targets.yml:2:12"),
+    ("- targets: ['http://shop.example/']\n  labels:\n    quorum_body_not: >\n      error\n", [], "entry_ignored", "targets.yml:3:5"),
+    (group("quorum_status: 200", "db.example:5432"), [], "label_ignored", None),
+    (group("module: privat"), ["--probe.config-file=modules.yml"], "targets_unknown", None),
+    (group("module: quic"), ["--probe.config-file=modules.yml"], "targets_unknown", None),
+    (group("team: db"), ["--maintenance.file=windows.yml"], "window_ignored", None),
+])
+def test_what_has_no_effect_fails_only_with_the_flag(check, targets, flags, kind, position):
+    assert check(targets, *flags)[0] == 0
+    status, output = check(targets, "--strict", *flags)
+    assert (status, output["ok"]) == (2, False)
+    assert [(one["kind"], one.get("position")) for one in output["findings"] if one["level"] != "advice"] == [(kind, position)]
+
+
+@pytest.mark.parametrize(("targets", "words"), [
+    (group("team: db"), "has no module"),
+    (group("module: billing"), "ordinary label"),
+    (group("module: tcp_connect", "db.example"), "has no port, so the probe is a connection to port 80"),
+    (group("quorum_status: 200-399, quorum_body_not: error"), "quorum_follow_redirects"),
+    (group("team: db") + group("team: web"), "The first one counts"),
+    (group("quorum_probers: 'a,b'"), "no initial voter"),
+])
+def test_advice_is_listed_and_passes(check, targets, words):
+    status, output = check(targets, "--strict")
+    assert status == 0 and [one for one in output["findings"] if one["kind"] == "advice" and words in one["text"]]
+
+
+def test_an_error_has_its_kind_and_position(check):
+    status, output = check("- target: [a]\n")
+    assert status == 2 and [(one["kind"], one["position"]) for one in output["findings"]] == [("list_refused", "targets.yml:1:3")]
+
+
+def test_what_only_this_machine_lacks_is_ignored(check):
+    node = ["--probe.config-file=modules.yml", "--storage.path=/proc/none", "--web.config.file=/nonexistent/web.yml"]
+    targets = group("module: private") + group("module: icmp", "router.example")
+    assert check(targets, *node)[0] == 2
+    assert check(targets, "--strict", *node)[0] == 0
+    assert check(targets, "--strict", *node, "--watch.interval=soon")[0] == 2
+    assert check(targets + group("quorum_jsn: x", "http://api.example/"), "--strict", *node)[0] == 2

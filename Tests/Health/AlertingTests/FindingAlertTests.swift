@@ -1,0 +1,165 @@
+import Alerting
+import ClusterHealth
+import Findings
+import RaftCore
+import Testing
+
+@Suite struct FindingAlertTests {
+    private struct Cluster {
+        var rows: [String: MemberRow] = [:]
+        var lost: [(String, String)] = []
+        var seconds: UInt64 = 0
+        var rules = Cluster.newRules
+        /// Such as `+QuorumWatchListRefused b`, for each alert that has begun or ended.
+        var messages: [String] = []
+
+        static var newRules: AlertRules {
+            var sender = AlertSender(clusterName: "c", clusterID: "1f", member: "a", url: "http://a")
+            sender.sendsWarnings = true
+            return AlertRules(sender)
+        }
+
+        init() { for name in ["a", "b", "c"] { start(name) } }
+
+        mutating func start(_ name: String, level: UInt32 = FeatureLevel.own) {
+            var row = MemberRow(name: name, role: .voter, address: "\(name):10311", webURL: "")
+            (row.state, row.isUp) = (.up, true)
+            row.sample = HealthSample(measuredAt: WallTime(milliseconds: 1), version: "", featureLevel: level)
+            row.sample?.reachesAlertmanager = true
+            rows[name] = row
+        }
+
+        mutating func kill(_ name: String) {
+            let now = ClusterTime(milliseconds: seconds * 1_000)
+            rows[name]?.state = .down
+            rows[name]?.isUp = false
+            rows[name]?.since = now
+        }
+
+        mutating func report(_ findings: Finding..., by name: String, isStarting: Bool = false) {
+            rows[name]?.sample?.findings = Finding.report(findings)
+            rows[name]?.sample?.areFindingsPending = isStarting
+        }
+
+        mutating func changeLeader() {
+            let left = rules.firing
+            rules = Self.newRules
+            rules.adopt(left)
+        }
+
+        mutating func wait(_ span: UInt64) {
+            func id(_ name: String) -> NodeID { NodeID(UInt64(name.utf8.first ?? 0)) }
+            var (all, links) = (NodeMap<MemberRow>(), NodeMap<ObserverReport>())
+            for (name, row) in rows { all[id(name)] = row }
+            for (from, to) in lost {
+                var observations = NodeMap<Observation>()
+                observations[id(to)] = Observation(rawValue: 2)
+                links[id(from)] = ObserverReport(observer: id(from), observations: observations)
+            }
+            let members = all.map { Membership.Member(id: $0, name: $1.name, role: .voter, address: $1.address, webURL: "") }
+            for _ in 0..<span / 5 {
+                seconds += 5
+                let before = firing
+                let view = ClusterHealthView(
+                    membership: Membership(clusterID: ClusterID(high: 1, low: 1), members: members), rows: all,
+                    clusterTime: ClusterTime(milliseconds: seconds * 1_000), wallTime: WallTime(milliseconds: 1), transitions: [],
+                    links: links)
+                rules.evaluate(view, titles: [])
+                let after = firing
+                messages += after.filter { !before.contains($0) }.map { "+" + $0 } + before.filter { !after.contains($0) }.map { "-" + $0 }
+            }
+        }
+
+        private var firing: [String] {
+            rules.firing.map { $0.labels["finding"].isEmpty ? "\($0.labels["alertname"]) \($0.labels["member"])" : $0.labels["finding"] }
+        }
+    }
+
+    private let failing = Finding(.alertmanagerFailing, of: "https://c:9093", names: ["b"])
+
+    @Test func aDeadMachineIsOneMessageAlsoWhenItReturns() {
+        var cluster = Cluster()
+        cluster.kill("c")
+        cluster.lost = [("a", "c"), ("b", "c")]
+        cluster.report(failing, Finding(.noTolerance), Finding(.memberBehind, of: "c"), Finding(.alertmanagerPeers), by: "b")
+        cluster.wait(2_000)
+        cluster.start("c")
+        cluster.wait(40)
+        #expect(cluster.messages == ["+QuorumNodeDown c", "-QuorumNodeDown c"])
+    }
+
+    @Test func aBrokenLinkIsOneMessage() {
+        var cluster = Cluster()
+        cluster.lost = [("b", "c"), ("c", "b")]
+        cluster.report(failing, Finding(.noTolerance), Finding(.memberBehind, of: "c"), Finding(.alertmanagerPeers), by: "b")
+        cluster.wait(2_000)
+        #expect(cluster.messages == ["+link_broken:b,c"])
+        cluster.report(Finding(.memberBehind, of: "a"), by: "b")
+        cluster.wait(200)
+        #expect(cluster.messages.last == "+QuorumMemberBehind a", "the link does not explain a third member")
+    }
+
+    @Test func aRestartAndALeaderChangeNeitherResolveNorRepeatAnAlert() {
+        var cluster = Cluster()
+        let (list, source) = (Finding(.listRefused, of: "b"), Finding(.importIncomplete, of: "http://p"))
+        cluster.report(list, source, by: "b")
+        cluster.wait(310)
+        let begun = ["+import_incomplete:http://p", "+QuorumWatchListRefused b"]
+        cluster.kill("b")
+        cluster.wait(20)
+        cluster.start("b")
+        cluster.report(by: "b", isStarting: true)
+        cluster.changeLeader()
+        cluster.wait(25)
+        cluster.report(list, source, by: "b")
+        cluster.wait(400)
+        #expect(cluster.messages == begun)
+        cluster.report(source, by: "b")
+        cluster.wait(5)
+        #expect(cluster.messages == begun + ["-QuorumWatchListRefused b"])
+    }
+
+    @Test func furtherKindsWaitForTheLastUpgradeAndExplainNothingUntilThen() {
+        var cluster = Cluster()
+        cluster.start("a", level: FeatureLevel.checks)
+        cluster.lost = [("b", "c")]
+        cluster.report(failing, by: "b")
+        cluster.wait(400)
+        #expect(cluster.messages == ["+QuorumAlertmanagerFailing "])
+        cluster.start("a")
+        cluster.wait(5)
+        #expect(cluster.messages.dropFirst() == ["+link_broken:b,c"])
+    }
+
+    @Test func shortProblemsDoNotAddUpToAHold() {
+        var cluster = Cluster()
+        for round in 0..<40 {
+            cluster.lost = round % 2 == 0 ? [("b", "c")] : []
+            cluster.wait(25)
+        }
+        #expect(cluster.messages == [])
+    }
+
+    @Test(arguments: [(200, 2, true), (200, 20, false), (100_000, 1_023, true), (100_000, 1_024, false), (0, 0, false)])
+    func aDiskIsLowOnlyUnderBothLimits(size: Int, free: Int, isLow: Bool) {
+        var (limits, resources) = (ResourceLimits(), HealthSample.Resources())
+        (limits.diskPercent, limits.diskMebibytes) = (10, 1_024)
+        resources.filesystems = [
+            HealthSample.Filesystem(mountpoint: "/", sizeBytes: UInt64(size << 20), availableBytes: UInt64(free << 20))
+        ]
+        #expect(limits.findings(in: resources, of: "a").map(\.kind) == (isLow ? [.diskLow] : []))
+    }
+
+    @Test func aPositionNeverHasTheTextBehindIt() {
+        let pieces = [":", ": ", "1", ":2:3", "\"", "secret", " "]
+        var state: UInt64 = 1
+        for _ in 0..<2_000 {
+            let text = (0..<8).map { _ in
+                state = state &* 6_364_136_223_846_793_005 &+ 1
+                return pieces[Int(state >> 33) % pieces.count]
+            }.joined()
+            #expect(Finding.position(in: "a b.yml:10:2: " + text) == "a b.yml:10:2")
+            #expect(Finding.position(in: "a.yml: " + text) == nil && Finding.position(in: "\"" + text) == nil)
+        }
+    }
+}
