@@ -1625,12 +1625,16 @@ groups:
 
       - alert: QuorumServersUnwatched
         # Too few probers are ready, or most targets are unknown because their probes have no result. Lost probers have the next alert.
+        # Targets without a token are down after five minutes, and page then.
         expr: |
           (
             job:quorum_servers:blind == 1
             unless sum by (cluster, job) (probers:quorum_targets_without_probers:held) >= job:quorum_servers:count
             or
-            job:quorum_servers:count > 2 * sum by (cluster, job) (state:quorum_servers:last or probers:quorum_targets_without_probers:held)
+            job:quorum_servers:count > 2 * sum by (cluster, job) (
+              state:quorum_servers:last or probers:quorum_targets_without_probers:held
+              or max by (cluster, job, subject) (quorum_finding{kind="targets_unknown",subject="token"})
+            )
             and on (cluster, job)
             (
               increase(quorum_target_probes_total{result=~"none|name server silent"}[5m]) > 0

@@ -1,4 +1,5 @@
 public import ClusterHealth
+import Findings
 import RaftCore
 
 /// The part of `AlertRules` about the warnings of targets, and about targets that have no data.
@@ -109,7 +110,7 @@ struct WarningRules: Sendable {
         return (finding, isDue(finding, after: unwatchedWait, at: moment) ? alert : nil)
     }
 
-    /// Targets that alert as down do not count, nor do those that have lost their probers, or wait for their first probe.
+    /// Targets that alert as down do not count, nor do those that have lost their probers, or wait for their first probe or a token.
     private func lacksMostData(besides losses: [ProberLoss], at moment: Moment) -> Bool {
         let (overview, roster): (RosterOverview, Roster) = (moment.overview, moment.view.roster)
         let half: Int = (roster.rows.count - overview.count(.maintenance)) / 2
@@ -119,6 +120,7 @@ struct WarningRules: Sendable {
             overview.states[$0] == .unknown && !moment.isDown($0) && explained.position(of: $0) == nil
         }
         return unknown.count { roster.rows[$0].hasNoData || moment.probes(roster.rows[$0].id, roster.targets[$0]) != nil } > half
+            + moment.view.targetsWithoutToken
     }
 
     private func targets(_ titles: [String], at moment: Moment) -> [Result] {

@@ -45,6 +45,12 @@ extension ClusterHealthView {
         }
     }
 
+    /// How many targets are unknown for want of a token. They page by themselves if that lasts.
+    public var targetsWithoutToken: Int {
+        rows.flatMap { reported(by: $0, $1) }
+            .filter { $0.kind == .targetsUnknown && $0.subject == UnknownCause.token.rawValue && !$0.isOutdated }.map(\.count).max() ?? 0
+    }
+
     /// The name of the only member that has the host of a URL.
     public func machine(at url: String) -> String? {
         guard let authority = url.split(separator: "/").dropFirst().first else { return nil }

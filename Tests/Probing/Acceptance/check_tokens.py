@@ -6,6 +6,7 @@ import time
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 import pytest
+from alertmanagers import Alertmanager
 from programs import eventually, serve
 
 
@@ -40,13 +41,13 @@ NAMES = [f"t{number}" for number in range(20)]
 
 @pytest.fixture
 def begin(cleanup, tmp_path, start_cluster):
-    def begin(**settings):
+    def begin(*flags, **settings):
         server = serve(cleanup, ThreadingHTTPServer(("127.0.0.1", 0), Handler))
         vars(server).update({"is_away": False, "revokes": False, "lifetime": 3600, "forbidden": [], "issued": 0, "valid": {}} | settings)
         url = f"http://127.0.0.1:{server.server_port}/"
         (tmp_path / "b.yml").write_text(f"modules: {{api: {{prober: http, http: {{oauth2: {{client_id: a, token_url: '{url}'}}}}}}}}")
         (tmp_path / "t.json").write_text(json.dumps([{"targets": [url + name], "labels": {"member": name}} for name in NAMES]))
-        cluster = start_cluster("--probe.config-file=b.yml", "--watch.file=api=t.json")
+        cluster = start_cluster("--probe.config-file=b.yml", "--watch.file=api=t.json", *flags)
         cluster.wait_for(dict.fromkeys(NAMES, "up") | dict.fromkeys(server.forbidden, "down"))
         return server, cluster
     return begin
@@ -56,10 +57,12 @@ def ever_down(cluster):
     return {name for name, target in cluster.targets().items() for one in target["transitions"] if one["to"] == "down" and one["count"]}
 
 
-def test_targets_are_down_only_after_five_minutes_without_a_token(begin):
-    server, cluster = begin(lifetime=20)
+def test_targets_are_down_only_after_five_minutes_without_a_token(begin, cleanup, tmp_path):
+    alertmanager = Alertmanager(cleanup, tmp_path / "alertmanager", None)
+    server, cluster = begin(f"--alert.alertmanager={alertmanager.url}", lifetime=20)
     server.is_away = True
     time.sleep(290)
+    assert alertmanager.alerts("QuorumLeaderAlive") and not alertmanager.alerts("QuorumServersUnwatched")
     assert not ever_down(cluster) and {target["state"] for target in cluster.targets().values()} == {"unknown"}
     assert {target["reason"] for target in cluster.wait_for(dict.fromkeys(NAMES, "down")).values()} == {"no token"}
     server.is_away = False
