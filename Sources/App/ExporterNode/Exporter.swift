@@ -3,6 +3,7 @@ import ClusterTransport
 import EventLoops
 import EventRecord
 public import ExporterConfiguration
+import Findings
 import Glibc
 import HealthProbes
 import Lifecycle
@@ -236,7 +237,7 @@ public enum Exporter {
         let windows: ActiveWindows = ActiveWindows(path: configuration.maintenanceFile, logger: logger)
         try windows.reload()
         let board = ProbeBoard()
-        let findings: FindingBoard = FindingBoard(member: own.name, hold: configuration.alerts.hold, logger: logger)
+        let findings: FindingBoard = FindingBoard(member: own.name, hold: configuration.alerts.hold, logger: logger, events: driver.events)
         let isStopping = StopFlag()
         let security = try configuration.web.file.map { try WebSecurity($0) }
         let setup: SetupWatch = SetupWatch(
@@ -268,7 +269,7 @@ public enum Exporter {
         )
         let record: EventRecorder? = driver.events.map { inbox in
             EventRecorder(configuration, inbox: inbox, logger: logger) { problem in
-                if let problem { logger.warning("the record of events is not written: \(problem)") }
+                findings.report([problem.map { Finding(.recordFailing, of: own.name, cause: $0) }], from: "record")
             }
         }
         let timeline: TimelineRoute = TimelineRoute(

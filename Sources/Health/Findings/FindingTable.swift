@@ -12,6 +12,7 @@ public enum FindingKind: String, CaseIterable, Sendable {
     case noTolerance = "no_failure_tolerance"
     case replicaDiverged = "replica_diverged"
     case diskLow = "disk_low"
+    case recordFailing = "record_failing"
     case proberImpaired = "prober_impaired"
     case proberNotReady = "prober_not_ready"
     case resolverFailing = "resolver_failing"
@@ -95,6 +96,11 @@ extension Finding {
             FindingRow(
                 scope: .member, title: "The disk with the store of \(subject) is almost full.",
                 advice: "Make room, because a node that cannot write exits.", holdSeconds: 60, lingeringSeconds: 60, outlastsMember: true)
+        case .recordFailing:
+            FindingRow(
+                scope: .member, title: "The record of events on \(subject) is not written.",
+                advice: "The monitoring is not affected. Make room, or delete a damaged events.sqlite.",
+                inquiry: "The node's log has the cause.", lingeringSeconds: 30, explainedBy: [.diskLow])
         case .certificateExpiring:
             FindingRow(
                 scope: .member, title: "A certificate of \(subject) \(names.isEmpty ? "expires soon" : "has expired").",

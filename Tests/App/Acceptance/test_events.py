@@ -200,11 +200,13 @@ def test_the_record_obeys_its_limits_and_a_damaged_one_is_only_a_finding(cleanup
     target.kill()
     cluster.wait_for({"db": "down"})
     shows(cluster, "events", "Node a keeps no record")
+    shows(cluster, "status", "The record of events on a is not written", "is damaged")
     path.unlink()
     shows(cluster, "events", r"could not record \d+ of its")
     target.start()
     shows(cluster, "events", "db is up")
     assert "events.sqlite is damaged" in cluster.log()
+    shows(cluster, "status", "^(?!.*The record of events)")
 
 
 @pytest.mark.parametrize(("reply", "shown"), [

@@ -1,5 +1,6 @@
 import ClusterHealth
 import EventRecord
+import Findings
 import MetricCatalog
 import NameResolution
 import ProbeHTTP
@@ -64,5 +65,12 @@ extension RecordedEvent {
     init(_ gap: Unwatched) {
         let span: String = Words.span(seconds: Double(gap.milliseconds) / 1_000)
         self.init(.gap, "monitoring resumed, after \(span) without a quorum", at: gap.to.milliseconds)
+    }
+
+    /// Without the finding's lines, which can quote secrets.
+    init(_ finding: Finding, hasEnded: Bool) {
+        self.init(
+            .finding, of: finding.member.isEmpty ? [] : [finding.member], (hasEnded ? "resolved: " : "") + finding.phrase,
+            fields: ["finding": finding.key], at: SystemClock.wall().milliseconds)
     }
 }

@@ -1,4 +1,5 @@
 import ClusterHealth
+import EventRecord
 import Findings
 import Logging
 import NodeReplica
@@ -10,6 +11,7 @@ final class FindingBoard: Sendable {
     /// This node's name, which is the subject of most of its findings.
     let member: String
     private let logger: Logger
+    private let events: EventInbox?
     private let state: Mutex<State>
 
     private struct State {
@@ -20,7 +22,8 @@ final class FindingBoard: Sendable {
     }
 
     /// - Parameter hold: the value of `--alert.for`.
-    init(member: String = "", hold: Duration = .seconds(30), logger: Logger = .silent) {
+    init(member: String = "", hold: Duration = .seconds(30), logger: Logger = .silent, events: EventInbox? = nil) {
+        self.events = events
         (self.member, self.logger) = (member, logger)
         state = Mutex(State(tracker: FindingTracker(hold: hold)))
     }
@@ -49,6 +52,7 @@ final class FindingBoard: Sendable {
         let changes: FindingTracker.Changes = state.withLock { state in
             state.tracker.update(view, own: (snapshot.status.id, state.own), atMilliseconds: now)
         }
+        events?.add(changes.began.map { RecordedEvent($0, hasEnded: false) } + changes.ended.map { RecordedEvent($0, hasEnded: true) })
         for finding in changes.began { logger.log(level: finding.row.level.logged, finding.phrase, metadata: ["finding": finding.key]) }
         for finding in changes.ended { logger.info("resolved: \(finding.phrase)", metadata: ["finding": finding.key]) }
     }
