@@ -17,6 +17,12 @@ extension OptionTable {
                 "health.disk-free-mib", "NUMBER", default: "1024", help: "Free space in MiB above which the store's disk never warns.",
                 parse: ValueParsers.integer(0...1_000_000_000)), { $0.diskMebibytes = $1 }
         ),
+        (
+            ConfigurationOption(
+                "health.memory-available-percent", "NUMBER", default: "5",
+                help: "Warns when less than this percentage of the memory is available for ten minutes; 0 never warns.",
+                parse: ValueParsers.integer(0...100)), { $0.memoryPercent = $1 }
+        ),
     ]
 }
 

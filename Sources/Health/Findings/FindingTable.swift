@@ -12,6 +12,7 @@ public enum FindingKind: String, CaseIterable, Sendable {
     case noTolerance = "no_failure_tolerance"
     case replicaDiverged = "replica_diverged"
     case diskLow = "disk_low"
+    case memoryLow = "memory_low"
     case recordFailing = "record_failing"
     case proberImpaired = "prober_impaired"
     case proberNotReady = "prober_not_ready"
@@ -96,6 +97,10 @@ extension Finding {
             FindingRow(
                 scope: .member, title: "The disk with the store of \(subject) is almost full.",
                 advice: "Make room, because a node that cannot write exits.", holdSeconds: 60, lingeringSeconds: 60, outlastsMember: true)
+        case .memoryLow:
+            FindingRow(
+                scope: .member, title: "The machine of \(subject) has been short of memory for ten minutes.",
+                advice: "Free some memory, because the kernel may kill the node.", settlingSeconds: 600, lingeringSeconds: 60)
         case .recordFailing:
             FindingRow(
                 scope: .member, title: "The record of events on \(subject) is not written.",

@@ -6,6 +6,7 @@ public struct ResourceLimits: Equatable, Sendable {
     /// The store's disk is low when it is under both.
     public var diskPercent: Int = 0
     public var diskMebibytes: Int = 0
+    public var memoryPercent: Int = 0
 
     public init() {}
 
@@ -15,6 +16,9 @@ public struct ResourceLimits: Equatable, Sendable {
         where Self.isUnder(diskPercent, disk.availableBytes, of: disk.sizeBytes) && disk.availableBytes >> 20 < diskMebibytes {
             let cause: String = "\(disk.mountpoint) has less than \(diskPercent) % and \(Words.number(diskMebibytes)) MiB free"
             found.append(Finding(.diskLow, of: member, cause: cause))
+        }
+        if let free = resources.memoryAvailableBytes, let all = resources.memoryTotalBytes, Self.isUnder(memoryPercent, free, of: all) {
+            found.append(Finding(.memoryLow, of: member))
         }
         return found
     }

@@ -14,7 +14,7 @@ import Testing
                 "cluster.advertise-address", "cluster.initial-members", "cluster.join", "cluster.tls-certificate", "cluster.tls-key",
                 "cluster.tls-authority", "cluster.allow-plaintext", "storage.path", "raft.heartbeat-interval", "raft.election-timeout",
                 "raft.snapshot-entries", "health.interval", "health.down-after", "health.up-after", "health.resource-metrics",
-                "health.disk-free-percent", "health.disk-free-mib",
+                "health.disk-free-percent", "health.disk-free-mib", "health.memory-available-percent",
                 "watch.file", "watch.protect", "watch.follow-redirects", "watch.interval", "watch.url-interval", "watch.timeout",
                 "watch.latency-metrics",
                 "watch.unreliable-failures",

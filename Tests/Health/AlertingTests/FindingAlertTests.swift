@@ -150,6 +150,16 @@ import Testing
         #expect(limits.findings(in: resources, of: "a").map(\.kind) == (isLow ? [.diskLow] : []))
     }
 
+    @Test(arguments: [(49, ["+memory_low:b"]), (50, [])]) func memoryHasToStayLowForTenMinutes(free: Int, messages: [String]) {
+        var (cluster, limits, resources) = (Cluster(), ResourceLimits(), HealthSample.Resources())
+        (limits.memoryPercent, resources.memoryTotalBytes, resources.memoryAvailableBytes) = (5, 1_000, UInt64(free))
+        cluster.rows["b"]?.sample?.findings = Finding.report(limits.findings(in: resources, of: "b"))
+        cluster.wait(595)
+        #expect(cluster.messages == [])
+        cluster.wait(10)
+        #expect(cluster.messages == messages)
+    }
+
     @Test func aPositionNeverHasTheTextBehindIt() {
         let pieces = [":", ": ", "1", ":2:3", "\"", "secret", " "]
         var state: UInt64 = 1

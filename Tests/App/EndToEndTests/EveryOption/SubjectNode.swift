@@ -25,7 +25,8 @@ struct SubjectNode {
         "web.enable-probe": "true",
         "raft.heartbeat-interval": "400ms",
         "raft.election-timeout": "2s", "raft.snapshot-entries": "100", "health.interval": "100ms", "health.down-after": "5s",
-        "health.up-after": "4s", "health.resource-metrics": "false", "health.disk-free-percent": "100",
+        "health.up-after": "4s", "health.resource-metrics": "false", "health.memory-available-percent": "100",
+        "health.disk-free-percent": "100",
         "health.disk-free-mib": "1000000000", "watch.interval": "1s", "log.level": "debug", "log.format": "json",
     ]
 
