@@ -50,7 +50,8 @@ def test_a_format_finds_its_url(binary, tmp_path, words, integrations):
 def test_each_format_is_printed_and_an_unlikely_one_is_a_warning(binary, tmp_path):
     flow = "https://prod-1.westus.logic.azure.com/workflows/1?sig=s3cret"
     for text, name in [(flow, "webhook"), ("teams+" + flow, "teams")]:
-        said = attempt(tmp_path, binary, "init", "a", "--output", name, "--notify", text, "--notify", MAIL, "--notify=pagerduty:s3cret").stdout
+        said = attempt(tmp_path, binary, "init", "a", "--output", name, "--notify", text, "--notify", MAIL,
+                       "--notify=pagerduty:s3cret").stdout
         assert f"go to: {name} at prod-1.westus.logic.azure.com, mail at mail.example, pagerduty\n" in said and "s3cret" not in said
         assert ("unlikely to take the format webhook. It looks like teams" in said) == ("Warning" in said) == (name == "webhook")
 
