@@ -18,7 +18,12 @@ struct FindingRules: Sendable {
         let present: [Finding] = tracker.present
         if sender.isImmediate { return present.compactMap(sender.alert) }
         return tracker.due.filter { $0.row.isPosted(in: view) }.compactMap { finding in
-            present.contains(finding) ? sender.alert(about: finding) : held.first { $0.finding.key == finding.key }?.alert
+            let former: Alert? = held.first { $0.finding.key == finding.key }?.alert
+            // Beside version 0.4, the rules send the failures of followers.
+            let isLeftToRules: Bool =
+                finding.kind == .alertmanagerFailing && !finding.names.contains(sender.member)
+                && view.member(below: FeatureLevel.findings) != nil
+            return present.contains(finding) && !isLeftToRules ? sender.alert(about: finding) : former
         }
     }
 }

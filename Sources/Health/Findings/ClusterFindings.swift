@@ -79,6 +79,7 @@ extension ClusterHealthView {
     private func isProblem(_ finding: Finding, among all: [Finding]) -> Bool {
         switch finding.kind {
         case .noTolerance: !lacksAVoter
+        case .entryIgnored: !all.contains { $0.kind == .listSuperseded && $0.subject == finding.subject }
         case .memberBehind: row(named: finding.subject)?.isExcused == false
         // When no prober reaches the targets, they are down.
         case .proberNotReady:
@@ -87,14 +88,18 @@ extension ClusterHealthView {
             }
         // A prober that has results cannot tell why the others have none.
         case .targetsUnknown where finding.subject == UnknownCause.votes.rawValue:
-            finding.count > all.filter { $0.kind == finding.kind && $0.subject != finding.subject }.reduce(0) { $0 + $1.count }
+            (clusterTime.map { RosterOverview(roster, at: $0).count(.unknown) } ?? 0)
+                > all.filter { $0.kind == finding.kind && $0.subject != finding.subject }.reduce(0) { $0 + $1.count }
         default: true
         }
     }
 
     /// Whether the alert about a member, about missing probers or about missing data says it, or the targets' own alerts will.
     private func isExplainedByOutage(_ finding: Finding) -> Bool {
-        if row(named: member(behind: finding))?.isExcused == true { return true }
+        let machine: MemberRow? = row(named: member(behind: finding))
+        let comesWithMaintenance: Bool =
+            finding.row.scope == .alertmanager || finding.kind == .nodeNotReady || finding.kind == .proberNotReady
+        if machine?.isUp == false || machine?.state == .maintenance && comesWithMaintenance { return true }
         return switch finding.kind {
         // It would arrive only once it is over.
         case .alertmanagerFailing: !rows.values.contains { $0.isUp == true && $0.sample?.reachesAlertmanager == true }

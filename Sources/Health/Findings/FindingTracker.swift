@@ -16,6 +16,7 @@ public struct FindingTracker: Sendable {
         /// Since when it is there without a break, and since when nothing explains it. Nil while that does not hold.
         var since: UInt64?
         var unexplainedSince: UInt64?
+        var explainedSince: UInt64?
         var seenAt: UInt64
         /// These two stay true until the finding is over.
         var hasSettled: Bool = false
@@ -28,6 +29,7 @@ public struct FindingTracker: Sendable {
     }
 
     private static let usualHoldMilliseconds: UInt64 = 30_000
+    private static let briefCauseSeconds: UInt64 = 60
 
     /// - Parameter hold: the value of `--alert.for`.
     public init(hold: Duration) { holdMilliseconds = min(Self.usualHoldMilliseconds, UInt64(clamping: hold.wholeNanoseconds / 1_000_000)) }
@@ -66,14 +68,19 @@ public struct FindingTracker: Sendable {
             var entry: Entry =
                 former.firstIndex { $0.finding.key == finding.key }.map { former.remove(at: $0) } ?? Entry(finding: finding, seenAt: now)
             (entry.finding, entry.since, entry.seenAt) = (finding, entry.since ?? now, now)
-            // A consequence outlasts its cause by a moment, so its hold begins when the cause has ended.
-            entry.unexplainedSince = finding.isExplained ? nil : entry.unexplainedSince ?? now
+            entry.explainedSince = finding.isExplained ? entry.explainedSince ?? now : nil
+            if let start = entry.explainedSince {
+                // A consequence outlasts its cause by a moment, so its hold begins again. A cause too short to alert must not put it off.
+                if age(start) >= scaled(Self.briefCauseSeconds) { entry.unexplainedSince = nil }
+            } else if entry.unexplainedSince == nil {
+                entry.unexplainedSince = now
+            }
             if !entry.hasSettled, age(entry.since ?? now) >= row.settlingSeconds * 1_000 {
                 entry.hasSettled = true
                 changes.began.append(finding)
             }
             let hold: UInt64 = max(scaled(row.holdSeconds), row.settlingSeconds * 1_000)
-            if row.alert != nil, let start = entry.unexplainedSince, age(start) >= hold { entry.isDue = true }
+            if row.alert != nil, !finding.isExplained, let start = entry.unexplainedSince, age(start) >= hold { entry.isDue = true }
             entries.append(entry)
         }
         for var entry in former where entry.hasSettled || entry.isDue {

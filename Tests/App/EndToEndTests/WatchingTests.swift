@@ -151,7 +151,7 @@ extension EndToEnd {
                 try await expectStates(cluster, of: fewer)
                 // A list with a mistake changes nothing, and the log names the place.
                 try Data("- targets: [1:2:3]\n".utf8).write(to: URL(filePath: servers.path("b")), options: .atomic)
-                await b.expectLine("error", "the target list has errors, so the last good one stays active")
+                await b.expectLine("error", "the target list of b is refused")
                 try await expectStates(cluster, of: fewer)
             }
         }

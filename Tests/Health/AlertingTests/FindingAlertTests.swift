@@ -125,19 +125,32 @@ import Testing
         cluster.lost = [("b", "c")]
         cluster.report(failing, by: "b")
         cluster.wait(400)
+        #expect(cluster.messages == [])
+        cluster.report(Finding(.alertmanagerFailing, of: failing.subject, names: ["a"]), by: "c")
+        cluster.wait(5)
         #expect(cluster.messages == ["+QuorumAlertmanagerFailing "])
         cluster.start("a")
         cluster.wait(5)
         #expect(cluster.messages.dropFirst() == ["+link_broken:b,c"])
     }
 
-    @Test func shortProblemsDoNotAddUpToAHold() {
+    @Test func maintenanceHidesNoRefusedFileAndASupersededFileIsNotPosted() {
         var cluster = Cluster()
+        cluster.rows["b"]?.state = .maintenance
+        cluster.report(Finding(.listRefused, of: "b"), Finding(.nodeNotReady, of: "b"), by: "b")
+        cluster.report(Finding(.entryIgnored, of: "c"), Finding(.listSuperseded, of: "c"), by: "c")
+        cluster.wait(400)
+        #expect(cluster.messages == ["+QuorumWatchListRefused b"])
+    }
+
+    @Test func shortProblemsNeitherAddUpToAHoldNorHideALastingOne() {
+        var cluster = Cluster()
+        cluster.report(Finding(.memberBehind, of: "c"), by: "a")
         for round in 0..<40 {
             cluster.lost = round % 2 == 0 ? [("b", "c")] : []
             cluster.wait(25)
         }
-        #expect(cluster.messages == [])
+        #expect(cluster.messages == ["+QuorumMemberBehind c"])
     }
 
     @Test(arguments: [(200, 2, true), (200, 20, false), (100_000, 1_023, true), (100_000, 1_024, false), (0, 0, false)])

@@ -26,6 +26,8 @@ struct PrometheusService: Service {
 
     private static let requestTimeout = Duration.seconds(30)
     private static let maximumRemembered = 256
+    /// A poll that fails says nothing about the targets that are left out. After this many, the other nodes' word counts.
+    private static let toleratedFailures: Int = 5
 
     init(
         server: String, options: NodeConfiguration.Prometheus, driver: NodeDriver, modules: ActiveModules, findings: FindingBoard,
@@ -39,6 +41,7 @@ struct PrometheusService: Service {
     func run() async throws {
         await cancelWhenGracefulShutdown {
             var logged: [String]?
+            var failures: Int = 0
             var relabelling: MetricRelabelling = MetricRelabelling()
             while !Task.isCancelled {
                 var next = ContinuousClock.now + .milliseconds(100)
@@ -47,7 +50,8 @@ struct PrometheusService: Service {
                     next = .now + options.interval
                     let found = await poll(&relabelling)
                     guard !Task.isCancelled else { return }
-                    report(found)
+                    if case .failed = found.result, found.ignored.lines.isEmpty { failures += 1 } else { failures = 0 }
+                    if failures == 0 || failures > Self.toleratedFailures { report(found) }
                     logged = log(found, after: logged)
                     await driver.perform(
                         .polled(SourcePoll(source: server, interval: options.interval, result: found.result, isPartial: found.isPartial)))
@@ -141,9 +145,7 @@ struct PrometheusService: Service {
         return settings
     }
 
-    /// A poll that fails says nothing about the targets that are left out.
     private func report(_ found: TargetImport) {
-        if case .failed = found.result, found.ignored.lines.isEmpty { return }
         let lines: [String] = found.ignored.lines.map { "\(server): \($0)" }
         findings.report(
             [Finding(.importIncomplete, of: server, lines: lines, count: found.ignored.count, names: [findings.member])], from: server)
