@@ -26,16 +26,16 @@ extension NodeConfiguration {
         return try NodeConfiguration(&reader, files: files, hostName: hostName)
     }
 
-    /// Reads a node's configuration on another machine: without the options that name the node's addresses, certificates and store.
+    /// Reads a node's configuration on another machine: without looking at the node's certificates and store.
     ///
     /// - Returns: nil if the store is here, because then this machine is the node.
     public static func loadElsewhere(arguments: [String], environment: [String: String]) throws(ConfigurationMistakes) -> NodeConfiguration?
     {
         var all: SettingsReader = gather(arguments, environment, .system)
         if let storage = all.value(of: OptionTable.storagePath), unsafe access(storage.value + "/quorum.sqlite", F_OK) == 0 { return nil }
-        var portable: SettingsReader = all.without(["web.", "cluster.", "storage.", "admin.", "debug."])
-        let files: ConfigurationFiles = ConfigurationFiles(read: ConfigurationFiles.system.read, folderProblem: { _ in nil })
-        return try NodeConfiguration(&portable, files: files, hostName: "localhost")
+        var portable: SettingsReader = all.without(["web.config.file", "web.public-logo", "storage.", "admin.", "debug."])
+        let files: ConfigurationFiles = ConfigurationFiles(read: { _ in Array("unread".utf8) }, folderProblem: { _ in nil })
+        return try NodeConfiguration(&portable, files: files, hostName: HostName.current())
     }
 
     /// The values of `--watch.file`, also when other settings have mistakes. Takes the same parameters as `load`.

@@ -81,7 +81,7 @@ struct CheckConfig: ParsableCommand {
         } catch {
             report.errors = error.lines
         }
-        guard isStrict, !report.errors.isEmpty, !InstalledService.exists else { return report }
+        guard isStrict, !report.errors.isEmpty, !flags.isEmpty || !InstalledService.exists else { return report }
         do throws(ConfigurationMistakes) {
             guard let portable = try NodeConfiguration.loadElsewhere(arguments: flags, environment: ProcessInfo.processInfo.environment)
             else { return report }

@@ -63,9 +63,11 @@ def test_an_error_has_its_kind_and_position(check):
 
 
 def test_what_only_this_machine_lacks_is_ignored(check):
-    node = ["--probe.config-file=modules.yml", "--storage.path=/proc/none", "--web.config.file=/nonexistent/web.yml"]
+    node = ["--probe.config-file=modules.yml", "--storage.path=/proc/none", "--web.config.file=/nonexistent/web.yml",
+            *(f"--cluster.tls-{part}=/nonexistent/{part}" for part in ["certificate", "key", "authority"])]
     targets = group("module: private") + group("module: icmp", "router.example")
     assert check(targets, *node)[0] == 2
     assert check(targets, "--strict", *node)[0] == 0
-    assert check(targets, "--strict", *node, "--watch.interval=soon")[0] == 2
+    for wrong in ["--watch.interval=soon", "--web.listen-address=nonsense"]:
+        assert check(targets, "--strict", *node, wrong)[0] == 2
     assert check(targets + group("quorum_jsn: x", "http://api.example/"), "--strict", *node)[0] == 2
