@@ -17,7 +17,8 @@ public struct Delivery: Sendable {
     private var standIns: [[Alert]]
     private var alarm: LeaderlessAlarm = LeaderlessAlarm()
     private var receivers: ReceiverWatch
-    private var newestPage: DuePage?
+    /// Oldest first. Each is judged after its own wait, so that a run of outages does not put the judgement off.
+    private var pages: [DuePage] = []
     private var handover: Handover
     /// This node has a view and believes that it leads, but no leadership check passes, so it posts nothing.
     private var unconfirmed: Trouble?
@@ -185,13 +186,15 @@ public struct Delivery: Sendable {
         guard let standing, standing.hasView, let clock = standing.lastRound, let pagers = receivers.sites[position].roles?.paging else {
             return
         }
-        newestPage =
-            DuePage(among: listed, after: newestPage, pagers: pagers, hold: standing.sender.hold, clock: clock, at: now) ?? newestPage
+        guard let page = DuePage(among: listed, after: pages.last, pagers: pagers, hold: standing.sender.hold, clock: clock, at: now) else {
+            return
+        }
+        pages = pages.suffix(DuePage.maximumKept) + [page]
     }
 
     private func findings(at now: MonotonicInstant) -> ReceiverFindings {
         receivers.findings(
-            among: couriers.indices.filter { couriers[$0].pulse.trouble?.lasting(at: now) == nil }, newestPage: newestPage, at: now)
+            among: couriers.indices.filter { couriers[$0].pulse.trouble?.lasting(at: now) == nil }, pages: pages, at: now)
     }
 
     // MARK: Without a leader

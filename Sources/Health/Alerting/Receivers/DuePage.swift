@@ -11,6 +11,8 @@ struct DuePage: Sendable {
 
     /// An alert has its start to the second, and the last round is a second old.
     static let precision: Duration = .seconds(2)
+    /// Enough for ten minutes with a new page at every read.
+    static let maximumKept: Int = 128
 
     /// The newest of a list. Nil unless it is newer than `former`.
     ///

@@ -6,7 +6,7 @@ struct ReceiverFindings: Sendable {
     let sites: [ReceiverSite]
     /// Those that take this node's posts, and have somebody to page.
     let paging: [ReceiverSite]
-    let newestPage: DuePage?
+    let pages: [DuePage]
     /// How long this process has been reading the counters.
     let watched: Duration
 
@@ -49,9 +49,10 @@ struct ReceiverFindings: Sendable {
         }
     }
 
-    /// Whether the newest page has had its turn, has failed everywhere, and no pager has succeeded since it was due.
-    func isPageLost(at now: MonotonicInstant) -> Bool {
-        guard let page = newestPage else { return false }
+    /// Whether a page has had its turn, has failed everywhere, and no pager has succeeded since it was due.
+    func isPageLost(at now: MonotonicInstant) -> Bool { pages.contains { isLost($0, at: now) } }
+
+    private func isLost(_ page: DuePage, at now: MonotonicInstant) -> Bool {
         // A page that joins a group waits for that group's next notification.
         let wait: Duration = sites.compactMap(\.roles).map { max($0.pageWait, $0.pageInterval) }.max() ?? .zero
         let triedAt: MonotonicInstant = page.listedAt + wait + Self.attemptShows

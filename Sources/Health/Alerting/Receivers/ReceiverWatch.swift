@@ -24,12 +24,12 @@ struct ReceiverWatch: Sendable {
     }
 
     /// - Parameter present: the Alertmanagers that take this node's posts.
-    func findings(among present: [Int], newestPage: DuePage? = nil, at now: MonotonicInstant) -> ReceiverFindings {
+    func findings(among present: [Int], pages: [DuePage] = [], at now: MonotonicInstant) -> ReceiverFindings {
         // An empty receiver tells nobody, so such an Alertmanager makes up for no other.
         let paging: [ReceiverSite] = present.map { sites[$0] }.filter {
             $0.roles.map { !$0.keys(of: $0.paging + $0.owners).isEmpty } ?? true
         }
-        return ReceiverFindings(sites: sites, paging: paging, newestPage: newestPage, watched: now - startedAt)
+        return ReceiverFindings(sites: sites, paging: paging, pages: pages, watched: now - startedAt)
     }
 
     private func lacking(at position: Int) -> [Int] { peers[position].gossip?.missing(among: peers.map(\.gossip)) ?? [] }
