@@ -29,6 +29,8 @@ public struct TestOutcome: Sendable {
         var hasFailed: Bool = false
         /// A notification from before the post can hang too. That of an earlier test keeps this one from being tried at all.
         var isBlocked: Bool = false
+        /// Receivers that share the counter need one each.
+        var successCount: Int64 = 0
         var successes: ConfirmedSuccesses = ConfirmedSuccesses()
         /// Whether the test's notification could have left by the last read.
         var wasDue: Bool = false
@@ -42,6 +44,7 @@ public struct TestOutcome: Sendable {
         mutating func take(_ change: NotificationCounters.Count, isExact: Bool, isDue: Bool, after elapsed: Duration) {
             if successes.take(change) { (mayHaveWorked, hasWorked) = (true, hasWorked || wasDue) }
             wasDue = isDue
+            successCount += change.successes
             unfinished = max(0, unfinished + change.unfinished)
             let isInFlight: Bool = unfinished > 0 && (isExact || change.successes == 0)
             let allowed: Duration = change.failures > 0 ? TestOutcome.retrying : TestOutcome.hanging
@@ -77,7 +80,9 @@ public struct TestOutcome: Sendable {
             let isExact: Bool = site.roles.finishesAll(change.key)
             if known == site.trials.count { site.trials.append(Trial(key: change.key)) }
             site.trials[known].take(change, isExact: isExact, isDue: elapsed >= site.roles.pageWait, after: elapsed)
-            site.trials[known].isBlocked = isExact && total.unfinished > 0 && !site.trials[known].mayHaveWorked
+            let haveAllWorked: Bool =
+                site.trials[known].mayHaveWorked && site.trials[known].successCount >= site.keys.count(where: change.key.covers)
+            site.trials[known].isBlocked = isExact && total.unfinished > 0 && !haveAllWorked
         }
         site.counters = counters
         sites[position] = site
