@@ -45,7 +45,9 @@ struct StopCheck {
         }
         guard status.leader != nil else { return refusal(.noQuorum, "\(own) knows of no leader, so the quorum may be lost already") }
         let isStale: Bool = view.isStale != false
-        if isStale, !isToldFaults { return refusal(status.tolerance?.quorum ?? 0 > 0 ? .needed : .noQuorum, "\(own) has no recent view") }
+        if isStale, !isToldFaults {
+            return refusal(Quorum.tolerance(of: voters.count) > 0 ? .needed : .noQuorum, "\(own) has no recent view")
+        }
 
         let links: [VoterLink] = brokenLinks.map(ids).filter { $0.count == 2 }.map { VoterLink($0[0], $0[1]) }
         let reach: QuorumReach = QuorumReach(voters: ids(voters), faults: VoterFaults(lagging: ids(lagging), brokenLinks: links))
