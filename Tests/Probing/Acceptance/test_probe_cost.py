@@ -91,6 +91,10 @@ def test_labels_read_the_decoded_body(probe, path, module):
     assert probe(path, "quorum_json=body.rows[14999] == 14999", module).returncode == 0
 
 
+def test_the_command_reports_an_error_response_and_does_not_probe_again(probe):
+    assert "status 500" in probe("error", "quorum_body=repairs", None).stdout
+
+
 def test_a_modules_validator_reads_the_body_as_it_came(probe):
     assert probe("gzip", "quorum_body=repairs", "own").returncode == 0
 
