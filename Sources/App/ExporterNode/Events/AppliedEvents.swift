@@ -11,6 +11,7 @@ struct AppliedEvents {
     private var leadership: (term: Term, name: String)?
     /// When the leader became known, while its event waits for the election's cause. That comes with one of its first rounds.
     private var untoldSince: Int64?
+    private var latestTerm: Term?
 
     /// A leader of an earlier version tells no cause.
     private static let causeWaitMilliseconds: Int64 = 3_000
@@ -29,7 +30,12 @@ struct AppliedEvents {
             if name == nil { events.append(RecordedEvent(.node, "no leader is known", at: now)) }
             leadership = nil
         }
-        if leadership == nil, let name { (leadership, untoldSince) = ((status.term, name), now) }
+        if leadership == nil, let name {
+            // A node that has only lost contact for a while has seen no election.
+            let isKnown: Bool = latestTerm == status.term
+            if isKnown { events.append(RecordedEvent(.node, "follows the leader \(name) again", at: now)) }
+            (leadership, untoldSince, latestTerm) = ((status.term, name), isKnown ? nil : now, status.term)
+        }
         guard let since = untoldSince else { return events }
         let cause: ElectionCause? = snapshot.view.electionCause(in: status.term)
         // A node that has just started finds a leader that may have been elected long ago.
