@@ -99,7 +99,9 @@ struct EventTable {
         do { event = try decoder.decode(RecordedEvent.self, from: Data(text.utf8)) } catch { throw Damage() }
         guard event.isPlausible else { throw Damage() }
         event.response = row[1].text?.split(separator: "\n", omittingEmptySubsequences: false).map { String($0) }
-        if !matches.isEmpty { (event.subjects, event.count) = (matches.prefix(RecordedEvent.maximumNames).map(\.name), matches.count) }
+        if !matches.isEmpty {
+            (event.subjects, event.count) = (Array(matches.map(\.name).sorted().prefix(RecordedEvent.maximumNames)), matches.count)
+        }
         if matches.count == 1 { event.detail += matches[0].detail }
         return event
     }

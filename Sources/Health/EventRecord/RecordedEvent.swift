@@ -74,11 +74,13 @@ public struct RecordedEvent: Codable, Equatable, Sendable {
     var likeness: String { "\(kind.rawValue) \(summary)" }
 
     /// This event and later ones that are like it, with what they have in common.
+    ///
+    /// It keeps the names that sort first, so that probers which have met the same targets in another order keep the same ones.
     func joined(with others: some Sequence<RecordedEvent>) -> RecordedEvent {
         var all: RecordedEvent = self
-        all.subjects = Array(subjects.prefix(Self.maximumNames))
+        all.subjects = Array(subjects.sorted().prefix(Self.maximumNames))
         for other in others {
-            all.subjects += other.subjects.prefix(Self.maximumNames - all.subjects.count)
+            all.subjects = Array((all.subjects + other.subjects).sorted().prefix(Self.maximumNames))
             (all.at, all.count, all.response) = (min(all.at, other.at), all.count + other.count, nil)
             if all.detail != other.detail { all.detail = "" }
             if all.fields != other.fields { all.fields = all.fields.filter { other.fields[$0.key] == $0.value } }

@@ -55,7 +55,8 @@ public struct Timeline {
             let known: Int? = byContent[content].flatMap { position in
                 let isNear: Bool = event.at - lines[position].event.at <= Self.agreementMilliseconds
                 let keepsOrder: Bool = !event.kind.isObservation || position > observed[track] ?? -1
-                return isNear && keepsOrder && !lines[position].nodes.contains(node) ? position : nil
+                let isSameCrowd: Bool = event.count < Self.crowd || event.subjects.contains(where: lines[position].event.subjects.contains)
+                return isNear && keepsOrder && isSameCrowd && !lines[position].nodes.contains(node) ? position : nil
             }
             let position: Int = known ?? lines.count
             if known == nil { lines.append(Line(event: event, nodes: [])) }
