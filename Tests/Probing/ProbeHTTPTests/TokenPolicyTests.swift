@@ -68,5 +68,7 @@ struct TokenPolicyTests {
         #expect(verdicts == Array(repeating: .unknown, count: 7) + [.targetFails])
         let later: [TokenRefusals.Verdict] = (12...14).map { refusals.refused($0, isFresh: true, by: "b", at: at(600)) }
         #expect(later == [.unknown, .unknown, .targetFails])
+        for _ in 0..<10 { refusals.replaces(at: at(3_600)) }
+        #expect(refusals.allowsReplacementForFailure(at: at(3_660)), "a repair is found soon")
     }
 }

@@ -60,7 +60,11 @@ struct TokenRefusals {
     }
 
     /// Whether a target that fails is worth another token. Some respond to a revoked one with an error or a login page.
-    func allowsReplacementForFailure(at now: Instant) -> Bool { rest(of: Self.pausesInFailure, level: futile, at: now) == .zero }
+    func allowsReplacementForFailure(at now: Instant) -> Bool {
+        // Where nodes revoke each other's tokens, most hold a revoked one when the target is repaired.
+        let wasContested: Bool = helpful.count == 2 && helpful[1].at < helpful[0].at + Self.contestedFor
+        return rest(of: Self.pausesInFailure, level: wasContested ? 0 : futile, at: now) == .zero
+    }
 
     mutating func replaces(at now: Instant) {
         // Failures that go on cause a replacement after the longest pause. So after twice that time, these are new ones.
