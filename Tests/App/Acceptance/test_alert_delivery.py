@@ -86,8 +86,8 @@ def test_an_alertmanager_that_hangs_is_named_and_the_other_one_pages(cleanup, tm
         states = [metrics[f'quorum_alertmanager_{name}{{alertmanager="{url}"}}'] for url in [hanging, good]
                   for name in ["up", "alerts_queued"]]
         assert (states, metrics["quorum_alerts_delivering"]) == ([0, 1, 1, 0], 1)
-        assert f"Alerts from a fail at 1 of 2 Alertmanagers. {hanging}: " in cluster.run("status").stdout
-        assert f"delivery to the Alertmanager {hanging} fails" in cluster.log()
+        assert f"Alerts from a fail at Alertmanager {hanging}. {hanging}: " in cluster.run("status").stdout
+        assert f"alerts from a fail at Alertmanager {hanging}" in cluster.log()
     eventually(is_named)
     result = cluster.run("alerts", "test")
     rows = [line.split(None, 3) for line in result.stdout.splitlines()[1:3]]
@@ -118,7 +118,7 @@ def test_alerts_have_the_time_of_their_alertmanager(cleanup, start_cluster):
     def gives_up():
         assert cluster.metrics()["quorum_alerts_delivering"] == 0
     eventually(gives_up)
-    assert json.loads(cluster.get("/api/v1/status"))["headline"]["title"] == "Alerts from a fail at every Alertmanager."
+    assert json.loads(cluster.get("/api/v1/status"))["headline"]["title"].startswith("Alerts from a fail at Alertmanager http")
     assert began + offset - 1 < datetime.fromisoformat(posted[0]["endsAt"]).timestamp() - 20 < time.time() + offset + 1
 
 

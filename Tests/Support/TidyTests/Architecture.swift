@@ -41,7 +41,7 @@ enum Architecture {
     static func pureTargetsHoldNoHashedCollection(_ file: SourceFile) -> [Finding] {
         guard isPure(file) else { return [] }
         let named = #"\b(Set|Dictionary)\b\s*[<(.]"#
-        let written = #"\[\s*[A-Za-z_.]+\s*:\s*[A-Za-z_.\[]+[\]?>\s,]*\]|\[:\]"#
+        let written = #"\[\s*(?!keyPath:)[A-Za-z_.]+\s*:\s*[A-Za-z_.\[]+[\]?>\s,]*\]|\[:\]"#
         return file.findings(of: pattern(named + "|" + written), "a hashed collection")
     }
 

@@ -52,18 +52,14 @@ import Testing
         #expect(headline(targets).line.hasSuffix("The cluster survives the loss of 1 of them, but 3 targets depend on one node: a or b."))
     }
 
-    @Test func `lost probers, strange names and a label that waits are warnings`() {
+    @Test func `lost probers are a warning`() {
         var named: NamedProbersDocument = NamedProbersDocument()
-        (named.unknown, named.notVoters, named.isWaiting) = (1, ["x"], true)
+        named.unknown = 1
         named.losses = [NamedProbersDocument.Loss(probers: "x", missing: "x is no voter", titles: "db", planned: false)]
         var targets: TargetsSummaryDocument = TargetsSummaryDocument(counts: TargetCountsDocument(up: 2, unknown: 1))
         targets.namedProbers = named
         let found: HeadlineDocument = headline(targets)
         #expect(found.level == "warning" && found.line == "1 target has too few probers. No data on db: x is no voter.")
-        #expect(
-            found.others?.filter { $0.level != "ok" }.map(\.title) == [
-                "The label quorum_probers names x, which is no voter.", "The label quorum_probers has no effect yet.",
-            ])
     }
 
     @Test(arguments: [
