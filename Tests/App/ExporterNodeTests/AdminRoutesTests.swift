@@ -67,7 +67,7 @@ import Testing
         try await withLonePages(others: [learner]) { pages in
             let alone = LonePages(
                 routes: AdminRoutes(driver: pages.driver, listensForMembers: false).routes, driver: pages.driver, facts: pages.facts,
-                isStopping: pages.isStopping)
+                isStopping: pages.isStopping, documents: pages.documents)
             for path in ["members?member=b&address=b:1", "members/replace?member=learner&address=b:1"] {
                 let answer = try await alone.answer("/api/v1/" + path, method: .post)
                 let error: ErrorDocument = try document(answer)

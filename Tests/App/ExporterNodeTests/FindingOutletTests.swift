@@ -10,6 +10,7 @@ import Testing
 import WireFormat
 
 @testable import ExporterNode
+@testable import ViewDocuments
 @testable import Findings
 
 @Suite(.idlePool, .timeLimit(.minutes(5))) struct FindingOutletTests {

@@ -25,7 +25,8 @@ import Testing
                     driver: driver, facts: running.facts, renderer: ScrapeRenderer(), documents: documents,
                     telemetry: running.facts.telemetry, telemetryPath: "/metrics", proofBudget: .seconds(10))
                 try await body(
-                    LonePages(routes: routes.routes, driver: driver, facts: running.facts, isStopping: running.isStopping))
+                    LonePages(
+                        routes: routes.routes, driver: driver, facts: running.facts, isStopping: running.isStopping, documents: documents))
             }
         }
     }
