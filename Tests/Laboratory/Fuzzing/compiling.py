@@ -9,7 +9,7 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[2]
 BUILD = ROOT / ".build-fuzz"
-MODULES = {directory.name: directory for directory in ROOT.glob("Sources/*/*/")}
+MODULES = {directory.name: directory for directory in [*ROOT.glob("Sources/*/*/"), *ROOT.glob("Tests/Laboratory/*/")]}
 HEADERS = {header.name: header.parents[1].name for header in ROOT.glob("Sources/*/*/include/*.h")}
 SWIFTC = ["swiftc", "-swift-version", "6", "-package-name", "quorum", "-parse-as-library", "-wmo", "-suppress-warnings",
           "-enable-upcoming-feature", "InternalImportsByDefault"]

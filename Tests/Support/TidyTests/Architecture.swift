@@ -26,7 +26,7 @@ enum Architecture {
 
     /// Libraries stay behind the one target that was made for them.
     static func librariesStayBehindTheirTarget(_ file: SourceFile) -> [Finding] {
-        guard file.isProgram, let target = file.target, !file.isLaboratory else { return [] }
+        guard file.isProgram, let target = file.target else { return [] }
         return file.imports.filter { guarded[$0].map { !$0.contains(target) } ?? false }
             .map { Finding(file, "\(target) may not see \($0)") }
     }
@@ -62,7 +62,7 @@ enum Architecture {
 
     /// Log lines are written where bytes move, never where decisions are made.
     static func logLinesOnlyInTargetsThatDoInputAndOutput(_ file: SourceFile) -> [Finding] {
-        guard file.isProgram, let target = file.target, !logging.contains(target), !file.isLaboratory else { return [] }
+        guard file.isProgram, let target = file.target, !logging.contains(target) else { return [] }
         return file.findings(of: pattern(#"\bLogger\b|\blogger\."#), "\(target) may not log")
     }
 
@@ -75,7 +75,7 @@ enum Architecture {
 
     /// Only the composition root starts what outlives a call.
     static func onlyTheNodeStartsTasks(_ file: SourceFile) -> [Finding] {
-        guard file.isProgram, let target = file.target, target != "ExporterNode", !file.isLaboratory else { return [] }
+        guard file.isProgram, let target = file.target, target != "ExporterNode" else { return [] }
         let start = pattern(#"\bTask\s*(<[^>]*>)?\s*(\([^)]*\))?\s*\{|\bTask\.(detached|immediate)\b|\bTask\.init\b"#)
         return file.findings(of: start, "starts a task that outlives its call")
     }

@@ -41,7 +41,7 @@ import Testing
 
     /// The checkers that the simulator's sources name in a violation.
     private static func thrown() throws -> [String] {
-        let folders = ["ClusterSimulator", "RealStoreSimulation"].map { "Sources/Laboratory/" + $0 }
+        let folders = ["ClusterSimulator", "RealStoreSimulation"].map { "Tests/Laboratory/" + $0 }
         let files = folders.flatMap { Repository.paths(below: $0, ending: ".swift") }
         return try files.flatMap { names(in: try Repository.text($0)) }.reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
     }

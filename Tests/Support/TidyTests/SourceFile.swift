@@ -42,9 +42,6 @@ struct SourceFile: Sendable {
 
     var isProgram: Bool { path.hasPrefix("Sources/") }
 
-    /// The laboratory may import what it measures.
-    var isLaboratory: Bool { path.hasPrefix("Sources/Laboratory/") }
-
     var isGenerated: Bool { path.hasSuffix(".pb.swift") }
 
     /// The modules it imports, whatever the access level or the kind of import.
