@@ -68,7 +68,7 @@ import Testing
         #expect(mistakes(arguments) == [line])
     }
 
-    @Test(arguments: [
+    private static let mistakenFiles: [(String, String)] = [
         ("cluster: [a]", "q.yml:1:10: cluster: holds a value; allowed: keys with values, such as cluster.name: default"),
         ("nonsense", "q.yml:1:1: the file: holds a value; allowed: keys with values, such as cluster.name: default"),
         ("cluster: {name: {a: b}}", "q.yml:1:17: cluster.name: is not one value; allowed: one NAME"),
@@ -106,7 +106,9 @@ import Testing
             "q.yml:1:17: is nested more than 16 levels deep; allowed: fewer"
         ),
         ("a:\n" + String(repeating: "- ", count: 100_000), "q.yml:2:31: is nested more than 16 levels deep; allowed: fewer"),
-    ])
+    ]
+
+    @Test(arguments: mistakenFiles)
     func `a mistaken file`(file: String, line: String) {
         #expect(mistakes(file: file) == [line])
     }
