@@ -10,8 +10,8 @@ import Testing
 import WireFormat
 
 @testable import ExporterNode
-@testable import ViewDocuments
 @testable import Findings
+@testable import ViewDocuments
 
 @Suite(.idlePool, .timeLimit(.minutes(5))) struct FindingOutletTests {
     private static let secret = "hunter2"
