@@ -13,7 +13,7 @@ os.environ.pop("CI", None)
 from network import Network  # noqa: E402
 from programs import ROOT, Cluster  # noqa: E402
 
-# As in the Makefile, for a run without it.
+# As in make/settings.mk, for a run without it.
 os.environ["PATH"] += f":/usr/sbin:{ROOT}/.build-servers/bin"
 
 

@@ -19,4 +19,4 @@ def test_each_file_names_the_packages_that_it_needs():
         needed = {PACKAGES[name] for name in re.findall(r" (\w+)[./]", result.stdout) if name in PACKAGES}
         assert set(re.findall(r"error: .*apt install ([\w-]+)", result.stderr)) >= needed, source
         named |= needed
-    assert named == set(re.findall(r"\S+-dev", re.search(r"BUILD_PACKAGES := .*", (ROOT / "Makefile").read_text())[0]))
+    assert named == set(re.findall(r"\S+-dev", re.search(r"BUILD_PACKAGES := .*", (ROOT / "make/settings.mk").read_text())[0]))

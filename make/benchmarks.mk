@@ -1,0 +1,66 @@
+# Measurements for docs/performance.md.
+
+.PHONY: lab bench bench-slow-disks bench-long-list bench-sites bench-watch bench-record bench-real-sites
+.PHONY: bench-page bench-public-page bench-dashboard
+
+BENCH_OPTIONS ?=
+BENCH_WATCH_OPTIONS ?=
+
+lab: build
+	$(BUILD_RELEASE) --product quorum-lab
+
+LAB := .build-release/release/quorum-lab
+
+## measures a cluster, commits, scrapes and warnings
+bench: lab
+	$(LAB) bench .build-release/release/quorum-exporter $(BENCH_OPTIONS)
+	$(LAB) bench-commits
+	$(LAB) bench-scrapes
+	$(LAB) bench-warnings
+
+## measures a cluster on slow disks, beside etcd
+bench-slow-disks: $(if $(BINARY),,build)
+	@$(call require,python3 strace etcd-server)
+	python3 -B Tests/Consensus/Acceptance/bench_slow_disks.py $(PROGRAM)
+
+## measures a long target list
+bench-long-list: $(if $(BINARY),,build)
+	@$(call require,python3)
+	python3 -B Tests/Consensus/Acceptance/bench_long_list.py $(PROGRAM)
+
+## measures a cluster across sites, beside etcd
+bench-sites: $(if $(BINARY),,build)
+	@$(call require,python3 iproute2 util-linux etcd-server)
+	python3 -B Tests/Consensus/Acceptance/bench_sites.py $(PROGRAM) $(BENCH_SITES_OPTIONS)
+
+## measures probing, beside blackbox_exporter
+bench-watch: servers $(if $(BINARY),,build) $(BLACKBOX_WITH_CEL)
+	$(BUILD_RELEASE) --product quorum-lab
+	@$(call require,iproute2 nftables util-linux openssl ca-certificates chromium)
+	$(LAB) bench-watch $(PROGRAM) --blackbox-with-cel $(abspath $(BLACKBOX_WITH_CEL)) $(BENCH_WATCH_OPTIONS)
+	$(if $(BENCH_WATCH_OPTIONS),,$(MAKE) bench-record bench-real-sites BINARY=$(PROGRAM))
+
+## measures the record of outages
+bench-record: $(if $(BINARY),,build) $(PYTHON_READY)
+	@$(call require,valgrind)
+	$(PYTHON) -B Tests/App/Acceptance/bench_record.py $(PROGRAM) $(BENCH_RECORD_OPTIONS)
+
+## measures probes of sites like real ones
+bench-real-sites: servers $(if $(BINARY),,build)
+	@$(call require,python3 iproute2 nftables util-linux openssl ca-certificates dnsmasq-base)
+	python3 -B Tests/Probing/Acceptance/bench_real_sites.py $(PROGRAM) $(BENCH_REAL_SITES_OPTIONS)
+
+## measures the status page
+bench-page: lab
+	@$(call require,python3 chromium)
+	python3 -B Tests/Web/Acceptance/bench_page.py .build-release/release/quorum-exporter
+
+## measures the public status page
+bench-public-page: servers $(if $(BINARY),,build) $(PYTHON_READY)
+	@$(call require,hey)
+	$(PYTHON) -B Tests/Web/Acceptance/bench_public_page.py $(PROGRAM)
+
+## measures the dashboards' queries
+bench-dashboard: servers
+	@$(call require,python3)
+	python3 -B Tests/Metrics/DashboardTests/bench.py $(BENCH_DASHBOARD_OPTIONS)

@@ -1,0 +1,45 @@
+# Long searches for faults.
+
+.PHONY: simulate mutants fuzz soak test-leaks
+
+EVENTS ?= 1e7
+STATE ?=
+
+# On all cores, with progress and a rate; fails when something is broken, or when a kind of fault never occurred.
+## runs the simulator: EVENTS=1e7
+simulate:
+	@$(call require,$(BUILD_PACKAGES))
+	$(BUILD_RELEASE) --product quorum-simulator
+	.build-release/release/quorum-simulator --events $(EVENTS) $(if $(STATE),--state $(STATE))
+
+MUTANTS ?=
+
+# Half an hour and more: each bug is built and run. MUTANTS="01 07" for some.
+## plants bugs, and shows which checker finds each
+mutants:
+	@$(call require,$(BUILD_PACKAGES) patch)
+	nice Tests/Laboratory/Mutants/run $(MUTANTS)
+
+FUZZ ?=
+FUZZ_SECONDS ?= 600
+
+## runs each fuzzer, or FUZZ=NAME
+fuzz: $(PYTHON_READY)
+	@$(call require,$(BUILD_PACKAGES) protobuf-compiler openssl)
+	nice $(PYTHON) -B Tests/Laboratory/Fuzzing/run --seconds $(FUZZ_SECONDS) $(FUZZ)
+
+SOAK_MINUTES ?= 10
+SOAK_SEED ?= 1
+SOAK_OPTIONS ?=
+
+## breaks real clusters, and opens damaged stores (root)
+soak: lab
+	@$(call require,iproute2 nftables)
+	$(LAB) soak .build-release/release/quorum-exporter --minutes $(SOAK_MINUTES) --seed $(SOAK_SEED) $(SOAK_OPTIONS)
+
+LEAK_CONNECTIONS ?= 100000
+
+## compares descriptors and memory after many TLS connections
+test-leaks: $(if $(BINARY),,build) $(PYTHON_READY)
+	@$(call require,protobuf-compiler)
+	PYTHONPATH+=:Tests/Consensus/Acceptance $(PYTHON) -B Tests/App/Acceptance/check_leaks.py $(PROGRAM) $(LEAK_CONNECTIONS)

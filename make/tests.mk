@@ -1,0 +1,62 @@
+# Tests that wait for minutes, or need other versions of programs and libraries.
+
+.PHONY: test-plain test-prometheus3 test-receivers test-findings test-conditions test-c-ares test-notifications test-outage test-tokens
+
+# SwiftPM as it is used without this file: no flags, and none of the variables above that change the build.
+## runs plain `swift build` and `swift test`
+test-plain: test-tools $(PYTHON_READY)
+	unset QUORUM_OPTIMISE QUORUM_COMMIT PYTHONPATH; swift build && swift test
+
+## tests the rules with Prometheus 3
+test-prometheus3: .build-prometheus3/usr/bin/promtool test-bundle
+	@$(call require,python3)
+	PATH="$(abspath $(<D)):$$PATH" $(RUN_TESTS) '^AlertRuleTests\.|/ServerNotifications/'
+
+CHECK_RECEIVERS = $(PYTHON) -B -m pytest -q --binary=$(DEBUG)/quorum-exporter \
+	Tests/App/Acceptance/{test_receivers,test_notify_flag,test_receiver_failures,test_setup_routes,check_peers,check_receiver_faults}.py
+
+# Most of its time goes to waiting: for seven peers, and for failures to last.
+## tests each receiver with real Alertmanagers
+test-receivers: servers test-bundle .build-prometheus3/usr/bin/promtool $(PYTHON_READY)
+	$(CHECK_RECEIVERS)
+	PATH="$(abspath .build-prometheus3/usr/bin):$$PATH" $(CHECK_RECEIVERS)
+
+# Some minutes, as root: findings have to last before they alert.
+## follows findings to a receiver (root)
+test-findings: test-tools $(PYTHON_READY)
+	@$(if $(BINARY),,$(call build,--product quorum-exporter $(QUICK)))
+	$(PYTHON) -B -m pytest -q --tb=short --binary=$(or $(BINARY),$(DEBUG)/quorum-exporter) Tests/App/Acceptance/check_findings.py
+
+## compares JSON conditions with blackbox_exporter's
+test-conditions: $(BLACKBOX_WITH_CEL) $(PYTHON_READY)
+	@$(if $(BINARY),,$(call build,--product quorum-exporter $(QUICK)))
+	PATH="$(abspath $(<D)):$$PATH" $(PYTHON) -B -m pytest -qs --tb=short --binary=$(or $(BINARY),$(DEBUG)/quorum-exporter) \
+		Tests/Probing/Acceptance/check_conditions.py
+
+## tests with Debian 13's libraries
+test-c-ares: servers test-bundle $(PYTHON_READY)
+	@$(call require,$(TEST_PACKAGES) patchelf)
+	Tests/Support/test-newer-libraries.sh .build-c-ares $(BUNDLE) $(DEBUG)/quorum-exporter $(PYTHON)
+
+# Half an hour: from a death to the notification, with rules and routes as they are. First the cluster posts, to Debian's Alertmanager and
+# to the newest one. Then Prometheus does, about targets, and about nodes at three scrape intervals.
+## times notifications
+test-notifications: servers test-bundle .build-prometheus3/usr/bin/promtool $(PYTHON_READY)
+	@$(call require,$(TEST_PACKAGES))
+	$(PYTHON) -B Tests/Metrics/Notifications/bench_direct.py $(DEBUG)/quorum-exporter
+	$(PYTHON) -B Tests/Metrics/Notifications/bench_direct.py $(DEBUG)/quorum-exporter \
+		--alertmanager $(abspath .build-prometheus3/usr/bin/prometheus-alertmanager)
+	Tests/Metrics/Notifications/watched-servers --interval 30
+	QUORUM_MEASURE_NOTIFICATIONS=1 $(RUN_TESTS) aNotificationArrivesWithin90Seconds
+
+# A quarter of an hour, because the rules and the routes keep their real times.
+## fails a rack, all targets and the quorum (root)
+test-outage: servers
+	@$(call require,$(TEST_PACKAGES))
+	@$(if $(BINARY),,$(call build,--product quorum-exporter $(QUICK)))
+	python3 -B Tests/Metrics/DashboardTests/outage.py $(or $(BINARY),$(DEBUG)/quorum-exporter)
+
+## tests missing, refused and revoked OAuth2 tokens
+test-tokens: $(PYTHON_READY)
+	@$(if $(BINARY),,$(call build,--product quorum-exporter $(QUICK)))
+	$(PYTHON) -B -m pytest -q --numprocesses=4 --binary=$(or $(BINARY),$(DEBUG)/quorum-exporter) Tests/Probing/Acceptance/check_tokens.py
