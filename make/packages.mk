@@ -1,6 +1,6 @@
 # The release program and its packages.
 
-.PHONY: build package container
+.PHONY: build package container image release-files publish lint-workflows
 
 # Links the program with these options of link-flags.
 LINK_RELEASE = flags=$$(packaging/link-flags .build-release $(1)) && \
@@ -32,3 +32,30 @@ container: $(if $(BINARY),,build)
 	@$(call require,ca-certificates tzdata $(BUILD_PACKAGES) $(LICENSE_PACKAGES))
 	packaging/container $(PROGRAM) .build-package/container
 	@echo "Now: docker build --tag quorum-exporter --file .build-package/container/Containerfile .build-package/container"
+
+## builds the container image as a file for `docker load`, without a container engine
+image: container
+	@$(call require,buildah)
+	packaging/image .build-package
+
+TAG ?=
+
+## builds this architecture's package, archive and image for TAG=vVERSION, in .build-files
+release-files: package
+	packaging/tests/symbols $(PROGRAM)
+	$(MAKE) image BINARY=$(PROGRAM)
+	rm -rf .build-files
+	packaging/release collect "$(TAG)" .build-package .build-files
+
+## makes a GitHub release for TAG=vVERSION of both architectures' files in .build-files
+publish:
+	@$(call require,gh ca-certificates)
+	packaging/release publish "$(TAG)" .build-files
+
+## checks the GitHub workflows with actionlint
+lint-workflows: .build-actionlint/bin/actionlint
+	@$(call require,shellcheck)
+	$< .github/workflows/*.yml
+
+.build-actionlint/bin/actionlint:
+	micromamba create --yes --quiet --prefix $(abspath .build-actionlint) --channel conda-forge actionlint=1.7

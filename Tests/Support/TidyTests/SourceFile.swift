@@ -14,7 +14,8 @@ extension Repository {
     static func otherFiles() throws -> [SourceFile] {
         let top = try FileManager.default.contentsOfDirectory(atPath: root.path)
             .filter { $0.hasSuffix(".md") || $0.hasSuffix(".yml") || $0 == "Makefile" }
-        let below = ["rules", "grafana", "packaging", "make", ".ci"].flatMap { paths(below: $0) } + paths(below: "docs", ending: ".md")
+        let folders: [String] = ["rules", "grafana", "packaging", "make", ".ci", ".github"]
+        let below = folders.flatMap { paths(below: $0) } + paths(below: "docs", ending: ".md")
         return try (top + below).filter { !$0.hasSuffix(".pyc") }.sorted().map { SourceFile(path: $0, text: try text($0)) }
     }
 }
