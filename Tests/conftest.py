@@ -49,6 +49,4 @@ def start_cluster(cleanup, tmp_path, binary):
 @pytest.fixture(scope="module")
 def network(stack, tmp_path_factory):
     """Moves the remaining tests of the file into a network namespace."""
-    if os.geteuid() != 0:
-        pytest.skip("a network namespace needs root")
     return Network(stack, tmp_path_factory.mktemp("network"))

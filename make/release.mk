@@ -2,10 +2,13 @@
 
 .PHONY: check-release former-source test-upgrade former-package test-package test-openssl test-deploy
 
+# These would prove nothing if they skipped what root may not do.
+check-release test-package test-deploy test-findings test-arm64: QUORUM_STRICT := 1
+
 # Each runs even if an earlier one has failed.
 ## runs what must pass before a release (root)
 check-release:
-	$(MAKE) --keep-going test-plain simulate test-upgrade test-package test-openssl test-deploy
+	$(MAKE) --keep-going lint-workflows test-plain simulate test-upgrade test-package test-openssl test-deploy
 
 # The last commit that users may run. Before you change a format, name the commit before your change.
 FORMER ?= 93d83ac

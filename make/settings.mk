@@ -3,7 +3,7 @@
 # What the build needs, and what the tests need beside it: Debian's packages.
 BUILD_PACKAGES := git zlib1g-dev libcrypt-dev libsqlite3-dev libc-ares-dev libre2-dev libssl-dev libnghttp2-dev libyaml-dev libboost-dev
 LICENSE_PACKAGES := libicu-dev libuuid1
-TEST_PACKAGES  := $(BUILD_PACKAGES) curl openssl iproute2 nftables python3 e2fsprogs mount chromium tzdata
+TEST_PACKAGES  := $(BUILD_PACKAGES) curl openssl iproute2 nftables python3 e2fsprogs mount procps tzdata
 TEST_PACKAGES  += dnsmasq-base tinyproxy-bin microsocks strace util-linux ca-certificates
 TEST_PACKAGES  += protobuf-compiler libfaketime zsh fish
 
@@ -11,7 +11,8 @@ TEST_PACKAGES  += protobuf-compiler libfaketime zsh fish
 LEAN_SWIFTC := -use-ld=lld -no-emit-module-separately-wmo -Xfrontend -sil-verify-none -Xfrontend -disable-llvm-verify
 
 # The fastest build of the program. SwiftPM's release mode compiles whole modules, with no index and nothing for tests. -Onone overrides -O.
-FASTEST := -c release --scratch-path .build-demo -debug-info-format none $(addprefix -Xswiftc ,-Onone $(LEAN_SWIFTC))
+UNOPTIMISED := -c release -debug-info-format none $(addprefix -Xswiftc ,-Onone $(LEAN_SWIFTC))
+FASTEST := --scratch-path .build-demo $(UNOPTIMISED)
 FASTEST_PROGRAM := .build-demo/release/quorum-exporter
 
 # A debug build for less CPU time: whole modules, no debug information, and no index of C or system modules. SwiftPM needs the index of
@@ -33,12 +34,16 @@ WARNINGS := $(if $(CI),-warnings-as-errors)
 # A test whose outside program is missing fails, where plain `swift test` skips it.
 export QUORUM_REQUIRE_PROGRAMS := 1
 
+# With 1, a test also fails when the browser is missing, or when root may not make namespaces, mount or trace. Otherwise it is skipped.
+export QUORUM_STRICT ?= $(if $(CI),1)
+
 # An optimised build without debug information. The second line lets the linker drop unused public functions.
 RELEASE := -c release --scratch-path .build-release --static-swift-stdlib -debug-info-format none -Xswiftc -use-ld=lld
 RELEASE += -Xswiftc -Xfrontend -Xswiftc -internalize-at-link
 BUILD_RELEASE = swift build $(RELEASE)
 
 # Python 3.11 or later with the packages of requirements.txt. A target that uses it depends on PYTHON_READY.
+PYTHON3 ?= python3
 PYTHON := .build-python/bin/python
 PYTHON_READY := .build-python/requirements.txt
 export PYTHONPATH := $(abspath Tests/Support/Python)

@@ -35,7 +35,7 @@ test-conditions: $(BLACKBOX_WITH_CEL) $(PYTHON_READY)
 
 ## tests with Debian 13's libraries
 test-c-ares: servers test-bundle $(PYTHON_READY)
-	@$(call require,$(TEST_PACKAGES) patchelf)
+	@$(call require,$(TEST_PACKAGES) chromium patchelf debian-archive-keyring)
 	Tests/Support/test-newer-libraries.sh .build-c-ares $(BUNDLE) $(DEBUG)/quorum-exporter $(PYTHON)
 
 # Half an hour: from a death to the notification, with rules and routes as they are. First the cluster posts, to Debian's Alertmanager and
@@ -52,7 +52,7 @@ test-notifications: servers test-bundle .build-prometheus3/usr/bin/promtool $(PY
 # A quarter of an hour, because the rules and the routes keep their real times.
 ## fails a rack, all targets and the quorum (root)
 test-outage: servers
-	@$(call require,$(TEST_PACKAGES))
+	@$(call require,$(TEST_PACKAGES) chromium)
 	@$(if $(BINARY),,$(call build,--product quorum-exporter $(QUICK)))
 	python3 -B Tests/Metrics/DashboardTests/outage.py $(or $(BINARY),$(DEBUG)/quorum-exporter)
 

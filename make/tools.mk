@@ -6,8 +6,13 @@
 servers:
 	@Tests/Support/unpack-servers.sh .build-servers
 
+# Ubuntu's Chromium is a snap, which cannot use the tests' temporary directories.
+INSTALL_BROWSER = ! grep -qsw ubuntu /etc/os-release && ($(call require,chromium))
+
 test-tools: servers
 	@$(call require,$(TEST_PACKAGES))
+	@[ -x /usr/bin/chromium ] || { $(INSTALL_BROWSER); } || \
+		{ echo "/usr/bin/chromium is missing, so the tests of the status page cannot run." >&2; [ "$$QUORUM_STRICT" != 1 ]; }
 
 test-bundle:
 	@$(call require,$(BUILD_PACKAGES))
@@ -15,7 +20,8 @@ test-bundle:
 
 $(PYTHON_READY): requirements.txt
 	@$(call require,python3 python3-venv)
-	python3 -m venv --clear $(@D)
+	@$(PYTHON3) -c 'import sys; sys.exit(sys.version_info < (3, 11) and "The tests need Python 3.11 or later. Name one in PYTHON3.")'
+	$(PYTHON3) -m venv --clear $(@D)
 	$(PYTHON) -m pip install --quiet --disable-pip-version-check --requirement $<
 	cp $< $@
 

@@ -1,15 +1,10 @@
 """Pages leave although the name server has died, or the leader has lost its way to Alertmanager."""
 
 import http.server
-import os
-
-import pytest
 
 from alertmanagers import HURRIED, Webhook
 from broken_paths import leader_is_cut_off, name_server_dies
 from programs import HOST, eventually, serve
-
-pytestmark = pytest.mark.skipif(os.geteuid() != 0, reason="a network namespace needs root")
 
 
 def test_pages_and_imports_use_the_last_good_address(cleanup, tmp_path, binary):

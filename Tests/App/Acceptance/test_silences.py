@@ -1,5 +1,6 @@
 """Silences in real Alertmanagers, of which two are peers, and the page of a bad night. The tests share one outage."""
 
+import functools
 import http.server
 import json
 import re
@@ -40,8 +41,18 @@ class Night:
             f"--web.public-listen-address={HOST}:0", *(f"--alert.alertmanager={one.url}" for one in self.alertmanagers))
         self.cluster.wait_for(dict.fromkeys(self.targets, "up"))
         eventually(self.are_peers)
-        self.browser, self.url = Browser(stack, directory), f"http://{self.cluster.web['a']}/"
+        self.stack, self.url = stack, f"http://{self.cluster.web['a']}/"
         self.kill(*RACK, "api")
+
+    @functools.cached_property
+    def browser(self) -> Browser:
+        """Started at its first use, so that the other tests need none."""
+        browser = Browser(self.stack, self.directory)
+
+        @self.stack.callback
+        def expect_no_errors() -> None:
+            assert browser.errors == []
+        return browser
 
     def write_list(self):
         (self.directory / "targets.json").write_text(json.dumps([
@@ -135,15 +146,11 @@ def nights(stack, tmp_path_factory, binary):
     """Gives the shared night without silences. A new one begins when a test needs the machine that another has killed."""
     running, night = stack.enter_context(ExitStack()), None
 
-    def expect_no_errors(browser):
-        assert browser.errors == []
-
     def get(needs_all_machines):
         nonlocal night
         if night is None or (needs_all_machines and night.dead_alertmanager):
             running.close()
             night = Night(running, tmp_path_factory.mktemp("night"), binary)
-            running.callback(expect_no_errors, night.browser)
         night.expire_silences()
         if not night.dead_alertmanager:
             eventually(night.has_only_its_outage)

@@ -9,6 +9,7 @@ import textwrap
 from datetime import UTC, datetime
 
 import pytest
+from abilities import need_mounts
 from programs import ROOT, eventually, free_addresses
 
 
@@ -20,8 +21,7 @@ def check_config(binary, directory, files, *flags):
 
 
 def test_check_config_without_options_checks_the_installed_service(binary, tmp_path):
-    if os.geteuid() != 0:
-        pytest.skip("a mount namespace needs root")
+    need_mounts()
     etc = tmp_path / "etc"
     for directory in ["etc/systemd/system", "etc/default", "etc/quorum-exporter", "lib"]:
         (tmp_path / directory).mkdir(parents=True)

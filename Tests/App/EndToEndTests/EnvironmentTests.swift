@@ -27,7 +27,7 @@ extension EndToEnd {
         }
 
         /// In a plain chroot, for example.
-        @Test(.enabled(if: getuid() == 0, "only the superuser can take /proc away"))
+        @Test(.enabled(if: Privileges.mayMount, "needs root that may mount"))
         func withoutProcTheArgumentsCountAndANodeSaysWhatIsMissing() async throws {
             try await withCluster(of: 1) { cluster in
                 let node = cluster.nodes[0]

@@ -6,7 +6,7 @@ import Testing
 extension EndToEnd {
     /// A node serves its view whatever becomes of its log.
     @Suite struct Log {
-        @Test(.enabled(if: getuid() == 0, "only the superuser can mount a small disk"))
+        @Test(.enabled(if: Privileges.mayMount, "needs root that may mount"))
         func aFullDiskCostsLinesAndNothingElse() async throws {
             try await withCluster(of: 1, spares: 1) { cluster in
                 let node = cluster.nodes[0]

@@ -5,7 +5,7 @@ import Testing
 
 extension EndToEnd {
     /// Disks on which every write hangs: their machines are well, and their processes answer.
-    @Suite(.enabled(if: FreezableDisk.isPossible, "needs loop devices")) struct MembersWithSickDisks {
+    @Suite(.enabled(if: FreezableDisk.isPossible, "needs root that may mount loop devices")) struct MembersWithSickDisks {
         private let names = ["a", "b", "c"]
 
         /// Three nodes that agree, each on a disk of its own, watched while the body runs.

@@ -13,8 +13,6 @@ from sites import Sites
 from slow_disks import slow_down
 from test_sites import drop
 
-needs_root = pytest.mark.skipif(os.geteuid() != 0, reason="namespaces and strace need root")
-
 
 @pytest.fixture
 def start_led_by_a(start_cluster):
@@ -70,7 +68,6 @@ def installer(cluster, name, commands):
     return subprocess.run(["sh", "-c", script], cwd=tools, text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=150).stdout
 
 
-@needs_root
 @pytest.mark.parametrize("former", ["", "ac"])
 def test_only_the_ends_of_a_broken_link_can_go(start_led_by_a, cleanup, tmp_path, former):
     sites = Sites(cleanup, tmp_path, "abc")
@@ -113,7 +110,6 @@ def test_replace_removes_only_a_voter_that_has_failed(start_led_by_a, former, su
     assert roles(cluster) == dict.fromkeys(["a", "b", successor], "voter")
 
 
-@needs_root
 @pytest.mark.parametrize("former", ["", "a"])
 def test_a_member_whose_disk_hangs_can_stop_and_gets_no_vote(start_led_by_a, former):
     cluster = start_led_by_a(former)

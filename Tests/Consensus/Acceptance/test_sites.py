@@ -3,15 +3,12 @@
 import http.server
 import itertools
 import json
-import os
 import subprocess
 import time
 
 import pytest
 from programs import eventually, serve
 from sites import Sites
-
-pytestmark = pytest.mark.skipif(os.geteuid() != 0, reason="a network namespace needs root")
 
 
 def drop(host, condition):

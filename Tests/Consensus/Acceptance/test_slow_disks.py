@@ -1,14 +1,11 @@
 """Real nodes whose writes take longer than an election timeout."""
 
 import json
-import os
 import socket
 
-import pytest
 from programs import HOST, eventually
 from slow_disks import slow_down
 
-pytestmark = pytest.mark.skipif(os.geteuid() != 0, reason="attaching strace needs root")
 # Four syncs make a write. The long timeout keeps a busy machine from causing an election of its own.
 FLAGS, DELAY = ["--raft.election-timeout=2s", "--health.down-after=6s", "--watch.interval=1s", "--watch.file=targets.json"], 600
 

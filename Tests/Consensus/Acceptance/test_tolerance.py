@@ -1,12 +1,10 @@
 """The failure tolerance and the lag of real nodes, while a follower's disk hangs or its process is frozen."""
 
 import json
-import os
 import signal
 import socket
 from contextlib import ExitStack
 
-import pytest
 from programs import HOST, eventually
 from slow_disks import slow_down
 
@@ -23,7 +21,6 @@ def expect_tolerance(cluster, count):
     assert [json.loads(cluster.get("/api/v1/status", name)).get("tolerance", {}).get("quorum") for name in "abc"] == [count] * 3
 
 
-@pytest.mark.skipif(os.geteuid() != 0, reason="attaching strace needs root")
 def test_a_hanging_disk_costs_the_tolerance_and_protects_the_other_follower(start_cluster):
     cluster, leader, stuck, other = start_with_roles(start_cluster, "--raft.election-timeout=2s", "--health.down-after=6s")
     with ExitStack() as hanging:

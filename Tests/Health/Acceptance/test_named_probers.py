@@ -1,13 +1,10 @@
 """Targets with the label quorum_probers: at three sites with private networks, and spread by Prometheus."""
 
 import json
-import os
 import re
 import subprocess
 import sys
 import textwrap
-
-import pytest
 
 from alertmanagers import Alertmanager, Target, Webhook
 from network import Host, Network, ip
@@ -56,7 +53,6 @@ class Sites:
         return " ".join(f"{one['title']} {one.get('detail', '')}" for one in [headline, *headline.get("others", [])])
 
 
-@pytest.mark.skipif(os.geteuid() != 0, reason="a network namespace needs root")
 def test_a_private_target_pages_once_and_a_dead_site_makes_only_its_own_unknown(cleanup, tmp_path, binary):
     sites = Sites(cleanup, tmp_path, binary)
     cluster, webhook, states = sites.cluster, sites.webhook, dict.fromkeys(sites.addresses, "up")

@@ -25,12 +25,16 @@ public enum Programs {
 
 extension Trait where Self == ConditionTrait {
     /// Skips a test when one of the programs is missing. With `QUORUM_REQUIRE_PROGRAMS=1`, which `make test` sets, it fails instead.
+    ///
+    /// The browser is required only with `QUORUM_STRICT=1` too, because Ubuntu has no package of it.
     public static func needs(_ programs: String..., sourceLocation: SourceLocation = #_sourceLocation) -> ConditionTrait {
         let missing = programs.filter { Programs.path(of: $0) == nil }
         let reason = "not installed: " + missing.joined(separator: ", ")
         return .enabled(Comment(rawValue: reason), sourceLocation: sourceLocation) {
-            let isRequired = ProcessInfo.processInfo.environment["QUORUM_REQUIRE_PROGRAMS"] == "1"
-            if isRequired, !missing.isEmpty { throw Programs.Missing(description: reason) }
+            let environment: [String: String] = ProcessInfo.processInfo.environment
+            let isRequired: Bool = environment["QUORUM_REQUIRE_PROGRAMS"] == "1"
+            let isExcused: Bool = missing == ["/usr/bin/chromium"] && environment["QUORUM_STRICT"] != "1"
+            if isRequired, !isExcused, !missing.isEmpty { throw Programs.Missing(description: reason) }
             return missing.isEmpty
         }
     }

@@ -8,6 +8,7 @@ import signal
 import subprocess
 from pathlib import Path
 
+from abilities import BROWSER, need_browser
 from programs import eventually
 
 KEYS = {"Tab": 9, "Enter": 13, "End": 35, "Home": 36, "ArrowLeft": 37, "ArrowUp": 38, "ArrowRight": 39, "ArrowDown": 40}
@@ -18,12 +19,13 @@ class Browser:
     """`errors` collects uncaught exceptions and violations of the security policy."""
 
     def __init__(self, stack, directory):
+        need_browser()
         # Chromium has no sandbox as root. It resolves no name, so it reaches only loopback.
         flags = ["--headless=new", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage", "--no-proxy-server", "--hide-scrollbars",
                  "--disable-background-networking", "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.*", "--remote-debugging-pipe",
                  f"--user-data-dir={directory}/browser", "about:blank"]
         self.process = stack.enter_context(subprocess.Popen(
-            ["sh", "-c", 'exec chromium "$@" 3<&0 4>&1 </dev/null >browser.log 2>&1', "sh", *flags], cwd=directory, bufsize=0,
+            ["sh", "-c", 'exec "$0" "$@" 3<&0 4>&1 </dev/null >browser.log 2>&1', BROWSER, *flags], cwd=directory, bufsize=0,
             stdin=subprocess.PIPE, stdout=subprocess.PIPE, env=os.environ | {"TZ": "UTC"}, process_group=0))
         stack.callback(os.killpg, self.process.pid, signal.SIGKILL)
         self.errors, self._input, self._number, self._session = [], b"", 0, {}

@@ -6,6 +6,8 @@ import subprocess
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
+from abilities import need_networks
+
 CLONE_NEWNET = 0x40000000
 
 
@@ -20,6 +22,7 @@ def ip(*commands, launcher=()):
 
 def enter_namespace(stack):
     """Moves this thread, and the threads and processes that it starts, into a new namespace until `stack` closes."""
+    need_networks()
     former = stack.enter_context(open("/proc/thread-self/ns/net"))
     call("unshare", CLONE_NEWNET)
     stack.callback(call, "setns", former.fileno(), CLONE_NEWNET)

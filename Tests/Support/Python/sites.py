@@ -16,6 +16,7 @@ import struct
 import time
 from pathlib import Path
 
+from abilities import need_tunnels
 from network import Host, Network
 
 TUNSETIFF, IFF_TUN_WITHOUT_HEADER = 0x400454CA, 0x1001
@@ -93,6 +94,7 @@ class Sites:
     """One `Host` for each letter of `names`."""
 
     def __init__(self, stack, directory, names, **links):
+        need_tunnels()
         self.stack, self.hosts, self.links = stack, {}, PROCESSES.RawValue(Links)
         self.change(**links)
         network, devices = Network(stack, directory), {}

@@ -2,11 +2,13 @@
 
 import subprocess
 
+from abilities import need_tracing
 from programs import eventually
 
 
 def slow_down(stack, processes, milliseconds):
     """Until `stack` closes."""
+    need_tracing()
     for process in processes:
         syncs = "fsync,fdatasync"
         tracer = stack.enter_context(subprocess.Popen(
