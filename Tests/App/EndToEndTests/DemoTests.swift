@@ -53,34 +53,49 @@ extension EndToEnd {
 
 /// All that the demo can do, without a terminal. It only waits, beside the other tests.
 @Suite(.ownThreads) struct WholeDemoTests {
-    @Test(.needs("prometheus")) func withoutATerminalItEndsByItselfAndTellsWhatHappened() async throws {
+    @Test(.needs("prometheus")) func withoutATerminalItTellsWhatHappened() async throws {
         let folder = try TemporaryFolder.make()
         defer { try? FileManager.default.removeItem(atPath: folder) }
         let port = try FreePorts.take(1)[0]
-        let words = [
-            "demo", "--base-port=\(try await demoPort())", "--duration=25", "--chaos", "--prometheus", "--prometheus-port=\(port)",
-        ]
-        let demo = try NodeProcess(
-            executable: try Binary.locate(), arguments: words, environment: ["TMPDIR": folder], logPath: folder + "/log")
+        // The test stops the demo when it has seen enough. The duration only ends one that is left behind.
+        let demo = try await start(["--duration=600", "--chaos", "--prometheus", "--prometheus-port=\(port)"], in: folder)
         defer { demo.killAndWait() }
         try await eventually("three targets in Prometheus", within: .hangLimit, every: .milliseconds(300)) {
             // Chaos may have ended one of them again.
-            let page = "/api/v1/query?query=count(max_over_time(up%5B1m%5D)==1)"
+            let page = "/api/v1/query?query=count(max_over_time(up%5B10m%5D)==1)"
             let answer = try? await offload { try HTTPClient.request(port: port, path: page, timeout: .hangLimit) }
             return answer?.text.contains(#","3"]"#) == true ? () : nil
         }
-        #expect(try await demo.waitForEnd(within: .seconds(50)) == .exited(0), "\(demo.log)")
-        for line in ["all three agree; the leader's page is http://127.0.0.1:", "s: chaos: ", "http://127.0.0.1:\(port)/,"] {
-            #expect(demo.log.contains(line), "\(demo.log)")
+        try await eventually("an act of chaos, and the exit of each victim", within: .hangLimit, every: .milliseconds(300)) {
+            WholeDemoTests.tellsOfChaos(demo.log) ? () : nil
         }
+        demo.signal(SIGTERM)
+        #expect(try await demo.waitForEnd(within: .hangLimit) == .exited(0), "\(demo.log)")
         let story = demo.log
-        #expect(story.contains(#/Scrape all three.*:( http://127.0.0.1:\d+/metrics){3}/#), "\(story)")
-        for (act, end) in [(/s: chaos: stops (\w) in/, "stopped"), (/s: chaos: kills (\w)/, "killed")] {
-            for match in story.matches(of: act) {
-                #expect(story[match.range.upperBound...].contains("s: \(match.output.1) \(end)"), "\(story)")
-            }
+        for line in ["all three agree; the leader's page is http://127.0.0.1:", "http://127.0.0.1:\(port)/,"] {
+            #expect(story.contains(line), "\(story)")
         }
+        #expect(story.contains(#/Scrape all three.*:( http://127.0.0.1:\d+/metrics){3}/#), "\(story)")
         #expect(try FileManager.default.contentsOfDirectory(atPath: folder) == ["log"])
+    }
+
+    /// A demo whose nodes have not agreed in time fails. On a busy machine that is right, so the test then allows more time.
+    @Test func itEndsByItselfAndSucceedsIfTheNodesHaveAgreed() async throws {
+        let durations: [Int] = [5, 20, 80]
+        for seconds in durations {
+            let folder = try TemporaryFolder.make()
+            defer { try? FileManager.default.removeItem(atPath: folder) }
+            let demo = try await start(["--duration=\(seconds)"], in: folder)
+            defer { demo.killAndWait() }
+            let limit: Duration = Duration.hangLimit + Duration.seconds(seconds)
+            let ending: NodeProcess.Ending = try await demo.waitForEnd(within: limit)
+            let hasSucceeded: Bool = ending == .exited(0)
+            let hasAgreed: Bool = demo.log.contains("all three agree")
+            #expect(hasSucceeded == hasAgreed, "\(demo.log)")
+            #expect(try FileManager.default.contentsOfDirectory(atPath: folder) == ["log"])
+            if hasAgreed { return }
+        }
+        Issue.record("the nodes never agreed")
     }
 
     /// With the bundled rules and the bundled example for Alertmanager, at their own pace.
@@ -95,6 +110,22 @@ extension EndToEnd {
             try terminal.type("\u{3}")
             #expect(try await terminal.process.waitForEnd(within: .hangLimit) == .exited(0))
         }
+    }
+
+    private func start(_ flags: [String], in folder: String) async throws -> NodeProcess {
+        let port: UInt16 = try await demoPort()
+        let words: [String] = ["demo", "--base-port=\(port)"] + flags
+        return try NodeProcess(executable: try Binary.locate(), arguments: words, environment: ["TMPDIR": folder], logPath: folder + "/log")
+    }
+
+    /// Whether chaos has struck, and each node that it has stopped or killed is reported so.
+    private static func tellsOfChaos(_ story: String) -> Bool {
+        for (act, end) in [(/s: chaos: stops (\w) in/, "stopped"), (/s: chaos: kills (\w)/, "killed")] {
+            for match in story.matches(of: act) {
+                guard story[match.range.upperBound...].contains("s: \(match.output.1) \(end)") else { return false }
+            }
+        }
+        return story.contains("s: chaos: ")
     }
 }
 
