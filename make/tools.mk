@@ -7,7 +7,7 @@ servers:
 	@Tests/Support/unpack-servers.sh .build-servers
 
 # Ubuntu's Chromium is a snap, which cannot use the tests' temporary directories.
-INSTALL_BROWSER = ! grep -qsw ubuntu /etc/os-release && ($(call require,chromium))
+INSTALL_BROWSER = ! grep -qsw ubuntu /etc/os-release && ($(call require,chromium)) && [ -x /usr/bin/chromium ]
 
 test-tools: servers
 	@$(call require,$(TEST_PACKAGES))
