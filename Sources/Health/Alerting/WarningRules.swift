@@ -97,8 +97,10 @@ struct WarningRules: Sendable {
 
     private func unwatched(besides losses: [ProberLoss], at moment: Moment) -> Result? {
         let roster: Roster = moment.view.roster
-        guard !roster.rows.isEmpty, roster.isBlind ? moment.overview.isBlind(besides: losses) : lacksMostData(besides: losses, at: moment)
-        else { return nil }
+        let lacksMostData: Bool = moment.view.lacksMostData(
+            moment.overview, besides: losses, isDown: moment.isDown,
+            isProbed: { moment.probes(roster.rows[$0].id, roster.targets[$0]) != nil })
+        guard lacksMostData else { return nil }
         var finding: Finding = finding(.serversUnwatched, "", at: moment)
         // So that leader changes do not put the page off. Where all targets name probers, a loss may have explained that time.
         if roster.isBlind, roster.proberGroups.contains(where: { $0.names == nil }),
@@ -108,19 +110,6 @@ struct WarningRules: Sendable {
         }
         let alert: Alert = sender.serversUnwatched(moment.view).identified(by: since(finding, at: moment))
         return (finding, isDue(finding, after: unwatchedWait, at: moment) ? alert : nil)
-    }
-
-    /// Targets that alert as down do not count, nor do those that have lost their probers, or wait for their first probe or a token.
-    private func lacksMostData(besides losses: [ProberLoss], at moment: Moment) -> Bool {
-        let (overview, roster): (RosterOverview, Roster) = (moment.overview, moment.view.roster)
-        let half: Int = (roster.rows.count - overview.count(.maintenance)) / 2
-        guard overview.count(.unknown) > half else { return false }
-        let explained: [Int] = losses.flatMap(\.positions).sorted()
-        let unknown: [Int] = roster.rows.indices.filter {
-            overview.states[$0] == .unknown && !moment.isDown($0) && explained.position(of: $0) == nil
-        }
-        return unknown.count { roster.rows[$0].hasNoData || moment.probes(roster.rows[$0].id, roster.targets[$0]) != nil } > half
-            + moment.view.targetsWithoutToken
     }
 
     private func targets(_ titles: [String], at moment: Moment) -> [Result] {
@@ -150,13 +139,6 @@ struct WarningRules: Sendable {
             raisedAt: WallTime(milliseconds: moment.wall.milliseconds &- age), now: moment.wall, probes: moment.probes(id, target),
             losses: name == .serverPartial ? moment.losses(of: id) : [])
         return (finding, sender.warning(name, target, title, facts, continuing: held))
-    }
-}
-
-extension RosterOverview {
-    /// Whether the cluster is blind, and lost probers do not explain that for every target.
-    func isBlind(besides losses: [ProberLoss]) -> Bool {
-        roster.isBlind && (losses.isEmpty || losses.reduce(0) { $0 + $1.positions.count } < count(.unknown))
     }
 }
 

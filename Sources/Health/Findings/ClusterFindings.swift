@@ -46,7 +46,7 @@ extension ClusterHealthView {
     }
 
     /// How many targets are unknown for want of a token. They page by themselves if that lasts.
-    public var targetsWithoutToken: Int {
+    var targetsWithoutToken: Int {
         rows.flatMap { reported(by: $0, $1) }
             .filter { $0.kind == .targetsUnknown && $0.subject == UnknownCause.token.rawValue && !$0.isOutdated }.map(\.count).max() ?? 0
     }
@@ -103,19 +103,28 @@ extension ClusterHealthView {
         return switch finding.kind {
         // It would arrive only once it is over.
         case .alertmanagerFailing: !rows.values.contains { $0.isUp == true && $0.sample?.reachesAlertmanager == true }
+        // The Alertmanager of a machine in maintenance is expected to be gone.
         case .alertmanagerPeers: lacksAVoter
         case .targetsUnknown:
-            lacksMostData || finding.subject == UnknownCause.token.rawValue || finding.subject == UnknownCause.votes.rawValue && lacksAVoter
-        case .resolverFailing, .proberNotReady: lacksMostData
-        case .proberUnknown: proberLosses.contains { $0.probers.split(separator: ",").contains { finding.names.contains(String($0)) } }
+            isUnwatched || finding.subject == UnknownCause.token.rawValue
+                || finding.subject == UnknownCause.votes.rawValue && alertsAboutAVoter
+        case .resolverFailing: isUnwatched
+        case .proberNotReady: isUnwatched || proberLosses.contains { !$0.isPlanned && $0.involves(anyOf: [finding.subject]) }
+        case .proberUnknown: proberLosses.contains { $0.involves(anyOf: finding.names) }
         default: false
         }
     }
 
-    /// Whether `QuorumServersUnwatched` or `QuorumProbersMissing` is due for most targets.
-    private var lacksMostData: Bool {
-        guard let overview = clusterTime.map({ RosterOverview(roster, at: $0) }) else { return false }
-        return overview.count(.unknown) > (roster.rows.count - overview.count(.maintenance)) / 2
+    /// Whether `QuorumNodeDown` is due for a voter. A voter in maintenance has no alert.
+    private var alertsAboutAVoter: Bool { rows.values.contains { $0.role == .voter && $0.state == .down } }
+
+    /// Whether `QuorumServersUnwatched` is due, whichever voter leads. Every leader probes a target without named probers within its
+    /// interval, so a finding waits no longer than that for an alert that does not come.
+    private var isUnwatched: Bool {
+        guard let time = clusterTime else { return false }
+        return lacksMostData(
+            RosterOverview(roster, at: time), besides: proberLosses, isDown: { roster.rows[$0].isUp == false },
+            isProbed: { roster.proberNames(at: $0) == nil })
     }
 
     /// The member on whose machine the subject is, or empty.
@@ -132,6 +141,10 @@ extension ClusterHealthView {
         if cause.row.scope == finding.row.scope { return cause.subject == finding.subject }
         return cause.row.scope != .link || finding.member.isEmpty || cause.names.contains(finding.member)
     }
+}
+
+extension ProberLoss {
+    fileprivate func involves(anyOf names: [String]) -> Bool { probers.split(separator: ",").contains { names.contains(String($0)) } }
 }
 
 extension Finding {

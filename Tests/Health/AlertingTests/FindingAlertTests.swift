@@ -8,6 +8,7 @@ import Testing
     private struct Cluster {
         var rows: [String: MemberRow] = [:]
         var lost: [(String, String)] = []
+        var roster = Roster()
         var seconds: UInt64 = 0
         var rules = Cluster.newRules
         /// Such as `+QuorumWatchListRefused b`, for each alert that has begun or ended.
@@ -34,6 +35,26 @@ import Testing
             rows[name]?.state = .down
             rows[name]?.isUp = false
             rows[name]?.since = now
+        }
+
+        /// Targets with their label `quorum_probers`, which is empty for all voters.
+        mutating func watch(unknown: [String], up: Int) throws {
+            let probers: [String] = unknown + Array(repeating: "", count: up)
+            let start = ClusterTime(milliseconds: 0)
+            let targetRows: [TargetRow] = probers.indices.map { (position: Int) -> TargetRow in
+                TargetRow(
+                    id: TargetID(UInt32(position + 1)), isUp: position < unknown.count ? nil : true, problem: nil, since: start,
+                    sinceWall: WallTime(milliseconds: 1), timesUp: 0, timesDown: 0, changeWeight: 0, changedAt: start)
+            }
+            let targets: [Target] = probers.indices.map { (position: Int) -> Target in
+                var target = Target(name: "t\(position)", address: "t\(position):1")
+                if !probers[position].isEmpty { target.labels = [Target.Label(name: Target.probersLabel, value: probers[position])] }
+                return target
+            }
+            let stored: Roster? = Roster(
+                rows: targetRows, targets: targets, lastID: TargetID(UInt32(targets.count)), list: nil, files: NodeMap(), maintained: [],
+                isBlind: false, events: [], revision: 0, chain: 0, requiredLevel: FeatureLevel.probers)
+            roster = try #require(stored)
         }
 
         mutating func report(_ findings: Finding..., by name: String, isStarting: Bool = false) {
@@ -63,8 +84,11 @@ import Testing
                 let view = ClusterHealthView(
                     membership: Membership(clusterID: ClusterID(high: 1, low: 1), members: members), rows: all,
                     clusterTime: ClusterTime(milliseconds: seconds * 1_000), wallTime: WallTime(milliseconds: 1), transitions: [],
-                    links: links)
-                rules.evaluate(view, titles: [])
+                    links: links, roster: roster)
+                rules.evaluate(view, titles: roster.targets.map(\.name)) { _, target in
+                    target.proberNames?.contains("a") == false
+                        ? nil : OwnProbes(recent: RecentProbes(), certificateExpiry: nil, thresholds: WarningThresholds())
+                }
                 let after = firing
                 messages += after.filter { !before.contains($0) }.map { "+" + $0 } + before.filter { !after.contains($0) }.map { "-" + $0 }
             }
@@ -141,6 +165,37 @@ import Testing
         cluster.report(Finding(.entryIgnored, of: "c"), Finding(.listSuperseded, of: "c"), by: "c")
         cluster.wait(400)
         #expect(cluster.messages == ["+QuorumWatchListRefused b"])
+    }
+
+    @Test func theTargetsOfAProberInMaintenanceHideNoMistypedModule() throws {
+        var cluster = Cluster()
+        cluster.kill("c")
+        cluster.rows["c"]?.state = .maintenance
+        try cluster.watch(unknown: ["c", "c", "c", "c", "c", "c", ""], up: 3)
+        cluster.report(Finding(.targetsUnknown, of: "module"), by: "b")
+        cluster.wait(400)
+        #expect(cluster.messages == ["+targets_unknown:module"])
+    }
+
+    /// The leader has no probes of targets that name other probers.
+    @Test(arguments: [("", "+QuorumServersUnwatched "), ("b,c", "+targets_unknown:module")])
+    func mostTargetsWithAMistypedModuleAreOneMessage(probers: String, message: String) throws {
+        var cluster = Cluster()
+        try cluster.watch(unknown: Array(repeating: probers, count: 6), up: 4)
+        cluster.report(Finding(.targetsUnknown, of: "module", count: 6), by: "b")
+        cluster.wait(400)
+        #expect(cluster.messages == [message])
+    }
+
+    @Test(arguments: [(false, "+QuorumNodeDown c"), (true, "+targets_unknown:votes")])
+    func onlyAVoterThatAlertsExplainsMissingVotes(isInMaintenance: Bool, message: String) throws {
+        var cluster = Cluster()
+        cluster.kill("c")
+        if isInMaintenance { cluster.rows["c"]?.state = .maintenance }
+        try cluster.watch(unknown: [""], up: 3)
+        cluster.report(Finding(.targetsUnknown, of: "votes"), by: "b")
+        cluster.wait(400)
+        #expect(cluster.messages == [message])
     }
 
     @Test func shortProblemsNeitherAddUpToAHoldNorHideALastingOne() {
