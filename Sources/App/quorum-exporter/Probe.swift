@@ -81,7 +81,8 @@ struct Probe: AsyncParsableCommand {
             StandardError.write("Running the built-in probe \(builtIn). For a node's module \(module.quoted), \(remedy).")
         }
         var checked: TargetModules = TargetModules(modules)
-        for cause in checked.ignoredChecks(of: target) + target.labels.compactMap(SettingLabel.complaint) {
+        let remarks: [String] = target.labels.compactMap { SettingLabel.complaint(about: $0) ?? SettingLabel.advice(about: $0) }
+        for cause in checked.ignoredChecks(of: target) + remarks {
             StandardError.write("warning: " + cause)
         }
         var settings: ProbeSettings = ProbeSettings(userAgent: "quorum-exporter/\(BuildInfo.release)")

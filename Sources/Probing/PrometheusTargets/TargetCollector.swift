@@ -169,6 +169,7 @@ struct TargetCollector {
         for loss in fitted.losses + fitted.labels.compactMap(SettingLabel.complaint) {
             remark("in job \(active.pool.quoted), \(loss)", isLoss: true)
         }
+        for advice in fitted.labels.compactMap(SettingLabel.advice) { remark("in job \(active.pool.quoted), \(advice)") }
         return fitted.labels
     }
 

@@ -97,6 +97,7 @@ struct GroupSettings {
             let label: Target.Label = Target.Label(name: name, value: value.text)
             if let error = SettingLabel.error(in: label) { notes.refuse(value.place, error) }
             if let complaint = SettingLabel.complaint(about: label) { notes.ignore(value.place, complaint) }
+            if let advice = SettingLabel.advice(about: label) { notes.warn(value.place, advice) }
             labels.append(label)
         }
         labels.sort { $0.name < $1.name }

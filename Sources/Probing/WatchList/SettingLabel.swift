@@ -20,15 +20,16 @@ public enum SettingLabel {
             guard label.isSetting || hint != nil else { return nil }
             return "the label \(label.name.quoted) is no known setting; " + (hint ?? "known are \(names.joined(separator: ", "))")
         }
-        let isPattern: Bool = label.value.hasPrefix("pat(") || (label.value.hasPrefix("*") && label.value.hasSuffix("*"))
-        if isPattern, [.body, .forbiddenBody].contains(label.check) {
-            return "the label \(label.name) is plain text, so * is no wildcard in it"
-        }
-        if label.value.last?.isNewline == true, [.body, .forbiddenBody].contains(label.check) {
-            return
-                "the label \(label.name) ends with a line feed, so it matches only at the end of a line; write >- or |- instead of > or |"
-        }
         return allowedInstead(of: label).map { "the label \(label.name) is ignored, because it is \(label.value.quoted); allowed: \($0)" }
+    }
+
+    /// The warning about a check that works, but perhaps not as its writer expects; nil for any other label.
+    public static func advice(about label: Target.Label) -> String? {
+        guard [.body, .forbiddenBody].contains(label.check) else { return nil }
+        let isPattern: Bool = label.value.hasPrefix("pat(") || (label.value.hasPrefix("*") && label.value.hasSuffix("*"))
+        if isPattern { return "the label \(label.name) is plain text, so * is no wildcard in it" }
+        guard label.value.last?.isNewline == true else { return nil }
+        return "the label \(label.name) ends with a line feed, so it matches only at the end of a line; write >- or |- instead of > or |"
     }
 
     private static func allowedInstead(of label: Target.Label) -> String? {

@@ -135,6 +135,12 @@ import Testing
             warnings == [#"in job "web", the label "quorum_slow_abvoe" is no known setting; did you mean quorum_slow_above? (1 target)"#])
     }
 
+    @Test(arguments: [#""quorum_body":"ok\n""#, #""quorum_body_not":"*** ERROR ***""#])
+    func aCheckThatMayBeDeliberateGetsAWarningAndIsNoLoss(label: String) {
+        let found = read([entry("box/probe?target=a", labels: "," + label)])
+        #expect(found.warnings.count == 1 && found.ignored.lines == [], "\(found.warnings)")
+    }
+
     @Test func theOrderDoesNotMatter() {
         let entries = [
             entry("box/probe?target=a", job: "y"), entry("box/probe?target=a", job: "x"), entry("box/probe?target=a&module=ping"),

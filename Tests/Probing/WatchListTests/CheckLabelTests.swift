@@ -18,7 +18,7 @@ import Testing
     }
 
     @Test func checksNeedTheirLevelAndAreExportedAsTheyAre() throws {
-        let reading: Reading = try group(#"quorum_status: "200 - 299, 401", quorum_body_not: "\"é\"\n", quorum_json: "body['a'] == \"b\"""#)
+        let reading: Reading = try group(#"quorum_status: "200 - 299, 401", quorum_body_not: "\"é\n\"", quorum_json: "body['a'] == \"b\"""#)
         #expect(reading.warnings == [] && TargetList(reading.targets).requiredLevel == FeatureLevel.checks)
         #expect(try read(ListExport(reading.targets, modules: .builtIn).yaml).targets == reading.targets)
     }

@@ -23,11 +23,12 @@ struct TargetAudit {
         }
         causes += unread.flatMap { target in target.labels.compactMap(SettingLabel.complaint).map { (target.name, $0) } }
         let names: [String] = Set(causes.map(\.name)).sorted()
-        let redirects: [(name: String, text: String)] = targets.filter(checksARedirect).map { ($0.name, Self.redirectAdvice) }
+        var advice: [(name: String, text: String)] = targets.filter(checksARedirect).map { ($0.name, Self.redirectAdvice) }
+        advice += unread.flatMap { target in target.labels.compactMap(SettingLabel.advice).map { (target.name, $0) } }
         return [
             Finding(.labelIgnored, lines: Self.lines(causes), count: names.count, names: names),
             Finding(.labelIgnored, lines: PublicSelection(targets).warnings),
-            Finding(.advice, lines: thresholds.warnings(about: targets, modules) + Self.lines(redirects)),
+            Finding(.advice, lines: thresholds.warnings(about: targets, modules) + Self.lines(advice)),
         ]
     }
 
