@@ -26,16 +26,18 @@ extension NodeConfiguration {
         return try NodeConfiguration(&reader, files: files, hostName: hostName)
     }
 
-    /// Reads a node's configuration on another machine: without looking at the node's certificates and store.
+    /// Reads a node's configuration on another machine: without looking at the node's certificates, store and host name.
     ///
-    /// - Returns: nil if the store is here, because then this machine is the node.
+    /// - Returns: nil if the store is here, or may be, because then this machine is the node.
     public static func loadElsewhere(arguments: [String], environment: [String: String]) throws(ConfigurationMistakes) -> NodeConfiguration?
     {
         var all: SettingsReader = gather(arguments, environment, .system)
-        if let storage = all.value(of: OptionTable.storagePath), unsafe access(storage.value + "/quorum.sqlite", F_OK) == 0 { return nil }
+        if let storage = all.value(of: OptionTable.storagePath), !isAbsent(storage.value + "/quorum.sqlite") { return nil }
         var portable: SettingsReader = all.without(["web.config.file", "web.public-logo", "storage.", "admin.", "debug."])
         let files: ConfigurationFiles = ConfigurationFiles(read: { _ in Array("unread".utf8) }, folderProblem: { _ in nil })
-        return try NodeConfiguration(&portable, files: files, hostName: HostName.current())
+        // One file can serve all nodes, each of which finds its host name among the initial members.
+        let hostName: String = all.values(of: OptionTable.clusterInitialMembers)?.first?.value.name ?? "node"
+        return try NodeConfiguration(&portable, files: files, hostName: hostName)
     }
 
     /// The values of `--watch.file`, also when other settings have mistakes. Takes the same parameters as `load`.
@@ -61,6 +63,13 @@ extension NodeConfiguration {
     /// The keys of the options whose given values differ from those of another configuration, in the order of the help.
     public func differences(from other: NodeConfiguration) -> [String] {
         OptionTable.all.map(\.key).filter { given[$0] != other.given[$0] }
+    }
+
+    /// False for a file that this process merely cannot look at, such as one in the directory of the service's user.
+    private static func isAbsent(_ path: String) -> Bool {
+        guard unsafe access(path, F_OK) != 0 else { return false }
+        let error: Int32 = errno
+        return error == ENOENT || error == ENOTDIR
     }
 
     private static func gather(_ arguments: [String], _ environment: [String: String], _ files: ConfigurationFiles) -> SettingsReader {

@@ -31,7 +31,6 @@ def check(binary, tmp_path):
     (group("member: api") + group("member: api", "http://other.example/"), [], "entry_ignored", "targets.yml:3:13"),
     (group("quorum_jsn: body.ok"), [], "entry_ignored", "targets.yml:2:12"),
     (group("module: htp_2xx"), [], "entry_ignored", "targets.yml:2:12"),
-    ("- targets: ['http://shop.example/']\n  labels:\n    quorum_body_not: >\n      error\n", [], "entry_ignored", "targets.yml:3:5"),
     (group("quorum_status: 200", "db.example:5432"), [], "label_ignored", None),
     (group("module: privat"), ["--probe.config-file=modules.yml"], "targets_unknown", None),
     (group("module: quic"), ["--probe.config-file=modules.yml"], "targets_unknown", None),
@@ -49,6 +48,8 @@ def test_what_has_no_effect_fails_only_with_the_flag(check, targets, flags, kind
     (group("module: billing"), "ordinary label"),
     (group("module: tcp_connect", "db.example"), "has no port, so the probe is a connection to port 80"),
     (group("quorum_status: 200-399, quorum_body_not: error"), "quorum_follow_redirects"),
+    ("- targets: ['http://shop.example/']\n  labels:\n    quorum_body_not: >\n      error\n", "ends with a line feed"),
+    (group("quorum_body_not: '*** ERROR ***'"), "no wildcard"),
     (group("team: db") + group("team: web"), "The first one counts"),
     (group("quorum_probers: 'a,b'"), "no initial voter"),
 ])
@@ -71,3 +72,18 @@ def test_what_only_this_machine_lacks_is_ignored(check):
     for wrong in ["--watch.interval=soon", "--web.listen-address=nonsense"]:
         assert check(targets, "--strict", *node, wrong)[0] == 2
     assert check(targets + group("quorum_jsn: x", "http://api.example/"), "--strict", *node)[0] == 2
+
+
+def test_the_host_name_of_this_machine_is_ignored(check, tmp_path):
+    (tmp_path / "config.yml").write_text(
+        "cluster: {initial-members: [one=one.example:10311, two=two.example:10311], listen-address: ':10311', allow-plaintext: true}")
+    assert check(group("team: db"), "--config.file=config.yml")[0] == 2
+    assert check(group("team: db"), "--strict", "--config.file=config.yml")[0] == 0
+    assert check(group("team: db"), "--strict", "--config.file=config.yml", "--cluster.member=three")[0] == 2
+
+
+def test_a_store_that_cannot_be_looked_at_is_not_ignored(check, tmp_path):
+    """A loop of links stands for a missing permission, which root would not notice."""
+    (tmp_path / "loop").symlink_to("loop")
+    assert check(group("team: db"), "--strict", "--storage.path=loop")[0] == 2
+    assert check(group("team: db"), "--strict", "--storage.path=modules.yml/store")[0] == 0
