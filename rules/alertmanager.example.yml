@@ -128,3 +128,7 @@ inhibit_rules:
   - source_matchers: [alertname="QuorumFinding", kind="link_broken"]
     target_matchers: [alertname=~"QuorumNoSpare|QuorumMemberBehind|QuorumNodeNotReady", sender=""]
     equal: [cluster, job]
+  # The rules end no alert early. When the cluster begins to post a finding that they have sent, as after an upgrade, theirs is enough.
+  - source_matchers: [alertname=~"Quorum.+", alertname!~"Quorum(Server|Most).+", severity="warning", sender=""]
+    target_matchers: [alertname=~"Quorum.+", alertname!~"Quorum(Server|Most).+", severity="warning", sender="cluster"]
+    equal: [cluster, job, alertname, member, finding, source, alertmanager]
