@@ -35,8 +35,8 @@ struct AuditService: Service {
                     // Arrays that share their storage compare in constant time.
                     if now != inputs { found = audit(view) }
                     inputs = now
-                    findings.report(
-                        found.filter { new in former.contains { $0?.kind == new?.kind } } + unknownTargets(view), from: "targets")
+                    let unknown: [Finding?] = Self.unknownTargets(view, measurements: watcher.measurements)
+                    findings.report(found.filter { new in former.contains { $0?.kind == new?.kind } } + unknown, from: "targets")
                 }
                 do { try await Task.sleep(for: Self.interval) } catch { return }
             }
@@ -53,11 +53,10 @@ struct AuditService: Service {
     }
 
     /// One finding for each cause. Too few probers have alerts of their own.
-    private func unknownTargets(_ view: ClusterHealthView) -> [Finding?] {
+    static func unknownTargets(_ view: ClusterHealthView, measurements: ProbeMeasurements?) -> [Finding?] {
         let roster: Roster = view.roster
         guard let time = view.clusterTime, !roster.isBlind, case let overview = RosterOverview(roster, at: time),
-            overview.count(.unknown) > 0,
-            let measurements = watcher.measurements
+            overview.count(.unknown) > 0, let measurements
         else { return [] }
         let withoutProbers: Set<Int> = Set(view.proberLosses.flatMap(\.positions))
         var found: [UnknownCause: Finding] = [:]
