@@ -1024,14 +1024,17 @@ groups:
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumwatchlistdiffers{{ end }}'
 
       # --- Findings without an alert of their own, once a node says that they are due. A node that has restarted waits for the hold again,
-      # so a finding stays for as long as any node shows it. Held while no node has a leader.
+      # so a finding stays for as long as a node with a leader shows it. Held while no node has a leader.
       - record: finding:quorum_finding:due
         expr: |
           group by (cluster, job, kind, subject, finding, member) (
             quorum_finding_due and on (cluster, job, instance) quorum_raft_has_leader == 1
           )
           or
-          (finding:quorum_finding:due and on (cluster, job, kind, subject) last_over_time(quorum_finding[90s]))
+          (
+            finding:quorum_finding:due and on (cluster, job, kind, subject)
+            (last_over_time(quorum_finding[90s]) and on (cluster, job, instance) max_over_time(quorum_raft_has_leader[90s]) == 1)
+          )
           or
           (finding:quorum_finding:due and on (cluster, job) job:quorum_job:recent unless on (cluster, job) quorum_raft_has_leader == 1)
 

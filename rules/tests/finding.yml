@@ -28,3 +28,15 @@ tests:
               description: "`quorum-exporter status` has the details, and the runbook has a section on disk_low."
               runbook_url: ""
       - {alertname: QuorumFinding, eval_time: 300s, exp_alerts: []}
+  - name: a node that is cut off does not keep a repaired finding alive
+    interval: 30s
+    input_series:
+      - {series: 'quorum_raft_has_leader{cluster="demo", job="quorum", instance="a"}', values: '1x12'}
+      - {series: 'quorum_finding{cluster="demo", job="quorum", instance="a", kind="disk_low", subject="b"}', values: '1x4 stale'}
+      - series: 'quorum_finding_due{cluster="demo", job="quorum", instance="a", kind="disk_low", subject="b", finding="disk_low:b"}'
+        values: '1x4 stale'
+      - {series: 'quorum_raft_has_leader{cluster="demo", job="quorum", instance="c"}', values: '1x2 0x9'}
+      - {series: 'quorum_finding{cluster="demo", job="quorum", instance="c", kind="disk_low", subject="b"}', values: '1x12'}
+    promql_expr_test:
+      - {expr: 'count(ALERTS{alertname="QuorumFinding", alertstate="firing"})', eval_time: 120s, exp_samples: [{value: 1}]}
+      - {expr: 'count(ALERTS{alertname="QuorumFinding", alertstate="firing"})', eval_time: 300s, exp_samples: []}

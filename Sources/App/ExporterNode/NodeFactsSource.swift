@@ -44,7 +44,8 @@ struct NodeFactsSource: Sendable {
     /// Whether the node has caught up with the cluster and goes on: what `/-/ready` answers, and every document and metric that says so.
     func isReady(_ snapshot: ReplicaSnapshot) -> Bool { snapshot.caughtUp && !isStopping.isSet }
 
-    func facts(_ snapshot: ReplicaSnapshot, servesView: Bool) async -> NodeFacts {
+    /// - Parameter isStale: whether the snapshot's view is too old to tell the other nodes' findings.
+    func facts(_ snapshot: ReplicaSnapshot, servesView: Bool, isStale: Bool = false) async -> NodeFacts {
         var facts = NodeFacts(
             version: BuildInfo.version, swiftVersion: BuildInfo.swiftVersion, member: member, isReady: isReady(snapshot),
             clusterName: clusterName, status: snapshot.status, appliedIndex: snapshot.appliedIndex,
@@ -86,7 +87,7 @@ struct NodeFactsSource: Sendable {
         facts.postsWarnings = sendsWarnings.map { $0 && snapshot.view.supportsWarningAlerts }
         facts.postsFindings = sendsWarnings.map { $0 && snapshot.view.member(below: FeatureLevel.findings) == nil }
         let tracker: FindingTracker = findings.tracker
-        (facts.findings, facts.dueFindings) = (tracker.shown, tracker.due)
+        (facts.findings, facts.dueFindings) = (isStale ? tracker.shownWithoutView : tracker.shown, tracker.due)
         facts.targetListDiffers = ownList.differ(from: snapshot.view.roster.list?.digest)
         return facts
     }

@@ -42,7 +42,7 @@ public struct FindingTracker: Sendable {
     }
 
     /// Those that a node may claim while its view is stale.
-    var shownWithoutView: [Finding] { shown.filter { $0.isOwn || $0.row.outlastsMember } }
+    public var shownWithoutView: [Finding] { shown.filter { $0.isOwn || $0.row.outlastsMember } }
 
     /// Those that alert. One that has just gone stays among them for as long as it may return.
     public var due: [Finding] { entries.filter(\.isDue).map(\.finding) }
