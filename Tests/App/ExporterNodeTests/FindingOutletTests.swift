@@ -1,11 +1,14 @@
 import Alerting
 import ClusterHealth
+import ExporterConfiguration
 import Exposition
+import Foundation
 import Logging
 import MetricCatalog
 import NodeReplica
 import RaftCore
 import StatusDocuments
+import TestSupport
 import Testing
 import WireFormat
 
@@ -52,6 +55,50 @@ import WireFormat
         }
     }
 
+    /// The command's own exit codes and JSON are in `test_strict_check.py`.
+    @Test func eachKindAboutFilesIsFoundByCheckConfigAndGoesAgain() throws {
+        let good: [String: String] = [
+            "watch.file": "- {targets: ['db:1'], labels: {module: tcp_connect, team: db}}", "probe.config-file": Self.modules,
+            "maintenance.file": Self.windows(team: "db"),
+        ]
+        let faults: [FindingKind: [String: String]] = [
+            .listRefused: ["watch.file": "- target: [x]"], .moduleFileRefused: ["probe.config-file": "modules: ["],
+            .maintenanceFileRefused: ["maintenance.file": "windows: ["], .windowIgnored: ["maintenance.file": Self.windows(team: "web")],
+            .targetsUnknown: ["watch.file": "- {targets: ['db:1'], labels: {module: nmed, team: db}}"],
+            .entryIgnored: ["watch.file": "- {targets: ['db:1'], labels: {module: tcp_connect, team: db, quorum_jsn: x}}"],
+            .labelIgnored: ["watch.file": "- {targets: ['db:1'], labels: {module: tcp_connect, team: db, quorum_status: 200}}"],
+        ]
+        let needingACluster: [FindingKind] = [.listHeld, .proberUnknown]
+        for kind in FindingKind.allCases where !needingACluster.contains(kind) {
+            guard try example(kind).row.isAboutFiles else { continue }
+            let fault: [String: String] = try #require(faults[kind], "\(kind) has no example")
+            let found: [FindingKind] = try checked(good.merging(fault) { $1 })
+            #expect(found == [kind])
+        }
+        let repaired: [FindingKind] = try checked(good)
+        #expect(repaired == [])
+    }
+
+    private static let modules: String = "modules: {tcp_connect: {prober: tcp}}"
+
+    private static func windows(team: String) -> String {
+        "windows: [{reason: patching, labels: {team: \(team)}, time_intervals: [{weekdays: [monday], location: UTC}]}]"
+    }
+
+    /// The kinds about files that `check-config` finds with these contents, each under the key of its option.
+    private func checked(_ files: [String: String]) throws -> [FindingKind] {
+        try withTemporaryFolder { (folder: URL) throws -> [FindingKind] in
+            var arguments: [String] = []
+            for (key, text) in files {
+                let file: URL = folder.appending(path: key + ".yml")
+                try text.write(to: file, atomically: false, encoding: .utf8)
+                arguments.append("--\(key)=\(file.path)")
+            }
+            let configuration: NodeConfiguration = try NodeConfiguration.load(arguments: arguments, environment: [:], hostName: "box")
+            return Exporter.reportOnFiles(of: configuration).findings.filter(\.row.isAboutFiles).map(\.kind)
+        }
+    }
+
     private func walk(_ finding: Finding, _ pages: LonePages) async throws {
         let (detectorLog, log) = (LogLines(), LogLines())
         let detector = FindingBoard(member: "b", logger: detectorLog.informed)
@@ -66,6 +113,8 @@ import WireFormat
             source.findings.follow(snapshot, atMilliseconds: seconds * 1_000)
             rules.evaluate(snapshot.view, titles: [])
             var status = pages.documents.status(snapshot, versions: [:], isReady: true, isServing: true)
+            // The lone node's own tolerance of 0 would be the headline of three members.
+            (status.tolerance, status.failureTolerance) = (nil, 1)
             status.conclude(source.findings.tracker, view: pages.documents.view(snapshot), isStarting: false)
             let families = Catalog.nodeFamilies(await source.facts(snapshot, servesView: true))
             func isExported(_ name: String) -> Bool {
@@ -88,6 +137,8 @@ import WireFormat
         let alerting = isOnlyShown ? [] : finding.row.alert == "QuorumFinding" ? ["alert", "rule"] : ["alert"]
         let lasting = try await outlets(at: 4_000)
         #expect(lasting == (finding.kind == .advice ? [] : ["log", "headline", "API", "gauge"] + alerting), "\(finding.kind)")
+        let withoutView: NodeFacts = await source.facts(snapshot, servesView: false, isStale: true)
+        #expect(withoutView.findings.isEmpty != finding.row.outlastsMember, "\(finding.kind) in a stale view")
         #expect(rules.firing.allSatisfy { $0.isLasting }, "\(finding.kind)")
         #expect(RunbookPage.html.contains("id=\"\(finding.kind.runbook.lowercased())\""), "\(finding.kind) has a runbook")
         detector.report([], from: "test")
