@@ -124,13 +124,15 @@ extension AdminRoutes {
 extension TargetChangesDocument {
     /// - Parameter change: of this roster; nil when there is none.
     init(_ change: RosterChange?, of roster: Roster) {
-        let removed = (change?.removed ?? []).compactMap { id in roster.position(of: id).map { roster.targets[$0].name } }.sorted()
-        let added = change?.added ?? []
-        // A server with another address or probe is removed and added.
-        let replaced = added.count { removed.position(of: $0.name) != nil }
-        let renamed = change.map(roster.renames(in:)) ?? 0
-        self.init(
-            added: added.count - replaced - renamed, removed: removed.count - replaced - renamed,
-            changed: replaced + (change.map { $0.relabelled.count + $0.updated.count } ?? 0), renamed: renamed)
+        func names(_ ids: [TargetID]?) -> Set<String> { Set((ids ?? []).compactMap(roster.position(of:)).map { roster.targets[$0].name }) }
+        let (removed, added): (Set<String>, Set<String>) = (names(change?.removed), Set(change?.added.map(\.name) ?? []))
+        let edited: Set<String> = names(change?.relabelled.map(\.target)).union(names(change?.updated.map(\.id)))
+        // A target with another address or probe is removed and added.
+        let all: Names = Names(
+            added: added.subtracting(removed).sorted(), removed: removed.subtracting(added).sorted(),
+            changed: edited.union(added.intersection(removed)).sorted())
+        let renamed: Int = change.map(roster.renames(in:)) ?? 0
+        self.init(added: all.added.count - renamed, removed: all.removed.count - renamed, changed: all.changed.count, renamed: renamed)
+        self.names = all
     }
 }

@@ -71,10 +71,11 @@ extension WatchCommand {
 
         @Argument(help: "The files with the whole list. Patterns such as 'racks/*.yml' are allowed. MODULE=FILE sets a default module.")
         var files: [String]
-        @Flag(name: "dry-run", help: "Only says what would change.") var isDryRun = false
+        @Flag(name: "dry-run", help: "Only names the targets that would be added, removed and changed.") var isDryRun = false
         @Flag(name: "empty", help: "Allows an empty list, which removes all targets.") var allowsEmpty = false
         @OptionGroup var options: NodeOptions
         @OptionGroup var limit: TimeLimit
+        @OptionGroup var output: OutputOptions
 
         public init() {}
 
@@ -98,13 +99,16 @@ extension WatchCommand {
             let outcome = HTTPFetch.all([request], within: limit.timeout)[0]
             let changes = try Administration.document(TargetChangesDocument.self, outcome, of: node)
             for warning in changes.warnings ?? [] { WatchCommand.warn(warning) }
-            guard !isDryRun else { return print(changes.words) }
-            let seemsActive = changes.words == "changes nothing"
-            if !seemsActive { print(changes.words) }
+            guard !isDryRun else {
+                let result: ApplyResult = ApplyResult(changes, done: nil)
+                return try output.write(result, or: result.dryRunLines)
+            }
+            if !changes.isEmpty, !output.isJSON { print(changes.words) }
             // This node's copy may be old, so only the leader can say that the list is active already.
             let applied = HTTPFetch.all([node.request("/api/v1/targets", method: "POST", body: body)], within: limit.timeout)[0]
             let line = try Administration.line(applied, of: node)
-            print(seemsActive && DocumentReader.document(OutcomeDocument.self, applied)?.index == nil ? changes.words : line)
+            let result: ApplyResult = ApplyResult(changes, done: try Administration.document(OutcomeDocument.self, applied, of: node))
+            try output.write(result, or: [changes.isEmpty && !result.hasChanges ? changes.words : line])
         }
 
         /// Nil for a node that knows no modules, and would ignore them.

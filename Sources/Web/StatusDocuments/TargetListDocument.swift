@@ -66,9 +66,25 @@ public struct TargetChangesDocument: Codable, Equatable, Sendable {
     public var renamed: Int?
     /// About targets that the node could not probe; absent when there are none.
     public var warnings: [String]?
+    /// Absent from a node before 0.5.0.
+    public var names: Names?
+
+    /// Each list is ascending. A renamed target has its former name in `removed`, and its new one in `added`.
+    public struct Names: Codable, Equatable, Sendable {
+        public var added: [String]
+        public var removed: [String]
+        public var changed: [String]
+
+        /// The keys as written.
+        enum CodingKeys: String, CodingKey { case added, removed, changed }
+
+        public init(added: [String], removed: [String], changed: [String]) {
+            (self.added, self.removed, self.changed) = (added, removed, changed)
+        }
+    }
 
     /// The keys as written.
-    enum CodingKeys: String, CodingKey { case added, removed, changed, renamed, warnings }
+    enum CodingKeys: String, CodingKey { case added, removed, changed, renamed, warnings, names }
 
     public init(added: Int, removed: Int, changed: Int, renamed: Int = 0) {
         self.added = added
@@ -76,6 +92,8 @@ public struct TargetChangesDocument: Codable, Equatable, Sendable {
         self.changed = changed
         self.renamed = renamed > 0 ? renamed : nil
     }
+
+    public var isEmpty: Bool { added + removed + changed + (renamed ?? 0) == 0 }
 
     /// Such as `adds 12, removes 3, changes 1`.
     public var words: String {

@@ -197,7 +197,8 @@ import Testing
                 {"name":"box","address":"b.invalid","probe":"icmp","labels":{}}]}
                 """#
             let dry = try await pages.answer("/api/v1/targets?dry-run=true", method: .post, body: list)
-            #expect(try document(dry) == TargetChangesDocument(added: 3, removed: 0, changed: 0))
+            let changes: TargetChangesDocument = try document(dry)
+            #expect(changes.words == "adds 3" && changes.names == .init(added: ["box", "db", "web"], removed: [], changed: []))
             let before: TargetsDocument = try document(try await pages.answer("/api/v1/targets"))
             #expect(before.total == 0)
             let applied = try await pages.answer("/api/v1/targets?dry-run=false", method: .post, body: list)

@@ -240,8 +240,9 @@ import Testing
         let roster = try view().roster
         let change = try roster.change(
             for: .apply(list, at: "a"), members: nil, at: ClusterTime(milliseconds: 0), wallTime: WallTime(milliseconds: 0))
-        #expect(TargetChangesDocument(change, of: roster) == TargetChangesDocument(added: 1, removed: 38, changed: 1))
-        #expect(TargetChangesDocument(nil, of: roster) == TargetChangesDocument(added: 0, removed: 0, changed: 0))
+        let changes = TargetChangesDocument(change, of: roster)
+        #expect(changes.words == "adds 1, removes 38, changes 1" && changes.names?.added == ["new"] && changes.names?.changed == ["t1"])
+        #expect(TargetChangesDocument(nil, of: roster).isEmpty)
         for wrong in [body.replacing("icmp", with: "udp"), "[]", ""] {
             #expect(throws: AdminRoutes.Mistake.self) { try AdminRoutes.list(Array(wrong.utf8)).get() }
         }

@@ -1,0 +1,31 @@
+import StatusDocuments
+
+/// What `watch apply --json` prints.
+struct ApplyResult: Encodable {
+    /// Whether the active list was replaced, or in a dry run whether it would be.
+    let hasChanges: Bool
+    let isDryRun: Bool
+    /// As the asked node has compared the lists.
+    let changes: TargetChangesDocument
+    /// The log index of the new list.
+    let index: UInt64?
+
+    /// The keys as written.
+    enum CodingKeys: String, CodingKey {
+        case changes, index
+        case hasChanges = "has_changes"
+        case isDryRun = "dry_run"
+    }
+
+    /// - Parameter done: the leader's response; nil for a dry run.
+    init(_ changes: TargetChangesDocument, done: OutcomeDocument?) {
+        (self.changes, isDryRun, index) = (changes, done == nil, done?.index)
+        hasChanges = done.map { $0.index != nil } ?? !changes.isEmpty
+    }
+
+    var dryRunLines: [String] {
+        guard let names = changes.names else { return [changes.words] }
+        let lists: [(verb: String, names: [String])] = [("add   ", names.added), ("remove", names.removed), ("change", names.changed)]
+        return [changes.words] + lists.flatMap { list in list.names.map { "  \(list.verb)  \($0.printable)" } }
+    }
+}
