@@ -187,6 +187,10 @@ static int visit_certificate(X509 *certificate, quorum_part_visitor visit, void 
     if (count <= 0) return 0;
     visit(context, QUORUM_PART_DER, 0, der, (size_t)count);
     OPENSSL_free(der);
+    uint8_t digest[EVP_MAX_MD_SIZE];
+    unsigned digest_count = 0;
+    if (!X509_digest(certificate, EVP_sha256(), digest, &digest_count)) return 0;
+    visit(context, QUORUM_PART_SHA256, 0, digest, digest_count);
     visit(context, QUORUM_PART_NOT_BEFORE, not_before, NULL, 0);
     visit(context, QUORUM_PART_NOT_AFTER, not_after, NULL, 0);
     visit(context, QUORUM_PART_IS_AUTHORITY, (X509_get_extension_flags(certificate) & EXFLAG_CA) != 0, NULL, 0);

@@ -14,6 +14,8 @@ public struct CertificateDescription: Equatable, Sendable {
     public var isAuthority = false
     /// The whole certificate.
     public var der: [UInt8] = []
+    /// Of `der`.
+    public var sha256: [UInt8] = []
 
     /// The certificates of a PEM text, in their order; none when the text holds something else.
     ///
@@ -32,6 +34,7 @@ public struct CertificateDescription: Equatable, Sendable {
         for part in parts {
             switch part.kind {
             case QUORUM_PART_DER: der = part.bytes
+            case QUORUM_PART_SHA256: sha256 = part.bytes
             case QUORUM_PART_NOT_BEFORE: notBeforeSeconds = part.number
             case QUORUM_PART_NOT_AFTER: notAfterSeconds = part.number
             case QUORUM_PART_IS_AUTHORITY: isAuthority = part.number != 0

@@ -25,6 +25,7 @@ int quorum_certificate_make(const char *common_name, const char *alternative_nam
 
 enum {
     QUORUM_PART_DER,
+    QUORUM_PART_SHA256,
     /// These three are numbers. Times are seconds since 1970.
     QUORUM_PART_NOT_BEFORE,
     QUORUM_PART_NOT_AFTER,
