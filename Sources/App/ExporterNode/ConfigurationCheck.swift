@@ -26,6 +26,9 @@ public struct CheckReport: Sendable {
     public var findings: [Finding] = []
 
     public init() {}
+
+    /// The errors, and what has no effect in the files.
+    public var strictErrors: [String] { errors + findings.filter { $0.row.isAboutFiles && $0.row.level != .error }.flatMap(\.lines) }
 }
 
 extension Exporter {
@@ -76,11 +79,14 @@ extension Exporter {
     }
 
     /// Only the part of `report` about the target, module and maintenance files.
-    public static func reportOnFiles(of configuration: NodeConfiguration) -> CheckReport {
+    ///
+    /// - Parameter voters: the names of all voters, if they are known.
+    public static func reportOnFiles(of configuration: NodeConfiguration, voters: [String]? = nil) -> CheckReport {
         var report: CheckReport = CheckReport()
         do {
             let files: FileCheck = FileCheck(configuration, thresholds: try ThresholdCheck(configuration.watch))
-            (report.errors, report.findings) = (files.errors, files.findings)
+            let strangers: Finding? = Finding(.proberUnknown, lines: voters.flatMap { files.targets?.strangeProbers(besides: $0) } ?? [])
+            (report.errors, report.findings) = (files.errors, files.findings + [strangers].compactMap(\.self))
             let warnings: [String] = files.findings.flatMap(\.lines).map { "warning: \($0)" }
             report.summary = (["a node accepts these files" + files.summary] + files.planned + warnings).joined(separator: "\n")
         } catch {

@@ -9,11 +9,15 @@ struct AlertmanagerRoutes: Sendable {
     let requirement: AlertmanagerRequirement
     /// For the user: each receiver's format, and what is unlikely to work.
     let notes: [String]
+    /// Those of the notes that are about an owner who will not get the pages that were meant.
+    let ineffective: [String]
     private var route: [String]
     private let owners: [OwnerRoute]
     /// Each with the indented lines below its name.
     private let receivers: [(name: String, lines: [String])]
     private let inhibitRules: [String]
+    /// The receivers of the user's own Alertmanager, by the names of the generated ones that they replace.
+    private let existing: [String: String]
 
     /// An existing Alertmanager may have an `alertmanager.tmpl` of its own.
     static let mergedTemplateName: String = "quorum.tmpl"
@@ -32,7 +36,7 @@ struct AlertmanagerRoutes: Sendable {
     /// - Parameter warnings: by default the same as `pages`.
     init(
         pages: [Receiver], warnings: [Receiver]? = nil, owners: [OwnerRoute] = [], heartbeat: ReceiverURL? = nil,
-        defaults: ReceiverDefaults = ReceiverDefaults()
+        existingSwitch: String? = nil, defaults: ReceiverDefaults = ReceiverDefaults()
     ) throws(SetupError) {
         let example: [String] = Bundled.routes.split(separator: "\n").map(String.init)
         route = try Self.block(under: "route:", in: example)
@@ -50,6 +54,9 @@ struct AlertmanagerRoutes: Sendable {
             ("watchdog", []), ("heartbeat", Self.lines(heartbeat: heartbeat, apartFrom: people, defaults)), ("nobody", []),
         ]
         let builtIn: Int = receivers.count
+        var existing: [String: String] = [:]
+        (existing["pager"], existing["tickets"]) = (pages.first?.existingName, (warnings ?? pages).first?.existingName)
+        existing["heartbeat"] = existingSwitch
         var audiences: [(title: String, receivers: [Receiver])] = [
             (warnings == nil ? "Pages and warnings" : "Pages", pages), ("Warnings", warnings ?? []),
         ]
@@ -58,19 +65,27 @@ struct AlertmanagerRoutes: Sendable {
                 guard let list else { continue }
                 let lines: [String] = try Self.lines(list, isUrgent: isUrgent, defaults)
                 // An owner can be listed again, with other matchers.
-                if receivers[builtIn...].contains(where: { $0 == (name, lines) }) { continue }
+                if receivers[builtIn...].contains(where: { $0 == (name, lines) }), existing[name] == list.first?.existingName { continue }
                 guard !receivers.contains(where: { $0.name == name }) else {
                     throw SetupError("\(name.quoted) cannot name this owner, because another receiver has that name")
                 }
                 receivers.append((name, lines))
+                existing[name] = list.first?.existingName
                 audiences.append(("\(isUrgent ? "Pages" : "Warnings") for \(owner.name)", list))
             }
         }
-        self.receivers = receivers
+        guard existing.isEmpty || defaults.global == nil else {
+            throw SetupError("{receiver: NAME} needs existing-alertmanagers, because the generated ones have no other receivers")
+        }
+        guard existingSwitch == nil || !people.contains(where: { $0.existingName == existingSwitch }) else {
+            throw SetupError("heartbeat names a receiver of people; it gets a request every minute, so give it a dead man's switch")
+        }
+        (self.receivers, self.existing) = (receivers.filter { existing[$0.name] == nil }, existing)
         let formats: [String] = audiences.filter { !$0.receivers.isEmpty }.map {
             "\($0.title) go to: \($0.receivers.map(\.summary).joined(separator: ", "))"
         }
-        notes = formats + Set(people.compactMap(\.warning)).sorted() + owners.indices.flatMap { owners[$0].notes(after: owners[..<$0]) }
+        ineffective = owners.indices.flatMap { owners[$0].ineffective(after: owners[..<$0]) }
+        notes = formats + Set(people.compactMap(\.warning)).sorted() + owners.flatMap(\.notes) + ineffective.map { "Warning: " + $0 }
     }
 
     /// Lets the routes of targets wait longer for the rest of an incident.
@@ -124,16 +139,20 @@ struct AlertmanagerRoutes: Sendable {
     private func routeLines(prefix: String) -> [String] {
         // The first match wins for warnings too, so an earlier owner without the key keeps its targets' warnings from a later one.
         let warned: ArraySlice<OwnerRoute> = owners.prefix(owners.lastIndex { $0.warnings != nil }.map { $0 + 1 } ?? 0)
+        let named: (String) -> String = { existing[$0] ?? prefix + $0 }
         let lines: [String] = route.flatMap { line -> [String] in
-            let (own, indent): (String, String) = (
-                line.replacing(" receiver: ", with: " receiver: " + prefix), String(line.prefix { $0 == " " })
-            )
-            if line.hasSuffix(Self.ownersExample) { return [own] + owners.map { indent + $0.line(receiver: prefix + $0.name) } }
-            guard line.hasPrefix(indent + Self.ownersHeading), !warned.isEmpty else { return [own] }
-            let children: [String] = warned.map { "\(indent)    " + $0.line(receiver: prefix + $0.warningsReceiver) }
-            return ["\(indent)  routes:"] + children + [own]
+            let indent: String = String(line.prefix { $0 == " " })
+            let start: String = indent + "receiver: "
+            if line.hasPrefix(start) { return [start + YAMLValue.text(named(String(line.dropFirst(start.count)))).flow] }
+            if line.hasSuffix(Self.ownersExample) {
+                return [line.replacing(" receiver: ", with: " receiver: " + prefix)]
+                    + owners.map { indent + $0.line(receiver: named($0.name)) }
+            }
+            guard line.hasPrefix(indent + Self.ownersHeading), !warned.isEmpty else { return [line] }
+            let children: [String] = warned.map { "\(indent)    " + $0.line(receiver: named($0.warningsReceiver)) }
+            return ["\(indent)  routes:"] + children + [line]
         }
-        return lines + warned.map { "    " + $0.line(receiver: prefix + $0.warningsReceiver, alsoMatching: [Self.targetWarnings]) }
+        return lines + warned.map { "    " + $0.line(receiver: named($0.warningsReceiver), alsoMatching: [Self.targetWarnings]) }
     }
 
     private func receiverLines(prefix: String) -> [String] {
@@ -150,7 +169,7 @@ struct AlertmanagerRoutes: Sendable {
             throw SetupError("\(receivers.count) receivers get the same notifications; allowed: at most \(maximumDestinations)")
         }
         var lines: [String] = []
-        for (position, receiver) in receivers.enumerated() {
+        for (position, receiver) in receivers.enumerated() where receiver.existingName == nil {
             guard !receivers[..<position].contains(receiver) else { throw SetupError("receiver number \(position + 1) is given twice") }
             guard !receivers[..<position].contains(where: { $0.integration == receiver.integration }) else { continue }
             lines.append("\(receiver.integration)_configs:")

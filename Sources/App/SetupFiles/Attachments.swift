@@ -15,6 +15,8 @@ struct Attachments {
     private(set) var files: [SetupFile] = []
     /// Paths that the machine must have by itself.
     private(set) var absent: [String] = []
+    /// The files that a check does without, relative to `destination`.
+    private(set) var skipped: [String] = []
 
     init(in directory: SetupDirectory, to destination: String, generated: [String], machines: [Machine]) {
         (self.directory, self.destination, self.generated) = (directory, destination, generated)
@@ -31,9 +33,7 @@ struct Attachments {
         }
         let parts: [Substring] = path.dropFirst(isRelative ? 0 : destination.count).split(separator: "/").filter { $0 != "." }
         let name: String = parts.joined(separator: "/")
-        let isPlain: Bool = name.utf8.allSatisfy { $0 < 0x80 } && name.allSatisfy { $0.isLetter || $0.isNumber || "._-/".contains($0) }
-        guard isPlain, let first = parts.first, !parts.contains(".."), !forbidden.contains(String(first)), !name.hasPrefix("installed.")
-        else {
+        guard Attachments.isPlain(name), let first = parts.first, !forbidden.contains(String(first)), !name.hasPrefix("installed.") else {
             throw SetupError(
                 "\(place): \(path.quoted) cannot be copied to the machines; allowed: a file beside setup.yml, outside the directories "
                     + "that init writes, with a name of A-Z a-z 0-9 . _ -")
@@ -42,8 +42,9 @@ struct Attachments {
             guard !directory.has(name) else { throw SetupError("\(place): init writes a file \(name) itself; give yours another name") }
         } else if let bytes = try directory.read(name) {
             if !files.contains(where: { $0.path == name }) { files.append(SetupFile(name, bytes: bytes)) }
+        } else if isRelative {
+            try skip(name, at: place)
         } else {
-            guard !isRelative else { throw SetupError("\(place): \(directory.shown(name)) does not exist") }
             absent.append(path)
         }
         return destination + "/" + name
@@ -71,5 +72,22 @@ struct Attachments {
     static func paths(in value: YAMLValue) -> [YAMLValue] {
         guard value.isMap else { return value.isList ? value.items.flatMap(paths) : [] }
         return value.entries.flatMap { $0.key.hasSuffix("_file") || $0.key == "files" ? $0.value.items : paths(in: $0.value) }
+    }
+
+    /// Whether a path stays below its directory, and is no pattern.
+    static func isPlain(_ path: String) -> Bool {
+        !path.isEmpty && path.utf8.allSatisfy { $0 < 0x80 } && path.allSatisfy { $0.isLetter || $0.isNumber || "._-/".contains($0) }
+            && !path.split(separator: "/").contains("..")
+    }
+
+    /// A checkout lacks the files that git ignores. A file that git should have, or a typing error, is still an error.
+    private mutating func skip(_ name: String, at place: String) throws(SetupError) {
+        let committed: [String] = try GitIgnore(in: directory)?.taken ?? []
+        let meant: String? = committed.first { NearestName.edits(from: name, to: $0) <= 2 }
+        guard directory.isOnlyChecked, meant == nil else {
+            let guess: String = meant.flatMap { directory.has($0) ? "; did you mean \($0)?" : nil } ?? ""
+            throw SetupError("\(place): \(directory.shown(name)) does not exist" + guess)
+        }
+        skipped.append(name)
     }
 }

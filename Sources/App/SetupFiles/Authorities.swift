@@ -10,11 +10,18 @@ struct Authorities {
     private(set) var created: [SetupFile] = []
     /// The paths of the certificates that were issued.
     private(set) var issued: [String] = []
+    /// Nil if the directory has no such file.
+    let recorded: AuthorityFingerprints?
+    /// Of the CAs that are in use.
+    private(set) var fingerprints: AuthorityFingerprints = AuthorityFingerprints()
+    /// The directories of the CAs that a check does without.
+    private(set) var skipped: [String] = []
 
     enum Kind: String, CaseIterable {
         case cluster, alertmanager, gossip
 
-        var path: String { "ca/\(rawValue)/authority" }
+        var directory: String { "ca/" + rawValue }
+        var path: String { directory + "/authority" }
     }
 
     enum Purpose { case server, client, both }
@@ -30,10 +37,12 @@ struct Authorities {
     /// - Parameter now: seconds since 1970.
     init(for plan: SetupPlan, in directory: SetupDirectory, now: Int64) throws {
         (self.directory, self.now) = (directory, now)
+        recorded = try AuthorityFingerprints(in: directory)
         try load(.cluster, name: plan.cluster, trustedAs: "authority.pem")
         guard plan.runsAlertmanager else { return }
         // Version 0.3 had one CA for both, and a change would part the peers.
-        let isShared: Bool = directory.has(Kind.alertmanager.path + ".pem") && !directory.has(Kind.gossip.path + ".pem")
+        let hasOwn: Bool = directory.has(Kind.gossip.path + ".pem") || recorded?.byDirectory[Kind.gossip.directory] != nil
+        let isShared: Bool = directory.has(Kind.alertmanager.path + ".pem") && !hasOwn
         try load(.alertmanager, name: plan.cluster.prefix(50) + "-alertmanager", trustedAs: "alertmanager-authority.pem")
         if isShared { all[.gossip] = all[.alertmanager] } else { try load(.gossip, name: plan.cluster.prefix(50) + "-gossip") }
     }
@@ -73,21 +82,39 @@ struct Authorities {
 
     /// - Parameter file: the nodes' copy of it. A new CA would lock out the machines that have one.
     private mutating func load(_ kind: Kind, name: String, trustedAs file: String? = nil) throws {
+        let known: [String]? = recorded?.byDirectory[kind.directory]
         if let stored = try stored(kind.path) {
             do throws(CertificateError) {
                 all[kind] = try CertificateAuthority(stored, cluster: kind == .cluster ? name : nil)
+                fingerprints.byDirectory[kind.directory] = try AuthorityFingerprints.all(in: stored.certificate)
             } catch {
                 throw SetupError("\(directory.shown(kind.path)).pem: \(error)")
             }
-            return
+            // Each step of a rotation keeps one of the former certificates.
+            guard let known, !known.contains(where: fingerprints.byDirectory[kind.directory, default: []].contains) else { return }
+            throw SetupError("\(directory.shown(kind.path)).pem is not the CA that the machines trust. " + adviceToFetch(kind))
         }
         let isInUse: Bool = file.map { directory.has("*/etc/quorum-exporter/\($0)") } ?? false
-        guard !isInUse, !directory.has(kind.path + ".*") else {
+        if directory.isOnlyChecked {
+            if known != nil || isInUse || !directory.has(Kind.cluster.path + ".key") { skipped.append(kind.directory) }
+        } else if known != nil {
+            throw SetupError("the CA \(directory.shown(kind.path)).pem or its key is missing. " + adviceToFetch(kind))
+        } else if isInUse || directory.has(kind.path + ".*") {
             throw SetupError("the CA \(directory.shown(kind.path)).pem or its key is missing. Put both back, because the machines trust it")
         }
         let authority: CertificateAuthority = try CertificateAuthority(cluster: name, days: Authorities.days, now: now)
         all[kind] = authority
+        fingerprints.byDirectory[kind.directory] = try AuthorityFingerprints.all(in: authority.issued.certificate)
         created += SetupFile.pair(kind.path, authority.issued)
+    }
+
+    private func adviceToFetch(_ kind: Kind) -> String {
+        """
+        Nothing was written.
+        Fetch \(directory.shown(kind.directory)) from where you keep this set-up's secrets, with the other files that git ignores.
+        \(directory.shown(AuthorityFingerprints.fileName)) has the fingerprint of the right CA. If that CA is lost for good, \
+        follow "A lost CA" in docs/changing.md.
+        """
     }
 
     private func authority(_ kind: Kind) throws(SetupError) -> CertificateAuthority {

@@ -32,21 +32,25 @@ struct OwnerRoute: Equatable, Sendable {
         "- {matchers: [\((further + matchers.map(\.text)).map(yamlText).joined(separator: ", "))], receiver: \(yamlText(receiver))}"
     }
 
-    /// What `init` says about the matchers.
-    func notes(after earlier: ArraySlice<OwnerRoute>) -> [String] {
-        var notes: [String] = zip(written, matchers).filter { $0 != $1 }.map {
+    /// What `init` says about matchers that work, but not quite as they are written.
+    var notes: [String] {
+        let renamed: [String] = zip(written, matchers).filter { $0 != $1 }.map {
             "The owner \(name) matches \($1.text), because alerts have a target's label \($0.name) under that name."
         }
-        for matcher in matchers {
-            let start: String = "Warning: the matcher \(matcher.text) of the owner \(name)"
-            if let doubt = matcher.doubt(among: matchers) { notes.append("\(start) will not match as meant: \(doubt).") }
-            if warnings != nil, ["address", "reason"].contains(matcher.name) {
-                notes.append("\(start) does not select warnings, because they lack this label.")
+        return renamed
+            + matchers.filter { warnings != nil && ["address", "reason"].contains($0.name) }.map {
+                "Warning: the matcher \($0.text) of the owner \(name) does not select warnings, because they lack this label."
             }
+    }
+
+    /// Why this owner will not get the pages that were meant.
+    func ineffective(after earlier: ArraySlice<OwnerRoute>) -> [String] {
+        var lines: [String] = matchers.compactMap { matcher in
+            matcher.doubt(among: matchers).map { "the matcher \(matcher.text) of the owner \(name) will not match as meant: \($0)." }
         }
         if let first = earlier.first(where: { $0.name != name && $0.matchers.allSatisfy(matchers.contains) }) {
-            notes.append("Warning: the owner \(name) gets nothing, because \(first.name) comes first and matches all of its targets.")
+            lines.append("the owner \(name) gets nothing, because \(first.name) comes first and matches all of its targets.")
         }
-        return notes
+        return lines
     }
 }

@@ -7,6 +7,8 @@ struct Receiver: Equatable, Sendable {
     let text: String?
     private let format: Format?
     private let service: ServiceSettings
+    /// Only of a receiver that the user's own Alertmanager has already.
+    private(set) var existingName: String?
 
     /// What a receiver understands.
     enum Format: String, CaseIterable, Sendable {
@@ -41,6 +43,11 @@ struct Receiver: Equatable, Sendable {
         (text, format, service) = (nil, nil, ServiceSettings(integration: integration, lines: [settings]))
     }
 
+    init(existing name: String) {
+        (text, format, service) = (nil, nil, ServiceSettings(integration: "", lines: []))
+        existingName = name
+    }
+
     /// The values of the repeated `--notify` and `--notify-format`.
     ///
     /// With a format for each text, they pair in order. Fewer formats are for the URLs that tell none: one for all, or one for each.
@@ -69,10 +76,16 @@ struct Receiver: Equatable, Sendable {
     var requirement: AlertmanagerRequirement { service.requirement }
 
     /// Such as `slack at hooks.slack.com`, without secrets.
-    var summary: String { (format?.rawValue ?? integration + "_configs") + (url.map { " at " + $0.host } ?? "") }
+    var summary: String {
+        if let existingName { return "your receiver " + existingName }
+        return (format?.rawValue ?? integration + "_configs") + (url.map { " at " + $0.host } ?? "")
+    }
 
-    /// What to tell the user if the URL is unlikely to take this format.
+    /// What to tell the user if the URL is unlikely to take this format, or if the nodes could not see the receiver hang.
     var warning: String? {
+        if format == nil, hidesHangs {
+            return "Warning: if a server of \(integration)_configs hangs, nobody is told. Give it send_resolved: true."
+        }
         guard let url, let format, let advice = format.doubt(about: url) else { return nil }
         return "Warning: \(url.host) is unlikely to take the format \(format.rawValue). \(advice)"
     }
@@ -90,6 +103,13 @@ struct Receiver: Equatable, Sendable {
         guard let domain = service.senderDomain else { return item(defaults.http, severity) }
         // Alertmanager gives a mail up when the server refuses one of its recipients.
         return service.recipients.flatMap { item(defaults.hello(senderDomain: domain), "to: " + yamlText($0)) }
+    }
+
+    /// These two have no deadline, and Alertmanager counts a resolve that it skips like a notification that hangs.
+    private var hidesHangs: Bool {
+        let settings: String = service.lines.joined()
+        return integration == "email"
+            ? !settings.contains("send_resolved: true") : integration == "telegram" && settings.contains("send_resolved: false")
     }
 
     /// Nil for a key of PagerDuty, and for Alertmanager's own words.

@@ -5,9 +5,21 @@ extension SetupChange {
         let numbered: [String] = steps.enumerated().map { "\($0.offset + 1). \($0.element)" }
         let paragraphs: [[String]] =
             occasion == .creation
-            ? [[heading], numbered, requirement, [plan.ports], firstNotes, plan.routes.notes]
-            : [[heading], numbered, requirement, notes, plan.routes.notes + plan.overrideWarnings]
+            ? [[heading], numbered, requirement, [plan.ports], secretNotes, firstNotes, plan.routes.notes]
+            : [
+                [heading], numbered, requirement, written.isEmpty ? [] : secretNotes, notes,
+                plan.routes.notes + plan.overrideWarnings + listWarnings,
+            ]
         return paragraphs.filter { !$0.isEmpty }.map { $0.joined(separator: "\n") }.joined(separator: "\n\n")
+    }
+
+    /// A node's own file would replace each deployed list at its next edit, or be held back.
+    var listWarnings: [String] {
+        guard directory.has(SetupPlan.listName), let reader = plan.machinesWithTargetFiles.first else { return [] }
+        return [
+            "Warning: install does not copy \(directory.shown(SetupPlan.listName)), and \(reader.name) reads a target file of its own. "
+                + "Write watch.file: [] under settings, and deploy the list with 'quorum-exporter watch apply'."
+        ]
     }
 
     private var plan: SetupPlan { generator.plan }
@@ -33,14 +45,18 @@ extension SetupChange {
 
     private var packages: String { "apt install ./quorum-exporter_*.deb" + (plan.runsAlertmanager ? " prometheus-alertmanager" : "") }
 
-    private var nobodyIsNotified: String { "Nobody is notified yet. Fill in notify in \(plan.path), and run: " + updateCommand }
+    /// In an Alertmanager of the user's, that one's routes can decide.
+    private var nobodyIsNotified: [String] {
+        guard !plan.notifiesSomebody, plan.runsAlertmanager else { return [] }
+        return ["Nobody is notified yet. Fill in notify in \(plan.path), and run: " + updateCommand]
+    }
 
     private var updateCommand: String {
         "quorum-exporter init --update" + (directory.path == "setup" ? "" : " --output " + shellWord(directory.path))
     }
 
     private var firstSteps: [String] {
-        (plan.notifiesSomebody ? [] : [nobodyIsNotified]) + merging + ["Where the packages are missing: " + packages] + installing + [
+        nobodyIsNotified + merging + ["Where the packages are missing: " + packages] + installing + [
             "Add your targets to \(SetupPlan.targetsPath) on \(plan.machines[0].host).", "Send a test page: quorum-exporter alerts test",
         ]
     }
@@ -65,7 +81,16 @@ extension SetupChange {
 
     private var merging: [String] {
         guard !plan.runsAlertmanager, hasChanged("alertmanager") else { return [] }
-        return ["Merge \(directory.shown("alertmanager/routes.yml")) into the configuration of each Alertmanager, and reload it."]
+        let unfilled: String = plan.notifiesSomebody ? "" : ". It notifies nobody until you fill in notify in \(plan.path)"
+        return [
+            """
+            Merge one of these files into the configuration of each Alertmanager, and reload it:
+                 \(directory.shown(RouteAddition.path)) lets your own routes decide who is paged.
+                 \(directory.shown("alertmanager/routes.yml")) has routes of its own, which bypass yours\(unfilled).
+            """
+                + (plan.notifiesSomebody
+                    ? "\n     Its receivers do not use your global http_config, so copy a proxy or a CA into them." : "")
+        ]
     }
 
     private var requirement: [String] { plan.routes.requirement > .base ? [plan.routes.requirement.reason] : [] }
@@ -83,8 +108,7 @@ extension SetupChange {
     private var firstNotes: [String] {
         var notes: [String] = [
             "To change anything later, edit \(plan.path), and run: " + updateCommand,
-            "\(directory.shown("ca")) has the keys that sign certificates, which are valid for ten years.",
-            "Keep all of \(directory.path) safe, and off the nodes once they run.",
+            "The CAs and their certificates are valid for ten years.",
             "\(directory.shown("prometheus")) has a scrape job, rules and two dashboards to import into Grafana. Pages do not need them.",
         ]
         if !plan.hasHeartbeat {
@@ -94,7 +118,7 @@ extension SetupChange {
     }
 
     private var notes: [String] {
-        var notes: [String] = generator.authorities.warnings + (plan.notifiesSomebody ? [] : [nobodyIsNotified])
+        var notes: [String] = generator.authorities.warnings + nobodyIsNotified
         notes += generator.authorities.created.filter { $0.path.hasSuffix(".pem") }.map { "Created the CA \(directory.shown($0.path))." }
         if occasion == .takeover, written.contains(where: { $0.path == SetupDescription.fileName && $0.hasWebhook }) {
             notes.append(

@@ -13,14 +13,18 @@ public struct SetupChange {
     let generator: SetupGenerator
     /// The names of the machines that had a directory.
     let formerMachines: [String]
+    /// The paths of the files that are not what the last update wrote, whether or not the directory has those.
+    let differing: [String]
+    /// The files that the directory's `.gitignore` leaves to git.
+    let committed: [String]
 
     enum Occasion { case creation, takeover, update }
 
-    private static let recordName: String = ".generated"
+    static let recordName: String = ".generated"
 
     /// - Parameter now: seconds since 1970.
     public init(creating description: SetupDescription, in directory: SetupDirectory, version: String, now: Int64) throws {
-        try self.init(.creation, directory, adding: [description.file], version: version, now: now)
+        try self.init(.creation, directory, adding: description.secrets + [description.file], version: version, now: now)
     }
 
     public init(updating directory: SetupDirectory, version: String, now: Int64) throws {
@@ -39,11 +43,21 @@ public struct SetupChange {
         var directory: SetupDirectory = stored
         directory.pending = sources
         let name: String = SetupDescription.fileName
-        let plan: SetupPlan = try SetupPlan(try directory.yaml(name) ?? .nothing, path: directory.shown(name))
+        let document: YAMLValue = try directory.yaml(name) ?? .nothing
+        let plan: SetupPlan = try SetupPlan(document, path: directory.shown(name), secrets: SecretFiles(namedIn: document, in: directory))
+        let ignoring: [SetupFile] =
+            directory.has(GitIgnore.fileName) ? [] : [GitIgnore.file(hasSecretsInSetup: !plan.secrets.linesWithSecrets.isEmpty)]
+        directory.pending += ignoring
+        committed = try GitIgnore(in: directory)?.taken ?? []
         let recorded: [String: String] = try SetupChange.recorded(in: directory)
-        formerMachines = directory.matches("*/install").map { String($0.prefix { $0 != "/" }) }
+        // A fresh checkout may have got back only the certificates, and one that is only checked has nothing.
+        let signs: [String] = directory.matches("*/install") + directory.matches("*\(SetupPlan.nodeDirectory)/member.pem")
+        formerMachines = Set(signs.map { String($0.prefix { $0 != "/" }) }).sorted()
             .filter { recorded.isEmpty || recorded[$0 + "/install"] != nil }
-        if let only = plan.machines.first, plan.machines.count == 1, !(plan.initialMembers + formerMachines).contains(only.name) {
+        let knowsMachines: Bool = !directory.isOnlyChecked || !formerMachines.isEmpty
+        if knowsMachines, let only = plan.machines.first, plan.machines.count == 1,
+            !(plan.initialMembers + formerMachines).contains(only.name)
+        {
             throw SetupError(
                 "\(plan.path): \(only.name) would have no machine to join. To move a single machine, keep its name and restore a backup. "
                     + "If no cluster runs yet, name it in initial-members")
@@ -51,18 +65,25 @@ public struct SetupChange {
         var generator: SetupGenerator = try SetupGenerator(plan, in: directory, version: version, now: now)
         let files: [SetupFile] = try generator.files()
         try check(files, generator)
-        try SetupChange.refuseEdits(in: directory, recorded: recorded, generated: files)
-        if occasion == .update, recorded.isEmpty { try SetupChange.refuseUnrecorded(in: directory, generated: files) }
+        if generator.allSkipped.isEmpty {
+            try SetupChange.refuseEdits(in: directory, recorded: recorded, generated: files)
+            if occasion == .update, recorded.isEmpty { try SetupChange.refuseUnrecorded(in: directory, generated: files) }
+        }
         // A list in the directory is the user's, for the first install.
         let lists: [SetupFile] = plan.machines.filter(plan.hasTargets)
             .map { SetupFile($0.name + SetupPlan.targetsPath, SetupPlan.targetsTemplate) }
         let formerLists: [String] = try formerMachines.map { $0 + SetupPlan.targetsPath }.filter { path in
             try !lists.contains { $0.path == path } && directory.text(path) == SetupPlan.targetsTemplate + "\n"
         }
-        written =
-            sources + generator.authorities.created + lists.filter { !directory.has($0.path) }
-            + (try files.filter { try directory.read($0.path) != $0.bytes })
-        removed = Set(recorded.keys).subtracting(files.map(\.path)).filter(directory.has).sorted() + formerLists
+        let authorities: Authorities = generator.authorities
+        let isRecorded: Bool = authorities.recorded?.file == authorities.fingerprints.file
+        let rewritten: [SetupFile] = try files.filter { try directory.read($0.path) != $0.bytes }
+        let dropped: [String] = Set(recorded.keys).subtracting(files.map(\.path)).sorted()
+        // Git has to ignore the secrets before they are there.
+        let inputs: [SetupFile] = ignoring + sources + authorities.created + (isRecorded ? [] : [authorities.fingerprints.file])
+        written = inputs + lists.filter { !directory.has($0.path) } + rewritten
+        removed = dropped.filter(directory.has) + formerLists
+        differing = rewritten.filter { recorded[$0.path] != fingerprint($0.bytes) }.map(\.path) + dropped
         record = SetupFile(SetupChange.recordName, files.map { "\(fingerprint($0.bytes)) \($0.path)" }.joined(separator: "\n"))
         (self.occasion, self.generator) = (occasion, generator)
     }

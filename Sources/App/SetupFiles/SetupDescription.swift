@@ -7,6 +7,8 @@ public struct SetupDescription: Sendable {
     var initialMembers: [String]
     /// By the keys of the file. What is missing gets only its comment.
     var parts: YAMLValue = .nothing
+    /// The files that `parts` names, with a URL each.
+    private(set) var secrets: [SetupFile] = []
 
     static let fileName: String = "setup.yml"
 
@@ -24,8 +26,9 @@ public struct SetupDescription: Sendable {
         let url: ReceiverURL? = try heartbeat.map { text throws(SetupError) in try ReceiverURL(text, flag: "--heartbeat") }
         _ = try AlertmanagerRoutes(pages: receivers, heartbeat: url)
         _ = try SetupPlan.parse(alertmanagers: alertmanagers, flag: "--alertmanager")
-        parts["notify"] = .texts(receivers.compactMap(\.text))
-        parts["heartbeat"] = heartbeat.map(YAMLValue.text)
+        let urls: [YAMLValue] = receivers.compactMap(\.text).enumerated().map { keep($0.element, as: "notify-\($0.offset + 1).url") }
+        let heartbeatFile: YAMLValue? = heartbeat.map { keep($0, as: "heartbeat.url") }
+        (parts["notify"], parts["heartbeat"]) = (.list(urls), heartbeatFile)
         parts["existing-alertmanagers"] = .texts(alertmanagers)
         // Not among the generated settings, because they would change the verdicts of a set-up that exists.
         parts["settings"] = .map([
@@ -37,9 +40,17 @@ public struct SetupDescription: Sendable {
 
     var file: SetupFile { SetupFile(SetupDescription.fileName, text) }
 
+    /// - Returns: what setup.yml has in place of the URL.
+    private mutating func keep(_ url: String, as name: String) -> YAMLValue {
+        // A machine's directory travels to that machine.
+        let path: String = (machines.contains { $0.name == "secrets" } ? "_secrets/" : "secrets/") + name
+        secrets.append(SetupFile(path, url))
+        return .map([YAMLValue.Entry(key: "file", value: .text(path))])
+    }
+
     private var text: String {
         """
-        # The whole set-up. It holds secrets. After an edit, run `quorum-exporter init --update`, which says what to install.
+        # The whole set-up. After an edit, run `quorum-exporter init --update`, which says what to install.
 
         cluster: \(yamlText(cluster))
 
@@ -50,23 +61,26 @@ public struct SetupDescription: Sendable {
         # These bootstrap the cluster, and later machines only join it. Once it runs, leave this line as it is.
         initial-members: \(YAMLValue.texts(initialMembers).flow)
 
-        # Who gets pages: URLs as for `init --notify`, or receivers in Alertmanager's syntax.
-        \(part("notify", example: SetupDescription.exampleReceivers))
+        # Who gets pages. Each file has a URL as for `init --notify`, or receivers in Alertmanager's syntax. Both may also stand here
+        # in place of the file, but then keep this file out of git. With existing-alertmanagers, `receiver: NAME` names one of yours.
+        \(part("notify", example: ["- file: secrets/pager.url"]))
 
         # Who gets warnings, if not the same. An empty list tells nobody.
-        \(part("warnings", example: ["- https://hooks.slack.com/services/T0/B0/TOKEN"], isAlwaysThere: parts["warnings"] != nil))
+        \(part("warnings", example: ["- file: secrets/chat.url"], isAlwaysThere: parts["warnings"] != nil))
 
         # A team gets the pages about its targets instead, by any label of the target list. The first match wins.
         # With the key warnings, it gets the warnings about them too.
         \(part("owners", example: SetupDescription.exampleOwner))
 
         # A dead man's switch, which tells you when all machines die. It gets a request every minute.
-        \(parts["heartbeat"].map { "heartbeat: " + $0.flow } ?? "#heartbeat: https://switch.example/quorum")
+        \(parts["heartbeat"].map { "heartbeat: " + $0.flow } ?? "#heartbeat: {file: secrets/heartbeat.url}")
 
         # Options of all nodes: man quorum-exporter. Put the files that they name beside this one.
         #
         # watch.url-interval is how often each node probes a URL. Other targets are probed every 5 s. A shorter interval pages sooner, and
         # costs your sites more traffic. Pages wait for it too, so that a dead rack is one notification.
+        #
+        # To keep the target list beside this file, and in git, write `watch.file: []` and deploy the list with `watch apply`.
         #
         # For a password, web.yml has this line, with the hash from `htpasswd -nBC 10 admin`:
         #   basic_auth_users: {admin: "$2y$10$…"}
@@ -79,17 +93,13 @@ public struct SetupDescription: Sendable {
         # A route with the matchers of a generated one changes that one.
         \(part("alertmanager", example: ["route: {repeat_interval: 12h}", "flags: [--log.level=debug]"]))
 
-        # Alertmanagers that you run yourself. The machines then get none, and alertmanager/routes.yml has the routes to merge.
+        # Alertmanagers that you run yourself. The machines then get none, and the directory alertmanager has what yours need.
         \(part("existing-alertmanagers", example: ["- http://am1.example:9093"]))
         """
     }
 
-    private static let exampleReceivers: [String] = [
-        "- smtp://USER:PASSWORD@mail.example:587?from=quorum@example.com&to=ops@example.com", "- opsgenie_configs: [{api_key: KEY}]",
-    ]
-
     private static let exampleOwner: [String] = [
-        "- name: db", "  matchers: [team=db]", "  notify: [https://hooks.example/db]", "  warnings: [https://hooks.example/db-chat]",
+        "- name: db", "  matchers: [team=db]", "  notify: [{file: secrets/db.url}]", "  warnings: [{file: secrets/db-chat.url}]",
     ]
 
     private static let exampleSettings: [String] = [

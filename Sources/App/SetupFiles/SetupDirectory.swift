@@ -5,11 +5,13 @@ public struct SetupDirectory: Sendable {
     let path: String
     /// Files that count as written already.
     var pending: [SetupFile] = []
+    /// Whether nothing will be written, so that secret files may be absent.
+    let isOnlyChecked: Bool
 
     private static let maximumBytes: Int = 32 << 20
     private static let maximumDepth: Int = 8
 
-    public init(path: String) { self.path = path }
+    public init(path: String, isOnlyChecked: Bool = false) { (self.path, self.isOnlyChecked) = (path, isOnlyChecked) }
 
     /// What messages call a file.
     func shown(_ file: String) -> String { path == "." ? file : path + "/" + file }
@@ -28,6 +30,16 @@ public struct SetupDirectory: Sendable {
     }
 
     func text(_ file: String) throws(SetupError) -> String? { try read(file).map { String(decoding: $0, as: UTF8.self) } }
+
+    /// Of a file that people edit, whichever encoding their editor has chosen.
+    func decodedText(_ file: String) throws(SetupError) -> String? {
+        guard let bytes = try read(file) else { return nil }
+        do throws(ListProblem) {
+            return String(decoding: try ListFile.decoded(bytes), as: UTF8.self)
+        } catch {
+            throw SetupError("\(shown(file)):\((error.place ?? .start).line): \(error.text)")
+        }
+    }
 
     func yaml(_ file: String) throws(SetupError) -> YAMLValue? {
         guard let bytes = try read(file) else { return nil }

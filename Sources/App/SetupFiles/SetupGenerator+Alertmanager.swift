@@ -35,7 +35,7 @@ extension SetupGenerator {
         for path in (Attachments.paths(in: whole) + (whole["templates"]?.items ?? [])).compactMap(\.text) where !path.isEmpty {
             if path.contains("*") { absent.insert(path) } else { _ = try attachments.add(path, at: plan.path) }
         }
-        absent.formUnion(attachments.absent)
+        note(attachments)
         return attachments.files
     }
 

@@ -21,7 +21,7 @@ extension SetupGenerator {
         var attachments: Attachments = Attachments(
             in: directory, to: SetupPlan.nodeDirectory, generated: generated, machines: plan.machines)
         let settings: NodeSettings = try settings(machine, attaching: &attachments)
-        absent.formUnion(attachments.absent)
+        note(attachments)
         if let web = settings.texts("web.config.file").first.flatMap(attachments.file) {
             webFiles[machine.name] = try YAMLValue.read(web.bytes, path: directory.shown(web.path))
         }
@@ -44,7 +44,9 @@ extension SetupGenerator {
         }
         let isRelative: (String) -> Bool = { !$0.hasPrefix("/") && !$0.contains("=/") }
         if let value = settings.values["watch.file"], settings.texts("watch.file").contains(where: isRelative) {
-            throw SetupError("\(plan.path):\(value.line): target files stay on their machine; allowed in watch.file: absolute paths")
+            throw SetupError(
+                "\(plan.path):\(value.line): target files stay on their machine; allowed in watch.file: absolute paths. "
+                    + "For a list beside setup.yml, write watch.file: [] and deploy the list with 'watch apply'")
         }
         return settings
     }

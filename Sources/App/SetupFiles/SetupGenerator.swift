@@ -7,6 +7,9 @@ struct SetupGenerator {
     var authorities: Authorities
     /// Paths that the settings name, and that the directory has no file for.
     var absent: Set<String> = []
+    /// The files beside setup.yml that are copied to the machines, and those that a check does without.
+    var attached: Set<String> = []
+    var skipped: Set<String> = []
     /// Each machine's `--web.config.file`, for Prometheus.
     var webFiles: [String: YAMLValue] = [:]
 
@@ -26,9 +29,19 @@ struct SetupGenerator {
         }
         if !plan.runsAlertmanager {
             files.append(SetupFile("alertmanager/routes.yml", try SeparateReceivers.applied(to: plan.routes.toMerge, prefix: "quorum-")))
+            files.append(SetupFile(RouteAddition.path, try RouteAddition(from: plan.routes).text))
             files.append(SetupFile("alertmanager/" + AlertmanagerRoutes.mergedTemplateName, Bundled.template, mode: 0o644))
         }
         return files + (try prometheusFiles())
+    }
+
+    /// All that a check does without.
+    var allSkipped: [String] { authorities.skipped + plan.secrets.skipped + skipped.sorted() }
+
+    mutating func note(_ attachments: Attachments) {
+        absent.formUnion(attachments.absent)
+        attached.formUnion(attachments.files.map(\.path))
+        skipped.formUnion(attachments.skipped)
     }
 
     private func installer(_ machine: Machine, of files: [SetupFile]) -> SetupFile {

@@ -1,6 +1,7 @@
 extension SetupPlan {
     static let nodeDirectory: String = "/etc/quorum-exporter"
-    static let targetsPath: String = nodeDirectory + "/targets.yml"
+    static let listName: String = "targets.yml"
+    static let targetsPath: String = nodeDirectory + "/" + listName
 
     /// What a node has unless setup.yml says otherwise.
     func generatedSettings(_ machine: Machine) -> NodeSettings {
@@ -52,6 +53,9 @@ extension SetupPlan {
     }
 
     func hasTargets(_ machine: Machine) -> Bool { allSettings(machine).texts("watch.file").contains(SetupPlan.targetsPath) }
+
+    /// Without any, the list comes from `watch apply`.
+    var machinesWithTargetFiles: [Machine] { machines.filter { !allSettings($0).texts("watch.file").isEmpty } }
 
     /// Only comments, so that nothing is probed unasked. The installer recognises it by its bytes, also on machines of version 0.3.
     static let targetsTemplate: String = """

@@ -14,6 +14,7 @@ extension SetupPlan {
             ("setup.certificate", "Nobody is told before they expire"), ("watch.file", "That file is not read on \(machine.name)"),
         ]
         return effects.compactMap { key, effect in
+            guard key != "watch.file" || !all.texts(key).isEmpty else { return nil }
             let lost: [String] = generated.elements(key).filter { value in
                 !all.elements(key).contains { $0 == value || $0.hasSuffix("=" + value) }
             }

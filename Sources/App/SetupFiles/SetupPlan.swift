@@ -5,6 +5,7 @@ import ExporterConfiguration
 struct SetupPlan: Sendable {
     /// Of setup.yml, for errors.
     let path: String
+    let secrets: SecretFiles
     let cluster: String
     let machines: [Machine]
     let initialMembers: [String]
@@ -25,10 +26,10 @@ struct SetupPlan: Sendable {
     /// As many as a node takes.
     private static let maximumAlertmanagers: Int = 8
 
-    init(_ document: YAMLValue, path: String) throws(SetupError) {
-        let reader: SetupReader = SetupReader(path: path)
+    init(_ document: YAMLValue, path: String, secrets: SecretFiles = SecretFiles()) throws(SetupError) {
+        let reader: SetupReader = SetupReader(path: path, secrets: secrets)
         try reader.check(document, hasOnly: SetupPlan.keys)
-        self.path = path
+        (self.path, self.secrets) = (path, secrets)
         cluster = try reader.text(document["cluster"] ?? .text("default"), "cluster")
         try SetupPlan.check(cluster: cluster, flag: "\(path): cluster")
         machines = try reader.machines(document["machines"] ?? document)

@@ -3,6 +3,7 @@ import DocumentFiles
 /// Reads the parts of setup.yml. Each error has its line.
 struct SetupReader {
     let path: String
+    var secrets: SecretFiles = SecretFiles()
 
     func error(_ value: YAMLValue, _ text: String) -> SetupError { SetupError("\(path):\(max(1, value.line)): \(text)") }
 
@@ -48,12 +49,11 @@ struct SetupReader {
         let pages: [Receiver] = try receivers(document["notify"], "notify")
         let warnings: [Receiver]? = document["warnings"] == nil ? nil : try receivers(document["warnings"], "warnings")
         let owners: [OwnerRoute] = try (document["owners"]?.items ?? []).map { item throws(SetupError) in try owner(item, fixedLabels) }
-        var heartbeat: ReceiverURL?
-        if let value = document["heartbeat"], !value.isEmpty {
-            heartbeat = try ReceiverURL(try text(value, "heartbeat"), flag: "\(path):\(value.line): heartbeat")
-        }
+        let existingSwitch: String? = try document["heartbeat"].flatMap { value throws(SetupError) in try existingName(value) }
+        let heartbeat: ReceiverURL? = existingSwitch == nil ? try self.heartbeat(document["heartbeat"] ?? .nothing) : nil
         do throws(SetupError) {
-            return try AlertmanagerRoutes(pages: pages, warnings: warnings, owners: owners, heartbeat: heartbeat, defaults: defaults)
+            return try AlertmanagerRoutes(
+                pages: pages, warnings: warnings, owners: owners, heartbeat: heartbeat, existingSwitch: existingSwitch, defaults: defaults)
         } catch {
             throw SetupError("\(path): " + error.description.replacing("--", with: ""))
         }
@@ -99,24 +99,52 @@ struct SetupReader {
         }
     }
 
+    private func heartbeat(_ value: YAMLValue) throws(SetupError) -> ReceiverURL? {
+        let (content, flag): (YAMLValue, String) = secrets.content(of: value) ?? (value, "\(path):\(value.line): heartbeat")
+        guard !content.isEmpty else { return nil }
+        guard let text = content.text else { throw SetupError("\(flag) is not one URL; allowed: a URL, or {file: PATH} with one") }
+        return try ReceiverURL(text, flag: flag)
+    }
+
     private func receivers(_ value: YAMLValue?, _ key: String) throws(SetupError) -> [Receiver] {
-        var receivers: [Receiver] = []
+        var all: [Receiver] = []
         for item in value?.items ?? [] {
-            let flag: String = "\(path):\(item.line): \(key)"
-            if let text = item.text {
-                receivers.append(try Receiver(text, flag: flag))
-                continue
-            }
-            guard !item.entries.isEmpty, item.entries.allSatisfy({ $0.key.hasSuffix("_configs") }) else {
-                throw error(item, "this is not a receiver; allowed: a URL, or a key of Alertmanager's such as opsgenie_configs")
-            }
-            for entry in item.entries {
-                for settings in entry.value.items {
-                    receivers.append(try Receiver(integration: String(entry.key.dropLast(8)), settings: settings.flow, flag: flag))
+            if let (content, shown) = secrets.content(of: item) {
+                for inner in content.items { all += try receivers(of: inner, flag: shown) }
+            } else if let name = try existingName(item) {
+                guard value?.items.count == 1 else {
+                    throw error(item, "an existing receiver must be the only entry of \(key), because a route has one receiver")
                 }
+                all.append(Receiver(existing: name))
+            } else {
+                all += try receivers(of: item, flag: "\(path):\(item.line): \(key)")
             }
         }
-        return receivers
+        return all
+    }
+
+    /// Of `{receiver: NAME}`.
+    private func existingName(_ item: YAMLValue) throws(SetupError) -> String? {
+        guard let value = item["receiver"] else { return nil }
+        try check(item, hasOnly: ["receiver"])
+        guard let name = value.text, !name.isEmpty else { throw error(item, "receiver has no name; allowed: a receiver that you have") }
+        return name
+    }
+
+    private func receivers(of item: YAMLValue, flag: String) throws(SetupError) -> [Receiver] {
+        if let text = item.text { return [try Receiver(text, flag: flag)] }
+        guard !item.entries.isEmpty, item.entries.allSatisfy({ $0.key.hasSuffix("_configs") }) else {
+            throw SetupError(
+                "\(flag): this is not a receiver; allowed: a URL, {file: PATH}, {receiver: NAME}, "
+                    + "or a key of Alertmanager's such as opsgenie_configs")
+        }
+        var all: [Receiver] = []
+        for entry in item.entries {
+            for settings in entry.value.items {
+                all.append(try Receiver(integration: String(entry.key.dropLast(8)), settings: settings.flow, flag: flag))
+            }
+        }
+        return all
     }
 
     private func located<Value>(_ value: YAMLValue, _ read: () throws(SetupError) -> Value) throws(SetupError) -> Value {

@@ -50,8 +50,7 @@ struct CheckConfig: ParsableCommand {
         let (isJSON, isStrict): (Bool, Bool) = (flags.contains("--json"), flags.contains("--strict"))
         var notes: [String] = []
         let report: CheckReport = check(flags.filter { $0 != "--json" && $0 != "--strict" }, isStrict: isStrict, notes: &notes)
-        let failing: [Finding] = report.findings.filter { isStrict && $0.row.isAboutFiles && $0.row.level != .error }
-        let errors: [String] = report.errors + failing.flatMap(\.lines)
+        let errors: [String] = isStrict ? report.strictErrors : report.errors
         let summary: String? = errors.isEmpty ? ([report.summary] + notes).joined(separator: "\n") : nil
         if isJSON {
             let items: [Item] = report.findings.flatMap { finding in

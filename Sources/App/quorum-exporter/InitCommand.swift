@@ -12,12 +12,14 @@ struct InitCommand: ParsableCommand {
         discussion: """
               quorum-exporter init a.example b.example c.example --notify URL
               quorum-exporter init --update
+              quorum-exporter init --update --check
 
             Each machine gets a directory with the configuration and certificates of its node and its Alertmanager, and the script \
             'install', which puts them in place and starts both. Beside them are setup.yml, the CAs' keys, and optional files for \
             Prometheus. The command contacts nobody, and needs no root.
 
-            To change anything later, edit setup.yml, run 'init --update', and install again.
+            To change anything later, edit setup.yml, run 'init --update', and install again. The directory has a .gitignore that \
+            keeps its secrets out of git.
             """)
 
     @Argument(
@@ -60,31 +62,42 @@ struct InitCommand: ParsableCommand {
             """))
     var update: Bool = false
 
+    @Flag(
+        help: ArgumentHelp(
+            """
+            With --update: writes nothing, and exits with 2 if setup.yml, a file that it names, or targets.yml beside it has an error or \
+            an entry without effect. It skips absent secret files. With all of them, it says which machines would change.
+            """))
+    var check: Bool = false
+
     func validate() throws {
         guard !output.isEmpty else { throw ValidationError("--output is empty; allowed: the path of a directory") }
+        guard update || !check else { throw ValidationError("--check needs --update") }
         guard update || !machines.isEmpty else { throw ValidationError("Missing expected argument '<machine> ...'") }
         guard !update || ((machines + notify + notifyFormat + alertmanager).isEmpty && heartbeat == nil && cluster == nil) else {
-            throw ValidationError("--update takes only --output DIRECTORY. Machines and receivers are in setup.yml")
+            throw ValidationError("--update takes only --check and --output DIRECTORY. Machines and receivers are in setup.yml")
         }
     }
 
     func run() throws {
-        let directory: SetupDirectory = SetupDirectory(path: path)
         let now: Int64 = SystemCalls.wallMilliseconds() / 1_000
+        guard !check else { return try SetupCheck(path: path, now: now).report() }
+        let directory: SetupDirectory = SetupDirectory(path: path)
         let change: SetupChange =
             update ? try SetupChange(updating: directory, version: BuildInfo.release, now: now) : try firstChange(directory, now: now)
         // The record comes last, so that an interrupted run can be repeated.
         for file in change.written { try write(file) }
         for file in change.removed { try remove(file) }
         try write(change.record)
-        print(
-            change.nextSteps.split(separator: "\n", omittingEmptySubsequences: false).map { String($0).printable }.joined(separator: "\n"))
+        let lines: [String] = change.nextSteps.split(separator: "\n", omittingEmptySubsequences: false).map { String($0) }
+        print((lines + Git(directory: path).warnings(about: change)).map(\.printable).joined(separator: "\n"))
     }
 
     /// `--output` without a final slash. An update also works from inside the directory.
     private var path: String {
         let manager: FileManager = FileManager.default
-        if update, output == "setup", !manager.fileExists(atPath: output), manager.fileExists(atPath: "ca/cluster") { return "." }
+        let isInside: Bool = ["setup.yml", "ca/cluster"].contains { manager.fileExists(atPath: $0) }
+        if update, output == "setup", !manager.fileExists(atPath: output), isInside { return "." }
         return output.count > 1 && output.hasSuffix("/") ? String(output.dropLast()) : output
     }
 
@@ -98,7 +111,7 @@ struct InitCommand: ParsableCommand {
             throw ValidationError(error.description)
         }
         // Files of two runs must not mix, because each run has its own CAs.
-        if FileManager.default.fileExists(atPath: output), !isEmptyDirectory(output) {
+        if FileManager.default.fileExists(atPath: output), !isEmptyDirectory(output, besides: [".git"]) {
             throw CommandFailure(
                 description: "\(output.printable) exists, and init overwrites nothing. "
                     + "Give another --output, or change that set-up with 'init --update'")
@@ -117,9 +130,9 @@ struct InitCommand: ParsableCommand {
         } while !parts.isEmpty && isEmptyDirectory(path + "/" + parts.joined(separator: "/"))
     }
 
-    private func isEmptyDirectory(_ path: String) -> Bool {
+    private func isEmptyDirectory(_ path: String, besides harmless: [String] = []) -> Bool {
         do {
-            return try FileManager.default.contentsOfDirectory(atPath: path).isEmpty
+            return try FileManager.default.contentsOfDirectory(atPath: path).allSatisfy(harmless.contains)
         } catch {
             // A file, or a directory that may hold anything.
             return false

@@ -118,6 +118,8 @@ def test_the_examples_in_the_comments_work(new):
              "own.pem": "ours", "windows.yml": "windows: []", "logo.svg": '<svg xmlns="http://www.w3.org/2000/svg"/>'}
     for name, text in files.items():
         (new.path / name).write_text(text)
+    for name in ["pager", "chat", "db", "db-chat", "heartbeat"]:
+        (new.path / f"secrets/{name}.url").write_text(f"https://hooks.example/{name}")
     examples = new.text("setup.yml").split("#existing-alertmanagers")[0]
     (new.path / "setup.yml").write_text(re.sub(r"(?m)^#(?=[a-z]|  [^ ]|    [^ ])", "", examples))
     assert "quorum.password" in new.update()
@@ -145,12 +147,15 @@ def test_an_error_is_named_and_writes_nothing(new, file, old, text, message):
 
 def test_a_damaged_file_is_read_or_refused(new):
     draw, lines = random.Random(1), [line for line in new.text("setup.yml").splitlines() if line and not line.startswith("# ")]
+    statuses = set()
     for _ in range(12):
         damaged, at = list(lines), draw.randrange(len(lines))
         damaged[at] = draw.choice(["", "  ", "- ", "["]) + lines[at].lstrip("#")[:draw.randrange(1, 30)]
         (new.path / "setup.yml").write_text("\n".join(damaged))
         before, status = new.files(), new.attempt("init", "--update").returncode
         assert status == 0 or (status == 1 and new.files() == before)
+        statuses.add(status)
+    assert statuses == {0, 1}
 
 
 def test_a_former_directory_keeps_its_receivers_routes_settings_and_cas(former):

@@ -26,6 +26,8 @@ def init(binary, directory, *words):
 def init_with(binary, directory, names="a", **keys):
     """From a setup.yml with these keys. Returns the directory of the machine `a`, and what the update has said."""
     machine = init(binary, directory, *names)
+    # These keys have URLs, so git must not take the file.
+    (directory / "setup/.gitignore").write_text("*\n")
     (directory / "setup/setup.yml").write_text(json.dumps({"machines": {name: name for name in names}, "initial-members": [*names]} | keys))
     return machine, subprocess.check_output([binary, "init", "--update"], cwd=directory, text=True, timeout=150)
 

@@ -1,0 +1,39 @@
+import Certificates
+
+/// The committed file that says which CAs the machines trust, so that a checkout without the keys makes no new CA.
+struct AuthorityFingerprints {
+    /// By the CA's directory. A CA has two during a rotation.
+    var byDirectory: [String: [String]] = [:]
+
+    static let fileName: String = "ca.fingerprints"
+
+    init() {}
+
+    /// Nil if the directory has no such file.
+    init?(in directory: SetupDirectory) throws(SetupError) {
+        guard let text = try directory.decodedText(Self.fileName) else { return nil }
+        for (number, line) in text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).enumerated() {
+            let words: [Substring] = line.prefix { $0 != "#" }.split(whereSeparator: \.isWhitespace)
+            guard let first = words.first else { continue }
+            let isKnown: Bool = Authorities.Kind.allCases.contains { $0.directory == first }
+            guard words.count == 2, isKnown, words[1].split(separator: ":").count == 32 else {
+                throw SetupError("\(directory.shown(Self.fileName)):\(number + 1): this is not a CA and its fingerprint. Restore the file")
+            }
+            byDirectory[String(first), default: []].append(words[1].uppercased())
+        }
+    }
+
+    /// Of each certificate in a PEM text, as `openssl x509 -fingerprint -sha256` prints it.
+    static func all(in pem: String) throws(CertificateError) -> [String] {
+        try CertificateDescription.all(in: pem).map { certificate in
+            certificate.sha256.map { ($0 < 16 ? "0" : "") + String($0, radix: 16, uppercase: true) }.joined(separator: ":")
+        }
+    }
+
+    var file: SetupFile {
+        let heading: String =
+            "# The SHA-256 fingerprints of this set-up's CAs. Commit this file: it keeps a checkout without ca/ from making new CAs."
+        let lines: [String] = byDirectory.flatMap { directory, all in all.map { "\(directory) \($0)" } }
+        return SetupFile(Self.fileName, ([heading] + lines.sorted()).joined(separator: "\n"))
+    }
+}

@@ -1,0 +1,31 @@
+/// The `.gitignore` of a set-up. It lists what is safe, so that git ignores a file that nobody has thought of.
+struct GitIgnore {
+    /// The files that it names as exceptions.
+    let taken: [String]
+
+    static let fileName: String = ".gitignore"
+
+    /// Nil if the directory has no such file.
+    init?(in directory: SetupDirectory) throws(SetupError) {
+        guard let text = try directory.decodedText(Self.fileName) else { return nil }
+        taken = text.split(whereSeparator: \.isNewline).filter { $0.hasPrefix("!") }.map { String($0.dropFirst().trimmingPrefix("/")) }
+    }
+
+    /// - Parameter hasSecretsInSetup: whether setup.yml itself has a receiver's URL or a password.
+    static func file(hasSecretsInSetup: Bool) -> SetupFile {
+        let setup: String =
+            hasSecretsInSetup
+            ? "# setup.yml has secrets. Move each to a file, as in `notify: [{file: secrets/pager.url}]`, and then remove this #:\n#" : ""
+        return SetupFile(
+            fileName,
+            """
+            # Git takes only the files below, because the others have keys or receivers' URLs. `init --update` never changes this file.
+            # Add a line for each further file that has no secret, such as !/modules.yml.
+            /*
+            !/\(fileName)
+            !/\(AuthorityFingerprints.fileName)
+            !/\(SetupPlan.listName)
+            \(setup)!/\(SetupDescription.fileName)
+            """)
+    }
+}

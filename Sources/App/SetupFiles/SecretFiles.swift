@@ -1,0 +1,66 @@
+/// The files that setup.yml names in place of a receiver or the heartbeat's URL, as in `notify: [{file: secrets/pager.url}]`.
+struct SecretFiles: Sendable {
+    /// By path: a URL, or receivers in Alertmanager's syntax.
+    private(set) var contents: [String: YAMLValue] = [:]
+    /// The paths that a check does without.
+    private(set) var skipped: [String] = []
+    /// The lines of setup.yml that have a secret themselves.
+    private(set) var linesWithSecrets: [Int] = []
+    private var directory: SetupDirectory = SetupDirectory(path: ".")
+
+    /// The last words of the keys with which Alertmanager takes a secret.
+    private static let secretWords: [Substring] = ["url", "key", "token", "password", "secret", "secrets", "credentials"]
+
+    init() {}
+
+    init(namedIn document: YAMLValue, in directory: SetupDirectory) throws(SetupError) {
+        self.directory = directory
+        let audiences: [YAMLValue] = [document] + (document["owners"]?.items ?? [])
+        let lists: [YAMLValue?] = audiences.flatMap { [$0["notify"], $0["warnings"]] } + [document["heartbeat"]]
+        for item in lists.flatMap({ $0?.items ?? [] }) {
+            if let name = item["file"] {
+                try read(name, of: item)
+            } else {
+                linesWithSecrets += item.text == nil ? Self.secrets(in: item) : [item.line]
+            }
+        }
+        linesWithSecrets = Set(linesWithSecrets + Self.secrets(in: document["alertmanager"] ?? .nothing)).sorted()
+    }
+
+    /// What an item of setup.yml stands for, and what errors call it. Nil for an item that names no file.
+    func content(of item: YAMLValue) -> (value: YAMLValue, shown: String)? {
+        item["file"]?.text.map { (contents[$0] ?? .nothing, directory.shown($0)) }
+    }
+
+    private mutating func read(_ value: YAMLValue, of item: YAMLValue) throws(SetupError) {
+        let place: String = "\(directory.shown(SetupDescription.fileName)):\(max(1, item.line))"
+        // The value is not repeated, because it may be the URL itself.
+        guard item.entries.count == 1, let name = value.text, !name.hasPrefix("/"), Attachments.isPlain(name) else {
+            throw SetupError("\(place): this names no file; allowed: only the key file, with a path below setup.yml's directory")
+        }
+        guard let text = try directory.decodedText(name) else {
+            guard directory.isOnlyChecked else {
+                throw SetupError("\(place): \(directory.shown(name)) does not exist. Fetch it from where you keep this set-up's secrets")
+            }
+            if !skipped.contains(name) { skipped.append(name) }
+            return
+        }
+        // YAML would refuse or change some URLs.
+        let words: [Substring] = text.split(whereSeparator: \.isWhitespace)
+        let content: YAMLValue = words.count == 1 ? .text(String(words[0])) : try directory.yaml(name) ?? .nothing
+        guard !content.isEmpty else {
+            throw SetupError("\(directory.shown(name)) is empty; allowed: one URL, or receivers in Alertmanager's syntax")
+        }
+        contents[name] = content
+    }
+
+    private static func secrets(in value: YAMLValue) -> [Int] {
+        guard value.isMap else { return value.isList ? value.items.flatMap(secrets) : [] }
+        return value.entries.flatMap { entry -> [Int] in
+            guard let text = entry.value.text else { return secrets(in: entry.value) }
+            let isSecretKey: Bool = entry.key.split(separator: "_").last.map(secretWords.contains) ?? false
+            let isPlainProxy: Bool = entry.key == "proxy_url" && !text.contains("@")
+            return isSecretKey && !isPlainProxy ? [entry.value.line] : []
+        }
+    }
+}

@@ -1,0 +1,71 @@
+public import ExporterConfiguration
+
+/// What `init --update --check` needs. The directory must be one that is only checked.
+extension SetupChange {
+    /// A node's settings, with the paths that its target, module and maintenance files have here.
+    public struct NodeFiles {
+        public let configuration: NodeConfiguration
+        /// Whether the settings name a module file that only the machine has, or that is secret.
+        public let lacksModuleFile: Bool
+    }
+
+    /// What setup.yml asks for, and will not get.
+    public var ineffective: [String] { generator.plan.routes.ineffective.map { "\(generator.plan.path): \($0)" } }
+
+    public var machineNames: [String] { generator.plan.machines.map(\.name) }
+
+    /// The advice, the files that were skipped, and which machines an update would change.
+    public var checkNotes: [String] {
+        let (plan, directory): (SetupPlan, SetupDirectory) = (generator.plan, generator.directory)
+        let advice: [String] = plan.routes.notes + plan.overrideWarnings + listWarnings + generator.authorities.warnings
+        let own: [String] = generator.absent.sorted().map { "Not checked, because each machine has its own copy: \($0)" }
+        guard generator.allSkipped.isEmpty else {
+            return advice + own + [
+                "Skipped, because these secret files are absent: " + generator.allSkipped.map(directory.shown).joined(separator: ", "),
+                "Without them, it is unknown which machines would change.",
+            ]
+        }
+        let parts: Set<String> = Set(differing.map { String($0.prefix { $0 != "/" }) })
+        let changed: [String] = machineNames.filter(parts.contains)
+        let gone: [String] = formerMachines.filter { !machineNames.contains($0) }
+        let others: [String] = ["alertmanager", "prometheus"].filter(parts.contains)
+        return advice + own + [
+            changed.isEmpty ? "No machine would change." : "These machines would change: " + changed.joined(separator: ", ")
+        ]
+            + (gone.isEmpty ? [] : ["These machines would leave: " + gone.joined(separator: ", ")])
+            + others.map { "The files in \(directory.shown($0)) would change." }
+    }
+
+    /// One for each set of machines that read their files alike.
+    public func nodeFiles() throws(ConfigurationMistakes) -> [NodeFiles] {
+        let unread: ConfigurationFiles = ConfigurationFiles(read: { _ in [] }, folderProblem: { _ in nil })
+        var seen: Set<[String]> = []
+        var all: [NodeFiles] = []
+        for machine in generator.plan.machines {
+            let settings: NodeSettings = generator.plan.allSettings(machine)
+            let modules: String? = settings.texts("probe.config-file").first { !$0.isEmpty }
+            let flags: [String] = flags(of: settings)
+            guard seen.insert(flags).inserted else { continue }
+            let configuration: NodeConfiguration = try NodeConfiguration.load(
+                arguments: flags, environment: [:], files: unread, hostName: machine.name)
+            all.append(NodeFiles(configuration: configuration, lacksModuleFile: modules != nil && modules.flatMap(pathHere) == nil))
+        }
+        return all
+    }
+
+    private func flags(of settings: NodeSettings) -> [String] {
+        var own: NodeSettings = NodeSettings()
+        own.values = settings.values.filter { $0.key.hasPrefix("watch.") && !$0.key.hasSuffix("file") }
+        own.values["watch.file"] = pathHere(SetupPlan.listName).map(YAMLValue.text)
+        own.values["maintenance.file"] = settings.texts("maintenance.file").first.flatMap(pathHere).map(YAMLValue.text)
+        // Even an absent module file says that a module's name may be defined.
+        own.values["probe.config-file"] = settings.texts("probe.config-file").first { !$0.isEmpty }.map { .text(pathHere($0) ?? $0) }
+        return own.entries.flatMap { entry in own.texts(entry.key).map { "--\(entry.key)=\($0)" } }
+    }
+
+    /// Nil for a file that the directory lacks.
+    private func pathHere(_ written: String) -> String? {
+        let name: String = String(written.trimmingPrefix(SetupPlan.nodeDirectory + "/"))
+        return !name.isEmpty && !name.hasPrefix("/") && generator.directory.has(name) ? generator.directory.shown(name) : nil
+    }
+}

@@ -1,0 +1,50 @@
+import CommandParsing
+import ExporterConfiguration
+import ExporterNode
+import Findings
+import SetupFiles
+import StatusDocuments
+
+/// `quorum-exporter init --update --check`.
+struct SetupCheck {
+    private let path: String
+    private var errors: [String] = []
+    private var notes: [String] = []
+
+    /// - Parameter now: seconds since 1970.
+    init(path: String, now: Int64) {
+        self.path = path
+        do {
+            let change: SetupChange = try SetupChange(
+                updating: SetupDirectory(path: path, isOnlyChecked: true), version: BuildInfo.release, now: now)
+            errors = change.ineffective
+            for files in try change.nodeFiles() { add(files, voters: change.machineNames) }
+            notes += Git(directory: path).warnings(about: change) + change.checkNotes
+        } catch let mistakes as ConfigurationMistakes {
+            errors += mistakes.lines
+        } catch {
+            errors.append("\(error)")
+        }
+    }
+
+    func report() throws {
+        guard !errors.isEmpty else { return print(Self.text(["ok: \(path) has no error"] + notes)) }
+        StandardError.write(Self.text(errors))
+        throw ExitCode(ConfigurationMistakes.exitStatus)
+    }
+
+    private mutating func add(_ files: SetupChange.NodeFiles, voters: [String]) {
+        let report: CheckReport = Exporter.reportOnFiles(of: files.configuration, voters: voters)
+        let unread: [String] = report.findings.filter { files.lacksModuleFile && $0.kind == .moduleFileRefused }.flatMap(\.lines)
+        errors += report.strictErrors.filter { !unread.contains($0) }
+        notes += report.findings.flatMap(\.lines).filter { !unread.contains($0) }.map { "Warning: " + $0 }
+        notes += files.configuration.watch.files.map { "Checked the target list \($0)." }
+    }
+
+    /// Machines with different settings can have the same lines.
+    private static func text(_ lines: [String]) -> String {
+        var seen: Set<Substring> = []
+        return lines.flatMap { $0.split(separator: "\n") }.filter { seen.insert($0).inserted }.map { String($0).printable }
+            .joined(separator: "\n")
+    }
+}
