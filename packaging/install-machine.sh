@@ -96,7 +96,10 @@ check_identity() {
 	[ -e $etc/authority.pem ] || refuse "This machine already has a store in $store, but no $etc/authority.pem that tells its cluster." \
 		"If the store is $member's, in this cluster: install -m 640 -g quorum-exporter $directory$etc/authority.pem $etc/" "$again"
 	if ! certificates $etc/authority.pem | grep -qxFf "$staged/authorities"; then
-		refuse "This machine already has a store in $store, of a cluster with another CA." "$again"
+		refuse "This machine already has a store in $store, of a cluster with another CA." \
+			"If this directory is for that cluster, it was generated without the cluster's CA. Fetch the former ca and ca.fingerprints," \
+			"put them beside setup.yml, and run 'quorum-exporter init --update' again. This machine's copy of that CA is $etc/authority.pem." \
+			"$again"
 	fi
 	found=$(identity $etc/member.pem)
 	[ -z "$found" ] || [ "${found##*/}" = "$member" ] ||
@@ -349,7 +352,7 @@ make_plan() {
 	if [ "$(read_at_start $etc/config.yml)" != "$(read_at_start "$staged$etc/config.yml")" ]; then plan="$plan restart-node"; fi
 	is_active quorum-exporter || plan="$plan restart-node"
 	if has_alertmanager && ! is_active $alertmanager; then plan="$plan restart-alertmanager"; fi
-	if has_alertmanager && has_refused_reload; then plan="$plan reload-alertmanager"; fi
+	if has_alertmanager && has_refused_reload; then plan="$plan reload-alertmanager try-alertmanager"; fi
 }
 
 # announce STEP UNIT
@@ -374,7 +377,9 @@ report() {
 	awk '{ print $2 }' $record 2>/dev/null | sort -u | grep -vxF "$files$targets" | while read -r file; do
 		[ ! -e "$file" ] || echo "$file is no longer part of the set-up. Delete it if nothing else uses it."
 	done
-	if [ -e $targets ] && ! grep -qF $targets "$staged$etc/config.yml"; then echo "$targets is not read on this machine."; fi
+	if [ -e $targets ] && ! grep -qF $targets "$staged$etc/config.yml"; then
+		echo "$targets is not read on this machine. Delete it, so that nobody edits it."
+	fi
 }
 
 # --- The change
@@ -437,6 +442,8 @@ wait_for_alertmanager() { within 180 alertmanager_has_settled && alertmanager_re
 
 update_alertmanager() {
 	if needs restart-alertmanager; then
+		# An Alertmanager that has refused its files would not survive a restart, and a rollback would bring those files back.
+		if needs try-alertmanager && is_active $alertmanager; then reloaded=yes && reload_alertmanager || return; fi
 		touched=$alertmanager
 		systemctl daemon-reload && restart $alertmanager && wait_for_alertmanager
 	elif needs reload-alertmanager; then

@@ -82,7 +82,7 @@ def test_one_machine(start_site):
     listed = site.machines["a"].sh("quorum-exporter watch export")
     assert "targets:" in listed and site.machines["a"].sh(f"rm {TARGETS}; ~/setup/a/install >&2; cat {TARGETS}") == listed
     site.machines["a"].sh("cd; quorum-exporter init a.example --output other")
-    expect_refusal(site.machines["a"], "other/a/install", "already has a store")
+    expect_refusal(site.machines["a"], "other/a/install", "already has a store.*Fetch the former ca.*delete that directory")
 
 
 def test_the_readme(start_site):

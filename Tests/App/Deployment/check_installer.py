@@ -82,6 +82,9 @@ def test_a_refused_reload_fails_and_leaves_alertmanager_running(start_site):
     a.sh(f"rm /etc/ssl/own.pem; systemctl reload {ALERTMANAGER}")
     a.expect("~/setup/a/install --dry-run", f"reload +{ALERTMANAGER}")
     assert "does not load its former files either" in a.sh("! ~/setup/a/install 2>&1") and a.sh(state) == before
+    # A new flag needs a restart, which that Alertmanager would not survive.
+    a.sh("cd; sed -i 's/^alertmanager: {/&flags: [--log.level=debug], /' setup/setup.yml; quorum-exporter init --update")
+    assert "The former files are back" in a.sh("! ~/setup/a/install 2>&1") and a.sh(state) == before
 
 
 def test_a_failed_or_interrupted_first_run_can_be_repeated(start_site):
