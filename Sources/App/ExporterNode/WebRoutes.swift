@@ -55,7 +55,8 @@ struct WebRoutes: Sendable {
         let outcome = await prove(request)
         let snapshot = picture(outcome)
         let view = viewFacts(outcome)
-        var node = await facts.facts(snapshot, servesView: view != nil)
+        let isStale: Bool = documents.freshness.isStale(snapshot, at: SystemClock.moment())
+        var node = await facts.facts(snapshot, servesView: view != nil, isStale: isStale)
         node.targetSources = await driver.sources(polled: polledSources).map(\.facts)
         node.targetListRefused = await driver.errors(of: facts.ownList).map { !$0.isEmpty }
         if facts.ownList.isProtected { node.targetListHeld = await driver.holdsList(of: facts.ownList) }
