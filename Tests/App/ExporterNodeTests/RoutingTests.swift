@@ -25,7 +25,7 @@ struct RoutingTests {
         - {name: archive, sns_configs: [{}], webhook_configs: []}
         - {name: db, slack_configs: [{send_resolved: true}]}
         - {name: never, slack_configs: [{}]}
-        - {name: pager, slack_configs: [{}], email_configs: [{}]}
+        - {name: pager, slack_configs: [{}], email_configs: [{}, {}]}
         - {name: switch, webhook_configs: [{}]}
         """#
 
@@ -35,6 +35,7 @@ struct RoutingTests {
         #expect(roles.paging == ["archive", "pager"] && roles.switches == ["switch"] && roles.pageWait == .seconds(60))
         #expect(
             roles.keys(of: roles.paging).map(\.integration) == ["sns", "slack", "email"] && !roles.isShared(.init(integration: "webhook")))
+        #expect(roles.itemCount(of: ["pager", "db"], countedBy: .init(integration: "email")) == 2)
         #expect(roles.owners == ["db", "never", "pager"] && roles.pageInterval == .seconds(600))
         #expect(roles.finishesAll(.init(integration: "slack", receiver: "db")) && !roles.finishesAll(.init(integration: "slack")))
         #expect(routing.repeatInterval(of: [sender.test(at: WallTime(milliseconds: 0))]) == .seconds(4 * 3_600))

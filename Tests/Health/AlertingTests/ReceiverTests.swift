@@ -101,6 +101,23 @@ struct ReceiverTests {
         #expect(outcome.awaited == [] && document.alertmanagers[0].testResult == .failed)
     }
 
+    /// The notification of an earlier test is unfinished. If its receiver is still configured, it blocks that receiver's next one.
+    @Test(arguments: [1, 2], [false, true]) func aSecondTestNeedsASuccessOfEachItem(addresses: Int, isBlocked: Bool) throws {
+        let all: [Routing.Receiver] = [
+            Routing.Receiver(name: "healthy", integrations: ["slack"], items: Array(repeating: "slack", count: addresses)),
+            Routing.Receiver(name: "other", integrations: ["slack"]), Routing.Receiver(name: "tickets", integrations: ["slack"]),
+        ]
+        let shared: ReceiverRoles = ReceiverRoles(
+            all: all, paging: ["healthy", "other"], owners: [], switches: [], pageWait: .seconds(5), pageInterval: .seconds(60))
+        let before: Inspection = Inspection(counters: .success(try counters(addresses, unfinished: 1)), roles: shared)
+        var outcome: TestOutcome = TestOutcome([before], receivers: [shared.paging])
+        let after: NotificationCounters = try counters(2 * addresses + (isBlocked ? 0 : 1), unfinished: 1)
+        for seconds in [6, 7] { outcome.take(after, from: 0, after: .seconds(seconds)) }
+        var document: AlertingDocument = AlertingDocument(alertmanagers: [.init(url: "a")], settingsDiffer: false)
+        outcome.describe(in: &document)
+        #expect(document.alertmanagers[0].testResult == (isBlocked ? .failed : .sent))
+    }
+
     @Test func missingPeersAreNamedUnlessAnAlertmanagerWantsNone() throws {
         var watch = ReceiverWatch(alertmanagers: 4, at: instant(0))
         let all = [Gossip(name: "a", peers: ["a", "b"]), Gossip(name: "b", peers: ["a", "b"]), Gossip(name: "c", peers: ["c"]), nil]

@@ -17,7 +17,9 @@ extension Routing {
             let used: [ListEntry] = receiver.entries.filter { $0.key.hasSuffix(suffix) && !$0.value.items.isEmpty }
             let skipping: [ListEntry] = used.filter { $0.value.items.contains { $0["send_resolved"]?.boolean != true } }
             func names(_ entries: [ListEntry]) -> [String] { entries.map { String($0.key.dropLast(suffix.count)) } }
-            return Receiver(name: receiver["name"]?.word ?? "", integrations: names(used), skippingResolves: names(skipping))
+            let items: [ListEntry] = used.flatMap { repeatElement($0, count: $0.value.items.count) }
+            return Receiver(
+                name: receiver["name"]?.word ?? "", integrations: names(used), skippingResolves: names(skipping), items: names(items))
         }
         self.init(root: route, receivers: receivers)
     }

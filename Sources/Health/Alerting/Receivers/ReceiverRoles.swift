@@ -23,6 +23,11 @@ public struct ReceiverRoles: Equatable, Sendable {
         }
     }
 
+    /// How many notifications one alert to these receivers adds to a counter.
+    func itemCount(of names: [String], countedBy key: NotificationCounters.Key) -> Int {
+        receivers(of: key).filter { names.contains($0.name) }.flatMap(\.items).count { $0 == key.integration }
+    }
+
     func receivers(of key: NotificationCounters.Key) -> [Routing.Receiver] { all.filter { $0.isCounted(by: key) } }
 
     func mayPage(_ key: NotificationCounters.Key) -> Bool {

@@ -50,9 +50,13 @@ public struct Routing: Sendable {
         public let integrations: [String]
         /// Those with an item that has `send_resolved: false`.
         let skippingResolves: [String]
+        /// The integration of each configured item. An item, such as one address, gets a notification of its own.
+        let items: [String]
 
-        public init(name: String, integrations: [String], skippingResolves: [String] = []) {
+        /// - Parameter items: nil for one item of each integration.
+        public init(name: String, integrations: [String], skippingResolves: [String] = [], items: [String]? = nil) {
             (self.name, self.integrations, self.skippingResolves) = (name, integrations, skippingResolves)
+            self.items = items ?? integrations
         }
 
         func isCounted(by key: NotificationCounters.Key) -> Bool { integrations.contains(key.integration) && name == key.receiver ?? name }

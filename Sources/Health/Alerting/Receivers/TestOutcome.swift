@@ -29,7 +29,7 @@ public struct TestOutcome: Sendable {
         var hasFailed: Bool = false
         /// A notification from before the post can hang too. That of an earlier test keeps this one from being tried at all.
         var isBlocked: Bool = false
-        /// Receivers that share the counter need one each.
+        /// Each configured item that shares the counter needs one.
         var successCount: Int64 = 0
         var successes: ConfirmedSuccesses = ConfirmedSuccesses()
         /// Whether the test's notification could have left by the last read.
@@ -80,8 +80,8 @@ public struct TestOutcome: Sendable {
             let isExact: Bool = site.roles.finishesAll(change.key)
             if known == site.trials.count { site.trials.append(Trial(key: change.key)) }
             site.trials[known].take(change, isExact: isExact, isDue: elapsed >= site.roles.pageWait, after: elapsed)
-            let haveAllWorked: Bool =
-                site.trials[known].mayHaveWorked && site.trials[known].successCount >= site.keys.count(where: change.key.covers)
+            let itemCount: Int = site.roles.itemCount(of: site.keys.compactMap(\.receiver), countedBy: change.key)
+            let haveAllWorked: Bool = site.trials[known].mayHaveWorked && site.trials[known].successCount >= itemCount
             site.trials[known].isBlocked = isExact && total.unfinished > 0 && !haveAllWorked
         }
         site.counters = counters
