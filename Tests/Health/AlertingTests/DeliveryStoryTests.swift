@@ -105,6 +105,14 @@ struct DeliveryStoryTests {
         }
     }
 
+    @Test func aLostPageIsReportedWhileNewerPagesKeepComing() {
+        calm { world in
+            world.set("pager", isBroken: true)
+            for name in ["t0", "t1", "t3"] { world.set(name, isDown: true, for: 45) }
+            #expect(world.stored(.pagesFailing).count == 1)
+        }
+    }
+
     @Test func aPagerThatWorksAtOneAlertmanagerLeavesTheSwitchFed() {
         calm { world in
             world.set("pager", isBroken: true)
