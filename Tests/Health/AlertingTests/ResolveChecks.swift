@@ -14,12 +14,17 @@ struct ResolveChecks {
     private var counted: [Int] = [0, 0]
     /// When a target was last off the list, which is a stated limit.
     private var removedAt: [String: Int64] = [:]
+    /// For each target: the incident of each outage, by the outage's start.
+    private var incidents: [String: [Int64: Int64]] = [:]
 
     /// For a read of all alerts, a resolve that is dated back further, and `group_interval`.
     private static let settling: Int64 = 160_000
 
     mutating func look(at world: DeliverySimulation) {
         for target in world.targets where !target.isListed { removedAt[target.name] = world.now }
+        for target in world.targets {
+            if let start = target.downSince { incidents[target.name, default: [:]][start] = target.incident }
+        }
         for (position, server) in world.servers.enumerated() {
             for notification in server.model.notifier.sent[counted[position]...] { take(notification, from: position, world) }
             counted[position] = server.model.notifier.sent.count
@@ -50,7 +55,16 @@ struct ResolveChecks {
     private func isOwed(_ alert: Alert, notifiedAt: Int64, _ world: DeliverySimulation) -> Bool {
         guard let subject = world.subject(of: alert), let start = world.outage(of: alert) else { return false }
         let isExcused: Bool = [removedAt, world.receipts.silencedAt].contains { $0[subject.name] ?? -1 >= start }
-        return !isExcused && subject.downSince != start && world.now - max(subject.changedAt, notifiedAt) > Self.settling
+        let isDue: Bool = subject.downSince != start && world.now - max(subject.changedAt, notifiedAt) > Self.settling
+        return isDue && !isExcused && !mayHaveLostIncident(of: subject.name, start: start, world)
+    }
+
+    /// A stated limit: after a reboot, the history cannot tell the incident of a second outage without the target that was removed.
+    private func mayHaveLostIncident(of name: String, start: Int64, _ world: DeliverySimulation) -> Bool {
+        guard let own = incidents[name], let incident = own[start], world.rebootedAt ?? -1 >= start else { return false }
+        let hasFailedTwice: Bool = own.keys.contains { $0 < start && start - $0 <= 300_000 }
+        let hasLostNeighbour: Bool = removedAt.contains { $0.value >= incident && incidents[$0.key]?.values.contains(incident) == true }
+        return hasFailedTwice && hasLostNeighbour
     }
 }
 
