@@ -1,10 +1,10 @@
 import Alerting
 import ClusterHealth
 
-/// An outage that has paged ends with a true resolve, judged by what the receivers got.
+/// An outage that has paged ends with one true resolve, judged by what the receivers got.
 struct ResolveChecks {
     enum Premise: CaseIterable {
-        case resolvedAfterReboot, resolvedAfterCrashLoop
+        case resolvedAfterReboot, resolvedAfterCrashLoop, resolvedWithoutDoubt
     }
 
     private(set) var violations: [String] = []
@@ -12,6 +12,8 @@ struct ResolveChecks {
     /// For each Alertmanager and group: the outages of its last notification, and when that left.
     private var open: [[[String]: (alerts: [Alert], at: Int64)]] = [[:], [:]]
     private var counted: [Int] = [0, 0]
+    /// For each Alertmanager: when it last resolved each alert, unless it has paged for that alert since.
+    private var resolvedAt: [[[String]: Int64]] = [[:], [:]]
     /// When a target was last off the list, which is a stated limit.
     private var removedAt: [String: Int64] = [:]
     /// For each target: the incident of each outage, by the outage's start.
@@ -45,10 +47,18 @@ struct ResolveChecks {
             // Only a later page may follow a resolve that says "down".
             let isTrue: Bool = alert.annotations["outcome"] == "down" ? subject.lastPagedOutage > start : subject.downSince != start
             if !isTrue { violations.append("at \(world.now / 1_000) s: a false resolve: \(alert.annotations["resolution"])") }
+            // A leader that cannot know whether a resolve has left posts it again, because a lost one would be worse.
+            let server: DeliverySimulation.Server = world.servers[position]
+            let isSteady: Bool = server.condition == .healthy && server.changedAt < start
+            if isSteady, world.leaderSince < start { reached.insert(.resolvedWithoutDoubt) }
+            if let former = resolvedAt[position].updateValue(world.now, forKey: alert.identity), isSteady, world.leaderSince < former {
+                violations.append("at \(world.now / 1_000) s: Alertmanager \(position) resolves \(subject.name) again")
+            }
             if subject.changedAt == world.rebootedAt { reached.insert(.resolvedAfterReboot) }
             if subject.crashedAt > start, alert.annotations["outcome"] == "recovered" { reached.insert(.resolvedAfterCrashLoop) }
         }
         let outages: [Alert] = notification.firing.filter { world.subject(of: $0) != nil }
+        for alert in outages { resolvedAt[position][alert.identity] = nil }
         open[position][notification.group] = outages.isEmpty ? nil : (outages, world.now)
     }
 
