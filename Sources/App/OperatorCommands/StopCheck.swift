@@ -87,8 +87,11 @@ struct StopCheck {
     }
 
     /// The leader counts a voter for an election timeout after it has exited. A script asks about the next one sooner.
+    ///
+    /// The leader names only the broken links between voters, so a learner cannot tell an exit from a fault of its own link.
     private func hasJustGone(_ voter: String) -> Bool {
-        status.peers.contains { $0.member == voter && !$0.isLinkUp } && !brokenLinks.contains([own, voter].sorted())
+        let isUnreached: Bool = status.peers.contains { $0.member == voter && !$0.isLinkUp }
+        return voters.contains(own) && isUnreached && !brokenLinks.contains([own, voter].sorted())
     }
 
     /// How many more voters a leader before 0.5.0 does not count.
