@@ -125,10 +125,6 @@ def an_update_never_stops_a_voter_that_the_quorum_needs(site):
     def stopping():
         return [pod["metadata"]["name"] for pod in site.plane.get("pods")["items"] if "deletionTimestamp" in pod["metadata"]]
 
-    def update(patience):
-        environment = {**os.environ, "KUBECONFIG": "kubeconfig", "HOME": site.plane.directory, "PATIENCE": patience}
-        return subprocess.Popen([site.manifests / "update"], cwd=site.plane.directory, env=environment)
-
     def replace(name, is_ready=True):
         def is_alone():
             assert stopping() == [name]
@@ -139,13 +135,13 @@ def an_update_never_stops_a_voter_that_the_quorum_needs(site):
             site.wait_until_ready({GATEWAY: "up"})
     site.pods[NAMES[1]].report(is_ready=False)
     site.plane.kubectl("rollout", "restart", "statefulset/quorum-exporter")
-    first = update("300")
+    first = site.plane.start_update(PATIENCE="300")
     replace(NAMES[1], is_ready=False)
     first.terminate()
     first.wait()
-    assert update("5").wait(150) == 1 and stopping() == []
+    assert site.plane.start_update(PATIENCE="5").wait(150) == 1 and stopping() == []
     site.wait_until_ready({GATEWAY: "up"})
-    last = update("300")
+    last = site.plane.start_update(PATIENCE="300")
     replace(NAMES[0])
     replace(NAMES[2])
     assert last.wait(150) == 0

@@ -1,8 +1,6 @@
 """`packaging/kubernetes/update` on a real control plane, for `make test-deploy`. No node runs: the test decides which pods are ready."""
 
 import json
-import os
-import subprocess
 
 import pytest
 from containers import GATEWAY, run
@@ -11,6 +9,12 @@ from network import ip
 from programs import ROOT, eventually
 
 NAMES = [f"quorum-exporter-{number}" for number in range(3)]
+
+
+def verdict(reason: str) -> str:
+    """A stand-in for `members can-stop --json`."""
+    document: str = json.dumps({"can_stop": reason == "quorum_holds", "reason": reason}, indent=2, separators=(",", " : "))
+    return f"echo '{document}'; exit {int(reason != 'quorum_holds')}"
 
 
 class Kubelet:
@@ -46,8 +50,7 @@ class Kubelet:
     def update(self, patience=300):
         """The script's exit status, and the pods that it has stopped, each with the number of good ones beside it."""
         self.stopped = []
-        environment = os.environ | {"KUBECONFIG": "kubeconfig", "HOME": self.plane.directory, "SETTLE": "0", "PATIENCE": str(patience)}
-        with subprocess.Popen([ROOT / "packaging/kubernetes/update"], cwd=self.plane.directory, env=environment) as script:
+        with self.plane.start_update(SETTLE="0", PATIENCE=str(patience)) as script:
             def has_exited():
                 self.step()
                 assert script.poll() is not None
@@ -69,6 +72,7 @@ def kubelet(stack, network):
     plane.kubectl("create", "namespace", NAMESPACE)
     for name in NAMES:
         plane.add_machine(name)
+        plane.serve_exec(name, verdict("quorum_holds"))
         volume = {"capacity": {"storage": "10Gi"}, "accessModes": ["ReadWriteOnce"], "hostPath": {"path": f"/{name}"}}
         plane.create("PersistentVolume", name, spec=volume)
     plane.kubectl("apply", "-f-", input=run("kustomize", "build", ROOT / "packaging/kubernetes").replace("- serve\n", "- --wrong\n"))
@@ -96,7 +100,23 @@ def the_tag_latest_is_followed_one_pod_at_a_time(kubelet):
     assert kubelet.update() == (0, [(name, 2) for name in NAMES])
 
 
+def a_ready_pod_stays_without_permission(kubelet: Kubelet) -> None:
+    kubelet.change("args", ["serve", "--log.level=debug"])
+    # The last one is kubectl's own failure.
+    for script in [verdict("needed"), verdict("no_response"), verdict("no_quorum"), "exit 1"]:
+        kubelet.plane.serve_exec(NAMES[0], script)
+        assert kubelet.update(patience=3) == (1, []), script
+
+
+def a_lost_quorum_too_few_voters_and_an_old_image_hold_up_nothing(kubelet: Kubelet) -> None:
+    for name, script in zip(NAMES, [verdict("no_quorum"), verdict("too_few_voters"), "exit 2"], strict=True):
+        kubelet.plane.serve_exec(name, script)
+    assert kubelet.update() == (0, [(name, 2) for name in NAMES])
+
+
 def test_updates_from_wrong_flags_to_a_new_image(kubelet):
     unready_pods_are_not_called_fine(kubelet)
     pods_that_are_all_unready_are_replaced_together(kubelet)
     the_tag_latest_is_followed_one_pod_at_a_time(kubelet)
+    a_ready_pod_stays_without_permission(kubelet)
+    a_lost_quorum_too_few_voters_and_an_old_image_hold_up_nothing(kubelet)

@@ -5,14 +5,22 @@ import json
 import os
 import re
 import secrets
+import shlex
+import shutil
 import subprocess
 import tempfile
 from pathlib import Path
 
 from containers import GATEWAY, run
-from programs import eventually, fetch, start
+from programs import ROOT, eventually, fetch, start
 
-NAMESPACE = "quorum"
+NAMESPACE: str = "quorum"
+# `kubectl exec` needs a real kubelet. This kubectl runs the file `containers/POD` instead.
+KUBECTL: str = """#!/bin/sh
+[ "$3" = exec ] || exec {real} "$@"
+[ "$1 $2 $5 $6" = "--namespace quorum -- quorum-exporter" ] && [ -e "containers/$4" ] || exit 1
+pod=$4; shift 6; exec sh "containers/$pod" "$@"
+"""
 
 
 class ControlPlane:
@@ -26,6 +34,10 @@ class ControlPlane:
             "clusters": [{"name": "test", "cluster": server}],
             "users": [{"name": "admin", "user": {"token": token}}],
             "contexts": [{"name": "test", "context": {"cluster": "test", "user": "admin", "namespace": NAMESPACE}}]}))
+        for name in ["containers", "stand-ins"]:
+            (directory / name).mkdir()
+        (directory / "stand-ins/kubectl").write_text(KUBECTL.format(real=shlex.quote(shutil.which("kubectl"))))
+        (directory / "stand-ins/kubectl").chmod(0o755)
         start(stack, directory, "etcd", "etcd")
         start(stack, directory, "apiserver", "kube-apiserver", "--etcd-servers=http://127.0.0.1:2379", "--cert-dir=api",
               "--secure-port=443", f"--advertise-address={GATEWAY}", "--token-auth-file=tokens", "--service-cluster-ip-range=10.96.0.0/24",
@@ -53,6 +65,15 @@ class ControlPlane:
     def evict(self, pod):
         eviction = json.dumps({"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": pod}})
         self.kubectl("create", f"--raw=/api/v1/namespaces/{NAMESPACE}/pods/{pod}/eviction", "--filename=-", input=eviction)
+
+    def serve_exec(self, pod: str, script: str) -> None:
+        """`kubectl exec` passes the program's arguments to this shell script."""
+        (self.directory / "containers" / pod).write_text(script)
+
+    def start_update(self, **settings: str) -> subprocess.Popen[bytes]:
+        path: str = f"{self.directory}/stand-ins:{os.environ['PATH']}"
+        environment: dict[str, str] = os.environ | {"KUBECONFIG": "kubeconfig", "HOME": str(self.directory), "PATH": path} | settings
+        return subprocess.Popen([ROOT / "packaging/kubernetes/update"], cwd=self.directory, env=environment)
 
     def dns_records(self):
         """As cluster DNS derives them: only an endpoint that counts as ready has a name."""
@@ -88,6 +109,7 @@ class Pod:
             subprocess.run([*self.command, *self.container["args"]], input=stdin, check=True, timeout=300)
             return
         self.process = start(engine.stack, plane.directory, self.name, *self.command, *map(self.expand, self.container["args"]))
+        plane.serve_exec(self.name, f'exec {shlex.join(map(str, self.command))} "$@"')
         self.report(is_ready=False)
 
     def expand(self, text):
