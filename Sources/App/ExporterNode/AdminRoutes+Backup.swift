@@ -29,5 +29,5 @@ extension AdminRoutes {
 }
 
 extension NodeDriver {
-    fileprivate var snapshotAndUnappliedEntries: (ReplicaSnapshot, [LogEntry]) { (node.published, node.unappliedEntries) }
+    var snapshotAndUnappliedEntries: (ReplicaSnapshot, [LogEntry]) { (node.published, node.unappliedEntries) }
 }

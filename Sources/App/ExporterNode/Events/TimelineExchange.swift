@@ -18,6 +18,8 @@ actor TimelineExchange: Service {
     /// By their sequence numbers.
     private var awaited: [UInt64: (peer: NodeID, reply: AsyncStream<[UInt8]>.Continuation)] = [:]
     private var repliesInFlight: Int = 0
+    /// What `latestView` has made of the log up to this entry. It is kept, because any web client can ask for it.
+    private var stored: (last: LogEntry, view: ClusterHealthView)?
     /// Both count KiB, for all peers together: 32 at once, and 25 a second.
     private var requestLimit: RateLimit = RateLimit(burst: 32, thenEveryMilliseconds: 40)
     private var replyLimit: RateLimit = RateLimit(burst: 32, thenEveryMilliseconds: 40)
@@ -58,8 +60,29 @@ actor TimelineExchange: Service {
         }
     }
 
+    /// The view in which names and labels are looked up. A node that has started without a quorum applies none of its log, so this
+    /// applies the log to a copy.
+    func latestView() async -> ClusterHealthView {
+        guard !driver.snapshot.caughtUp else {
+            stored = nil
+            return driver.snapshot.view
+        }
+        let (published, unapplied): (ReplicaSnapshot, [LogEntry]) = await driver.snapshotAndUnappliedEntries
+        guard let last = unapplied.last else { return published.view }
+        if let stored, stored.last.index == last.index, stored.last.term == last.term { return stored.view }
+        var view: ClusterHealthView = published.view
+        do {
+            for entry in unapplied { try view.apply(entry) }
+        } catch {
+            logger.debug("looks up labels without the end of its log: \(error)")
+        }
+        stored = (last, view)
+        return view
+    }
+
     private func ownPage(_ query: EventQuery) async -> EventPage {
-        await recorder?.page(query, names: query.names(in: driver.snapshot.view.roster)) ?? EventPage(absence: .noRecord)
+        let roster: Roster = query.labels.isEmpty ? driver.snapshot.view.roster : await latestView().roster
+        return await recorder?.page(query, names: query.names(in: roster)) ?? EventPage(absence: .noRecord)
     }
 
     private func page(_ query: EventQuery, of peer: NodeID, _ snapshot: ReplicaSnapshot) async -> EventPage {

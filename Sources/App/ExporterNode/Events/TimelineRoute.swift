@@ -26,7 +26,7 @@ struct TimelineRoute: Sendable {
     var adminRoute: Route { Route(.get, "/api/v1/timeline/responses") { try await respond(to: $0, withResponses: true) } }
 
     private func respond(to request: WebRequest, withResponses: Bool) async throws -> WebResponse {
-        let view: ClusterHealthView = web.driver.snapshot.view
+        let view: ClusterHealthView = await exchange.latestView()
         let titles: TargetTitles = web.documents.titleCache.titles(of: view.roster)
         var (query, advice): (EventQuery, String?) = (EventQuery(), nil)
         do throws(BadRequest) {
