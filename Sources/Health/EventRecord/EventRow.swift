@@ -2,7 +2,7 @@
 public struct EventRow: Sendable {
     /// With only its first subjects.
     public let event: RecordedEvent
-    /// Whose share of the record it uses: its one subject, nobody, or `sharedPrefix` and its kind.
+    /// Whose share of the record it uses: its one subject, nobody, or `sharedPrefix` with its kind and size.
     let owner: String
     /// Of a shared row. Each subject has a line feed, its name, a tab and its detail, so that its own timeline stays whole.
     let subjects: String
@@ -27,7 +27,9 @@ public struct EventRow: Sendable {
         event = events[0].joined(with: events.dropFirst())
         // Service discovery can add new names without end, and each would get a share of its own.
         let isShared: Bool = event.count > 1 || event.kind == .list || event.kind == .gap
-        owner = isShared ? Self.sharedPrefix + event.kind.rawValue : event.subjects.first ?? ""
+        // Each power of two has its own share, so that thousands of targets that flap do not push out one rack's outage.
+        let size: String = event.kind == .gap ? "" : " \(Int.bitWidth - event.count.leadingZeroBitCount)"
+        owner = isShared ? Self.sharedPrefix + event.kind.rawValue + size : event.subjects.first ?? ""
         var lines: String = ""
         for one in events where isShared {
             for name in one.subjects { lines += "\n\(name)\t\(one.detail == event.detail ? "" : one.detail)" }

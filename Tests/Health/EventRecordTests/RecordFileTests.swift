@@ -31,6 +31,7 @@ final class RecordFileTests {
 
     @Test func `mass outages and a noisy target push out only their own past`() throws {
         write((0..<10).map { RecordedEvent(.down, of: ["quiet"], "down", at: $0) })
+        write((0..<40).map { RecordedEvent(.down, of: ["rack\($0)"], "down", at: 20) })
         let crowd: [String] = (0..<400).map { "\($0)" + String(repeating: "x", count: 200) }
         var (mass, noise) = (
             RecordedEvent(.down, of: crowd, "down", at: 0), RecordedEvent(.probeFailed, of: ["noisy"], "status 500", at: 0)
@@ -45,6 +46,7 @@ final class RecordFileTests {
             #expect(sizes.reduce(0, +) <= 4 << 20)
         }
         #expect(events(of: ["quiet"]).count == 10)
+        #expect(events(of: ["rack7"]).count == 1)
         for name in ["noisy", crowd[7]] {
             let times: [Int64] = events(of: [name]).map(\.at)
             #expect(times.first == 800_000 && (10..<40).contains(times.count))
