@@ -4,12 +4,19 @@ import Foundation
 import MetricsServer
 import NodeReplica
 import RaftCore
+import Synchronization
 
 /// Records each command that has changed something, or may have. Every route but a `GET` counts, so a new command cannot be forgotten.
 struct CommandEvents: Sendable {
     let admin: AdminRoutes
     let member: String
 
+    /// Holds what the handler of the present request has told `affects`.
+    private final class Affected: Sendable {
+        let names: Mutex<[String]?> = Mutex(nil)
+    }
+
+    private static let affected: TaskLocal<Affected?> = TaskLocal(wrappedValue: nil)
     /// A route that is missing here is recorded by its method and path.
     private static let words: [String: String] = [
         "POST members": "added", "DELETE members": "removed", "POST members/replace": "replaced", "POST members/promote": "promoted",
@@ -22,21 +29,29 @@ struct CommandEvents: Sendable {
     ]
     private static let maximumUserScalars: Int = 64
 
+    /// For a handler that changes only some of what its request selects. The event then has these names.
+    static func affects(_ names: [String]) {
+        guard let present = affected.get() else { return }
+        present.names.withLock { $0 = Set(names).sorted() }
+    }
+
     /// - Parameter isTrusted: whether only operators reach the route, so that the client may say who its user is.
     func recording(_ route: Route, isTrusted: Bool = true) -> Route {
         guard route.method != .get, let inbox = admin.driver.events else { return route }
         let command: String = "\(route.method.rawValue) \(route.path.trimmingPrefix("/api/v1/"))"
         return Route(route.method, route.path, label: route.label, admission: route.admission) { request in
             // Before the command, which may remove its subject.
-            let (subjects, time): ([String], Int64) = (isTrusted ? subjects(of: request) : [], SystemClock.wall().milliseconds)
-            let response: WebResponse = try await route.handler(request)
+            let (selected, time): ([String], Int64) = (isTrusted ? subjects(of: request) : [], SystemClock.wall().milliseconds)
+            let affected: Affected = Affected()
+            let response: WebResponse = try await Self.affected.withValue(affected) { try await route.handler(request) }
             let isDryRun: Bool = command == "POST targets" && request.queryValue("dry-run") == "true"
             guard response.status == 200 || response.status == 504, !isDryRun else { return response }
             let user: String = isTrusted ? Self.user(of: request) : "a web client"
             let reason: String? = isTrusted ? ["reason", "text", "source"].lazy.compactMap(request.queryValue).first : nil
             let doubt: String = response.status == 504 ? ", with an unknown outcome" : ""
             let summary: String = "\(Self.words[command] ?? command) by \(user) on \(member)\(doubt)" + (reason.map { ": \"\($0)\"" } ?? "")
-            inbox.add([RecordedEvent(.command, of: subjects, summary, fields: ["user": user], at: time)])
+            let names: [String] = affected.names.withLock { $0 } ?? selected
+            inbox.add([RecordedEvent(.command, of: names, summary, fields: ["user": user], at: time)])
             return response
         }
     }
@@ -47,11 +62,7 @@ struct CommandEvents: Sendable {
     }
 
     private func subjects(of request: WebRequest) -> [String] {
-        if request.queryValue("all") == "true" {
-            let roster: Roster = admin.driver.snapshot.view.roster
-            return zip(roster.rows, roster.targets).filter { row, _ in row.isUp == false }.map { $1.name }
-        }
-        return switch admin.maintained(request) {
+        switch admin.maintained(request) {
         case .success(.member(let member)): [member.name]
         case .success(.targets(let names, _)): names
         case .failure: [request.queryValue("member") ?? request.queryValue("to")].compactMap(\.self)

@@ -78,6 +78,9 @@ extension AdminRoutes {
             let hint: String = firing.waiting.isEmpty ? ". For planned work, use 'maintenance on'" : " yet. Try again when it does"
             throw refusal(409, "no_alert", scope.chosen.alertName.map { "no \($0) fires" } ?? "no alert fires for \(scope.title)\(hint)")
         }
+        if scope.chosen.alertName == nil {
+            CommandEvents.affects(alerts.map { $0.labels["member"].isEmpty ? $0.labels["alertname"] : $0.labels["member"] })
+        }
         var ends: [Timestamp] = []
         await session.change(scope.service.board) { alertmanager, existing in
             let end: Timestamp = Timestamp(milliseconds: alertmanager.now + seconds * 1_000)
@@ -137,6 +140,7 @@ extension AdminRoutes {
             let why: [String] = left.isEmpty ? ["no silence covers \(scope.title)"] : left
             throw refusal(409, "no_silence", (why + session.errors).joined(separator: "; "))
         }
+        if scope.chosen.alertName == nil { CommandEvents.affects(released) }
         let named: Set<String> = Set(released).intersection(scope.chosen.names)
         let message: String =
             "ended the silence of "
