@@ -137,6 +137,8 @@ public struct TargetGroupDocument: Codable, Equatable, Sendable {
     public var reasons: [String]?
     /// Only with `fold=true`: why most of them fail now, as in `TargetDocument`.
     public var cause: String?
+    /// The name of the target about which the probers are asked for `cause`. It has no key, so it stays on the node.
+    public var representative: String?
     /// Only with `fold=true`, and when it stands for fewer than `counts.down`: for how many.
     public var together: Int?
     /// Only with `fold=true`, and when all of them are in the same maintenance.

@@ -136,7 +136,11 @@ extension Documents {
             if let first = item.reason, let cause = explainer?.causes() {
                 let seen: [PresentCause] = outage.positions.compactMap { cause(roster.rows[$0].id) }
                 let common: PresentCause? = seen.allSatisfy { $0 == seen.first } ? seen.first : nil
-                item.cause = PresentCause(among: seen.map(\.reason), first: first, own: common)?.text(first: first)
+                let present: PresentCause? = PresentCause(among: seen.map(\.reason), first: first, own: common)
+                item.cause = present?.text(first: first)
+                let alike: [Int] = outage.positions.filter { roster.rows[$0].problem?.label == first }
+                let typical: Int? = alike.first { cause(roster.rows[$0].id)?.reason == present?.reason } ?? alike.first
+                item.representative = typical.map { roster.targets[$0].name }
             }
             return item
         }
