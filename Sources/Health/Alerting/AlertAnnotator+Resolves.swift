@@ -54,11 +54,20 @@ extension AlertAnnotator {
     /// - Parameter successor: the alert with the same name and member that fires now.
     func resolved(_ alert: Alert, successor: Alert?) -> Alert {
         let end: Ending? = view.clusterTime == nil ? nil : ending(of: alert, successor: successor)
-        return alert.setting([
+        return Self.withPastCause(alert).setting([
             "page_url": Self.timelineURL(of: alert), "outcome": end?.outcome.rawValue, "resolution": end?.text,
             "up_since": end?.upSince?.alertLabel,
             "duration": end?.seconds.map { Words.span(seconds: Double($0)) }, "duration_seconds": end?.seconds.map { String($0) },
         ])
+    }
+
+    /// A target's summary ends with its cause.
+    private static func withPastCause(_ alert: Alert) -> Alert {
+        guard let cause = alert.annotations.value(of: "cause"), let summary = alert.annotations.value(of: "summary"),
+            summary.hasSuffix(cause)
+        else { return alert }
+        let past: String = PresentCause.inRetrospect(cause)
+        return alert.setting(["cause": past, "summary": String(summary.dropLast(cause.count)) + past])
     }
 
     /// The target's page, with the timeline of this outage open.

@@ -29,6 +29,12 @@ public struct PresentCause: Equatable, Sendable {
         guard reason != first else { return place.map { Words.failure(reason) + $0 } }
         return "first \(Words.failure(first)), now \(reason == "silent" ? "times out" : Words.failure(reason))\(place ?? "")"
     }
+
+    /// What `text` has returned, for an alert that has ended: `first status 503, then timed out`. Other texts stay as they are.
+    public static func inRetrospect(_ text: String) -> String {
+        guard text.hasPrefix("first ") else { return text }
+        return text.replacing(", now times out", with: ", then timed out").replacing(", now ", with: ", then ")
+    }
 }
 
 extension Words {
