@@ -1,6 +1,7 @@
 import ClusterHealth
 import ClusterRecovery
 public import CommandParsing
+import EventRecord
 import Glibc
 import LogStorage
 import RaftCore
@@ -73,6 +74,28 @@ public struct RecoverCommand: ParsableCommand {
         let kept = try store.replace(with: snapshot, cluster: state.clusterName, member: member)
         print("\nRecovered, with the identity \(clusterID)." + (kept.map { " The old store is in \($0)." } ?? ""))
         print("Start \(name). Then start the others with an empty storage path and --cluster.join \(address)".printable)
+        if let problem = recordRecovery(of: name, in: store) { print("The record of events lacks this recovery: \(problem)".printable) }
+    }
+
+    /// - Returns: why the event is not in the node's record.
+    private func recordRecovery(of name: String, in store: StoppedStore) -> String? {
+        // The node's limits are not known here, so these delete nothing.
+        var record: RecordFile = RecordFile(directory: storagePath, retentionMilliseconds: .max, maximumBytes: .max)
+        defer { record.close() }
+        // The file gets its owner first, because SQLite gives its journals the same one.
+        let created: Int32 = unsafe open(record.path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
+        if created >= 0 {
+            close(created)
+            do { try store.giveToOwner(record.path) } catch { return "\(error)" }
+        }
+        // Root must not write through a link that the node's user has made.
+        var found: stat = stat()
+        if unsafe lstat(record.path, &found) == 0, found.st_mode & S_IFMT != S_IFREG { return "\(record.path) is not a regular file" }
+        let now: Int64 = SystemCalls.wallMilliseconds()
+        let user: String = Administration.user ?? "an unnamed user"
+        let summary: String = "recovered as the only voter by \(user), from \(backup == nil ? "its store" : "a backup")"
+        record.write(EventRow.rows(of: [RecordedEvent(.command, of: [name], summary, fields: ["user": user], at: now)]), now: now)
+        return record.problem
     }
 
     private func confirm(_ lines: [String]) throws {

@@ -57,7 +57,7 @@ public struct StoppedStore {
     }
 
     /// Root recovers, but the node runs as the user who owns the old store, or else the directory.
-    private func giveToOwner(_ file: String) throws(LogStorageError) {
+    public func giveToOwner(_ file: String) throws(LogStorageError) {
         guard geteuid() == 0 else { return }
         var owner = stat()
         guard unsafe stat(folder.storeFile, &owner) == 0 || stat(folder.path, &owner) == 0,

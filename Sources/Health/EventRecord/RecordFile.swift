@@ -25,7 +25,7 @@ public struct RecordFile {
         (self.directory, self.retentionMilliseconds, self.maximumBytes) = (directory, retentionMilliseconds, maximumBytes)
     }
 
-    private var path: String { directory + (directory.hasSuffix("/") ? "" : "/") + "events.sqlite" }
+    public var path: String { directory + (directory.hasSuffix("/") ? "" : "/") + "events.sqlite" }
 
     /// Also opens the file, and deletes what is too old or too much. Without rows, it usually writes nothing.
     ///

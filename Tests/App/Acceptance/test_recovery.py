@@ -100,6 +100,7 @@ def test_three_voters_come_back_from_one_survivor_and_the_rack_pages_no_one(star
         assert text in shown
     cluster.start("a")
     cluster.wait_for(states)
+    assert re.search(r"recovered as the only voter by \S+, from its store", cluster.succeed("events", "--target=a"))
 
     source.paths.append("new")
     for name in "bc":
@@ -215,22 +216,27 @@ def test_it_asks_and_keeps_the_old_store_and_its_owner(saved, binary, tmp_path):
     path = shutil.copytree(saved / "a", tmp_path / "a")
     store, owner = path / "quorum.sqlite", os.geteuid() or 65534
     os.chown(store, owner, -1)
+    for file in path.glob("events.sqlite*"):
+        file.unlink()
     for answer in ["", "\n", "no\n"]:
         result = recover(binary, path, answer=answer)
         assert result.returncode == 1 and "Former members (b)" in result.stdout
     before = store.read_bytes()
     assert recover(binary, path, answer="yes\n").returncode == 0
     assert (path / "before-recovery-1/quorum.sqlite").read_bytes() == before != store.read_bytes()
-    assert (store.stat().st_uid, store.stat().st_mode & 0o777) == (owner, 0o600)
+    for file in [store, path / "events.sqlite"]:
+        assert (file.stat().st_uid, file.stat().st_mode & 0o777) == (owner, 0o600)
 
 
 @pytest.mark.skipif(not shutil.which("strace"), reason="needs strace")
 def test_a_kill_at_any_change_of_a_file_leaves_the_old_store_or_the_new_one(saved, binary, tmp_path):
-    strace = ["strace", "-f", "-o", tmp_path / "trace", "-e", "trace=/^(pwrite|fsync|fdatasync|unlink|link|rename|mkdir)"]
+    strace = ["strace", "-fy", "-o", tmp_path / "trace", "-e", "trace=/^(pwrite|fsync|fdatasync|unlink|link|rename|mkdir)"]
     assert recover(binary, shutil.copytree(saved / "a", tmp_path / "whole"), "--yes", launcher=strace).returncode == 0
     old = (tmp_path / "whole/before-recovery-1/quorum.sqlite").read_bytes()
     outcomes = set()
-    for call, count in Counter(re.findall(r"^\d+ +(\w+)\(", (tmp_path / "trace").read_text(), re.MULTILINE)).items():
+    # The event is written last, when the new store is in place.
+    trace = re.split(r"(?m)^.*events\.sqlite", (tmp_path / "trace").read_text())[0]
+    for call, count in Counter(re.findall(r"^\d+ +(\w+)\(", trace, re.MULTILINE)).items():
         for number in range(1, count + 1):
             path = shutil.copytree(saved / "a", tmp_path / f"{call}-{number}")
             killed = recover(binary, path, "--yes", launcher=[*strace, "-e", f"inject={call}:signal=KILL:when={number}"])
