@@ -118,6 +118,9 @@ def test_three_causes_of_one_outage_outlive_a_restart_of_every_node(cleanup, tmp
     service.start()
     webhook.wait_for("resolved", "QuorumServerDown")
     assert webhook.statuses("QuorumServerDown") == ["firing", "resolved"]
+    (past,) = [alert["annotations"] for one in webhook.notifications for alert in one["alerts"]
+               if alert["status"] == "resolved" and alert["labels"].get("member") == "orders"]
+    assert past["cause"].startswith("first status 503, then ") and past["summary"].endswith(past["cause"])
     cluster.succeed("maintenance", "on", "orders", "--for", "1h", "--reason", "<b>rolling back", name="b")
 
     restart(cluster)
@@ -175,7 +178,9 @@ def test_a_redirect_a_check_and_an_edit_are_named(cleanup, tmp_path, binary):
     shows(cluster, "status", "first status 503, now status 500")
 
     listing(tmp_path, wiki=(wiki.url, {"team": "docs"}), api=targets["api"], new=(api.address, {}))
-    shows(cluster, "events", "new is added by the files of", "wiki is changed by", "old is removed by")
+    shows(cluster, "events", "wiki is changed by", "old is removed by")
+    # Within ten seconds of the first list, all four additions share a line of the whole timeline.
+    shows(cluster, "events --target new", "new is added by the files of")
     shows(cluster, "events --target old", "status 503", "old is removed")
     shows(cluster, "events --until 1h", "No events")
     cluster.succeed("watch", "apply", "--dry-run", "targets.json")
@@ -185,6 +190,32 @@ def test_a_redirect_a_check_and_an_edit_are_named(cleanup, tmp_path, binary):
         began = time.monotonic()
         replies = list(pool.map(lambda _: json.loads(cluster.get("/api/v1/timeline")), range(100)))
     assert 0 < sum(not reply["missing"] for reply in replies) <= 32 + 25 * (time.monotonic() - began)
+
+
+def test_a_rack_has_the_cause_of_its_probers_and_is_found_by_label_without_a_quorum(cleanup, tmp_path, binary):
+    broken, healthy = Service(cleanup, ERROR), Service(cleanup, response("200 OK"))
+    alertmanager = Alertmanager(cleanup, tmp_path / "alertmanager", None)
+    rack = {f"db{number}": (broken.url, {"rack": "r7", "team": "shop", "quorum_probers": "b"}) for number in range(3)}
+    others = {f"web{number}": (healthy.url, {"rack": "r1", "team": "shop"}) for number in range(4)}
+    cluster = Cluster(cleanup, tmp_path, binary, listing(tmp_path, **rack, **others), "--watch.interval=500ms", "--alert.for=0s",
+                      f"--alert.alertmanager={alertmanager.url}", names="ab")
+    cluster.wait_for(dict.fromkeys(rack, "down") | dict.fromkeys(others, "up"))
+    # Node a does not probe the rack.
+    broken.reply = response("500 Oops")
+    shows(cluster, "status", r"r7[^\n]*first status 503, now status 500")
+
+    def silence():
+        assert "of 3 targets" in cluster.run("alerts", "silence", "--label=team=shop", "--for=1h", "--reason=known").stdout
+
+    eventually(silence, 60, pause=0.2)
+    cluster.succeed("alerts", "unsilence", "--label=team=shop")
+    shows(cluster, "events", "db0, db1 and db2: silenced by", "db0, db1 and db2: silence ended by")
+    assert "silence" not in cluster.succeed("events", "--target=web0")
+
+    for name in "ab":
+        cluster.kill(name)
+    cluster.start("a")
+    assert "No target has" not in shows(cluster, "events --label rack=r7", "is down: status 503", "Node b does not respond")
 
 
 def test_the_record_obeys_its_limits_and_a_damaged_one_is_only_a_finding(cleanup, tmp_path, binary):
