@@ -32,6 +32,8 @@ struct TokenRefusals {
 
     private static let maximumTargets: Int = 40_000
     private static let contestedFor: Duration = .seconds(600)
+    /// So long after a contest, the pause between replacements for a failure does not grow. That costs at most 120 tokens.
+    private static let contestRememberedFor: Duration = .seconds(7_200)
     private static let refusalsWhenContested: Int = 8
     /// In seconds, by `futile`. A target has no result during the first kind of pause, and fails during the second.
     private static let pausesInDoubt: [Int] = [1, 4, 4, 15, 30]
@@ -63,7 +65,8 @@ struct TokenRefusals {
     func allowsReplacementForFailure(at now: Instant) -> Bool {
         // Where nodes revoke each other's tokens, most hold a revoked one when the target is repaired.
         let wasContested: Bool = helpful.count == 2 && helpful[1].at < helpful[0].at + Self.contestedFor
-        return rest(of: Self.pausesInFailure, level: wasContested ? 0 : futile, at: now) == .zero
+        let isRecent: Bool = helpful.last.map { now < $0.at + Self.contestRememberedFor } ?? false
+        return rest(of: Self.pausesInFailure, level: wasContested && isRecent ? 0 : futile, at: now) == .zero
     }
 
     mutating func replaces(at now: Instant) {
