@@ -105,6 +105,21 @@ def test_verdicts_follow_the_host_and_not_the_name_server(network, zone, watch, 
     assert ever_down(node) == {f"{name}:80" for name in ["missing.test", "alias.test", "moved.test", "dead"]}
 
 
+def test_a_token_server_whose_name_fails_leaves_its_targets_without_a_token(network, zone, tmp_path, start_cluster, cleanup):
+    (network.directory / "resolv.conf").write_text("nameserver 127.0.0.1\n")
+    zone["login.test"] = error(SERVFAIL)
+    listen(cleanup, LIVE)
+    (tmp_path / "b.yml").write_text("modules: {api: {prober: http, http: {oauth2: {client_id: a, token_url: 'http://login.test/'}}}}")
+    (tmp_path / "t.yml").write_text(f"- targets: ['http://{LIVE}/']")
+    node = start_cluster("--probe.config-file=b.yml", "--watch.file=api=t.yml", "--watch.interval=200ms", names="a",
+                         launcher=lambda name: network.launcher)
+
+    def lacks_token():
+        assert [(target["state"], target.get("detail", "")[:35]) for target in node.targets().values()] == [
+            ("unknown", "no token: the token request failed:")]
+    eventually(lacks_token, 30, pause=0.1)
+
+
 def test_an_unreachable_resolver_shows_in_a_metric_until_it_is_replaced(network, zone, watch):
     def failing_is(value):
         assert node.metrics().get("quorum_resolver_failing") == value

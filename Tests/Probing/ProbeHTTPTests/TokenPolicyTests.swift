@@ -29,6 +29,18 @@ struct TokenPolicyTests {
         #expect(supply.usable(at: at(589)) != nil && supply.usable(at: at(590)) == nil)
     }
 
+    @Test func `a lookup that fails has the same pauses, and a busy prober has none`() {
+        var supply: TokenSupply = TokenSupply()
+        var requests: [Int] = []
+        for second in 0..<40 where supply.allowsRequest(at: at(second)) {
+            requests.append(second)
+            supply.record(ProbeResult(outcome: .noResult(.resolver("SERVFAIL"))), at: at(second))
+        }
+        #expect(requests == [0, 1, 3, 7, 15, 31] && supply.allowsRequest(isUrgent: true, at: at(31)))
+        supply.record(ProbeResult(outcome: .noResult(.overloaded)), at: at(61))
+        #expect(supply.allowsRequest(at: at(61)))
+    }
+
     @Test func `each lack of a token has its own five minutes`() throws {
         var supply: TokenSupply = TokenSupply()
         for begin in [0, 1_000] {
@@ -45,8 +57,13 @@ struct TokenPolicyTests {
         #expect(!supply.allowsRequest(isUrgent: true, at: at(119)) && supply.allowsRequest(at: at(120)))
     }
 
-    @Test func `a month of refusals costs few tokens, and hides no revocation`() {
+    @Test(arguments: [0, 2]) func `a month of refusals costs few tokens, and hides no revocation`(helpfulTokens: Int) {
         var (refusals, token): (TokenRefusals, Int) = (TokenRefusals(), 1)
+        for _ in 0..<helpfulTokens {
+            _ = refusals.refused(token, isFresh: false, by: "revoked", at: start)
+            token += 1
+            refusals.accepted(token, by: "revoked", at: start)
+        }
         let month: Int = 30 * 86_400
         for (turn, second) in stride(from: 0, to: month, by: 300).enumerated() {
             let verdict: TokenRefusals.Verdict = refusals.refused(token, isFresh: false, by: "\(turn % 10)", at: at(second))
@@ -55,7 +72,7 @@ struct TokenPolicyTests {
             token += 1
         }
         let verdicts: [TokenRefusals.Verdict] = ["0", "healthy"].map { refusals.refused(token, isFresh: false, by: $0, at: at(month)) }
-        #expect((100...150).contains(token) && verdicts == [.targetFails, .replace(after: .zero)])
+        #expect((100...(helpfulTokens == 0 ? 150 : 175)).contains(token) && verdicts == [.targetFails, .replace(after: .zero)])
     }
 
     @Test func `where tokens keep being revoked, only several new ones show that a target refuses`() {

@@ -34,8 +34,11 @@ struct TokenSupply {
 
     /// - Parameter isUrgent: for `/probe`, whose result should be that of a request of its own, as in blackbox_exporter.
     func allowsRequest(isUrgent: Bool = false, at now: Instant) -> Bool {
-        guard let failure, let failedAt, let problem = failure.problem else { return true }
-        let own: Duration = !isUrgent ? pause : problem == .silent ? .zero : Self.pauses.lowerBound
+        guard let failure, let failedAt else { return true }
+        // Such a request says nothing about the next one.
+        if failure.obstacle == .stopped || failure.obstacle == .overloaded { return true }
+        let wasAnswered: Bool = failure.problem != nil && failure.problem != .silent
+        let own: Duration = !isUrgent ? pause : wasAnswered ? Self.pauses.lowerBound : .zero
         return now >= failedAt + max(own, (failure.metrics as? TokenRequest.Pause)?.duration ?? .zero)
     }
 

@@ -77,12 +77,14 @@ final class TokenUse {
     /// Finishes a run that has got no token.
     func finishWithoutToken() {
         guard case .missing(let result, let isOverdue) = outcome else { return }
-        guard let problem = result.problem else { return run.giveUp(result.obstacle ?? .stopped) }
+        // A listed target has been reached, so a lookup that has failed is about the token server's name, and not about this prober.
+        let isLookupFailure: Bool = if case .resolver = result.obstacle { run.isScheduled } else { false }
+        guard result.problem != nil || isLookupFailure else { return run.giveUp(result.obstacle ?? .stopped) }
         run.begin("token")
-        let detail: String = problem == .silent ? "the token request timed out" : "the token request failed: \(result.detail)"
+        let detail: String = result.problem == .silent ? "the token request timed out" : "the token request failed: \(result.detail)"
         guard isOverdue || !run.isScheduled else { return run.giveUp(.token("\(Self.reason): \(detail)")) }
         // A listed target has accepted the connection, so this prober is not isolated.
-        run.fail(TargetProblem(problem.isAnswer || run.isScheduled ? .malformed : .silent, reason: Self.reason), detail)
+        run.fail(TargetProblem(result.problem?.isAnswer == true || run.isScheduled ? .malformed : .silent, reason: Self.reason), detail)
     }
 
     private var target: String { run.hostname.isEmpty ? run.address : "\(run.address) \(run.hostname)" }
