@@ -74,9 +74,6 @@ final class BuiltInHTTPProbe: CheckedKind {
             switch run.outcome {
             case .success: run.withLessons { $0.compression.succeeded(hasAsked: hasAsked) }
             case .failure(let problem) where hasAsked && run.traffic.httpRequests > 0:
-                // A command would report its second probe, which could hide the cause of a TLS error, or an error response.
-                let mayBeCause: Bool = transfer.head.map { $0.status < 400 || $0.status == 406 } ?? (problem == .silent)
-                guard run.isScheduled || mayBeCause else { return }
                 let isCompressed: Bool = transfer.head.flatMap { ContentCoding(of: $0) } != nil
                 let isUnread: Bool = problem == .silent || problem.reason == "compression"
                 run.withLessons { $0.compression.failed(isLikelyCause: isCompressed && isUnread) }

@@ -31,8 +31,11 @@ extension OneOffProbes {
         var checked: TargetModules = TargetModules(modules)
         let request: ProbeRequest = ProbePlan(target, modules: &checked, defaults: defaults, isScheduled: false).request
         let result: ProbeResult = await run(request)
-        guard result.problem != nil, request.avoidsCompression else { return result }
+        guard let problem = result.problem, request.avoidsCompression else { return result }
         // The nodes would judge the target by a second probe without compression.
-        return await run(request)
+        let second: ProbeResult = await run(request)
+        // Of two failures, the second could hide a TLS error or an error response. It counts only if the first points to compression.
+        let pointsToCompression: Bool = problem == .silent || ["compression", "status 406"].contains(problem.label)
+        return second.isSuccess || pointsToCompression ? second : result
     }
 }

@@ -91,8 +91,10 @@ def test_labels_read_the_decoded_body(probe, path, module):
     assert probe(path, "quorum_json=body.rows[14999] == 14999", module).returncode == 0
 
 
-def test_the_command_reports_an_error_response_and_does_not_probe_again(probe):
-    assert "status 500" in probe("error", "quorum_body=repairs", None).stdout
+def test_the_command_repeats_a_failed_request_without_gzip_and_reports_the_first_of_two_failures(probe, site):
+    assert probe("error", "quorum_body=repairs").returncode == 0 and site.asked["error"] == [True, False]
+    result = probe("error", "quorum_body=absent")
+    assert result.returncode == 1 and "status 500" in result.stdout
 
 
 def test_a_modules_validator_reads_the_body_as_it_came(probe):

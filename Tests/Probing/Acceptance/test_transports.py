@@ -93,7 +93,8 @@ def test_a_failed_handshake_names_its_cause(probe, tls_server, flags, cause):
 
 
 def test_renegotiation_is_named(probe, tls_server):
-    server, address = tls_server("-tls1_2")
+    # The command repeats the request without gzip, and would wait for a response to that.
+    server, address = tls_server("-tls1_2 -naccept 1")
     running = probe(f"https://{address}", "http")
     next(line for line in server.stdout if line.startswith("GET"))
     print("r", file=server.stdin, flush=True)
