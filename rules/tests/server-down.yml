@@ -44,7 +44,9 @@ tests:
               page_url: http://a.example:10310/?target=db1
               title: db1
               summary: "db1 at 10.0.7.1:5432 is down: the probe timed out"
-              description: Check the machine and the network, including a shared uplink of the probers.
+              description: |-
+                Check the machine and the network, including a shared uplink of the probers.
+                This was the first cause. The status page has the present one.
               external_labels: ""
               runbook_url: http://a.example:10310/runbooks#quorumserverdown
           - exp_labels: {severity: critical, cluster: demo, job: quorum, member: db2, address: "10.0.7.2:5432", reason: silent, rack: r7,
@@ -53,6 +55,8 @@ tests:
               page_url: http://a.example:10310/?target=db2
               title: db2
               summary: "db2 at 10.0.7.2:5432 is down: the probe timed out"
-              description: Check the machine and the network, including a shared uplink of the probers.
+              description: |-
+                Check the machine and the network, including a shared uplink of the probers.
+                This was the first cause. The status page has the present one.
               external_labels: ""
               runbook_url: http://a.example:10310/runbooks#quorumserverdown
