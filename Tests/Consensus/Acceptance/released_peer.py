@@ -115,7 +115,11 @@ class Connection:
     def receive(self):
         content = self.read(int.from_bytes(self.read(4), "big"))
         frame = frame_type().FromString(content)
-        assert frame.SerializeToString() == content
+        known = frame_type().FromString(content)
+        known.DiscardUnknownFields()
+        # A later field can stand between known ones, where protobuf would not write it again. 0.3.0 reads fields in any order.
+        has_later_fields = known.ByteSize() < len(content)
+        assert frame.ByteSize() == len(content) if has_later_fields else frame.SerializeToString() == content
         return frame
 
     def until(self, wanted):
