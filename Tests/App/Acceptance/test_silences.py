@@ -348,7 +348,7 @@ def test_with_six_kinds_of_trouble_the_first_problem_is_on_the_first_screen(bad_
 def expect_first_screen(night, name, size, theme):
     cluster, browser = night.cluster, night.browser
     browser.open(night.url, size, theme)
-    rows = ["1 of 3 members is down: c", "1 of 3 Alertmanagers", "target source .* is stale", "list of a is refused", "in maintenance"]
+    rows = ["1 of 3 members is down: c", "fail at Alertmanager", "target source .* is stale", "list of a is refused", "in maintenance"]
     browser.wait(text("#findings"), re.compile(".*".join(rows), re.S))
     browser.wait(text("#banner"), re.compile(r"^4 of 8 targets are down[^\n]*\.\s+What to do$"))
     browser.wait(text("#targets"), re.compile("rack r7.*api.*refused", re.S))

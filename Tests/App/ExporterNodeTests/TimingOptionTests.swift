@@ -22,17 +22,17 @@ import Testing
         let options = TimingOptionTests.options
         let poll = "watch.prometheus-interval"
         let thresholds = [("watch.slow-above", "19s"), ("watch.partial-after", "23s"), ("watch.certificate-within", "off")]
-        #expect(
-            options.map(\.name) + thresholds.map(\.0) + [poll, "alert.for"]
-                == OptionTable.all.filter { $0.placeholder == "DURATION" }.map(\.key),
-            "say where the new one belongs")
+        let known = options.map(\.name) + thresholds.map(\.0) + [poll, "alert.for", "watch.url-interval", "events.retention"]
+        #expect(Set(known) == Set(OptionTable.all.filter { $0.placeholder == "DURATION" }.map(\.key)), "say where the new one belongs")
         let configuration = try NodeConfiguration.load(
             arguments: options.map { "--\($0.name)=\($0.value)" } + [
-                "--watch.prometheus=http://127.0.0.1:9090", "--\(poll)=17s", "--alert.for=29s",
+                "--watch.prometheus=http://127.0.0.1:9090", "--\(poll)=17s", "--alert.for=29s", "--watch.url-interval=31s",
+                "--events.retention=37h",
             ]
                 + thresholds.map { "--\($0)=\($1)" },
             environment: [:], hostName: "box")
         #expect(configuration.prometheus.interval == .seconds(17) && configuration.alerts.hold == .seconds(29))
+        #expect(configuration.watch.urlInterval == .seconds(31) && configuration.events.retention == .seconds(37 * 3_600))
         let read = configuration.watch.thresholds
         #expect([read.slowAbove, read.partialAfter, read.certificateWithin] == [.seconds(19), .seconds(23), nil])
         let replica = try Exporter.replicaConfiguration(configuration)

@@ -91,8 +91,9 @@ def test_a_pair_is_joined_and_a_stale_server_keeps_its_targets_until_it_is_dropp
     def is_dropped():
         cluster.run("watch", "drop-source", second.url + "/")
         assert set(cluster.targets()) == set(up(both))
+        # Its finding ends with the node's next report.
+        assert second.url not in cluster.get("/metrics")
     eventually(is_dropped)
-    assert second.url not in cluster.get("/metrics")
 
 
 def test_a_partial_list_adds_targets_and_removes_none(cleanup, start_cluster):

@@ -30,7 +30,8 @@ class Program:
 
     def start_alertmanager(self, address: str, webhook: str) -> None:
         receiver = {"name": "pager", "webhook_configs": [{"url": webhook}]}
-        route = {"receiver": "pager", "group_wait": "1s"}
+        # In one group with an alert that is still being retried, the test alert would not be tried before `alerts test` gives up.
+        route = {"receiver": "pager", "group_by": ["alertname"], "group_wait": "1s"}
         (self.directory / "alertmanager.yml").write_text(json.dumps({"route": route, "receivers": [receiver]}))
         flags = ["--config.file=alertmanager.yml", "--storage.path=alerts", "--cluster.listen-address=", f"--web.listen-address={address}"]
         with (self.directory / "alertmanager.log").open("a") as log:

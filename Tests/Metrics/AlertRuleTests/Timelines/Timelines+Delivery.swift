@@ -79,8 +79,13 @@ extension Timeline {
                 $0.change({ $0.name == "b" }) { $0.further.merge(["quorum_target_list_refused": 1, "quorum_alertmanager_up": 0]) { $1 } }
             }
             $0.at(480) { $0.change { $0.further["quorum_alert_findings_enabled"] = 0 } }
-            $0.fires(Alert("QuorumAlertmanagerFailing"), Alert("QuorumWatchListRefused", member: "b"))
+            $0.fires(Alert("QuorumAlertmanagerFailing"), Alert("QuorumWatchListRefused", node: "b"))
             $0.moments = [(470, [])]
+        },
+        Timeline("finding", "A cluster that posts nothing itself has a finding without an alert of its own.", minutes: 5) {
+            $0.at(60) { $0.change { $0.further["quorum_finding_due"] = 1 } }
+            $0.fires(Alert("QuorumFinding"))
+            $0.moments = [(50, [])]
         },
         Timeline("survivor-cannot-deliver", "The quorum is lost, and the survivor reaches no Alertmanager.", minutes: 10, delivering) {
             $0.at(120) {
