@@ -97,8 +97,8 @@ check_identity() {
 		"If the store is $member's, in this cluster: install -m 640 -g quorum-exporter $directory$etc/authority.pem $etc/" "$again"
 	if ! certificates $etc/authority.pem | grep -qxFf "$staged/authorities"; then
 		refuse "This machine already has a store in $store, of a cluster with another CA." \
-			"If this directory is for that cluster, it was generated without the cluster's CA. Fetch the former ca and ca.fingerprints," \
-			"put them beside setup.yml, and run 'quorum-exporter init --update' again. This machine's copy of that CA is $etc/authority.pem." \
+			"If this directory is for that cluster, it was generated without the cluster's CA. Fetch the former ca, put it beside" \
+			"setup.yml, delete ca.fingerprints, and run 'quorum-exporter init --update' again." "This machine's copy of that CA is $etc/authority.pem." \
 			"$again"
 	fi
 	found=$(identity $etc/member.pem)

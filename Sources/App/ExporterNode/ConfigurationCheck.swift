@@ -24,6 +24,8 @@ public struct CheckReport: Sendable {
     public var errors: [String] = []
     /// With advice, and with the errors in target, module and maintenance files.
     public var findings: [Finding] = []
+    /// Only from `reportOnFiles`, and nil without an accepted list.
+    public var targetCount: Int?
 
     public init() {}
 
@@ -87,6 +89,7 @@ extension Exporter {
             let files: FileCheck = FileCheck(configuration, thresholds: try ThresholdCheck(configuration.watch))
             let strangers: Finding? = Finding(.proberUnknown, lines: voters.flatMap { files.targets?.strangeProbers(besides: $0) } ?? [])
             (report.errors, report.findings) = (files.errors, files.findings + [strangers].compactMap(\.self))
+            report.targetCount = files.targets?.count
             let warnings: [String] = files.findings.flatMap(\.lines).map { "warning: \($0)" }
             report.summary = (["a node accepts these files" + files.summary] + files.planned + warnings).joined(separator: "\n")
         } catch {

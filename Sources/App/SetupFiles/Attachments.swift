@@ -83,8 +83,10 @@ struct Attachments {
     /// A checkout lacks the files that git ignores. A file that git should have, or a typing error, is still an error.
     private mutating func skip(_ name: String, at place: String) throws(SetupError) {
         let committed: [String] = try GitIgnore(in: directory)?.taken ?? []
-        let meant: String? = committed.first { NearestName.edits(from: name, to: $0) <= 2 }
-        guard directory.isOnlyChecked, meant == nil else {
+        // A certificate may be committed, while its key has nearly the same name.
+        let meant: String? = committed.first { NearestName.edits(from: name, to: $0) <= 2 && !name.hasSuffix(".key") }
+        let isCommitted: Bool = committed.contains { (name + "/").hasPrefix($0.hasSuffix("/") ? $0 : $0 + "/") }
+        guard directory.isOnlyChecked, meant == nil, !isCommitted else {
             let guess: String = meant.flatMap { directory.has($0) ? "; did you mean \($0)?" : nil } ?? ""
             throw SetupError("\(place): \(directory.shown(name)) does not exist" + guess)
         }

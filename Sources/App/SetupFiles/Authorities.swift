@@ -90,15 +90,19 @@ struct Authorities {
             } catch {
                 throw SetupError("\(directory.shown(kind.path)).pem: \(error)")
             }
-            // Each step of a rotation keeps one of the former certificates.
-            guard let known, !known.contains(where: fingerprints.byDirectory[kind.directory, default: []].contains) else { return }
-            throw SetupError("\(directory.shown(kind.path)).pem is not the CA that the machines trust. " + adviceToFetch(kind))
+            // Each step of a rotation keeps the certificate that signed before it, and a copy from before the rotation lacks that.
+            guard let signer = known?.first, !fingerprints.byDirectory[kind.directory, default: []].contains(signer) else { return }
+            let file: String = directory.shown(AuthorityFingerprints.fileName)
+            throw SetupError(
+                "\(directory.shown(kind.path)).pem is not the CA that \(file) names. Nothing was written.\n"
+                    + "If the machines do have this CA, as \(SetupPlan.nodeDirectory)/authority.pem shows for the cluster's, delete "
+                    + "\(file) and update again.\n" + adviceToFetch(kind))
         }
         let isInUse: Bool = file.map { directory.has("*/etc/quorum-exporter/\($0)") } ?? false
         if directory.isOnlyChecked {
             if known != nil || isInUse || !directory.has(Kind.cluster.path + ".key") { skipped.append(kind.directory) }
         } else if known != nil {
-            throw SetupError("the CA \(directory.shown(kind.path)).pem or its key is missing. " + adviceToFetch(kind))
+            throw SetupError("the CA \(directory.shown(kind.path)).pem or its key is missing. Nothing was written.\n" + adviceToFetch(kind))
         } else if isInUse || directory.has(kind.path + ".*") {
             throw SetupError("the CA \(directory.shown(kind.path)).pem or its key is missing. Put both back, because the machines trust it")
         }
@@ -110,10 +114,8 @@ struct Authorities {
 
     private func adviceToFetch(_ kind: Kind) -> String {
         """
-        Nothing was written.
-        Fetch \(directory.shown(kind.directory)) from where you keep this set-up's secrets, with the other files that git ignores.
-        \(directory.shown(AuthorityFingerprints.fileName)) has the fingerprint of the right CA. If that CA is lost for good, \
-        follow "A lost CA" in docs/changing.md.
+        Fetch \(directory.shown(kind.directory)) from the latest copy of this set-up's secrets, with the other files that git ignores. \
+        If that CA is lost for good, follow "A lost CA" in docs/changing.md.
         """
     }
 

@@ -2,7 +2,7 @@ import Certificates
 
 /// The committed file that says which CAs the machines trust, so that a checkout without the keys makes no new CA.
 struct AuthorityFingerprints {
-    /// By the CA's directory. A CA has two during a rotation.
+    /// By the CA's directory. A CA has two during a rotation, and the first one signs.
     var byDirectory: [String: [String]] = [:]
 
     static let fileName: String = "ca.fingerprints"
@@ -33,7 +33,7 @@ struct AuthorityFingerprints {
     var file: SetupFile {
         let heading: String =
             "# The SHA-256 fingerprints of this set-up's CAs. Commit this file: it keeps a checkout without ca/ from making new CAs."
-        let lines: [String] = byDirectory.flatMap { directory, all in all.map { "\(directory) \($0)" } }
-        return SetupFile(Self.fileName, ([heading] + lines.sorted()).joined(separator: "\n"))
+        let lines: [String] = byDirectory.sorted { $0.key < $1.key }.flatMap { directory, all in all.map { "\(directory) \($0)" } }
+        return SetupFile(Self.fileName, ([heading] + lines).joined(separator: "\n"))
     }
 }

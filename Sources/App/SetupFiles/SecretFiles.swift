@@ -57,7 +57,7 @@ struct SecretFiles: Sendable {
     private static func secrets(in value: YAMLValue) -> [Int] {
         guard value.isMap else { return value.isList ? value.items.flatMap(secrets) : [] }
         return value.entries.flatMap { entry -> [Int] in
-            guard let text = entry.value.text else { return secrets(in: entry.value) }
+            guard let text = entry.value.items.first?.text else { return secrets(in: entry.value) }
             let isSecretKey: Bool = entry.key.split(separator: "_").last.map(secretWords.contains) ?? false
             let isPlainProxy: Bool = entry.key == "proxy_url" && !text.contains("@")
             return isSecretKey && !isPlainProxy ? [entry.value.line] : []

@@ -10,14 +10,16 @@ extension SetupChange {
     }
 
     /// What setup.yml asks for, and will not get.
-    public var ineffective: [String] { generator.plan.routes.ineffective.map { "\(generator.plan.path): \($0)" } }
+    public var ineffective: [String] {
+        (generator.plan.routes.ineffective + [listProblem].compactMap(\.self)).map { "\(generator.plan.path): \($0)" }
+    }
 
     public var machineNames: [String] { generator.plan.machines.map(\.name) }
 
     /// The advice, the files that were skipped, and which machines an update would change.
     public var checkNotes: [String] {
         let (plan, directory): (SetupPlan, SetupDirectory) = (generator.plan, generator.directory)
-        let advice: [String] = plan.routes.notes + plan.overrideWarnings + listWarnings + generator.authorities.warnings
+        let advice: [String] = plan.routes.notes + plan.overrideWarnings + generator.authorities.warnings
         let own: [String] = generator.absent.sorted().map { "Not checked, because each machine has its own copy: \($0)" }
         guard generator.allSkipped.isEmpty else {
             return advice + own + [

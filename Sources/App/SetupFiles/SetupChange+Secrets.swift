@@ -9,17 +9,21 @@ extension SetupChange {
         public let warning: String
     }
 
-    /// Only some of the keys, because one line of a `.gitignore` covers or misses them all.
+    /// One file of each kind, because a line of a `.gitignore` usually covers or misses them all.
     public var secrets: [Secret] {
         let (plan, directory): (SetupPlan, SetupDirectory) = (generator.plan, generator.directory)
-        let keys: [String] =
-            [Authorities.Kind.cluster.path + ".key"] + plan.machines.map { "\($0.name)\(SetupPlan.nodeDirectory)/member.key" }
-        let files: [String] = (keys + [RouteAddition.path] + plan.secrets.contents.keys.sorted()).filter(directory.has)
+        let first: String = plan.machines[0].name
+        let generated: [String] = [
+            Authorities.Kind.cluster.path + ".key", "\(first)\(SetupPlan.nodeDirectory)/member.key",
+            "\(first)/etc/prometheus/alertmanager.yml",
+            "prometheus/alertmanager-client.key", "alertmanager/routes.yml", RouteAddition.path,
+        ]
+        let files: [String] = (generated + plan.secrets.contents.keys.sorted()).filter(directory.has)
         var all: [Secret] = files.map { path in
             Secret(
                 path: path, isListed: committed.contains(path),
-                warning: "Warning: git would take \(directory.shown(path)), which is secret. Ignore it in .gitignore, and keep it out of "
-                    + "the index.")
+                warning: "Warning: git would take \(directory.shown(path)), which has a secret. Ignore it and its like in .gitignore. "
+                    + "If git has it already, remove it with git rm --cached.")
         }
         let lines: [Int] = plan.secrets.linesWithSecrets
         guard !lines.isEmpty else { return all }

@@ -8,18 +8,22 @@ extension SetupChange {
             ? [[heading], numbered, requirement, [plan.ports], secretNotes, firstNotes, plan.routes.notes]
             : [
                 [heading], numbered, requirement, written.isEmpty ? [] : secretNotes, notes,
-                plan.routes.notes + plan.overrideWarnings + listWarnings,
+                plan.routes.notes + plan.overrideWarnings + (listProblem.map { ["Warning: " + $0] } ?? []),
             ]
         return paragraphs.filter { !$0.isEmpty }.map { $0.joined(separator: "\n") }.joined(separator: "\n\n")
     }
 
-    /// A node's own file would replace each deployed list at its next edit, or be held back.
-    var listWarnings: [String] {
-        guard directory.has(SetupPlan.listName), let reader = plan.machinesWithTargetFiles.first else { return [] }
-        return [
-            "Warning: install does not copy \(directory.shown(SetupPlan.listName)), and \(reader.name) reads a target file of its own. "
+    /// Why the list beside setup.yml would not be the one that the cluster probes.
+    var listProblem: String? {
+        let list: String = directory.shown(SetupPlan.listName)
+        switch (directory.has(SetupPlan.listName), plan.machinesWithTargetFiles.first) {
+        case (true, let reader?):
+            return "install does not copy \(list), and \(reader.name) reads a target file of its own. "
                 + "Write watch.file: [] under settings, and deploy the list with 'quorum-exporter watch apply'."
-        ]
+        case (false, nil) where plan.machines.allSatisfy({ plan.allSettings($0).texts("watch.prometheus").isEmpty }):
+            return "no machine reads a target file or a Prometheus, and \(list) does not exist. Put the target list there."
+        case (true, nil), (false, _): return nil
+        }
     }
 
     private var plan: SetupPlan { generator.plan }

@@ -38,7 +38,9 @@ struct SetupCheck {
         let unread: [String] = report.findings.filter { files.lacksModuleFile && $0.kind == .moduleFileRefused }.flatMap(\.lines)
         errors += report.strictErrors.filter { !unread.contains($0) }
         notes += report.findings.flatMap(\.lines).filter { !unread.contains($0) }.map { "Warning: " + $0 }
-        notes += files.configuration.watch.files.map { "Checked the target list \($0)." }
+        guard let list = files.configuration.watch.files.first, let count = report.targetCount else { return }
+        if count == 0 { errors.append("\(list): the list is empty, so 'watch apply' refuses it") }
+        notes.append("Checked the target list \(list), which has \(count == 1 ? "1 target" : "\(count) targets").")
     }
 
     /// Machines with different settings can have the same lines.

@@ -97,10 +97,10 @@ def test_a_checkout_without_its_keys_makes_no_new_ca(original, checkout):
     (checkout.path / "ca.fingerprints").unlink()
     assert "Warning: this update made new CAs" in checkout.update()
     git(checkout, "checkout", "ca.fingerprints")
-    assert "is not the CA that the machines trust" in checkout.refusal()
+    assert re.search("(?s)is not the CA.*delete setup/ca.fingerprints", checkout.refusal())
 
 
-def test_the_documented_rotation_works(whole):
+def test_the_documented_rotation_works(original, whole):
     whole.run("certificates", "create-authority", "--folder=new", "--cluster.name=default")
     old, new = whole.text("ca/cluster/authority.pem"), (whole.path.parent / "new/authority.pem").read_text()
     for step, (text, count) in enumerate([(old + new, 2), (new + old, 2), (new, 1)]):
@@ -108,8 +108,11 @@ def test_the_documented_rotation_works(whole):
         if step == 1:
             shutil.copy(whole.path.parent / "new/authority.key", whole.path / "ca/cluster")
         said = whole.update()
-        assert whole.text("ca.fingerprints").count("ca/cluster") == count and ("Commit it" in said) == (step != 1)
+        assert whole.text("ca.fingerprints").count("ca/cluster") == count and "Commit it" in said
         assert ("Issued 3 certificates" in said) == (step == 1)
+        stale = copy(whole, whole.path.parent / str(step))
+        shutil.copytree(original.path / "ca", stale.path / "ca", dirs_exist_ok=True)
+        assert step == 0 or "is not the CA" in stale.refusal(), "a copy from before the rotation brings the old CA back"
 
 
 def test_a_check_names_absent_secrets_and_with_them_the_machines_that_would_change(whole, checkout):
@@ -132,6 +135,8 @@ def test_a_check_names_absent_secrets_and_with_them_the_machines_that_would_chan
     ("targets.yml", "quorum_probers: a", "quorum_probers: z", r"\bz\b"),
     ("targets.yml", "quorum_probers: a", "quorum_jsn: a", "quorum_jsn"),
     ("targets.yml", "targets:", "target:", "targets.yml:1"),
+    ("targets.yml", "- {", "# - {", "the list is empty"),
+    ("setup.yml", "\n  watch.file: []", "", "a reads a target file of its own"),
 ])
 def test_a_check_without_secrets_stops_an_error(checkout, file, old, new, message):
     checkout.edit(file, old, new)
@@ -146,6 +151,17 @@ def test_a_secret_module_file_is_skipped_and_the_list_is_still_checked(checkout)
     assert check(checkout)[0] == 0 and "setup/modules.yml" in check(checkout)[1]
     checkout.edit("targets.yml", "targets:", "target:")
     assert check(checkout)[0] == 2
+
+
+def test_a_file_that_git_should_have_is_not_skipped(checkout):
+    checkout.edit(".gitignore", "!/setup.yml", "!/setup.yml\n!/web.yml\n!/web.pem\n!/conf")
+    (checkout.path / "web.yml").write_text("tls_server_config: {cert_file: web.pem, key_file: web.key}")
+    (checkout.path / "web.pem").write_text("a certificate")
+    assert check(checkout)[0] == 0 and "setup/web.key" in check(checkout)[1]
+    (checkout.path / "targets.yml").unlink()
+    assert "targets.yml does not exist" in check(checkout)[1]
+    checkout.edit("setup.yml", "file: modules.yml", "file: conf/other.yml")
+    assert "conf/other.yml does not exist" in check(checkout)[1]
 
 
 def test_a_secret_file_reads_the_same_however_it_was_saved(whole):
@@ -163,6 +179,10 @@ def test_a_secret_file_reads_the_same_however_it_was_saved(whole):
 
 def test_urls_in_the_file_work_with_a_warning_if_git_would_take_them(whole):
     warning, before = "git would take setup/setup.yml", whole.text(f"a/{ROUTES}")
+    header = "alertmanager: {global: {http_config: {http_headers: {Key: {secrets: [s3cret]}}}}}"
+    whole.edit("setup.yml", "#alertmanager:", header)
+    assert warning in check(whole)[1]
+    whole.edit("setup.yml", header, "")
     whole.edit("setup.yml", "- file: secrets/notify-1.url", f"- {HOOK}")
     assert warning in whole.update() and warning in check(whole)[1] and whole.text(f"a/{ROUTES}") == before
 
@@ -172,8 +192,8 @@ def test_urls_in_the_file_work_with_a_warning_if_git_would_take_them(whole):
     shutil.rmtree(whole.path / ".git")
     assert "git would take" not in whole.update() and "setup.yml" not in commit(whole)
 
-    (whole.path / ".gitignore").write_text("*.tmp\n")
-    assert "git would take setup/ca/cluster/authority.key" in whole.update() and whole.text(".gitignore") == "*.tmp\n"
+    (whole.path / ".gitignore").write_text("*.key\n")
+    assert f"git would take setup/a/{ROUTES}" in whole.update() and whole.text(".gitignore") == "*.key\n"
 
 
 def test_the_teams_own_routes_decide(binary, tmp_path):
