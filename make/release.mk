@@ -50,7 +50,7 @@ former-package: former-source
 # The first run bootstraps Debian 12 and 13 in ROOTS, by default .build-roots. The guide mostly waits, so it runs beside the rest.
 ## runs the packages, the container and the manual's commands (root)
 test-package: package container .build-release/unicode.flags $(PYTHON_READY) $(if $(FORMER_PACKAGE),,former-package)
-	@$(call require,debootstrap buildah systemd-container iproute2 procps openssh-client openssl python3 ansible-core git)
+	@$(call require,debootstrap buildah systemd-container iproute2 procps openssh-client openssl python3)
 	packaging/tests/base-system bookworm
 	FORMER_PACKAGE="$(or $(FORMER_PACKAGE),$$(ls $(FORMER_FOLDER)/.build-package/*.deb))" \
 		$(CHECK_DEPLOYMENT) Tests/App/Deployment/check_{guide,installer,first_year,team}.py & \

@@ -96,6 +96,8 @@ def test_the_first_year(start_site, cleanup):
     site.follow(MANUAL, UPDATE)
     machines["b"].expect("quorum-exporter certificates show /etc/quorum-exporter/member.pem", r"36\d\d days left")
     assert site.webhook.statuses("QuorumServerDown") == ["firing"]
+    admin.sh("cd ~/setup; mkdir -p secrets; for name in second db; do echo https://hooks.example/$name >secrets/$name.url; done")
+    admin.sh(f"echo https://{NOTIFY} >~/setup/secrets/notify-1.url")
     edit(admin, "Receivers")
     site.follow(MANUAL, UPDATE)
     assert processes(site) == before
