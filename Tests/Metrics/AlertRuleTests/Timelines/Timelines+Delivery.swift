@@ -82,7 +82,7 @@ extension Timeline {
             $0.fires(Alert("QuorumAlertmanagerFailing"), Alert("QuorumWatchListRefused", node: "b"))
             $0.moments = [(470, [])]
         },
-        Timeline("finding", "A cluster that posts nothing itself has a finding without an alert of its own.", minutes: 5) {
+        Timeline("finding", "A cluster that posts only outages has a finding without an alert of its own.", minutes: 5, delivering) {
             $0.at(60) { $0.change { $0.further["quorum_finding_due"] = 1 } }
             $0.fires(Alert("QuorumFinding"))
             $0.moments = [(50, [])]
