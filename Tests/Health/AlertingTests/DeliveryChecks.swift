@@ -39,13 +39,13 @@ struct DeliveryChecks {
         lastHandover = (world.now, node)
     }
 
-    /// A new leader that can read causes no second page.
-    mutating func started(_ request: DeliveryRequest, in world: DeliverySimulation) {
+    /// A new leader that can read causes no second page. A leader that could not read may still post in the moment of its handover.
+    mutating func started(_ request: DeliveryRequest, by node: Int, in world: DeliverySimulation) {
         guard case .post(let postings) = request.action else { return }
         for alert in postings.map(\.alert)
         where alert.name == .serverDown && alert.annotations["outcome"].isEmpty && sent[alert.labels.map(\.value)] == nil {
             sent[alert.labels.map(\.value)] = [:]
-            guard let leader = world.leader else { continue }
+            guard let leader = world.leader, leader == node else { continue }
             for (server, left) in zip(world.servers, inherited)
             where left.contains(where: { $0["member"] == alert["member"] && world.outage(of: $0) == world.outage(of: alert) }) {
                 reached.insert(.leaderCouldNotRead)

@@ -302,7 +302,7 @@ struct DeliverySimulation {
     // MARK: The network
 
     private mutating func start(_ request: DeliveryRequest, from node: Int) {
-        check { $0.started(request, in: $1) }
+        check { $0.started(request, by: node, in: $1) }
         let condition = servers[request.alertmanager].condition
         var flight = Flight(request: request, node: node, boot: nodes[node].boot, term: leader == node ? term : 0, timesOutAt: now + 10_000)
         let isLost = nodes[node].isCutOff && !nodes[node].isRefused || condition == .loses && chance(once: 4)
