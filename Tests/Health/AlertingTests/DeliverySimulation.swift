@@ -111,6 +111,11 @@ struct DeliverySimulation {
         if isCalm { record() }
     }
 
+    /// Takes a target that is up off the list.
+    mutating func remove(_ name: String) {
+        for position in targets.indices where targets[position].name == name { targets[position].isListed = false }
+    }
+
     /// It is up for so short a time that only the history shows it.
     mutating func crash(_ name: String) {
         for isDown in [false, true] {

@@ -177,6 +177,73 @@ struct DeliveryStoryTests {
         }
     }
 
+    /// No post fails, so only the start of the heartbeat shows the restart, and this leader has never read an earlier one.
+    @Test(arguments: [DeliverySimulation.Condition.refusesReads, .hasSlowReads])
+    func aResolveOutlastsAQuickRestartBeforeTheLeadersFirstRead(condition: DeliverySimulation.Condition) {
+        calm { world in
+            world.reboot(recovering: [])
+            world.set(condition, for: 20)
+            world.set("t0", isDown: true, for: 30)
+            world.set("t0", isDown: false, for: 10)
+            world.servers[0].model.restart()
+            world.set(.healthy, for: 200)
+            #expect(world.resolved.map { $0["member"] } == ["t0"])
+        }
+    }
+
+    @Test(arguments: [DeliverySimulation.Condition.refusesReads, .redirects, .redirectsAndRefusesReads])
+    func aResolveOutlastsAQuickRestartThatStaysHiddenForLong(condition: DeliverySimulation.Condition) {
+        calm { world in
+            world.set("t0", isDown: true, for: 30)
+            world.set(condition, for: 1)
+            world.set("t0", isDown: false, for: 10)
+            world.servers[0].model.restart()
+            world.set(condition, for: 600)
+            world.set(.healthy, for: 200)
+            #expect(world.resolved.map { $0["member"] } == ["t0"])
+        }
+    }
+
+    @Test func readsThatFailWithoutARestartRepeatNoResolve() {
+        calm { world in
+            world.reboot(recovering: [])
+            world.set(.refusesReads, for: 20)
+            for name in ["t0", "t1", "t3"] { world.set(name, isDown: true, for: 1) }
+            world.wait(30)
+            for name in ["t0", "t1"] { world.set(name, isDown: false, for: 70) }
+            world.set(.healthy, for: 200)
+            #expect(world.resolved.map { $0["member"] } == ["t0", "t1"])
+        }
+    }
+
+    /// With one of these phases, the read that was lost times out after posts have begun to work again.
+    @Test(arguments: [0, 13, 26, 39, 52, 65]) func aShortLossOfTheLinkRepeatsNoResolve(phase: Int64) {
+        calm { world in
+            for name in ["t0", "t1", "t3"] { world.set(name, isDown: true, for: 1) }
+            world.wait(30)
+            for name in ["t0", "t1"] { world.set(name, isDown: false, for: 70) }
+            world.wait(phase)
+            for (isCutOff, span) in [(true, Int64(5)), (false, 130)] {
+                (world.nodes[0].isCutOff, world.nodes[0].changedAt) = (isCutOff, world.now)
+                world.wait(span)
+            }
+            #expect(world.resolved.map { $0["member"] } == ["t0", "t1"])
+        }
+    }
+
+    /// The history lacks the removed target's outage, so it does not show that this outage was over before the next one began.
+    @Test func aRemovedTargetLendsItsIncidentToNoLaterOutage() {
+        calm { world in
+            world.set("t3", isDown: true, for: 6)
+            world.set("t3", isDown: false, for: 2)
+            world.remove("t3")
+            world.set("t0", isDown: true, for: 30)
+            world.reboot(recovering: ["t0"])
+            world.wait(200)
+            #expect(world.resolved.map { $0["member"] } == ["t0"])
+        }
+    }
+
     @Test func aLostQuorumThatARebootEndsIsResolved() {
         calm { world in
             world.loseLeader(for: 100_000)
@@ -278,6 +345,11 @@ extension DeliverySimulation {
     }
 
     /// These are about the first Alertmanager.
+    fileprivate mutating func set(_ condition: Condition, for seconds: Int64) {
+        (servers[0].condition, servers[0].changedAt) = (condition, now)
+        wait(seconds)
+    }
+
     fileprivate var failingAlertmanagers: [String] {
         servers[0].model.list(at: clock(of: 0)).map(\.alert).filter { $0["alertname"] == "QuorumAlertmanagerFailing" }.map {
             $0["alertmanager"]

@@ -144,4 +144,17 @@ struct OutboxTests {
         }
         #expect(reads == [0, 60, 120])
     }
+
+    @Test func resolvesForAnAlertmanagerThatIsNeverReadAreKeptForAnHour() {
+        var outbox: Outbox = Outbox()
+        outbox.hiddenSince = at(0)
+        outbox.hold([Alert("a")], haveArrived: true, at: at(0))
+        outbox.update([], at: at(0)) { $0 }
+        for seconds in [0.0, 1_800, 3_600] {
+            outbox.restarted(at: at(seconds))
+            #expect(drain(&outbox, at: seconds) == [["-a"]])
+        }
+        outbox.renew(at: at(3_601))
+        #expect(outbox.records.isEmpty)
+    }
 }

@@ -61,6 +61,9 @@ struct Courier: Sendable {
         var missingSince: MonotonicInstant?
         /// This node's own, since a read has last missed it.
         var acceptedAt: MonotonicInstant?
+        /// The start of the first one that this leader has posted since a read has last shown one. A read that shows a later start
+        /// means that Alertmanager has lost it, also if no former read is there to compare with.
+        var unreadStart: WallTime?
         /// Whether the read in flight has to show this node's own.
         var isExpected: Bool = false
         var misses: Int = 0
@@ -83,7 +86,7 @@ struct Courier: Sendable {
     mutating func begin() {
         (poster, listedAt, mayHaveRestarted) = (Poster(), nil, false)
         (pulse.dueAt, read.dueAt, read.flight, oldestStart) = (nil, nil, nil, nil)
-        (heartbeat.acceptedAt, heartbeat.misses, heartbeat.missingSince) = (nil, 0, nil)
+        (heartbeat.acceptedAt, heartbeat.misses, heartbeat.missingSince, heartbeat.unreadStart) = (nil, 0, nil, nil)
     }
 
     /// The next read comes at once, and lists everything.
@@ -164,7 +167,7 @@ struct Courier: Sendable {
         case .inspect: return nil
         case .post(let postings):
             if let flight = pulse.flight, flight.number == request.number {
-                finishPulse(failure?.text, hadHeartbeat: !postings.isEmpty, startedAt: flight.startedAt, at: now)
+                finishPulse(failure?.text, beat: postings.first, startedAt: flight.startedAt, at: now)
             } else if let count = poster.finish(request.number, failure: failure?.text, isAway: pulse.trouble != nil, at: now) {
                 if failure == nil { sent += UInt64(count) }
             }
@@ -184,14 +187,14 @@ struct Courier: Sendable {
     /// One that fails is no failure of delivery.
     mutating func finishInspection() { inspection.flight = nil }
 
-    private mutating func finishPulse(_ failure: String?, hadHeartbeat: Bool, startedAt: MonotonicInstant, at now: MonotonicInstant) {
+    private mutating func finishPulse(_ failure: String?, beat: Posting?, startedAt: MonotonicInstant, at now: MonotonicInstant) {
         if failure == nil, pulse.trouble != nil {
             poster.recovered(at: now)
             mayHaveRestarted = true
             readAgain()
         }
         if failure != nil { poster.outbox.awaySince = poster.outbox.awaySince ?? pulse.worked?.upperBound ?? startedAt }
-        if failure == nil, hadHeartbeat { heartbeat.acceptedAt = now }
+        if failure == nil, let beat { (heartbeat.acceptedAt, heartbeat.unreadStart) = (now, heartbeat.unreadStart ?? beat.startsAt) }
         pulse.land(failure: failure, startedAt: startedAt, at: now)
     }
 
@@ -200,12 +203,17 @@ struct Courier: Sendable {
     ) {
         // With thousands of alerts, any read can cost Alertmanager many seconds of CPU time, which it needs to notify.
         let pause: Duration = max(duty == .look || duty == .standIn ? .seconds(1) : Self.interval, (now - startedAt) * 5)
+        let seen: ListedAlert? = listed?.first { $0.alert.name == .heartbeat }
+        if duty == .lead, seen == nil { poster.outbox.hiddenSince = poster.outbox.hiddenSince ?? read.worked?.upperBound ?? startedAt }
         read.land(failure: failure, startedAt: startedAt, at: now)
         read.dueAt = now + pause
         guard let listed else { return heartbeat.missingSince = nil }
-        let seen: ListedAlert? = listed.first { $0.alert.name == .heartbeat }
         // The next heartbeat may have come before this read, but then it has another start.
         if duty == .lead, let former = heartbeat.listed, former.startsAt != seen?.startsAt { mayHaveRestarted = true }
+        if let start = seen?.startsAt {
+            if duty == .lead, let posted = heartbeat.unreadStart, posted < start { mayHaveRestarted = true }
+            heartbeat.unreadStart = nil
+        }
         heartbeat.listed = seen
         if let end = seen?.endsAt {
             heartbeat.newest = (WallTime(milliseconds: end.milliseconds - AlertmanagerClock.heartbeatSeconds * 1_000), now)
@@ -224,14 +232,17 @@ struct Courier: Sendable {
         _ listed: [ListedAlert]?, _ duty: Duty, isComplete: Bool, startedAt: MonotonicInstant, at now: MonotonicInstant
     ) {
         if mayHaveRestarted {
+            // A read that left while posts were failing has failed for the same reason, so the next one decides.
+            if listed == nil, let worked = pulse.worked, startedAt < worked.lowerBound { return readAgain() }
             let earliest: WallTime? = listed?.compactMap(\.startsAt).min()
             let hasSurvived: Bool = earliest.flatMap { start in knownSince.map { start < $0 } } ?? false
             // The heartbeat alone proves nothing, because it may have expired.
             if !hasSurvived, listed != nil, !isComplete, duty == .lead { return readAgain() }
-            if !hasSurvived { poster.outbox.restarted(at: now) }
+            if !hasSurvived { poster.outbox.restarted(isListed: listed != nil, at: now) }
             mayHaveRestarted = false
             if pulse.trouble == nil { poster.outbox.awaySince = nil }
         }
+        if listed != nil, heartbeat.listed != nil { poster.outbox.hiddenSince = nil }
         // A post that was stamped earlier has arrived by then, or never will.
         if listed != nil { knownSince = clock?.time(-DeliveryRequest.timeout.components.seconds, from: startedAt) }
     }

@@ -10,6 +10,8 @@ struct Outbox: Sendable {
     private(set) var records: [Record] = []
     /// While Alertmanager may have restarted: when it last took a post. Resolves do not age meanwhile, because it may have lost them.
     var awaySince: MonotonicInstant?
+    /// Since when no read shows the heartbeat. A restart between two posts goes unnoticed meanwhile, so resolves are kept for longer.
+    var hiddenSince: MonotonicInstant?
 
     struct Record: Sendable {
         var alert: Alert
@@ -60,6 +62,8 @@ struct Outbox: Sendable {
     static let resolvesLast: Duration = .seconds(300)
     /// The `group_interval` of the bundled routes for pages, and the waits of peers.
     private static let resolvesLeave: Duration = .seconds(90)
+    /// Bounds the resolves that are kept for an Alertmanager that takes posts and can never be read.
+    private static let hiddenResolvesLast: Duration = .seconds(3_600)
     private static let retryInterval: Duration = .seconds(5)
 
     // MARK: What is owed
@@ -133,7 +137,9 @@ struct Outbox: Sendable {
         records.removeAll { record in
             guard !record.isFiring, !record.isInFlight else { return false }
             guard record.hasArrived else { return now - record.since > Self.resolvesLast }
-            return record.firstAcceptedAt.map { $0 + Self.resolvesLast < seenAt } ?? false
+            guard let acceptedAt = record.firstAcceptedAt else { return false }
+            let mayBeLost: Bool = hiddenSince.map { $0 <= acceptedAt + Self.resolvesLast } ?? false
+            return acceptedAt + (mayBeLost ? Self.hiddenResolvesLast : Self.resolvesLast) < seenAt
         }
         for position in records.indices where records[position].isFiring { records[position].need = records[position].need ?? .renewal }
     }
@@ -145,11 +151,15 @@ struct Outbox: Sendable {
     }
 
     /// Alertmanager has lost its alerts. A resolve is still owed, because the page has left.
-    mutating func restarted(at now: MonotonicInstant) {
+    ///
+    /// - Parameter isListed: whether a read has shown the restart, which may then be as old as `hiddenSince`. A mere guess does not
+    ///   extend the life of hidden resolves, or they would pile up.
+    mutating func restarted(isListed: Bool = false, at now: MonotonicInstant) {
         renew(at: now)
+        let ranUntil: MonotonicInstant = min(awaySince ?? now, isListed ? hiddenSince ?? now : now)
         for position in records.indices {
             // In a crash loop, it never runs for long enough to notify.
-            if let acceptedAt = records[position].acceptedAt, awaySince ?? now < acceptedAt + Self.resolvesLeave {
+            if let acceptedAt = records[position].acceptedAt, ranUntil < acceptedAt + Self.resolvesLeave {
                 records[position].firstAcceptedAt = nil
             }
             records[position].sendAgain()

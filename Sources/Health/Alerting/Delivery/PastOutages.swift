@@ -19,6 +19,9 @@ struct PastOutages: Sendable {
     /// One outage of the target at a position. Its age is 0 while it lasts.
     private typealias Found = (position: Int, outage: Outage, ageMilliseconds: Int64)
 
+    /// The incidents from one event on, none of which began before that event.
+    private typealias Run = (start: WallTime, incidents: PastIncidents)
+
     /// In cluster time, which stops while all nodes are down.
     private static let rememberedMilliseconds: Int64 = 3_600_000
     /// From the last round until a survivor has paged that there is no leader.
@@ -88,10 +91,12 @@ struct PastOutages: Sendable {
         let (view, sender): (ClusterHealthView, AlertSender) = (rules.annotator.view, rules.sender)
         let (roster, overview): (Roster, RosterOverview) = (view.roster, RosterOverview(view.roster, at: time))
         let recent: [Found] = recentOutages(in: view, overview, at: time)
-        let incidents: PastIncidents = PastIncidents(roster.events, outages: recent.map(\.outage))
+        let runs: [Run] = runs(of: roster.events, recent)
         let paged: [(incident: WallTime, found: Found)] = recent.filter { sender.hasPaged($0.outage) }.map { found in
             let row: TargetRow = roster.rows[found.position]
-            return ((row.sinceWall == found.outage.start ? row.incident : nil) ?? incidents.incident(at: found.outage.start), found)
+            let start: WallTime = found.outage.start
+            if row.sinceWall == start, let incident = row.incident { return (incident, found) }
+            return (runs.last { $0.start <= start }?.incidents.incident(at: start) ?? start, found)
         }
         return paged.map(\.incident).distinct.flatMap { incident -> [Page] in
             let all: [Found] = paged.filter { $0.incident == incident }.map(\.found)
@@ -108,6 +113,27 @@ struct PastOutages: Sendable {
             let most: Alert = sender.mostServersDown(
                 pages.map(\.alert), down: all.map(\.position).distinct.count, of: roster.rows.count, incident: incident.alertLabel)
             return pages + [Page(alert: most, postedAt: postedAt)]
+        }
+    }
+
+    /// Splits the events where an incident has certainly begun.
+    ///
+    /// The history lacks the outage of a removed target, so `PastIncidents` assumes that it lasted until the next event. But an event
+    /// continues an incident only for a target that has come back since the event before.
+    private static func runs(of events: [RosterEvent], _ recent: [Found]) -> [Run] {
+        let (downs, outages): ([RosterEvent], [Outage]) = (events.filter { $0.kind == .down }, recent.map(\.outage))
+        let firsts: [Int] = downs.indices.filter { index in
+            guard index > 0 else { return true }
+            let (former, start): (WallTime, WallTime) = (downs[index - 1].wallTime, downs[index].wallTime)
+            guard !outages.contains(where: { $0.start == former }) else { return false }
+            let failed: [Int] = recent.filter { $0.outage.start == start }.map(\.position).sorted()
+            let hasOneReturned: Bool = recent.contains { position, outage, _ in
+                outage.start < start && former <= outage.end ?? start && failed.position(of: position) != nil
+            }
+            return !failed.isEmpty && !hasOneReturned
+        }
+        return zip(firsts, firsts.dropFirst() + [downs.count]).map { first, end in
+            (downs[first].wallTime, PastIncidents(Array(downs[first..<end]), outages: outages))
         }
     }
 
