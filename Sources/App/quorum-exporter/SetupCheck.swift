@@ -39,6 +39,7 @@ struct SetupCheck {
         errors += report.strictErrors.filter { !unread.contains($0) }
         notes += report.findings.flatMap(\.lines).filter { !unread.contains($0) }.map { "Warning: " + $0 }
         guard let list = files.configuration.watch.files.first, let count = report.targetCount else { return }
+        if files.lacksModuleFile { notes.append("Warning: without the module file, a mistyped module in \(list) is not noticed.") }
         if count == 0 { errors.append("\(list): the list is empty, so 'watch apply' refuses it") }
         notes.append("Checked the target list \(list), which has \(count == 1 ? "1 target" : "\(count) targets").")
     }

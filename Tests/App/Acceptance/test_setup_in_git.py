@@ -148,7 +148,7 @@ def test_a_secret_module_file_is_skipped_and_the_list_is_still_checked(checkout)
     (checkout.path / "modules.yml").unlink()
     assert check(checkout)[0] == 2, "git should have it"
     checkout.edit(".gitignore", "!/modules.yml\n", "")
-    assert check(checkout)[0] == 0 and "setup/modules.yml" in check(checkout)[1]
+    assert check(checkout)[0] == 0 and re.search("(?s)mistyped module.*setup/modules.yml", check(checkout)[1])
     checkout.edit("targets.yml", "targets:", "target:")
     assert check(checkout)[0] == 2
 
