@@ -51,7 +51,9 @@ struct AlertTestText {
             return "nobody is told: " + (receivers.count == 1 ? "the receiver \(names) is empty" : "the receivers \(names) are empty")
         }
         if one.isTestSuppressed == true { return "nobody is told: the alert is silenced or inhibited" }
-        return one.failingReceivers.map { "the notification \(Words.list($0.map(\.words))) fails or hangs; its log has any response" }
+        return one.failingReceivers.map {
+            "the notification \(Words.list($0.map(\.words))) fails or hangs. If the receiver has refused it, Alertmanager's log says why"
+        }
     }
 
     private static func success(of one: AlertingDocument.Alertmanager) -> String {
