@@ -9,6 +9,8 @@ from programs import eventually
 
 MANUAL, SHOP = "docs/git.md", "https://shop.example/"
 DEAD = {"db1.example:5432": "db", "db1.example:5433": "db", "shop.example:8080": "web"}
+# With these, most targets are up.
+HEALTHY = dict.fromkeys([f"{SHOP}{page}" for page in ["cart", "help", "news"]], "web")
 TEAMS = "".join(f"  - {{name: {name}, webhook_configs: [{{url: 'https://hooks.example/{name}'}}]}}\n" for name in ["ops", "db", "web"])
 
 
@@ -74,7 +76,7 @@ def test_a_team_commits_deploys_fixes_and_reverts(start_site):
     assert "quorum_jsn" in run(admin, "Deploying only the targets", check_out("ci"), fails=True)
     admin.sh("cd ~/setup; git reset --hard HEAD^")
 
-    commit(f"- {{targets: ['{target}'], labels: {{module: tcp_connect, team: {team}}}}}\n" for target, team in DEAD.items())
+    commit(f"- {{targets: ['{target}'], labels: {{team: {team}}}}}\n" for target, team in (DEAD | HEALTHY).items())
     run(admin, "The CI step", check_out("ci"))
     assert changes(run(admin, "Deploying only the targets", check_out("ci"))) == 1
     for target in DEAD:
@@ -82,7 +84,7 @@ def test_a_team_commits_deploys_fixes_and_reverts(start_site):
 
     editor = """cd; mkdir -p bin; echo 'sed -i s/8080/443/ "$1"' >bin/editor; chmod +x bin/editor; PATH=~/bin:$PATH"""
     assert "remove  shop.example:8080" in run(site.machines["b"], "A hotfix", editor)
-    expect({SHOP: "up", "shop.example:443": "up", "db1.example:5432": "down", "db1.example:5433": "down"})
+    expect(dict.fromkeys([SHOP, *HEALTHY, "shop.example:443"], "up") | {"db1.example:5432": "down", "db1.example:5433": "down"})
     for name in "abc":
         assert site.machines[name].sh(f"ls -d {TARGETS} /tmp/*.yml /var/lib/quorum-install.* 2>/dev/null || true") == ""
 
@@ -96,7 +98,7 @@ def test_a_team_commits_deploys_fixes_and_reverts(start_site):
         webhook.wait_for("resolved", "QuorumServerDown", target)
     webhook.wait_for("firing", "QuorumNodeDown", "a")
 
-    sent = [(path, one) for path, one in zip(webhook.paths, webhook.notifications, strict=False)]
+    sent = list(zip(webhook.paths, webhook.notifications, strict=False))
     heard = {(path, alert["labels"]["alertname"], alert["labels"].get("member")) for path, one in sent for alert in one["alerts"]}
     pages = {(f"/{team}", "QuorumServerDown", target) for target, team in DEAD.items()}
     assert heard == pages | {("/ops", "QuorumNodeDown", "a"), ("/switch", "QuorumLeaderAlive", None)}
