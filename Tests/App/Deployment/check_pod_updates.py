@@ -114,9 +114,18 @@ def a_lost_quorum_too_few_voters_and_an_old_image_hold_up_nothing(kubelet: Kubel
     assert kubelet.update() == (0, [(name, 2) for name in NAMES])
 
 
+def a_user_who_may_not_exec_relies_on_the_budget(kubelet):
+    kubelet.change("args", ["serve", "--log.level=warn"])
+    (kubelet.plane.directory / "exec-is-forbidden").touch()
+    for name in NAMES:
+        kubelet.plane.serve_exec(name, "exit 1")
+    assert kubelet.update(patience=30) == (0, [(name, 2) for name in NAMES])
+
+
 def test_updates_from_wrong_flags_to_a_new_image(kubelet):
     unready_pods_are_not_called_fine(kubelet)
     pods_that_are_all_unready_are_replaced_together(kubelet)
     the_tag_latest_is_followed_one_pod_at_a_time(kubelet)
     a_ready_pod_stays_without_permission(kubelet)
     a_lost_quorum_too_few_voters_and_an_old_image_hold_up_nothing(kubelet)
+    a_user_who_may_not_exec_relies_on_the_budget(kubelet)
