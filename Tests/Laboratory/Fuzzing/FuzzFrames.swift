@@ -6,7 +6,7 @@ import WireFormat
 func fuzz(_ input: FuzzInput) {
     switch input.variant {
     case 1: checkRoundTrip(input.bytes, FrameCoding.decode, FrameCoding.encode)
-    case 2: checkRoundTrip(input.bytes, HealthRoundCoding.decode, HealthRoundCoding.encode)
+    case 2: checkRoundTrip(input.bytes, HealthRoundCoding.decode) { HealthRoundCoding.encode($0) }
     case 3: checkRoundTrip(input.bytes, SnapshotCoding.decode, SnapshotCoding.encode)
     default:
         let limit: Int = input.variant == 0 ? WireLimits.frameBytes : input.variant
