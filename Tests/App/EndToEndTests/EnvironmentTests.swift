@@ -96,7 +96,10 @@ extension EndToEnd.Environment {
                 (["--admin.socket=\(cluster.folder)/none/socket"], ["--admin.socket: ", "is in a directory that does not exist"]),
                 (["--debug.record=\(cluster.folder)/none/record"], ["--debug.record: ", "is in a directory that does not exist"]),
                 (["--web.listen-address=192.0.2.1:1"], ["192.0.2.1:1: the address is not this machine's"]),
-                (["--storage.path=/proc/x"], ["--storage.path: ", "cannot be created in /proc"]),
+                (
+                    ["--storage.path=/proc/x"],
+                    ["--storage.path: ", getuid() == 0 ? "cannot be created in /proc" : "cannot be written: /proc"]
+                ),
             ]
             for (flags, words) in rows {
                 let names = flags.map { $0.prefix { $0 != "=" } }

@@ -162,7 +162,9 @@ import Testing
         #expect(system.folderProblem("/dev/null") == "cannot be a directory: /dev/null is a file")
         #expect(system.folderProblem("/dev/null/x") == "cannot be used: /dev/null/x: Not a directory")
         #expect(system.folderProblem("/tmp/quorum-not-there/a/b/") == nil)
-        #expect(system.folderProblem("/proc/x/y")?.hasPrefix("cannot be created in /proc: ") == true)
+        // Root has the permission, and fails only when it tries.
+        let refusals = ["cannot be created in /proc: ", "cannot be written: /proc: "]
+        #expect(refusals.contains { system.folderProblem("/proc/x/y")?.hasPrefix($0) == true })
         #expect(throws: FileProblem("cannot be read: Is a directory")) { _ = try system.read("/tmp") }
         #expect(throws: FileProblem("is larger than 1048576 bytes")) { _ = try system.read("/dev/zero") }
     }
