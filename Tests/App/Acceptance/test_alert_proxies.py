@@ -57,7 +57,7 @@ def site(stack, tmp_path_factory, binary):
     urls = {"to_tls": f"http://{plain}", "to_other_host": f"http://{away}", "unreadable": f"http://{unreadable}",
             # As --alerts.per-alertname-limit=3 of later versions does.
             "limited": start_proxy(stack, real["limited"], keeps=lambda alert: alert["labels"].get("member") != "t4"),
-            "clock_ahead": start_proxy(stack, real["clock_ahead"], seconds_ahead=20)}
+            "clock_ahead": start_proxy(stack, real["clock_ahead"], seconds_ahead=1800)}
     targets = {name: Target(stack) for name in NAMES}
     cluster = Cluster(stack, directory, binary, "--alert.for=0s", "--watch.interval=1s", watch(directory, targets),
                       f"--alert.alertmanager={','.join(urls.values())}", "--alert.alertmanager-config-file=client.yml", names="a")

@@ -7,6 +7,7 @@ struct AlertmanagerModel {
         var alert: Alert
         var startsAt: Int64
         var endsAt: Int64
+        let updatedAt: Int64
     }
 
     private var stored: [Stored] = []
@@ -20,7 +21,8 @@ struct AlertmanagerModel {
     mutating func post(_ postings: [Posting], at now: Int64) -> Int {
         let valid = postings.filter { $0.startsAt <= $0.endsAt }
         for posting in valid {
-            var new = Stored(alert: posting.alert, startsAt: posting.startsAt.milliseconds, endsAt: posting.endsAt.milliseconds)
+            var new = Stored(
+                alert: posting.alert, startsAt: posting.startsAt.milliseconds, endsAt: posting.endsAt.milliseconds, updatedAt: now)
             if let position = stored.firstIndex(where: { $0.alert.labels == new.alert.labels }) {
                 let old = stored[position]
                 if [new.startsAt, new.endsAt].contains(where: { $0 > old.startsAt && $0 < old.endsAt }) {
@@ -40,7 +42,9 @@ struct AlertmanagerModel {
 
     func list(only names: [Alert.Name]? = nil, at now: Int64) -> [ListedAlert] {
         firing(at: now).filter { one in names?.contains { $0 == one.alert.name } ?? true }.map {
-            ListedAlert($0.alert, startsAt: WallTime(milliseconds: $0.startsAt), endsAt: WallTime(milliseconds: $0.endsAt))
+            var listed = ListedAlert($0.alert, startsAt: WallTime(milliseconds: $0.startsAt), endsAt: WallTime(milliseconds: $0.endsAt))
+            listed.updatedAt = WallTime(milliseconds: $0.updatedAt)
+            return listed
         }
     }
 

@@ -22,7 +22,7 @@ extension DeliverySimulation {
         var changedAt: Int64 = 0
         let clockAhead: Int64
         /// How far a proxy's `Date` is ahead of that.
-        let dateAhead: Int64
+        var dateAhead: Int64
     }
 
     struct Node {

@@ -244,6 +244,20 @@ struct DeliveryStoryTests {
         }
     }
 
+    @Test(arguments: [20_000, 90_000, 7_200_000]) func noResolvePagesAgainBehindAProxyWhoseClockIsAhead(ahead: Int64) {
+        calm { world in
+            world.servers[0].dateAhead = ahead
+            world.set("t0", isDown: true, for: 30)
+            world.set("t0", isDown: false, for: 70)
+            #expect(world.resolved.count == 1)
+            world.reboot(recovering: [])
+            world.wait(100)
+            world.servers[0].model.restart()
+            world.set(.healthy, for: 200)
+            #expect(world.notified(.serverDown).count == 1 && world.resolved.count == 1)
+        }
+    }
+
     @Test func aLostQuorumThatARebootEndsIsResolved() {
         calm { world in
             world.loseLeader(for: 100_000)

@@ -19,7 +19,7 @@ struct ResolveChecks {
     /// For each target: the incident of each outage, by the outage's start.
     private var incidents: [String: [Int64: Int64]] = [:]
 
-    /// For a read of all alerts, a resolve that is dated back further, and `group_interval`.
+    /// For a read of all alerts, a resolve that is posted again, and `group_interval`.
     private static let settling: Int64 = 160_000
 
     mutating func look(at world: DeliverySimulation) {

@@ -22,6 +22,7 @@ struct AlertmanagerClient {
         let annotations: [String: String]?
         var startsAt: String?
         var endsAt: String?
+        var updatedAt: String?
         var receivers: [Receiver]?
         var status: Status?
 
@@ -63,6 +64,7 @@ struct AlertmanagerClient {
                     Alert(labels: labels(document.labels), annotations: labels(document.annotations)),
                     startsAt: time(document.startsAt), endsAt: time(document.endsAt))
                 (listed.receivers, listed.isSuppressed) = (document.receivers?.map(\.name) ?? [], document.status?.state == "suppressed")
+                listed.updatedAt = time(document.updatedAt)
                 return listed
             }
         } catch {

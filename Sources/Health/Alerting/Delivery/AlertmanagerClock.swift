@@ -26,12 +26,20 @@ public struct AlertmanagerClock: Sendable {
         return Posting(alert, startsAt: time(1, from: now), endsAt: time(1 + seconds, from: now))
     }
 
-    /// Dated back, because the `Date` may be that of a proxy whose clock is ahead.
+    /// Dated back, because Alertmanager takes a resolve with a future end for a firing alert.
     ///
-    /// - Parameter ignored: how often Alertmanager has kept the alert after a resolve. Each time dates it further back, up to two days.
-    public func resolved(_ alert: Alert, ignored: Int, at now: MonotonicInstant) -> Posting {
-        let end: WallTime = time(-(5 << (3 * min(ignored, 5))), from: now)
+    /// - Parameter secondsAhead: from `secondsAhead(of:)`.
+    public func resolved(_ alert: Alert, secondsAhead: Int64, at now: MonotonicInstant) -> Posting {
+        let end: WallTime = time(-5 - secondsAhead, from: now)
         return Posting(alert, startsAt: end, endsAt: end)
+    }
+
+    /// How far the `Date` is ahead of Alertmanager's own clock, because it is a proxy's.
+    ///
+    /// A leader has set the heartbeat's end by that `Date`, and Alertmanager has noted the arrival by its own clock.
+    static func secondsAhead(of heartbeat: ListedAlert) -> Int64? {
+        guard let end = heartbeat.endsAt, let arrival = heartbeat.updatedAt else { return nil }
+        return max(0, arrival.age(at: end) / 1_000 - heartbeatSeconds - 1)
     }
 
     func time(_ seconds: Int64, from now: MonotonicInstant) -> WallTime {

@@ -20,8 +20,10 @@ struct Courier: Sendable {
     /// When Alertmanager has last accepted a post. A proxy that refuses this node's certificate responds too, and may allow reads.
     private(set) var acceptedAt: MonotonicInstant?
     private(set) var clock: AlertmanagerClock?
-    /// The most resolves of one alert that it has ignored. Its clock is the same for the next alert.
-    private var ignoredResolves: Int = 0
+    /// How far `clock` is ahead of Alertmanager's own. Nil until a read has shown a heartbeat.
+    private var secondsAhead: Int64?
+    /// Resolves wait for `secondsAhead` until then, which is enough for two reads. One that is dated ahead would page.
+    private var resolvesWaitUntil: MonotonicInstant?
     private var lastNumber: UInt64 = 0
     /// Nil when the next read should list everything.
     private var listedAt: MonotonicInstant?
@@ -121,10 +123,10 @@ struct Courier: Sendable {
             pulse.dueAt = now + Self.interval
         }
         poster.renewIfDue(at: now)
+        poster.outbox.holdsResolves = secondsAhead == nil && resolvesWaitUntil.map { now < $0 } ?? true
         if mayPost, let clock, case let batch = poster.nextBatch(number: lastNumber + 1, at: now), !batch.isEmpty {
-            ignoredResolves = batch.filter { !$0.isFiring }.map(\.misses).reduce(ignoredResolves, max)
             let postings: [Posting] = batch.map {
-                $0.isFiring ? clock.firing($0.alert, at: now) : clock.resolved($0.alert, ignored: ignoredResolves, at: now)
+                $0.isFiring ? clock.firing($0.alert, at: now) : clock.resolved($0.alert, secondsAhead: secondsAhead ?? 0, at: now)
             }
             _ = add(.post(postings))
         }
@@ -163,6 +165,7 @@ struct Courier: Sendable {
             (failure, errors) = (cause, errors + 1)
             if clock == nil, cause.isAboutContent { clock = AlertmanagerClock(cause.date ?? wall, at: now) }
         }
+        if clock != nil, resolvesWaitUntil == nil { resolvesWaitUntil = now + Self.interval * 2 + .seconds(2) }
         switch request.action {
         case .inspect: return nil
         case .post(let postings):
@@ -214,7 +217,7 @@ struct Courier: Sendable {
             if duty == .lead, let posted = heartbeat.unreadStart, posted < start { mayHaveRestarted = true }
             heartbeat.unreadStart = nil
         }
-        heartbeat.listed = seen
+        (heartbeat.listed, secondsAhead) = (seen, seen.flatMap(AlertmanagerClock.secondsAhead) ?? secondsAhead)
         if let end = seen?.endsAt {
             heartbeat.newest = (WallTime(milliseconds: end.milliseconds - AlertmanagerClock.heartbeatSeconds * 1_000), now)
         }

@@ -38,6 +38,8 @@ public struct ListedAlert: Equatable, Sendable {
     /// The earliest start that this process of Alertmanager has been told.
     public let startsAt: WallTime?
     public let endsAt: WallTime?
+    /// When its last post arrived. Unlike the other times, Alertmanager sets this one itself.
+    public var updatedAt: WallTime?
     public var receivers: [String] = []
     /// Silenced or inhibited.
     public var isSuppressed: Bool = false

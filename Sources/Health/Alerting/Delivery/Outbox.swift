@@ -12,6 +12,8 @@ struct Outbox: Sendable {
     var awaySince: MonotonicInstant?
     /// Since when no read shows the heartbeat. A restart between two posts goes unnoticed meanwhile, so resolves are kept for longer.
     var hiddenSince: MonotonicInstant?
+    /// Whether only what fires may leave.
+    var holdsResolves: Bool = false
 
     struct Record: Sendable {
         var alert: Alert
@@ -175,6 +177,7 @@ struct Outbox: Sendable {
         var ready: [(rank: Int, company: Int, retryAt: MonotonicInstant, position: Int)] = []
         for position in records.indices where records[position].need != nil && !records[position].isInFlight {
             let record: Record = records[position]
+            guard record.isFiring || !holdsResolves else { continue }
             guard record.retryAt <= now, newerThan.map({ record.rank == 0 && record.since > $0 }) ?? true else { continue }
             ready.append((record.rank, record.company, record.retryAt, position))
         }
