@@ -30,6 +30,7 @@ import Testing
     /// Whether this user may mount a file system here. A superuser within a container often may not.
     private static let canMount: Bool = {
         guard getuid() == 0, let temporary = try? TemporaryFolder() else { return false }
+        if ProcessInfo.processInfo.environment["QUORUM_STRICT"] == "1" { return true }
         return withExtendedLifetime(temporary) {
             let disk = temporary.folder("probe")
             guard (try? FileManager.default.createDirectory(atPath: disk, withIntermediateDirectories: true)) != nil else { return false }

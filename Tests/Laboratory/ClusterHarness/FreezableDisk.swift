@@ -7,7 +7,7 @@ public final class FreezableDisk: Sendable {
     private let image: String
 
     /// Whether this machine has loop devices, and this user may mount them.
-    public static var isPossible: Bool { unsafe access("/dev/loop-control", R_OK | W_OK) == 0 && Privileges.mayMount }
+    public static var isPossible: Bool { Privileges.allows { unsafe access("/dev/loop-control", R_OK | W_OK) == 0 && Privileges.mayMount } }
 
     init(mountedAt path: String) throws {
         self.path = path

@@ -24,8 +24,8 @@ public final class NamespaceNetwork: Sendable {
     }
 
     /// Whether this user may make namespaces here, and filter packets in them.
-    public static let isAvailable: Bool = {
-        guard getuid() == 0, unsafe access(tool, X_OK) == 0 else { return false }
+    public static let isAvailable: Bool = Privileges.allows {
+        guard unsafe access(tool, X_OK) == 0 else { return false }
         let name = "qxprobe\(getpid())"
         let isMade =
             (try? shell(
@@ -33,7 +33,7 @@ public final class NamespaceNetwork: Sendable {
                     + "&& ip netns exec \(name) nft add table inet probe")) != nil
         _ = try? shell("ip netns del \(name)")
         return isMade
-    }()
+    }
 
     /// Where the node is scraped, from outside of all namespaces.
     func webHost(_ name: String) -> String { "198.18.\(part).\(number(name))" }
