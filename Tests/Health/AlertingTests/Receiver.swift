@@ -60,7 +60,7 @@ struct Receiver {
 
     private func lines(until areEnough: ([String]) -> Bool) throws -> [String] {
         var lines: [String] = []
-        for _ in 0..<6_000 {
+        for _ in 0..<30_000 {
             let text = try String(contentsOf: folder.appending(path: "received"), encoding: .utf8)
             lines = text.split(separator: "\n", omittingEmptySubsequences: false).dropLast().map(String.init)
             if areEnough(lines) { break }

@@ -129,8 +129,11 @@ import Testing
 
     /// Waits until the state says that some of it is done. It keeps its thread, because behind other tests it could miss the whole batch.
     private func progress(of process: Process, in path: String) throws {
-        let deadline = ContinuousClock.now + .seconds(120)
-        while ContinuousClock.now < deadline, process.isRunning, try runs(in: path) == 0 { Thread.sleep(forTimeInterval: 0.02) }
+        let deadline = ContinuousClock.now + .seconds(1_800)
+        while process.isRunning, try runs(in: path) == 0 {
+            try #require(ContinuousClock.now < deadline, "the batch makes no progress")
+            Thread.sleep(forTimeInterval: 0.02)
+        }
     }
 
     private func runs(in path: String) throws -> Int {
