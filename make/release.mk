@@ -49,7 +49,7 @@ former-package: former-source
 
 # The first run bootstraps Debian 12 and 13 in ROOTS, by default .build-roots. The guide mostly waits, so it runs beside the rest.
 ## runs the packages, the container and the manual's commands (root)
-test-package: package container .build-release/unicode.flags $(PYTHON_READY) $(if $(FORMER_PACKAGE),,former-package)
+test-package: package image .build-release/unicode.flags $(PYTHON_READY) $(if $(FORMER_PACKAGE),,former-package)
 	@$(call require,debootstrap buildah systemd-container iproute2 procps openssh-client openssl python3)
 	packaging/tests/base-system bookworm
 	FORMER_PACKAGE="$(or $(FORMER_PACKAGE),$$(ls $(FORMER_FOLDER)/.build-package/*.deb))" \

@@ -144,11 +144,22 @@ def test_the_service_runs_under_systemd(roots, settings, cleanup, tmp_path, rele
         assert machine.sh("find /etc /usr /var/lib -name '*quorum*'") == ""
 
 
+def built_version():
+    return run(PACKAGES / "container/root/usr/bin/quorum-exporter", "--version").strip().split("+")[0]
+
+
+def test_a_release_collects_package_archive_and_image(tmp_path):
+    run(SCRIPTS.parent / "release", "collect", f"v{built_version()}", PACKAGES, tmp_path)
+    assert sorted(file.suffix for file in tmp_path.iterdir()) == [".deb", ".gz", ".sha256", ".tar"]
+    run("sha256sum", "--check", *tmp_path.glob("*.sha256"), cwd=tmp_path)
+
+
 def test_the_image_probes_https(settings, network, cleanup, tmp_path):
     buildah = [*network.launcher, "BUILDAH_ISOLATION=chroot", "unshare", "--pid", "--fork", "--kill-child", "--mount-proc",
                "buildah", "--storage-driver=vfs", f"--root={tmp_path}/images", f"--runroot={tmp_path}/run"]
-    run(*buildah, "build", "--tag=quorum-exporter", PACKAGES / "container")
-    container = run(*buildah, "from", "--pull-never", "quorum-exporter").strip()
+    (image,) = PACKAGES.glob("*.image.tar")
+    run(*buildah, "pull", f"docker-archive:{image}")
+    container = run(*buildah, "from", "--pull-never", f"docker.io/library/quorum-exporter:{built_version()}").strip()
     root = Path(run(*buildah, "mount", container).strip())
     check_notices((root / "usr/share/doc/quorum-exporter/THIRD-PARTY-NOTICES").read_text())
     bundle = root / "etc/ssl/certs/ca-certificates.crt"
