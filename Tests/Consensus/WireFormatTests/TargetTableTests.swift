@@ -39,6 +39,21 @@ import Testing
             + notices.map { frame(.notice($0)) }
     }()
 
+    @Test func aSnapshotWithAListingWithoutASourceIsRefused() throws {
+        var wire = wireRoster(Examples.view.roster)
+        let target = try #require(Examples.view.roster.rows.first).id
+        wire.listings = [wireListing(TargetListing(missingSince: ClusterTime(milliseconds: 1)), of: target)]
+        #expect(throws: WireFormatError.missing(field: "roster.listings.sources")) { try readRoster(wire, "roster") }
+    }
+
+    @Test func aTableOfTargetsBelowItsLevelIsRefused() {
+        var (snapshot, round) = (wireRoster(Examples.view.roster), WireRosterRound())
+        (snapshot.targets, snapshot.table, snapshot.requiredLevel) = ([], wireTable((1...3).map(Self.target)), 0)
+        #expect(throws: WireFormatError.outOfRange(field: "roster.required_level", value: 0)) { try readRoster(snapshot, "roster") }
+        round.change.addedTable = snapshot.table
+        #expect(throws: WireFormatError.outOfRange(field: "health_round.roster.required_level", value: 0)) { try readRosterRound(round) }
+    }
+
     @Test(arguments: frames.indices)
     func aFrameKeepsItsContentAndADamagedOneIsRefusedOrWellFormed(number: Int) throws {
         let bytes = FrameCoding.encode(Self.frames[number])
