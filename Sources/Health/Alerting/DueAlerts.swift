@@ -41,10 +41,10 @@ public struct DueAlerts: Sendable {
     func alert(about subject: Alert.Subject) -> Alert? { all.position(of: subject, by: \.subject).map { all[$0] } }
 
     /// Whether the alert that fires about this outage may have such a `since` or `incident`.
-    func mayHaveKept(_ time: String, _ alert: Alert) -> Bool {
+    func mayHaveKept(_ time: String, as label: String, _ alert: Alert) -> Bool {
         guard let course = annotator.course(of: alert) else { return time == alert.labels["incident"] }
         let (start, rowStart): (String, String) = (course.start, course.rowStart.alertLabel)
-        if time == rowStart { return true }
+        if time == rowStart || label == "incident" && course.mayHaveJoined(time) { return true }
         return (time == alert.labels["incident"] || start < rowStart && time < rowStart) && course.hasNotRecovered(since: time)
     }
 

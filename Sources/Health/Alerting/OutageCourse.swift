@@ -46,6 +46,12 @@ struct OutageCourse: Sendable {
         return event.flatMap { start.milliseconds - $0.wallTime.milliseconds <= Self.longestIncident ? $0.wallTime : nil } ?? start
     }
 
+    /// Whether its former row may have joined this incident. For a target's second outage in one incident, the events do not tell.
+    func mayHaveJoined(_ incident: String) -> Bool {
+        let earliest: String = WallTime(milliseconds: startWall.milliseconds - Self.longestIncident).alertLabel
+        return startWall < rowStart && earliest <= incident && incident <= start
+    }
+
     private var startWall: WallTime { min(rowStart, history.first.flatMap { $0.end == nil ? $0.start : nil } ?? rowStart) }
 }
 

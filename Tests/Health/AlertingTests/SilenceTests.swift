@@ -1,4 +1,5 @@
 import ClusterHealth
+import RaftCore
 import RegularExpressions
 import StatusDocuments
 import Testing
@@ -39,6 +40,36 @@ import Testing
     private func plan(_ alerts: [[Target.Label]], existing: [Silence] = []) throws -> SilencePlan {
         SilencePlan(
             silencing: alerts.map { Alert(labels: $0, annotations: []) }, as: try silence([]), sender: sender, existing: existing)
+    }
+
+    /// t2 fails twice within the incident of t1, and gets another row when that incident takes no more targets.
+    @Test(arguments: [(40, ["t2"]), (15, [])])
+    func `a silence of an incident follows only its own outage to another address`(silencedAt: Int, expected: [String]) throws {
+        var (view, rules): (ClusterHealthView, AlertRules) = (ClusterHealthView(), AlertRules(sender))
+        let verdicts: [UInt64: (position: Int, problem: TargetProblem?)] = [
+            5: (0, .refused), 10: (1, .refused), 20: (1, nil), 30: (1, .refused), 201: (4, .refused),
+        ]
+        for seconds in UInt64(1)...250 {
+            var (roster, change): (RosterRound, RosterChange) = (RosterRound(), RosterChange())
+            if seconds == 1 { change.added = (1...5).map { Target(name: "t\($0)", address: "t\($0):22") } }
+            if seconds == 200 { (change.removed, change.added) = ([view.roster.rows[1].id], [Target(name: "t2", address: "moved:22")]) }
+            if change != RosterChange() { roster.change = change }
+            if let (position, problem) = verdicts[seconds] {
+                roster.verdicts = [TargetVerdict(target: view.roster.rows[position].id, problem: problem, places: 1)]
+            }
+            var round: HealthRound = HealthRound(
+                clusterTime: ClusterTime(milliseconds: seconds * 1_000), wallTime: WallTime(milliseconds: Int64(seconds) * 1_000),
+                ruleVersion: 0, settings: VerdictSettings())
+            round.roster = roster
+            _ = view.apply(round)
+            rules.evaluate(view, titles: view.roster.targets.map(\.name))
+        }
+        let firing: Alert = try #require(rules.firing.first { $0["member"] == "t2" })
+        let start: Timestamp = Timestamp(milliseconds: Int64(silencedAt) * 1_000)
+        let matchers: [Silence.Matcher] = ["member", "incident"].map { Silence.Matcher(name: $0, value: firing[$0]) }
+        let filter = SilenceFilter(
+            Silence(id: "s", matchers: matchers, author: "", comment: "", start: start, end: start), compile: compile)
+        #expect(filter.covered(among: DueAlerts(view, sender: sender)).map { $0["member"] } == expected)
     }
 
     @Test func `a list of names matches those names only, also as a real pattern`() throws {

@@ -38,6 +38,7 @@ public struct FiringAlerts: Sendable {
         }
         guard !isOther, alert.name?.isOutage == true else { return !isOther }
         guard let outage = due.alert(about: alert.subject) else { return false }
-        return alert.name != .serverDown || outage.labels["incident"] == labels["incident"] || due.mayHaveKept(labels["incident"], outage)
+        let incident: String = labels["incident"]
+        return alert.name != .serverDown || outage.labels["incident"] == incident || due.mayHaveKept(incident, as: "incident", outage)
     }
 }

@@ -37,7 +37,9 @@ struct SilenceFilter {
             else { return false }
         }
         // Last, because they need the history. A later outage can join the incident of a silence.
-        return times.allSatisfy { $0.literals?.contains { due.mayHaveKept($0, alert) } == true && due.began(alert, by: start) }
+        return times.allSatisfy { test in
+            test.literals?.contains { due.mayHaveKept($0, as: test.matcher.name, alert) } == true && due.began(alert, by: start)
+        }
     }
 
     private func requires(_ name: String) -> Bool { tests.contains { $0.matcher.name == name && $0.matcher.isEqual && $0.literals != nil } }
