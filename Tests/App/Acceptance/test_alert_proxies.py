@@ -3,9 +3,11 @@
 import email.utils
 import http.server
 import json
+import os
 import subprocess
 import time
 from types import SimpleNamespace
+from unittest import mock
 
 import pytest
 
@@ -47,7 +49,9 @@ def site(stack, tmp_path_factory, binary):
                    f"-addext subjectAltName=IP:{HOST}".split(), cwd=directory, check=True, capture_output=True)
     (directory / "client.yml").write_text("tls_config: {ca_file: cert.pem}")
     webhooks = {case: Webhook(stack) for case in CASES}
-    real = {case: Alertmanager(stack, directory / case, webhooks[case]).url for case in CASES}
+    # Alertmanager writes `updatedAt` in its local time.
+    with mock.patch.dict(os.environ, TZ="America/St_Johns"):
+        real = {case: Alertmanager(stack, directory / case, webhooks[case]).url for case in CASES}
     plain, secure, away, unreadable = free_addresses(4)
     start_nginx(stack, directory, [
         f"listen {plain}; return 301 https://{secure}$request_uri;",

@@ -57,7 +57,9 @@ struct AlertmanagerClient {
         let query: String = matchers.map { "filter=" + Words.percentEncoded($0) }.joined(separator: "&")
         let body: [UInt8] = try await request(Self.path + "?" + query)
         func labels(_ values: [String: String]?) -> [Target.Label] { values?.map { Target.Label(name: $0, value: $1) } ?? [] }
-        func time(_ text: String?) -> WallTime? { text.flatMap { Timestamp($0) }.map { WallTime(milliseconds: $0.milliseconds) } }
+        func time(_ text: String?) -> WallTime? {
+            text.flatMap(Timestamp.init(withOffset:)).map { WallTime(milliseconds: $0.milliseconds) }
+        }
         do {
             return try JSONDecoder().decode([Document].self, from: Data(body)).map { document in
                 var listed: ListedAlert = ListedAlert(
@@ -116,16 +118,6 @@ struct AlertmanagerClient {
                 date: date)
         }
         return response.body
-    }
-}
-
-extension Timestamp {
-    /// Reads `Sun, 06 Nov 1994 08:49:37 GMT`, the only form that RFC 9110 lets a server send.
-    init?(httpDate text: String) {
-        let words: [Substring] = text.split(separator: " ")
-        let months: [Substring] = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"]
-        guard words.count == 6, words[5] == "GMT", let month = months.firstIndex(of: words[2]) else { return nil }
-        self.init("\(words[3])-\(month < 9 ? "0" : "")\(month + 1)-\(words[1])T\(words[4])Z")
     }
 }
 

@@ -64,15 +64,3 @@ extension AlertmanagerClient {
         }
     }
 }
-
-extension Timestamp {
-    /// Also reads `2026-03-01T14:30:05.250+02:00`, because Alertmanager 0.25 keeps the offset that a silence came with.
-    init?(withOffset text: String) {
-        guard let offset = text.suffix(6).wholeMatch(of: /([+-])([0-9]{2}):([0-9]{2})/) else {
-            self.init(text)
-            return
-        }
-        guard let local = Timestamp(text.dropLast(6) + "Z"), let hours = Int64(offset.2), let minutes = Int64(offset.3) else { return nil }
-        self.init(milliseconds: local.milliseconds - (offset.1 == "+" ? 1 : -1) * (60 * hours + minutes) * 60_000)
-    }
-}
