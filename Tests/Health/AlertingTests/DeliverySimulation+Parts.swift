@@ -23,6 +23,8 @@ extension DeliverySimulation {
         let clockAhead: Int64
         /// How far a proxy's `Date` is ahead of that.
         var dateAhead: Int64
+        /// How much longer a post travels than a read.
+        var postDelay: Int64 = 0
     }
 
     struct Node {

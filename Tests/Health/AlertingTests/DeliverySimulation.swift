@@ -312,6 +312,7 @@ struct DeliverySimulation {
         var flight = Flight(request: request, node: node, boot: nodes[node].boot, term: leader == node ? term : 0, timesOutAt: now + 10_000)
         let isLost = nodes[node].isCutOff && !nodes[node].isRefused || condition == .loses && chance(once: 4)
         flight.arrivesAt = isLost ? nil : now + (condition == .delays ? Int64(random.number(below: 13_000)) : 0)
+        if case .post = request.action { flight.arrivesAt? += servers[request.alertmanager].postDelay }
         flights.append(flight)
     }
 

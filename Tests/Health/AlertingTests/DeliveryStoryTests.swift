@@ -244,17 +244,24 @@ struct DeliveryStoryTests {
         }
     }
 
-    @Test(arguments: [20_000, 90_000, 7_200_000]) func noResolvePagesAgainBehindAProxyWhoseClockIsAhead(ahead: Int64) {
+    @Test(arguments: [20_000, 90_000, 7_200_000], [2_000, 14_000, 30_000])
+    func noResolvePagesAgainBehindAProxyWhoseClockIsAhead(ahead: Int64, leaderless: Int64) {
         calm { world in
-            world.servers[0].dateAhead = ahead
+            // A new leader's first read overtakes its first heartbeat.
+            (world.servers[0].dateAhead, world.servers[0].postDelay) = (ahead, 500)
             world.set("t0", isDown: true, for: 30)
             world.set("t0", isDown: false, for: 70)
             #expect(world.resolved.count == 1)
             world.reboot(recovering: [])
-            world.wait(100)
+            world.loseLeader(for: leaderless)
+            let firingSeconds = (0..<100).count { _ in
+                world.wait(1)
+                return !world.stored(.serverDown).isEmpty
+            }
+            #expect(firingSeconds == 0)
             world.servers[0].model.restart()
             world.set(.healthy, for: 200)
-            #expect(world.notified(.serverDown).count == 1 && world.resolved.count == 1)
+            #expect(world.notified(.serverDown).count == 1 && world.resolved.count { $0.name == .serverDown } == 1)
         }
     }
 

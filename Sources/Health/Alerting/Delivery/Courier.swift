@@ -22,7 +22,7 @@ struct Courier: Sendable {
     private(set) var clock: AlertmanagerClock?
     /// How far `clock` is ahead of Alertmanager's own. Nil until a read has shown a heartbeat.
     private var secondsAhead: Int64?
-    /// Resolves wait for `secondsAhead` until then, which is enough for two reads. One that is dated ahead would page.
+    /// Resolves wait for `secondsAhead` until then, which is enough for a new leader's first two reads. One that is dated ahead would page.
     private var resolvesWaitUntil: MonotonicInstant?
     private var lastNumber: UInt64 = 0
     /// Nil when the next read should list everything.
@@ -86,7 +86,7 @@ struct Courier: Sendable {
 
     /// Starts with an empty outbox, and reads at once. The responses to former requests are ignored.
     mutating func begin() {
-        (poster, listedAt, mayHaveRestarted) = (Poster(), nil, false)
+        (poster, listedAt, mayHaveRestarted, resolvesWaitUntil) = (Poster(), nil, false, nil)
         (pulse.dueAt, read.dueAt, read.flight, oldestStart) = (nil, nil, nil, nil)
         (heartbeat.acceptedAt, heartbeat.misses, heartbeat.missingSince, heartbeat.unreadStart) = (nil, 0, nil, nil)
     }
