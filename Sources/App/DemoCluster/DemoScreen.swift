@@ -107,7 +107,8 @@ struct DemoScreen {
 
     private var serversHints: [String] {
         guard let servers, takesEnter else { return [] }
-        let racks = servers.hasRacks ? "Press 7 to break rack r7, or another digit for another rack. " : ""
+        let effect: String = servers.isBroken(rack: "r7") ? "restore" : "break"
+        let racks = servers.hasRacks ? "Press 7 to \(effect) rack r7, or another digit for another rack. " : ""
         let breaking = racks + "Press s to break a single target."
         guard !servers.broken.isEmpty else { return [breaking] }
         let notification = hasNotifications ? " The notification about them takes up to a minute." : ""

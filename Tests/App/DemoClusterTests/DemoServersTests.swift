@@ -123,6 +123,7 @@ import Testing
         #expect(screen.lines(picture(), nowMilliseconds: 0).contains("200 targets: not known at the moment"))
         _ = press("7")
         screen.servers = servers
+        #expect(screen.lines(seen, nowMilliseconds: 0).contains { $0.hasPrefix("Press 7 to restore rack r7") })
         #expect(screen.lines(seen, nowMilliseconds: 0).contains("Press Enter to restore all targets."))
         screen.hasNotifications = true
         let hint = "Press Enter to restore all targets. The notification about them takes up to a minute."
