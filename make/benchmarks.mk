@@ -21,7 +21,7 @@ bench: lab
 ## measures a cluster on slow disks, beside etcd
 bench-slow-disks: $(if $(BINARY),,build)
 	@$(call require,python3 strace etcd-server)
-	python3 -B Tests/Consensus/Acceptance/bench_slow_disks.py $(PROGRAM)
+	python3 -B Tests/Consensus/Acceptance/bench_slow_disks.py $(PROGRAM) $(BENCH_SECONDS)
 
 ## measures a long target list
 bench-long-list: $(if $(BINARY),,build)
