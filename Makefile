@@ -16,7 +16,7 @@ demo: $(if $(filter --prometheus,$(DEMO_OPTIONS)),servers)
 	@$(call build,--product quorum-exporter $(FASTEST))
 	@$(FASTEST_PROGRAM) demo $(DEMO_OPTIONS)
 
-## runs the linters and every test that takes seconds
+## runs the linters and all tests but the long ones
 test: test-tools lint test-bundle
 	@Tests/run $(BUNDLE) $(DEBUG)/quorum-simulator 5e5 $(PYTHON)
 
