@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 /// The page in a browser, with answers made for it.
-@Suite(.serialized) struct PageTests {
+@Suite(.idlePool, .serialized) struct PageTests {
     @Test func `the document carries everything it needs, and only that may run`() {
         let page = StatusPage(nonce: "n0nce")
         let text = String(decoding: page.html, as: UTF8.self)
