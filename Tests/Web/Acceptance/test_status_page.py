@@ -189,3 +189,17 @@ def test_text_from_lists_and_responses_stays_text(browser, site):
         browser.wait(text("main"), re.compile(re.escape(f"got {MARKUP}")))
         assert browser.value("document.images.length") == 1
         assert browser.value(FITS)
+
+
+def test_a_hidden_tab_asks_less_often_and_still_tells_a_live_node_from_a_lost_one(browser, site):
+    browser.open(site.url())
+    browser.wait("document.title", re.compile("down"))
+    titles = browser.value("""new Promise(done => {
+        Object.defineProperty(document, "hidden", {value: true});
+        const titles = [];
+        new MutationObserver(() => titles.push(document.title)).observe(document.querySelector("title"), {childList: true});
+        setTimeout(done, 7500, titles);
+    })""")
+    assert titles and not [title for title in titles if "does not respond" in title]
+    browser.value("window.fetch = () => new Promise(() => {}); 0")
+    browser.wait("document.title", re.compile("does not respond"))

@@ -4,8 +4,10 @@
 /** The last answers, and when they came by both clocks: one stands still while the machine sleeps, the other may be set back. */
 let answer = null;
 let heardAt = { wall: Date.now(), steady: performance.now() };
-/** Answers older than this are not shown as the present. */
-const patience = 4000;
+const requestLimit = 3000;
+const shortestPause = 1000;
+/** Answers older than this are not shown as the present. A pause that the page itself makes is no silence of the node. */
+let patience = shortestPause + requestLimit;
 
 const signs = {
   ok: ["✓", "M9 17l5 5 9-11"], notice: ["‖", "M12.5 10v12M19.5 10v12"], warning: ["!", "M16 8v10M16 23.4v.2"],
@@ -23,7 +25,8 @@ function clusterNow() {
 async function ask(path) {
   // The node waits for a proof of its leadership for less than this.
   const headers = { "X-Prometheus-Scrape-Timeout-Seconds": "2" };
-  const response = await fetch(new URL(path, location.origin + location.pathname), { cache: "no-store", headers, signal: AbortSignal.timeout(3000) });
+  const signal = AbortSignal.timeout(requestLimit);
+  const response = await fetch(new URL(path, location.origin + location.pathname), { cache: "no-store", headers, signal });
   const isUnknownName = response.status === 404 && path.startsWith("api/v1/target?");
   if (!response.ok && !isUnknownName) throw new Error(`${path}: ${response.status}`);
   return response.json();
@@ -31,6 +34,7 @@ async function ask(path) {
 
 async function poll() {
   const began = performance.now();
+  const former = answer;
   try {
     const [status, view, record] = await Promise.all(["api/v1/status", "api/v1/view?proven=false", "api/v1/events"].map(ask));
     // The node was upgraded: this page is of another version.
@@ -41,8 +45,10 @@ async function poll() {
   } catch (error) {
     console.warn(error);
   }
-  const pause = document.hidden ? 5000 : 1000;
-  setTimeout(poll, Math.max(pause, 5 * (performance.now() - began) - pause));
+  const least = document.hidden ? 5000 : shortestPause;
+  const pause = Math.max(least, 5 * (performance.now() - began) - least);
+  patience = requestLimit + (answer === former ? shortestPause : silence() + pause);
+  setTimeout(poll, pause);
 }
 
 function show() {
