@@ -45,7 +45,7 @@ struct Commands: Equatable, Sendable {
         let command: OperatorRequest.Command?
         /// The names as they were before the change.
         let words: OperatorWords
-        /// Until then, a replacement waits for a member that has only just joined.
+        /// Until then, a command waits for an obstacle that soon goes away by itself.
         var retriesUntil: MonotonicInstant?
     }
 

@@ -22,14 +22,7 @@ extension Node {
 
     private mutating func decide(_ command: OperatorRequest.Command, for asker: Commands.Asker, within budget: Duration) {
         if let refusal = pastMaintenance(command) { return answer(asker, .unavailable(refusal)) }
-        let isTaken = ask(for: asker, command, within: budget) { ticket in
-            switch command {
-            case .changeMembership(let change): .changeMembership(change, ticket: ticket)
-            case .transferLeadership(let target): .transferLeadership(target, ticket: ticket)
-            case .changeRoster(let command): .changeRoster(command, ticket: ticket)
-            }
-        }
-        if !isTaken { answer(asker, .unavailable(OperatorWords.tooMany)) }
+        if !ask(for: asker, command, within: budget, command.input) { answer(asker, .unavailable(OperatorWords.tooMany)) }
     }
 
     /// A node that was frozen computes the end of a maintenance from an old time.
@@ -61,24 +54,25 @@ extension Node {
     ///
     /// - Parameter outcome: nil when the time is up.
     mutating func finish(_ ticket: UInt64, _ outcome: RequestOutcome?) {
-        if awaitsSuccessor(ticket, outcome) { return timers.set(.retry(ticket), at: now + replica.configuration.raft.heartbeatInterval) }
+        if retries(ticket, after: outcome) { return timers.set(.retry(ticket), at: now + replica.configuration.raft.heartbeatInterval) }
         guard let request = commands.takeRequest(ticket) else { return }
         timers.cancel(.request(ticket))
         if case .newcomer(let join, let sender) = request.asker { return answer(join, of: sender, outcome) }
         if let command = request.command { answer(request.asker, request.words.outcome(outcome, of: command)) }
     }
 
-    /// A node with a new name joins as soon as `members replace` has dialled it, and then needs a moment to catch up.
-    private func awaitsSuccessor(_ ticket: UInt64, _ outcome: RequestOutcome?) -> Bool {
-        guard outcome == .membershipRefused(.behind) || outcome == .membershipRefused(.changePending),
-            let request = commands.requests.first(where: { $0.ticket == ticket }), let end = request.retriesUntil
+    /// Whether a command waits for an obstacle that soon goes away by itself: another change, such as that of a node that joins, or a
+    /// successor that has just joined and needs a moment to catch up.
+    private func retries(_ ticket: UInt64, after outcome: RequestOutcome?) -> Bool {
+        guard case .membershipRefused(let refusal)? = outcome, let request = commands.requests.first(where: { $0.ticket == ticket }),
+            let command = request.command, let end = request.retriesUntil, now < end
         else { return false }
-        return now < end && request.command.flatMap(replacementByMember) != nil
+        return refusal == .changePending || (refusal == .behind && replacementByMember(in: command) != nil)
     }
 
     mutating func retry(_ ticket: UInt64) {
-        guard case .changeMembership(let change)? = commands.requests.first(where: { $0.ticket == ticket })?.command else { return }
-        hand(.changeMembership(change, ticket: ticket))
+        guard let command = commands.requests.first(where: { $0.ticket == ticket })?.command else { return }
+        hand(command.input(ticket: ticket))
     }
 
     /// Nil unless the command replaces a member by a node that is a member already.
@@ -206,6 +200,14 @@ extension Node {
 }
 
 extension OperatorRequest.Command {
+    fileprivate func input(ticket: UInt64) -> ReplicaInput {
+        switch self {
+        case .changeMembership(let change): .changeMembership(change, ticket: ticket)
+        case .transferLeadership(let target): .transferLeadership(target, ticket: ticket)
+        case .changeRoster(let command): .changeRoster(command, ticket: ticket)
+        }
+    }
+
     /// The maintenance that it begins; nil for any other command.
     fileprivate var maintenance: Membership.Maintenance? {
         switch self {
