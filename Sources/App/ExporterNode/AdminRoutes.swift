@@ -53,11 +53,14 @@ struct AdminRoutes: Sendable {
         guard let name = request.queryValue("member"), let address = request.queryValue("address"), !name.isEmpty, !address.isEmpty else {
             return try refused(refusal(400, "bad_request", "the name of a member or its address is missing"))
         }
+        let before: Membership? = driver.snapshot.status.membership
         switch await newcomer(name, at: address, replacing: nil) {
         case .failure(let refusal): return try refused(refusal)
         case .success(let newcomer):
             let outcome = await driver.request(.changeMembership(.add(newcomer)), within: budget(of: request))
-            return try answer(outcome, done: "\(name) is a learner")
+            // The node may join by itself as soon as the lookup has dialled it.
+            let hasJoined: Bool = outcome == .alreadyMember(name) && before?.member(newcomer.id) == nil
+            return try answer(hasJoined ? .done(nil) : outcome, done: "\(name) is a learner")
         }
     }
 

@@ -269,7 +269,6 @@ extension EndToEnd {
                 _ = try await eventually("d listening", within: .hangLimit) {
                     try? await fourth.request("/-/healthy").status == 200 ? true : nil
                 }
-                try await expect(1, "calls itself d", at: asked, ["members", "add", "e", fourth.clusterAddress])
                 try await expect(0, "d is a learner", at: asked, ["members", "add", "d", fourth.clusterAddress])
                 try await leader.waitForVote(of: "d")
                 try await expect(1, "is where d is dialled", at: asked, ["members", "add", "e", fourth.clusterAddress])
@@ -277,10 +276,11 @@ extension EndToEnd {
                 victim.kill()
                 try FileManager.default.removeItem(atPath: victim.storagePath)
                 try victim.start(["--cluster.join=\(leader.clusterAddress)"], without: ["--cluster.initial-members"])
+                // Unlike d, it cannot join by itself when a refused command has dialled it.
+                let replace = ["members", "replace", victim.name, victim.clusterAddress]
+                try await expect(1, "calls itself \(victim.name)", at: asked, replace + ["--with=e"], within: .hangLimit)
                 watch.willRemove(victim.name)
-                try await expect(
-                    0, "\(victim.name) is removed", at: asked, ["members", "replace", victim.name, victim.clusterAddress],
-                    within: .hangLimit)
+                try await expect(0, "\(victim.name) is removed", at: asked, replace, within: .hangLimit)
                 try await leader.waitForVote(of: victim.name)
                 try await cluster.settled()
                 expectNone(HistoryChecks.neverDown([leader.name, asked.name, "d"], in: watch.observations))

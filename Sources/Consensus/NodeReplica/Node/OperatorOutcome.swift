@@ -17,6 +17,11 @@ public enum OperatorOutcome: Equatable, Sendable {
 
     /// The leader lacks the list of a `RosterCommand.offer`. No operator is told this.
     static let listNeeded: OperatorOutcome = .unavailable(OperatorWords.reason(.listNeeded))
+
+    /// The refusal to add a node that a committed configuration has. Refusals travel between nodes as text.
+    public static func alreadyMember(_ name: String) -> OperatorOutcome {
+        .refused(OperatorWords(membership: nil).reason(.alreadyMember, name))
+    }
 }
 
 extension OperatorOutcome {
