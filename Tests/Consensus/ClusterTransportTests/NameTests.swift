@@ -5,11 +5,12 @@ import NodeReplica
 import RaftCore
 import Streams
 import Synchronization
+import TestTraits
 import Testing
 import WireFormat
 
 /// Peers that are dialled by their names.
-struct NameTests {
+@Suite(.ownThreads) struct NameTests {
     private func node(_ names: TestNames, timing: TransportConfiguration.Timing = TestNode.fastTiming) throws -> TestNode {
         try TestNode(hello: TestNode.hello("a", incarnation: 1), timing: timing, lookUp: names.addresses)
     }
