@@ -262,6 +262,8 @@ struct DeliveryStoryTests {
             world.servers[0].model.restart()
             world.set(.healthy, for: 200)
             #expect(world.notified(.serverDown).count == 1 && world.resolved.count { $0.name == .serverDown } == 1)
+            // Only the longest time without a leader may raise an alert of its own.
+            #expect(world.resolved.count { leaderless < 30_000 || $0.name != .noLeader } == 1)
         }
     }
 
