@@ -207,3 +207,19 @@ def test_a_hidden_tab_asks_less_often_and_still_tells_a_live_node_from_a_lost_on
     assert ["down" in title for title in titles[-2:]] == [True, True]
     browser.value("window.fetch = () => new Promise(() => {}); 0")
     browser.wait("document.title", re.compile("does not respond"))
+
+
+def test_a_tab_that_was_frozen_during_a_round_soon_asks_again(browser, site):
+    browser.open(site.url())
+    browser.wait("document.title", re.compile("down"))
+    waits = browser.value("""new Promise(done => {
+        const [real, now] = [fetch, performance.now.bind(performance)];
+        window.fetch = (url, options) => {
+            if (url.pathname.endsWith("/status")) {
+                performance.now = () => now() + 600000;
+                window.setTimeout = (work, pause) => work === poll && done([pause, patience - silence()]);
+            }
+            return real(url, options);
+        };
+    })""")
+    assert max(waits) < 20_000

@@ -46,7 +46,9 @@ async function poll() {
     console.warn(error);
   }
   const least = document.hidden ? 5000 : shortestPause;
-  const pause = Math.max(least, 5 * (performance.now() - began) - least);
+  // A browser can freeze the tab in the middle of a round, for any time.
+  const took = Math.min(requestLimit, performance.now() - began);
+  const pause = Math.max(least, 5 * took - least);
   patience = requestLimit + (answer === former ? shortestPause : silence() + pause);
   setTimeout(poll, pause);
 }
