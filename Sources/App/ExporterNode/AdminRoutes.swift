@@ -53,13 +53,13 @@ struct AdminRoutes: Sendable {
         guard let name = request.queryValue("member"), let address = request.queryValue("address"), !name.isEmpty, !address.isEmpty else {
             return try refused(refusal(400, "bad_request", "the name of a member or its address is missing"))
         }
-        let before: Membership? = driver.snapshot.status.membership
         switch await newcomer(name, at: address, replacing: nil) {
         case .failure(let refusal): return try refused(refusal)
         case .success(let newcomer):
             let outcome = await driver.request(.changeMembership(.add(newcomer)), within: budget(of: request))
-            // The node may join by itself as soon as the lookup has dialled it.
-            let hasJoined: Bool = outcome == .alreadyMember(name) && before?.member(newcomer.id) == nil
+            // The node may join by itself as soon as the lookup has dialled it. Then it has the address that it advertises.
+            let stored: String? = driver.snapshot.status.membership?.member(newcomer.id)?.address
+            let hasJoined: Bool = outcome == .alreadyMember(name) && stored == address
             return try answer(hasJoined ? .done(nil) : outcome, done: "\(name) is a learner")
         }
     }

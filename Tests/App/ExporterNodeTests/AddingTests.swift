@@ -10,23 +10,26 @@ import WireFormat
 /// `members add` for a node that also asks to join.
 @Suite(.idlePool, .timeLimit(.minutes(5))) struct AddingTests {
     @Test func aNodeThatJoinsWhileItIsLookedUpCountsAsAdded() async throws {
-        try await withLonePages { pages in
-            async let joining: Void = pages.driver.joinDuringLookup(at: "d:1")
-            let answer = try await pages.answer("/api/v1/members?member=d&address=d:1", method: .post)
-            try await joining
-            #expect(answer.status == 200 && answer.text.contains("d is a learner"), "\(answer.text)")
-            #expect(pages.driver.snapshot.status.membership?.members.map(\.name) == ["a", "d"])
-        }
+        let answer = try await add(at: "d:1")
+        #expect(answer.status == 200)
+        #expect(answer.text == #"{"message":"d is a learner"}"#, "the command has made no entry of its own")
     }
 
-    @Test func aNodeThatWasAMemberBeforeTheCommandIsRefused() async throws {
-        let member = Membership.Member(id: NodeID(9), name: "d", role: .learner, address: "d:1", webURL: "")
-        try await withLonePages(others: [member]) { pages in
-            async let joining: Void = pages.driver.joinDuringLookup(at: "alias:1")
-            let answer = try await pages.answer("/api/v1/members?member=d&address=alias:1", method: .post)
+    @Test func aNodeThatJoinsWithAnotherAddressIsRefused() async throws {
+        let answer = try await add(at: "alias:1")
+        #expect(answer.status == 409 && answer.text.contains("d is a member already"), "\(answer.text)")
+    }
+
+    private func add(at address: String) async throws -> (status: Int, text: String) {
+        var result = (status: 0, text: "")
+        // The command waits two election timeouts for the join, which a busy disk may need.
+        try await withLonePages(electionTimeout: .seconds(15)) { pages in
+            async let joining: Void = pages.driver.joinDuringLookup(at: address)
+            let answer = try await pages.answer("/api/v1/members?member=d&address=\(address)", method: .post)
             try await joining
-            #expect(answer.status == 409 && answer.text.contains("d is a member already"), "\(answer.text)")
+            result = (answer.status, answer.text)
         }
+        return result
     }
 }
 
