@@ -113,7 +113,7 @@ struct AdminRoutes: Sendable {
         if let problem = HostAndPort.problem(dialling: address) { return .failure(refusal(409, "no_such_node", "\(address) \(problem)")) }
         let membership: Membership? = driver.snapshot.status.membership
         if let other = membership?.members.first(where: { $0.address == address && $0.id != old?.id }) {
-            return .failure(refusal(409, "refused", "\(address) is where \(other.name) is dialled"))
+            return .failure(refusal(409, "refused", "\(address) is where \(other.name) is dialled, which is a member already"))
         }
         let replaced = old?.address == address ? old?.id : nil
         switch await driver.look(NodeLookup(name: name, address: address), replacing: replaced) {
@@ -122,7 +122,7 @@ struct AdminRoutes: Sendable {
             return .failure(
                 refusal(
                     409, "no_such_node",
-                    "\(name) at \(address): \(reason). Start it there first, with an empty storage path and --cluster.join"))
+                    "\(name) at \(address): \(reason). The new node must run there, with an empty storage path and --cluster.join"))
         }
     }
 

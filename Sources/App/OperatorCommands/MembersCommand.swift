@@ -97,8 +97,8 @@ extension MembersCommand {
         public static let configuration = CommandConfiguration(
             abstract: "Adds a waiting node as a learner.",
             discussion: """
-                The node must run already, with an empty storage path. One that was started with --cluster.join asks for a vote by itself; \
-                if it reaches one of the members, it needs no command at all.
+                Start the node first, with an empty storage path and --cluster.join. If it reaches a member, it joins without this \
+                command. With TLS between the members, it then gets a vote by itself. Without TLS, run 'members promote'.
                 """)
 
         @Argument(help: "The new member's name, as it has it itself.") var member: String

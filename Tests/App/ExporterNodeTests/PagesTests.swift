@@ -46,7 +46,7 @@ import Testing
     /// Commands to a node that leads alone, in their order, each with its answer.
     private static let commands: [(method: WebMethod, path: String, status: Int, text: String)] = [
         (.post, "members?member=b", 400, "the name of a member or its address is missing"),
-        (.post, "members?member=b&address=learner:1", 409, "learner:1 is where learner is dialled"),
+        (.post, "members?member=b&address=learner:1", 409, "learner:1 is where learner is dialled, which is a member already"),
         (.post, "members/replace?member=learner", 400, "the address of the new node is missing"),
         (.post, "members/replace?member=learner&address=a:1", 409, "a:1 is where a is dialled"),
         (.post, "members/replace?member=b&address=b:1", 409, "no member is named b; the members are a, learner"),

@@ -46,7 +46,13 @@ import WireFormat
         let refused = NetworkEvent.dialFailed(there, problem: "connection refused", isRefused: true)
         #expect(lookup.finding(in: refused) == .nothing("connection refused: no process listens there"))
         #expect(lookup.finding(in: .dialFailed(there, problem: "no route", isRefused: false)) == .nothing("no route"))
-        let refusal = Rejection(reason: .otherCluster, text: "another")
+        let refusal = Rejection(reason: .certificateMismatch, text: "another")
         #expect(lookup.finding(in: .refusedByPeer(there, refusal)) == .nothing("it refuses: another"))
+    }
+
+    @Test func theAdviceOfANodeThatFoundedItsOwnClusterIsNotPassedOn() {
+        let refusal = Rejection(reason: .otherCluster, text: "Stop the former members")
+        let finding = lookup.finding(in: .refusedByPeer(PeerEndpoint(name: nil, address: "d:1"), refusal))
+        #expect(finding == .nothing("it belongs to another cluster, or has another --cluster.name"))
     }
 }

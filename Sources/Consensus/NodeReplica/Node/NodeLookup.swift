@@ -20,7 +20,10 @@ public struct NodeLookup: Equatable, Sendable {
     /// The outcome that a failed dial shows; nil when the event is about another address.
     func finding(in event: NetworkEvent) -> Finding? {
         switch event {
-        case .refusedByPeer(let peer, let rejection) where peer.address == address: return .nothing("it refuses: \(rejection.text)")
+        case .refusedByPeer(let peer, let rejection) where peer.address == address:
+            // The peer's own advice is for a recovered cluster, and would have the operator wipe the members.
+            guard rejection.reason == .otherCluster else { return .nothing("it refuses: \(rejection.text)") }
+            return .nothing("it belongs to another cluster, or has another --cluster.name")
         case .dialFailed(let peer, let problem, let isRefused) where peer.address == address:
             return .nothing(isRefused ? "connection refused: no process listens there" : problem)
         case .greeted, .closed, .frame, .contact, .progress, .dialFailed, .refusedByPeer: return nil
