@@ -22,4 +22,25 @@ import Testing
         }
         #expect(found == (booked == 1_000 ? nil : "uptime"))
     }
+
+    @Test func aNodeThatLeavesAndReturnsBetweenTwoRoundsKeepsItsStateUntilTheSecond() throws {
+        var checker = UptimeTruth(hasTrueRates: true, hasTrueWalls: true, tolerance: 5_000)
+        var view = ClusterHealthView()
+        let members = [1, 2].map { Membership.Member(id: NodeID($0), name: "m\($0)", role: .voter, address: "m\($0):1", webURL: "") }
+        let both = Membership(clusterID: ClusterID(high: 1, low: 1), members: members)
+        view.apply(both)
+        for second in Int64(0)..<6 {
+            if second == 3 {
+                view.apply(Membership(clusterID: both.clusterID, members: [members[0]]))
+                view.apply(both)
+            }
+            var round = HealthRound(
+                clusterTime: ClusterTime(milliseconds: UInt64(second * 1_000)), wallTime: WallTime(milliseconds: second * 1_000),
+                ruleVersion: 0, settings: VerdictSettings())
+            for member in members { round.decisions[member.id] = HealthRound.Decision(state: .up) }
+            try checker.proposed(round, in: Term(1), view, at: second * 1_000 * RunPlan.millisecond)
+            _ = view.apply(round)
+        }
+        #expect(view.uptime?.nodes.totals(of: 2, last: .max).up == 5_000)
+    }
 }

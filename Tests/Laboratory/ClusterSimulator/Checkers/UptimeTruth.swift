@@ -26,6 +26,8 @@ struct UptimeTruth {
     private struct Account {
         let totals: UptimeTotals
         let state: KeyPath<UptimeTotals, Int64>
+        /// The member left and returned since the last round. Its new row does not tell the state that this round books.
+        var hasReturned: Bool = false
     }
 
     private static let maximumProposals = 16
@@ -45,7 +47,7 @@ struct UptimeTruth {
         if view.uptime != nil, round.uptime != nil { throw Violation("uptime", "a round replaces a history that no node has lost") }
         if let last {
             for (name, before) in last.accounts.sorted(by: { $0.key < $1.key }) {
-                guard var grown = accounts[name]?.totals else { continue }
+                guard !before.hasReturned, var grown = accounts[name]?.totals else { continue }
                 grown -= before.totals
                 guard let step = last.step, !isRight(grown, from: before, step, hasGap: last.round.unwatched != nil) else { continue }
                 throw Violation("uptime", "the history of \(name) grew by \(grown) in \(step.milliseconds) ms")
@@ -85,8 +87,9 @@ struct UptimeTruth {
                 case .unknown: \.noData
                 }
             let totals = history.nodes.totals(of: id.rawValue, last: .max)
+            let isNew: Bool = row.since == time && row.transitionsTo.allSatisfy { $0 == 0 }
             // A new member gets its history with the next round.
-            if totals.length > 0 { accounts["node \(id)"] = Account(totals: totals, state: state) }
+            if totals.length > 0 { accounts["node \(id)"] = Account(totals: totals, state: state, hasReturned: isNew) }
         }
         for (position, shown) in RosterOverview(view.roster, at: time).states.enumerated() {
             let state: KeyPath<UptimeTotals, Int64> =
