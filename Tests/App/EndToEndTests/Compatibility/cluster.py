@@ -1,6 +1,7 @@
 """Takes a real cluster through the states in which it shows every metric and JSON key."""
 
 import http.client
+import itertools
 import json
 import os
 import shutil
@@ -15,6 +16,8 @@ from source import Source
 
 # An address of its own keeps these ports free of other tests, also while a node is down.
 HOST = f"127.84.{os.getpid() // 250 % 250}.{os.getpid() % 250 + 1}"
+# Below those that the kernel gives to whoever binds port 0, which could take one before its node listens.
+PORTS = range(11_000, 21_000)
 LATER = datetime.now(UTC) + timedelta(days=60)
 PAGES = [
     "/metrics", "/cluster/metrics", "/http_sd", "/api/v1/status", "/api/v1/view", "/api/v1/view?proven=false", "/api/v1/events",
@@ -27,16 +30,21 @@ PUBLIC_PAGES = [
 ]
 
 
+def is_free(port: int) -> bool:
+    try:
+        socket.create_server((HOST, port)).close()
+    except OSError:
+        return False
+    return True
+
+
 class Cluster:
     """The members a, b and c, and the single node d, whose web port has TLS and is their HTTPS target."""
 
     def __init__(self, program: Program) -> None:
         self.program = program
         self.seen: set[str] = set()
-        sockets = [socket.create_server((HOST, 0)) for _ in range(11)]
-        ports = [one.getsockname()[1] for one in sockets]
-        for one in sockets:
-            one.close()
+        ports = list(itertools.islice(filter(is_free, PORTS), 11))
         self.web = {name: f"{HOST}:{ports.pop()}" for name in [*"abcd", "public", "alertmanager"]}
         self.peer = {name: f"{HOST}:{ports.pop()}" for name in "abcd"}
         self.closed = f"{HOST}:{ports.pop()}"
