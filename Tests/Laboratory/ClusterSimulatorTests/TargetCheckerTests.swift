@@ -75,6 +75,15 @@ import WireFormat
         #expect(try placeObjection(of: place(failures: 2), to: report(Forged.a, longer)) == "target-honesty", "it answered later")
     }
 
+    @Test(arguments: [15, 16]) func anUnsteadyTargetMayBeLostUntilSixteenAnswersInARow(answers: Int) throws {
+        var checker = place(failures: 2)
+        for isAnswered in [true, true, false, false, true, false] + Array(repeating: true, count: answers) {
+            checker.ended(two, isAnswered: isAnswered, from: 0, at: second(9))
+        }
+        let lost = report(Forged.a, [TargetException(target: two, stage: .lost)])
+        #expect(try placeObjection(of: checker, to: lost) == (answers < 16 ? nil : "target-honesty"))
+    }
+
     @Test func aPlaceThatJudgesTooEarlyIsFound() throws {
         var checker = place(failures: 0)
         _ = checker.stoodStill(0, from: second(1), to: second(9))

@@ -117,8 +117,8 @@ struct TargetHonesty {
             if record.answers >= needed { (record.mayBeLost, record.isForgiven) = (false, false) }
         } else {
             record.failures += 1
-            // The first early probe of a lost server may fail. One answer still stands then.
-            record.isForgiven = record.mayBeLost && record.answers > 0 && !record.isForgiven
+            // The first early probe of a lost server may fail. In its first outage, one answer still stands then.
+            record.isForgiven = record.mayBeLost && record.losses < 2 && record.answers > 0 && !record.isForgiven
             record.answers = record.isForgiven ? 1 : 0
             record.hasFailed = true
             if record.failures == 2, !record.mayBeLost { record.losses += 1 }
