@@ -19,7 +19,17 @@ final class RecordFileTests {
         #expect(isWritten, "\(file.problem ?? "")")
     }
 
-    private func events(of names: Set<String>) -> [RecordedEvent] { file.page(EventQuery(), names: names).events }
+    /// Those of all pages. On a busy machine, a page may end after each moment.
+    private func events(of names: Set<String>?) -> [RecordedEvent] {
+        var (query, found): (EventQuery, [RecordedEvent]) = (EventQuery(), [])
+        for _ in 0..<1_000 {
+            let page: EventPage = file.page(query, names: names)
+            found += page.events
+            guard let older = page.older else { break }
+            query.until = older
+        }
+        return found
+    }
 
     @Test func `a mass outage is one row, in which each target finds its own part`() {
         write((0..<500).map { RecordedEvent(.probeFailed, of: ["dü\($0)"], "refused", detail: " by host\($0)", at: 1_000) })
@@ -56,13 +66,7 @@ final class RecordFileTests {
     @Test(arguments: [nil, ["db"], ["db", "other"]] as [Set<String>?])
     func `pages give each event once`(names: Set<String>?) {
         write((0..<700).map { RecordedEvent(.command, of: ["db"], "\($0)", at: $0 / 7) })
-        var (query, found): (EventQuery, [String]) = (EventQuery(), [])
-        for _ in 0..<10 {
-            let page: EventPage = file.page(query, names: names)
-            found += page.events.map(\.summary)
-            query.until = page.older ?? 0
-        }
-        #expect(found == (0..<700).reversed().map { "\($0)" })
+        #expect(events(of: names).map(\.summary) == (0..<700).reversed().map { "\($0)" })
     }
 
     @Test func `damage anywhere in the file ends in a problem or in events, and a new file works`() throws {
@@ -78,6 +82,7 @@ final class RecordFileTests {
             file.write([], now: 0)
             let page: EventPage = file.page(EventQuery(), names: nil)
             #expect((page.absence == .noRecord) == (file.problem != nil))
+            _ = events(of: nil)
             if file.problem != nil { problems += 1 }
             file.close()
         }
