@@ -11,7 +11,7 @@ check-release:
 	$(MAKE) --keep-going lint-workflows test-upgrade test-package test-openssl test-deploy simulate test-plain
 
 # The last commit that users may run. Before you change a format, name the commit before your change.
-FORMER ?= 93d83ac
+FORMER ?= 55dd5ec
 FORMER_FOLDER = .build-former/$(shell git rev-parse --verify --quiet $(FORMER)^0)
 
 # A finished program takes the place of FORMER, for example the installed one.
