@@ -6,6 +6,8 @@ extension ErrorResponse {
     private static let shownBytes: Int = 512
     /// More than is shown, so that a secret at the edge is still recognised, and a compressed body yields enough.
     private static let (plainBytes, compressedBytes): (Int, Int) = (640, 1_024)
+    /// The text of a page may follow a long head.
+    private static let compressedPageBytes: Int = 8 << 10
     private static let maximumHeaderScalars: Int = 128
     private static let harmlessHeaders: [String] = [
         "Content-Type", "Server", "Via", "Retry-After", "X-Request-Id", "Request-Id", "X-Correlation-Id", "Traceparent", "X-Trace-Id",
@@ -17,27 +19,38 @@ extension ErrorResponse {
         let headers: [String] = Self.harmlessHeaders.compactMap { name in head.headers[name].map { "\(name): \($0)" } }
         var decode: (@Sendable ([UInt8]) -> [UInt8]?)?
         if let coding = ContentCoding(of: head) {
-            decode = { coding.decode($0, limit: Self.compressedBytes * ContentCoding.largestExpansion, reserved: nil)?.content?.bytes }
+            decode = { coding.decode($0, limit: $0.count * ContentCoding.largestExpansion, reserved: nil)?.content?.bytes }
         }
         self.init(head: ([status] + headers).map { String($0.unicodeScalars.prefix(Self.maximumHeaderScalars)) }, decode: decode)
+        if head.headers["Content-Type"]?.lowercased().hasPrefix("text/html") == true { page = VisibleText(limit: Self.plainBytes) }
     }
 
     /// Takes bytes that the probe reads anyway.
     mutating func append(_ bytes: ArraySlice<UInt8>) {
-        body += bytes.prefix((decode == nil ? Self.plainBytes : Self.compressedBytes) - body.count)
+        let limit: Int = decode == nil ? Self.plainBytes : page == nil ? Self.compressedBytes : Self.compressedPageBytes
+        body += bytes.prefix(limit - body.count)
+        if decode == nil { page?.append(bytes) }
     }
 
     /// The head, an empty line and the beginning of the body, with secrets masked. They may have control characters. Never call it on a loop.
     public var lines: [String] {
         let shownHead: [String] = head.map(masked)
         guard !body.isEmpty else { return shownHead }
-        guard let plain = (decode ?? { $0 })(body)?.prefix(Self.plainBytes), !plain.contains(0) else {
+        guard let plain = content?.prefix(Self.plainBytes), !plain.contains(0) else {
             return shownHead + ["", "(the body is not text)"]
         }
         let text: [UInt8] = Array(masked(String(decoding: plain, as: UTF8.self)).utf8)
         let isCut: Bool = text.count > Self.shownBytes || plain.count == Self.plainBytes
         let shown: String = String(decoding: text.prefix(Self.shownBytes), as: UTF8.self) + (isCut ? "…" : "")
         return shownHead + [""] + shown.split { $0 == "\n" || $0 == "\r\n" }.map { String($0) }
+    }
+
+    /// A page's text, or else the decoded body. Many servers call any text HTML, and such a text keeps its lines.
+    private var content: [UInt8]? {
+        guard let decoded = (decode ?? { $0 })(body) else { return nil }
+        guard var page, decoded.contains(UInt8(ascii: "<")) else { return decoded }
+        if decode != nil { page.append(decoded[...]) }
+        return page.bytes.isEmpty ? decoded : page.bytes
     }
 
     private func masked(_ text: String) -> String { Self.maskingFields(Redaction.text(Secret.masking(secrets, in: text))) }

@@ -19,6 +19,8 @@ public struct ErrorResponse: Sendable {
     /// The status line, and the harmless headers.
     public let head: [String]
     public var body: [UInt8] = []
+    /// Set for HTML. It takes an uncompressed page as that arrives.
+    public var page: VisibleText?
     /// Undoes the body's compression, as far as that is possible. Nil for a plain body.
     public let decode: (@Sendable ([UInt8]) -> [UInt8]?)?
     /// Those of the probe, which the response may echo.

@@ -1,0 +1,92 @@
+/// The first text that a browser would show of an HTML page. It takes the page in pieces, and keeps none of the markup, because thousands
+/// of targets can fail at once.
+public struct VisibleText: Sendable {
+    /// One line for each block of the page.
+    public private(set) var bytes: [UInt8] = []
+    private let limit: Int
+    private var unread: Int = VisibleText.maximumMarkupBytes
+    private var state: State = .text
+    /// The present tag's name in lower case, or the last bytes of what is skipped.
+    private var word: [UInt8] = []
+
+    private enum State {
+        case text, name
+        case attributes(followsEquals: Bool)
+        case quoted(UInt8)
+        case skipping(until: [UInt8])
+    }
+
+    public static let maximumMarkupBytes: Int = 64 << 10
+    private static let longestWord: Int = 12
+    private static let hidden: Set<String> = ["script", "style", "svg", "template"]
+    private static let inline: Set<String> = ["a", "b", "code", "em", "font", "i", "small", "span", "strong", "tt", "u", "wbr"]
+    /// They stay on the line before, so that a value is masked by the name in the cell beside it.
+    private static let cells: Set<String> = ["td", "/td", "th", "/th", "/dt", "dd"]
+    private static let entities: [String: Unicode.Scalar] = [
+        "amp": "&", "lt": "<", "gt": ">", "quot": "\"", "apos": "'", "nbsp": " ", "rsquo": "’", "ndash": "–", "mdash": "—", "middot": "·",
+    ]
+
+    /// - Parameter limit: the most bytes of text to keep.
+    public init(limit: Int) { self.limit = limit }
+
+    public mutating func append(_ markup: ArraySlice<UInt8>) {
+        for byte in markup.prefix(unread) {
+            guard bytes.count < limit else { break }
+            unread -= 1
+            take(byte)
+        }
+    }
+
+    private mutating func take(_ byte: UInt8) {
+        let scalar: Unicode.Scalar = Unicode.Scalar(byte)
+        let isSpace: Bool = byte == 32 || (9...13).contains(byte)
+        let lower: UInt8 = (65...90).contains(byte) ? byte + 32 : byte
+        switch state {
+        case .text:
+            if scalar == "<" { return (state, word) = (.name, []) }
+            if isSpace { return separate(by: " ") }
+            if scalar != ";" || !replaceEntity() { bytes.append(byte) }
+        case .name where word.isEmpty && !(97...122).contains(lower) && !"/!?".utf8.contains(byte):
+            bytes.append(UInt8(ascii: "<"))
+            state = .text
+            if bytes.count < limit { take(byte) }
+        case .name:
+            if scalar == ">" { return endTag() }
+            if isSpace { return state = .attributes(followsEquals: false) }
+            if word.count < Self.longestWord { word.append(lower) }
+            if word.elementsEqual("!--".utf8) { state = .skipping(until: Array("-->".utf8)) }
+        case .attributes(let followsEquals):
+            if scalar == ">" { return endTag() }
+            if followsEquals, scalar == "\"" || scalar == "'" { return state = .quoted(byte) }
+            if !isSpace { state = .attributes(followsEquals: scalar == "=") }
+        case .quoted(let quote): if byte == quote { state = .attributes(followsEquals: false) }
+        case .skipping(let end):
+            if word.count >= Self.longestWord { word.removeFirst() }
+            word.append(lower)
+            guard lower == end.last, word.suffix(end.count).elementsEqual(end) else { return }
+            (state, word) = (scalar == ">" ? .text : .attributes(followsEquals: false), [])
+        }
+    }
+
+    private mutating func endTag() {
+        let name: String = String(decoding: word, as: UTF8.self)
+        state = Self.hidden.contains(name) ? .skipping(until: Array("</\(name)".utf8)) : .text
+        if !Self.inline.contains(String(name.drop { $0 == "/" })) { separate(by: Self.cells.contains(name) ? " " : "\n") }
+    }
+
+    private mutating func separate(by separator: Unicode.Scalar) {
+        if bytes.last == UInt8(ascii: " ") { bytes.removeLast() }
+        if let last = bytes.last, last != UInt8(ascii: "\n") { bytes.append(UInt8(ascii: separator)) }
+    }
+
+    /// - Returns: whether the text ends in an entity without its semicolon.
+    private mutating func replaceEntity() -> Bool {
+        guard let start = bytes.suffix(Self.longestWord).lastIndex(of: UInt8(ascii: "&")) else { return false }
+        let name: String = String(decoding: bytes[(start + 1)...], as: UTF8.self).lowercased()
+        let number: UInt32? =
+            name.hasPrefix("#x") ? UInt32(name.dropFirst(2), radix: 16) : name.hasPrefix("#") ? UInt32(name.dropFirst()) : nil
+        guard number != 0, let scalar = Self.entities[name] ?? number.flatMap({ Unicode.Scalar($0) }) else { return false }
+        bytes.replaceSubrange(start..., with: String(scalar).utf8)
+        return true
+    }
+}
