@@ -28,15 +28,23 @@ public enum StartTime {
     }
 
     /// A time without a date is the last one, and a date alone is its midnight. A local time that occurs twice is the first.
-    public static func parsePast(_ text: String, zone: ZoneRules?, now: Int64) throws(Refusal) -> Int64 {
+    ///
+    /// - Parameter start: of the period that this time ends. A time without a date is then the first one after it.
+    public static func parsePast(_ text: String, zone: ZoneRules?, now: Int64, ending start: Int64? = nil) throws(Refusal) -> Int64 {
+        var text: String = text
+        for (daysAgo, word) in ["today", "yesterday"].enumerated() where text.lowercased().hasPrefix(word) {
+            let day: Int64 = now + (zone?.offset(at: now).seconds ?? 0) - Int64(daysAgo) * 86_400
+            text = "\(Timestamp(milliseconds: day * 1_000).description.prefix(10))\(text.dropFirst(word.count))"
+        }
         let (written, east, hasDate): Parts = try parts(of: seconds("\(text)T00:00:00Z") == nil ? text : text + " 00:00")
         if let east { return written - east }
         guard let zone else { throw Refusal(text: "has no offset, and TZ names no time zone that is installed") }
-        let local: Int64 = now + zone.offset(at: now).seconds
+        let local: Int64 = (start ?? now) + zone.offset(at: start ?? now).seconds
         let today: Int64 = local - local % 86_400 + written
-        let shown: Int64 = hasDate ? written : today > local ? today - 86_400 : today
+        let last: Int64 = today > local ? today - 86_400 : today
+        let shown: Int64 = hasDate ? written : start == nil ? last : last + 86_400
         // A time that the clocks skip is read by the offset of the day before.
-        return zone.instants(showing: shown).first ?? shown - zone.offset(at: shown - 86_400).seconds
+        return zone.instants(showing: shown).first { $0 > start ?? .min } ?? shown - zone.offset(at: shown - 86_400).seconds
     }
 
     /// The time as if it were in UTC, and the offset if the text has one.

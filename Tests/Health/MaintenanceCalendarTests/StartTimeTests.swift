@@ -14,6 +14,18 @@ func seconds(_ text: String) -> Int64 { (Timestamp(text + ":00Z")?.milliseconds 
         }
     }
 
+    @Test(arguments: [
+        ["02:00", "04:00", "2027-01-10T01:00", "2027-01-10T03:00"], ["22:00", "02:00", "2027-01-09T21:00", "2027-01-10T01:00"],
+        ["yesterday", "today", "2027-01-08T23:00", "2027-01-09T23:00"], ["Yesterday 1:00", "2:00", "2027-01-09T00:00", "2027-01-09T01:00"],
+        ["2026-10-24 22:00", "04:00", "2026-10-24T20:00", "2026-10-25T03:00"],
+    ])
+    func aPeriodEndsAtTheFirstSuchTimeAfterItsStart(row: [String]) throws {
+        let (zone, now) = (ZoneRules.local(environment: ["TZ": "Europe/Berlin"]), seconds("2027-01-10T02:00"))
+        let since = try StartTime.parsePast(row[0], zone: zone, now: now)
+        let until = try StartTime.parsePast(row[1], zone: zone, now: now, ending: since)
+        #expect([since, until] == row.suffix(2).map(seconds))
+    }
+
     @Test func aTimeOfDayIsTheNextOne() {
         #expect(start("02:00") == "Mon 2027-01-11 02:00 CET (+01:00)")
         #expect(start("2:00") == "Mon 2027-01-11 02:00 CET (+01:00)")
