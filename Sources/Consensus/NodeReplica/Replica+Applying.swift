@@ -46,6 +46,7 @@ extension Replica {
         appliedTerm = entry.term
         if let fetched = history.applied(entry, at: now), view.offer(fetched) { wantsSnapshot = true }
         digestView(at: entry.index)
+        unpublished.append(entry)
         for (ticket, outcome) in requests.takeDecided(by: LogPosition(index: entry.index, term: entry.term)) {
             effects.append(.answerRequest(ticket: ticket, outcome))
         }

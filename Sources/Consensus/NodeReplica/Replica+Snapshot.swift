@@ -23,6 +23,7 @@ extension Replica {
         invariant(snapshot.position.index > appliedIndex, "snapshot \(snapshot.position) restored over \(appliedIndex)")
         if keptHistory { wantsSnapshot = true }
         history.restored()
+        unpublished = []
         if let membership = view.membership { removed.applied(membership) }
         appliedIndex = snapshot.position.index
         appliedTerm = snapshot.position.term

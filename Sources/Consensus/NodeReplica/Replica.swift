@@ -60,6 +60,8 @@ public struct Replica: Sendable {
     /// What is committed and not applied yet. While `isApplying`, a job works on the first.
     var unapplied: ArraySlice<Committed> = []
     var isApplying: Bool = false
+    /// For the next `ReplicaSnapshot.appliedEntries`.
+    var unpublished: [LogEntry] = []
     var appliedIndex = LogIndex.zero
     var appliedTerm = Term.zero
     /// This machine's latest sample, as measured and as it is told.
@@ -170,7 +172,9 @@ public struct Replica: Sendable {
         requestSnapshotIfDue()
         if isStale {
             isStale = false
-            effects.append(.publish(snapshot()))
+            var state: ReplicaSnapshot = snapshot()
+            state.appliedEntries = exchange(&unpublished, with: [])
+            effects.append(.publish(state))
         }
         let deadline = nextDeadline
         if deadline != lastDeadline {

@@ -167,6 +167,8 @@ public struct ReplicaSnapshot: Equatable, Sendable {
     public var tolerance: FailureTolerance?
     /// On the leader: what each place says of the watched servers.
     public var targetReports: [TargetReport] = []
+    /// In a published one: the entries that were applied since the one before, and after any snapshot of the leader.
+    public var appliedEntries: [LogEntry] = []
 
     public struct PeerLink: Equatable, Sendable {
         public var isUp: Bool

@@ -1,0 +1,36 @@
+extension ClusterHealthView {
+    /// For each target that one entry has added, the twin whose past it inherits.
+    ///
+    /// - Parameter old: the view before that entry.
+    /// - Returns: positions in this view's roster and in the old one.
+    public func twins(since old: ClusterHealthView) -> [(new: Int, old: Int)] {
+        guard roster.lastID > old.roster.lastID, !old.roster.rows.isEmpty, let clusterTime else { return [] }
+        let added: [Int] = roster.rows.indices.filter { roster.rows[$0].id > old.roster.lastID }
+        var change: RosterChange = RosterChange()
+        change.added = added.map { roster.targets[$0] }
+        change.removed = old.roster.rows.map(\.id).filter { roster.position(of: $0) == nil }
+        let succession: Succession = Succession(old.roster, change, at: clusterTime)
+        return added.compactMap { position in
+            guard let twin = succession.twin(of: UInt64(roster.rows[position].id.rawValue)) else { return nil }
+            return old.roster.position(of: TargetID(UInt32(truncatingIfNeeded: twin))).map { (position, $0) }
+        }
+    }
+}
+
+extension UptimeLedger {
+    /// The outages that one entry has opened or closed, ascending by ID. An outage that a new ID has inherited is neither.
+    ///
+    /// - Parameter old: the ledger before that entry.
+    /// - Complexity: O(1) if no track has changed, because the arrays then share their storage.
+    public func changedOutages(since old: UptimeLedger) -> [(id: UInt64, outage: Outage)] {
+        guard tracks != old.tracks else { return [] }
+        var changed: [(id: UInt64, outage: Outage)] = []
+        for track in tracks {
+            guard let former = old.tracks.position(of: track.id, by: \.id), old.tracks[former] != track else { continue }
+            guard let latest = outages(of: track.id).first else { continue }
+            let wasOpen: Bool = old.outages(of: track.id).first.map { $0.end == nil } ?? false
+            if wasOpen != (latest.end == nil) { changed.append((track.id, latest)) }
+        }
+        return changed
+    }
+}
