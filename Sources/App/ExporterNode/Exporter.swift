@@ -97,11 +97,11 @@ public enum Exporter {
             own: own, hello: hello, start: startingPoint.start(cluster), firstPeers: startingPoint.peers(cluster),
             newClusterID: ClusterID(high: random.next(), low: random.next()), provesNames: cluster.tls != nil)
         settings.protectsList = configuration.watch.protectsList
-        let events: EventInbox? = configuration.events.isOn ? EventInbox() : nil
+        let node: Node = Node(settings: settings, replica: replica)
+        let events: EventInbox? = configuration.events.isOn ? EventInbox(startingFrom: node.published) : nil
         events?.add([RecordedEvent(.node, "started, with version \(BuildInfo.release)", at: SystemClock.wall().milliseconds)])
         let driver = NodeDriver(
-            executor: executor, node: Node(settings: settings, replica: replica), store: store, recorder: recorder, events: events,
-            logger: logger)
+            executor: executor, node: node, store: store, recorder: recorder, events: events, logger: logger)
         let transport = try ClusterTransport(
             configuration: try transportConfiguration(configuration, own: own), hello: hello, executor: executor, logger: logger,
             onEvent: { driver.handle($0) })

@@ -2,7 +2,6 @@ import ClusterHealth
 import ClusterTransport
 import Dispatch
 import EventLoops
-import EventRecord
 import LogStorage
 import Logging
 import NodeReplica
@@ -170,12 +169,8 @@ actor NodeDriver {
                 events?.add(snapshot, after: self.snapshot)
                 published.withLock { $0 = snapshot }
             case .log(let fact): log(fact)
-            case .transition(let transition):
-                log(transition)
-                if let event = RecordedEvent(transition) { events?.add([event]) }
-            case .unwatched(let gap):
-                log(gap)
-                events?.add([RecordedEvent(gap)])
+            case .transition(let transition): log(transition)
+            case .unwatched(let gap): log(gap)
             case .rosterEvent(let event): log(event)
             case .tell(let urgency, let line): logger.log(level: urgency.level, "\(line)")
             case .divergenceSuspected(let reason): logger.error("\(reason)")

@@ -1,5 +1,6 @@
 public import CommandParsing
 import DocumentFiles
+import EventRecord
 import FoundationEssentials
 import MaintenanceCalendar
 import RaftCore
@@ -11,7 +12,8 @@ public struct EventsCommand: ParsableCommand {
         commandName: "events", abstract: "Shows what happened: what each prober saw, verdicts, alerts and commands.",
         discussion: """
             Merges the records of all nodes that respond, and needs no quorum. A time is a duration before now, such as 12h, or 03:00, \
-            2027-03-01, "2027-03-01 03:00" or RFC 3339. Local time is that of this machine, or of TZ.
+            yesterday, "yesterday 22:00", 2027-03-01, "2027-03-01 03:00" or RFC 3339. \
+            A time of day in --until is the first one after --since. Local time is that of this machine, or of TZ.
             """)
 
     @Option(help: ArgumentHelp("Only this target or node. A removed target needs its exact name.", valueName: "name")) var target: String?
@@ -21,6 +23,7 @@ public struct EventsCommand: ParsableCommand {
     @Option(help: ArgumentHelp("The most events to show; the newest are kept.", valueName: "number")) var limit: Int = 1_000
     @Flag(name: "responses", help: "Also shows the error responses that this node has kept. Needs its admin socket.") var showsResponses:
         Bool = false
+    @Flag(name: "all", help: "Also shows routine, such as repeated posts of an alert.") var showsRoutine: Bool = false
     @OptionGroup var source: DocumentSource
     @OptionGroup var output: OutputOptions
 
@@ -52,7 +55,9 @@ public struct EventsCommand: ParsableCommand {
         if let cut = timeline.events.dropLast(limit).last {
             (timeline.events, timeline.older) = (timeline.events.suffix(limit), Timestamp(milliseconds: cut.at.milliseconds + 1))
         }
-        try output.write(timeline, or: TimelineText.lines(timeline))
+        timeline.markRoutine()
+        try output.write(
+            timeline, or: [TimelineText.period(from: start, to: end)] + TimelineText.lines(timeline, showsRoutine: showsRoutine))
     }
 
     private func page(from start: Timestamp, to end: Timestamp?) throws -> TimelineDocument {
@@ -63,19 +68,20 @@ public struct EventsCommand: ParsableCommand {
 
     private func period() throws -> (start: Timestamp, end: Timestamp?) {
         let now: Int64 = SystemCalls.wallMilliseconds()
-        let end: Timestamp? = try until.map { try Self.time($0, of: "--until", now: now) }
-        let start: Timestamp =
-            try since.map { try Self.time($0, of: "--since", now: now) } ?? Timestamp(milliseconds: (end?.milliseconds ?? now) - 86_400_000)
+        let given: Timestamp? = try since.map { try Self.time($0, of: "--since", now: now) }
+        let end: Timestamp? = try until.map { try Self.time($0, of: "--until", now: now, ending: given) }
+        let start: Timestamp = given ?? Timestamp(milliseconds: (end?.milliseconds ?? now) - 86_400_000)
         if let end, end <= start { throw ValidationError("--since is not before --until") }
         return (start, end)
     }
 
-    private static func time(_ text: String, of flag: String, now: Int64) throws -> Timestamp {
+    private static func time(_ text: String, of flag: String, now: Int64, ending start: Timestamp? = nil) throws -> Timestamp {
         if let exact = Timestamp(text) { return exact }
         if let ago = DurationText.parse(text) { return Timestamp(milliseconds: now - Int64(min(ago / .milliseconds(1), Double(now)))) }
         do throws(StartTime.Refusal) {
             let zone: ZoneRules? = ZoneRules.local(environment: ProcessInfo.processInfo.environment)
-            return Timestamp(milliseconds: try StartTime.parsePast(text, zone: zone, now: now / 1_000) * 1_000)
+            let seconds: Int64 = try StartTime.parsePast(text, zone: zone, now: now / 1_000, ending: start.map { $0.milliseconds / 1_000 })
+            return Timestamp(milliseconds: seconds * 1_000)
         } catch {
             throw ValidationError("\(flag): \(text.quoted) is no duration such as 12h, and \(error.text)")
         }

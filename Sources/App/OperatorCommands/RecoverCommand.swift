@@ -80,7 +80,7 @@ public struct RecoverCommand: ParsableCommand {
     /// - Returns: why the event is not in the node's record.
     private func recordRecovery(of name: String, in store: StoppedStore) -> String? {
         // The node's limits are not known here, so these delete nothing.
-        var record: RecordFile = RecordFile(directory: storagePath, retentionMilliseconds: .max, maximumBytes: .max)
+        var record: RecordFile = RecordFile(directory: storagePath, retentionMilliseconds: .max, maximumBytes: .max, node: name)
         defer { record.close() }
         // The file gets its owner first, because SQLite gives its journals the same one.
         let created: Int32 = unsafe open(record.path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)

@@ -9,6 +9,10 @@ public struct EventPage: Codable, Equatable, Sendable {
     public var older: Int64?
     /// Why events may be missing.
     public var absence: Absence?
+    /// Where the record begins, if the query reaches further back.
+    public var begins: Int64?
+    /// The time of the newest event that was deleted for lack of room, if the query reaches back to it.
+    public var thinned: Int64?
 
     public enum Absence: String, Codable, Sendable {
         case silent, busy
@@ -37,6 +41,7 @@ public struct EventPage: Codable, Equatable, Sendable {
     public init(packed: [UInt8]) throws {
         self = try JSONDecoder().decode(EventPage.self, from: Data(try gunzip(packed, maximumCount: Self.maximumUnpackedBytes)))
         events = events.prefix(Self.maximumEvents).filter(\.isPlausible)
+        (begins, thinned) = (begins?.plausible, thinned?.plausible)
     }
 
     /// As many of the newest events as fit into `maximumPackedBytes`.
@@ -52,10 +57,10 @@ public struct EventPage: Codable, Equatable, Sendable {
     }
 
     /// Adds those of some events that fit the query, although the file does not have them yet.
-    public mutating func add(unwritten: [RecordedEvent], _ query: EventQuery, names: Set<String>?) {
+    mutating func add(unwritten: [RecordedEvent], _ query: EventQuery, of lineage: Lineage?) {
         let start: Int64 = older ?? query.since
-        let wanted: [RecordedEvent] = unwritten.filter {
-            $0.at >= start && $0.at < query.until && names?.isDisjoint(with: $0.subjects) != true
+        let wanted: [RecordedEvent] = unwritten.filter { event in
+            event.at >= start && event.at < query.until && event.subjects.contains { lineage?.includes(event, of: $0) ?? true }
         }
         events = (EventRow.rows(of: wanted).map(\.event).reversed() + events).sorted { $0.at > $1.at }
         cut(to: Self.maximumEvents)
@@ -70,7 +75,12 @@ public struct EventPage: Codable, Equatable, Sendable {
     }
 }
 
+extension Int64 {
+    /// Nil for a number from a file or a peer that can be no time.
+    var plausible: Int64? { (0..<1 << 48).contains(self) ? self : nil }
+}
+
 extension RecordedEvent {
     /// Numbers from a file or a peer must not overflow the sums and differences that are made of them.
-    var isPlausible: Bool { (0..<1 << 48).contains(at) && (0..<1 << 32).contains(count) }
+    var isPlausible: Bool { at.plausible != nil && (0..<1 << 32).contains(count) }
 }

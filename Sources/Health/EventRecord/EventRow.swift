@@ -6,6 +6,7 @@ public struct EventRow: Sendable {
     let owner: String
     /// Of a shared row. Each subject has a line feed, its name, a tab and its detail, so that its own timeline stays whole.
     let subjects: String
+    let renames: [(name: String, former: String)]
 
     /// No name has a tab.
     static let sharedPrefix: String = "\t"
@@ -35,6 +36,7 @@ public struct EventRow: Sendable {
             for name in one.subjects { lines += "\n\(name)\t\(one.detail == event.detail ? "" : one.detail)" }
         }
         subjects = lines
+        renames = events.compactMap { one in one.formerName.map { (one.subjects[0], $0) } }
     }
 
     /// About what it takes in memory.

@@ -1,9 +1,28 @@
 import FoundationEssentials
+import Glibc
 import SQLite
 
 /// The record's open database. Every call may wait for the disk.
-struct EventTable {
-    private let database: SQLiteConnection
+final class EventTable {
+    let database: SQLiteConnection
+    let pageBytes: Int64
+    /// Whether the file had no record when it was opened.
+    let isNew: Bool
+    /// Whether SQLite has dropped the end of a damaged write-ahead log, which it does without an error.
+    let hasLostWrites: Bool
+    /// The rows that go next when room is needed.
+    var evicted: ArraySlice<Doomed> = []
+    private let logPath: String
+
+    /// What the record knows about itself. The raw values are stored.
+    enum Mark: String {
+        /// As `ViewStory.toldThrough`.
+        case told
+        /// The clock at the last write, and after its last jump.
+        case written, jumped
+        /// As `EventPage.begins` and `EventPage.thinned`.
+        case expired, thinned
+    }
 
     /// A row that SQLite returns, and that is no event.
     struct Damage: Error, CustomStringConvertible {
@@ -13,49 +32,103 @@ struct EventTable {
     /// Unlike the store, the record may lose its last seconds. So it has a write-ahead log, whose commits cost Raft's disk no sync. With an
     /// exclusive lock SQLite maps no file, which would kill the process at an I/O error.
     private static let settings: [String] = [
-        "locking_mode=EXCLUSIVE", "auto_vacuum=FULL", "journal_mode=WAL", "synchronous=NORMAL", "wal_autocheckpoint=64",
-        "journal_size_limit=262144", "cache_size=-256", "cell_size_check=ON",
+        "locking_mode=EXCLUSIVE", "auto_vacuum=FULL", "journal_mode=WAL", "synchronous=NORMAL", "wal_autocheckpoint=0",
+        "cache_size=-256", "cell_size_check=ON",
     ]
+    /// The triggers also hold for version 0.5.0, which knows only the table `events`.
     private static let schema: String = """
         CREATE TABLE IF NOT EXISTS events (
             at INTEGER NOT NULL, owner TEXT NOT NULL, bytes INTEGER NOT NULL, event TEXT NOT NULL, response TEXT, subjects TEXT NOT NULL);
         CREATE INDEX IF NOT EXISTS events_by_time ON events (at);
         CREATE INDEX IF NOT EXISTS events_by_owner ON events (owner, at, bytes);
+        CREATE TABLE IF NOT EXISTS marks (name TEXT PRIMARY KEY, value INTEGER NOT NULL) WITHOUT ROWID;
+        CREATE TABLE IF NOT EXISTS renames (event INTEGER NOT NULL, at INTEGER NOT NULL, name TEXT NOT NULL, former TEXT NOT NULL);
+        CREATE INDEX IF NOT EXISTS renames_by_event ON renames (event);
+        CREATE INDEX IF NOT EXISTS renames_by_name ON renames (name);
+        CREATE TRIGGER IF NOT EXISTS event_added AFTER INSERT ON events BEGIN DELETE FROM marks WHERE name = 'told'; END;
+        CREATE TRIGGER IF NOT EXISTS event_deleted AFTER DELETE ON events BEGIN DELETE FROM renames WHERE event = old.rowid; END;
         """
-    /// Small transactions keep the write-ahead log small.
-    private static let rowsPerDeletion: Int = 32
+    private static let maximumLogBytes: Int64 = 256 << 10
+    /// Up to so many names are looked up one by one.
+    private static let fewNames: Int = 8
     /// A longer search ends with what it has, and says where to go on.
     private static let searchTime: Duration = .milliseconds(700)
 
     init(path: String) throws {
+        logPath = path + "-wal"
+        let foundBytes: Int64 = Self.size(of: logPath)
         database = try SQLiteConnection(path: path, settings: Self.settings)
-        try database.run(script: Self.schema)
+        pageBytes = try database.value("PRAGMA page_size")?.integer ?? 0
+        // Each checkpoint empties the log, so all of it should be valid. It has a header of 32 bytes, and each frame one of 24.
+        let frames: Int64 = try database.rows("PRAGMA wal_checkpoint(PASSIVE)").first?[1].integer ?? 0
+        hasLostWrites = foundBytes > 32 + max(0, frames) * (24 + pageBytes)
+        isNew = try database.value("SELECT 1 FROM sqlite_master") == nil
+        try checkpoint()
+        try write { try database.run(script: Self.schema) }
     }
 
-    func append(_ rows: ArraySlice<EventRow>) throws {
+    /// Of the writes that only the write-ahead log has.
+    var logBytes: Int64 { Self.size(of: logPath) }
+
+    func checkpoint() throws { try database.run(script: "PRAGMA wal_checkpoint(TRUNCATE)") }
+
+    /// One transaction.
+    func write<Value>(_ body: () throws -> Value) throws -> Value {
+        let value: Value = try database.transaction(.write, body)
+        if logBytes > Self.maximumLogBytes { try checkpoint() }
+        return value
+    }
+
+    func value(of mark: Mark) throws -> Int64? {
+        try database.rows("SELECT value FROM marks WHERE name = ?", [.text(mark.rawValue)]).first?[0].integer?.plausible
+    }
+
+    func set(_ mark: Mark, to value: Int64) throws {
+        try database.run("INSERT OR REPLACE INTO marks VALUES (?, ?)", [.text(mark.rawValue), .integer(value)])
+    }
+
+    func newestTime() throws -> Int64? { try database.value("SELECT max(at) FROM events")?.integer?.plausible }
+
+    func append(_ rows: ArraySlice<EventRow>, told: Int64?, now: Int64) throws {
         let encoder: JSONEncoder = JSONEncoder()
-        try database.transaction(.write) {
+        try write {
             for row in rows {
                 let event: String = String(decoding: try encoder.encode(row.event), as: UTF8.self)
                 let response: String? = row.event.response?.joined(separator: "\n")
-                let bytes: Int = [event, response ?? "", row.subjects, row.owner].reduce(0) { $0 + $1.utf8.count }
+                let texts: [String] = [event, response ?? "", row.subjects, row.owner] + row.renames.flatMap { [$0.name, $0.former] }
+                let bytes: Int = texts.reduce(0) { $0 + $1.utf8.count }
                 try database.run(
                     "INSERT INTO events (at, owner, bytes, event, response, subjects) VALUES (?, ?, ?, ?, ?, ?)",
                     [
                         .integer(row.event.at), .text(row.owner), .integer(Int64(bytes)), .text(event), response.map { .text($0) } ?? .null,
                         .text(row.subjects),
                     ])
+                for (name, former) in row.renames {
+                    try database.run(
+                        "INSERT INTO renames SELECT max(rowid), ?, ?, ? FROM events", [.integer(row.event.at), .text(name), .text(former)])
+                }
             }
+            try set(.written, to: now)
+            if let told { try set(.told, to: told) }
         }
+    }
+
+    private static func size(of path: String) -> Int64 {
+        var found: stat = stat()
+        return unsafe stat(path, &found) == 0 ? Int64(found.st_size) : 0
     }
 
     // MARK: Reading
 
-    /// - Parameter names: as `EventQuery.names`.
-    func page(_ query: EventQuery, names: Set<String>?) throws -> EventPage {
+    func renames(to name: String) throws -> [(former: String, at: Int64)] {
+        try database.rows("SELECT former, at FROM renames WHERE name = ?", [.text(name)]).map { ($0[0].text ?? "", $0[1].integer ?? 0) }
+    }
+
+    /// - Parameter lineage: nil for all events.
+    func page(_ query: EventQuery, of lineage: Lineage?) throws -> EventPage {
         struct Enough: Error {}
         let (decoder, deadline): (JSONDecoder, ContinuousClock.Instant) = (JSONDecoder(), .now + Self.searchTime)
-        let (sql, arguments): (String, [SQLiteValue]) = Self.selection(query, names: names)
+        let (sql, arguments): (String, [SQLiteValue]) = Self.selection(query, of: lineage)
         var (page, previous): (EventPage, Int64?) = (EventPage(), nil)
         do {
             try database.forEachRow(sql, arguments) { row in
@@ -63,33 +136,46 @@ struct EventTable {
                 if let previous, at < previous, ContinuousClock.now > deadline { page.older = previous }
                 guard page.older == nil, page.events.count <= EventPage.maximumEvents else { throw Enough() }
                 previous = at
-                if let event = try event(row[0], owner: owner, names: names, decoder) { page.events.append(event) }
+                if let event = try event(row[0], owner: owner, of: lineage, decoder) { page.events.append(event) }
             }
         } catch is Enough {}
         page.cut(to: EventPage.maximumEvents)
+        let starts: [Int64?] = [try database.value("SELECT min(at) FROM events")?.integer?.plausible, try value(of: .expired)]
+        page.begins = starts.compactMap(\.self).min().flatMap { $0 > query.since ? $0 : nil }
+        page.thinned = try value(of: .thinned).flatMap { $0 >= max(query.since, starts[1] ?? 0) ? $0 : nil }
         return page
     }
 
     private static let gapOwner: String = EventRow.sharedPrefix + RecordedEvent.Kind.gap.rawValue
 
-    private static func selection(_ query: EventQuery, names: Set<String>?) -> (sql: String, arguments: [SQLiteValue]) {
+    private static func selection(_ query: EventQuery, of lineage: Lineage?) -> (sql: String, arguments: [SQLiteValue]) {
         let (order, period): (String, [SQLiteValue]) = ("ORDER BY 2 DESC, 1 DESC", [.integer(query.since), .integer(query.until)])
         func rows(by index: String) -> String { "SELECT rowid, at, owner FROM events INDEXED BY \(index) WHERE at >= ?1 AND at < ?2" }
-        guard names?.count == 1, let name = names?.first else { return ("\(rows(by: "events_by_time")) \(order)", period) }
+        guard let names = lineage?.ends.keys, (1...fewNames).contains(names.count) else {
+            return ("\(rows(by: "events_by_time")) \(order)", period)
+        }
+        let places: [String] = (0..<names.count).map { "?\($0 + 4)" }
+        let searches: [String] = places.map { "instr(CAST(subjects AS BLOB), CAST(char(10) || \($0) || char(9) AS BLOB))" }
         // A large row is searched only once, when it is read.
         let sql: String = """
-            \(rows(by: "events_by_owner")) AND owner IN (?3, ?4) UNION
+            \(rows(by: "events_by_owner")) AND owner IN (?3, \(places.joined(separator: ", "))) UNION
             \(rows(by: "events_by_owner")) AND owner > char(9) AND owner < char(10)
-            AND (bytes > 8192 OR instr(CAST(subjects AS BLOB), ?5)) \(order)
+            AND (bytes > 8192 OR \(searches.joined(separator: " OR "))) \(order)
             """
-        return (sql, period + [.text(name), .text(gapOwner), .blob(Array("\n\(name)\t".utf8))])
+        return (sql, period + ([gapOwner] + names).map(SQLiteValue.text))
     }
 
     /// A row as far as it is about these names; nil if it is about none of them.
-    private func event(_ id: SQLiteValue, owner: String, names: Set<String>?, _ decoder: JSONDecoder) throws -> RecordedEvent? {
+    private func event(_ id: SQLiteValue, owner: String, of lineage: Lineage?, _ decoder: JSONDecoder) throws -> RecordedEvent? {
         var matches: [(name: String, detail: String)] = []
-        if let names, owner != Self.gapOwner, !names.contains(owner) {
-            if owner.hasPrefix(EventRow.sharedPrefix) { matches = try subjects(of: id, among: names) }
+        let lineage: Lineage? = owner == Self.gapOwner ? nil : lineage
+        if let names = lineage?.ends {
+            if names[owner] != nil { matches = [(owner, "")] }
+            if owner.hasPrefix(EventRow.sharedPrefix) {
+                // SQLite finds one name among thousands much faster than splitting them all would.
+                let searches: [String?] = names.count <= Self.fewNames ? names.keys.map { $0 } : [nil]
+                matches = try searches.flatMap { try subjects(of: id, only: $0, among: names) }
+            }
             if matches.isEmpty { return nil }
         }
         guard let row = try database.rows("SELECT event, response FROM events WHERE rowid = ?", [id]).first, let text = row[0].text else {
@@ -99,16 +185,16 @@ struct EventTable {
         do { event = try decoder.decode(RecordedEvent.self, from: Data(text.utf8)) } catch { throw Damage() }
         guard event.isPlausible else { throw Damage() }
         event.response = row[1].text?.split(separator: "\n", omittingEmptySubsequences: false).map { String($0) }
-        if !matches.isEmpty {
+        if let lineage {
+            matches.removeAll { !lineage.includes(event, of: $0.name) }
+            if matches.isEmpty { return nil }
             (event.subjects, event.count) = (Array(matches.map(\.name).sorted().prefix(RecordedEvent.maximumNames)), matches.count)
         }
         if matches.count == 1 { event.detail += matches[0].detail }
         return event
     }
 
-    private func subjects(of id: SQLiteValue, among names: Set<String>) throws -> [(name: String, detail: String)] {
-        // SQLite finds one name among thousands much faster than splitting them all would.
-        let only: String? = names.count == 1 ? names.first : nil
+    private func subjects(of id: SQLiteValue, only: String?, among names: [String: Int64]) throws -> [(name: String, detail: String)] {
         let sql: String = """
             SELECT CAST(substr(CAST(subjects AS BLOB), instr(CAST(subjects AS BLOB), CAST(? AS BLOB)), ?) AS TEXT)
             FROM events WHERE rowid = ?
@@ -118,68 +204,8 @@ struct EventTable {
             try database.rows(sql, [.text(only.map { "\n\($0)\t" } ?? "\n"), .integer(Int64(length)), id]).first?[0].text ?? ""
         return text.utf8.split(separator: UInt8(ascii: "\n")).prefix(only == nil ? .max : 1).compactMap { line in
             let name: String = String(decoding: line.prefix { $0 != UInt8(ascii: "\t") }, as: UTF8.self)
-            return names.contains(name) ? (name, String(decoding: line.dropFirst(name.utf8.count + 1), as: UTF8.self)) : nil
+            return names[name] != nil && name == only ?? name
+                ? (name, String(decoding: line.dropFirst(name.utf8.count + 1), as: UTF8.self)) : nil
         }
     }
-
-    // MARK: Making room
-
-    func expire(before time: Int64) throws {
-        while try deleteSome("at < ?", [.integer(time)], bytes: .max) > 0 {}
-    }
-
-    /// Deletes the oldest events of those owners that have most, so that a noisy target pushes out only its own past.
-    func shrink(toBytes limit: Int64) throws {
-        while try fileBytes() > limit {
-            let shares: [(owner: SQLiteValue, bytes: Int64)] =
-                try database.rows("SELECT owner, sum(bytes) FROM events GROUP BY owner ORDER BY 2 DESC").map { ($0[0], Self.size($0[1])) }
-            // A twentieth at a time, so that the sums above are rarely needed.
-            let goal: Int64 = shares.reduce(0) { $0 + $1.bytes } / 20 + 1
-            let level: Int64 = Self.level(of: shares.map(\.bytes), freeing: goal)
-            var freed: Int64 = 0
-            for share in shares where freed < goal {
-                var excess: Int64 = share.bytes - level
-                while excess > 0, case let step = try deleteSome("owner = ?", [share.owner], bytes: excess), step > 0 {
-                    (excess, freed) = (excess - step, freed + step)
-                }
-            }
-            if freed == 0 { return }
-        }
-    }
-
-    /// The size to which the largest shares have to be cut.
-    ///
-    /// - Parameter shares: descending.
-    private static func level(of shares: [Int64], freeing goal: Int64) -> Int64 {
-        var sum: Int64 = 0
-        for (position, next) in (shares.dropFirst() + [0]).enumerated() where position < shares.count {
-            sum += shares[position]
-            let level: Int64 = (sum - goal) / Int64(position + 1)
-            if level >= next { return level }
-        }
-        return 0
-    }
-
-    /// Deletes the oldest few rows that meet a condition, and stops early at so many bytes. Returns their bytes.
-    private func deleteSome(_ condition: String, _ arguments: [SQLiteValue], bytes: Int64) throws -> Int64 {
-        let sql: String = "SELECT rowid, bytes FROM events WHERE \(condition) ORDER BY at LIMIT \(Self.rowsPerDeletion)"
-        let rows: [[SQLiteValue]] = try database.rows(sql, arguments)
-        guard !rows.isEmpty else { return 0 }
-        return try database.transaction(.write) {
-            var freed: Int64 = 0
-            for row in rows where freed < min(bytes, 128 << 10) {
-                try database.run("DELETE FROM events WHERE rowid = ?", [row[0]])
-                // An index that lists a missing row would keep the caller's loop going.
-                guard try database.value("SELECT changes()") == .integer(1) else { throw Damage() }
-                freed += Self.size(row[1])
-            }
-            return freed
-        }
-    }
-
-    private func fileBytes() throws -> Int64 {
-        try (database.value("PRAGMA page_count")?.integer ?? 0) * (database.value("PRAGMA page_size")?.integer ?? 0)
-    }
-
-    private static func size(_ value: SQLiteValue) -> Int64 { min(max(1, value.integer ?? 1), 1 << 36) }
 }

@@ -15,10 +15,12 @@ public struct RecordedEvent: Codable, Equatable, Sendable {
     public let summary: String
     /// Continues the summary with what is particular to its subject.
     public var detail: String
-    /// For programs: `reason`, `address`, `phase`, `host`, `user`, `alert`, `finding` and `cause`.
+    /// For programs; `docs/api.md` lists them.
     public var fields: [String: String]
     /// The lines of an error response. They have no coding key, so that no encoded event can carry them off the node.
     public var response: [String]?
+    /// The name whose earlier events its subject inherits. The record keeps it apart, in full length.
+    var formerName: String?
 
     private enum CodingKeys: String, CodingKey { case at, kind, subjects, count, summary, detail, fields }
 
@@ -54,6 +56,11 @@ public struct RecordedEvent: Codable, Equatable, Sendable {
         /// Whether its summary follows "is" or "are".
         var isPredicate: Bool { [.down, .up, .state, .warning, .maintenance, .member, .leader, .list].contains(self) }
     }
+
+    /// Words by which `markRoutine` knows an event, also one of an earlier version.
+    public static let noLeader: String = "no leader is known"
+    public static let resolvedPrefix: String = "resolved: "
+    public static let alertResolved: String = "resolved at Alertmanager"
 
     static let maximumNames: Int = 5
     private static let maximumScalars: Int = 400

@@ -38,7 +38,13 @@ public struct Timeline {
         let missing: [TimelineDocument.Missing] = pages.compactMap { node, page in
             page.absence.map { TimelineDocument.Missing(node: node, reason: $0.rawValue, text: "Node \(node) \($0.words).") }
         }
-        return TimelineDocument(events: events, missing: missing, older: older.map { Timestamp(milliseconds: $0) })
+        var document: TimelineDocument = TimelineDocument(
+            events: events, missing: missing, older: older.map { Timestamp(milliseconds: $0) })
+        let starts: [Int64?] = pages.filter { $0.page.absence == nil }.map(\.page.begins)
+        document.begins = starts.contains(nil) ? nil : starts.compactMap(\.self).min().map { Timestamp(milliseconds: $0) }
+        document.thinned = pages.compactMap(\.page.thinned).max().map { Timestamp(milliseconds: $0) }
+        document.markRoutine()
+        return document
     }
 
     private var lines: [Line] {
@@ -49,11 +55,13 @@ public struct Timeline {
         // The latest line with each content, and each node's latest observation of each subject.
         var (byContent, observed): ([[String]: Int], [[String]: Int]) = ([:], [:])
         for (node, event) in all.sorted(by: { $0.event.at < $1.event.at }) {
+            // Version 0.5.0 words the same decision with another detail.
+            let detail: String = event.kind == .up ? "" : event.detail
             // The probers of a crowd each meet its targets in another order.
-            let content: [String] = [event.likeness] + (event.count >= Self.crowd ? [] : [event.detail] + event.subjects)
+            let content: [String] = [event.likeness] + (event.count >= Self.crowd ? [] : [detail] + event.subjects)
             let track: [String] = [node] + event.subjects
             let known: Int? = byContent[content].flatMap { position in
-                let isNear: Bool = event.at - lines[position].event.at <= Self.agreementMilliseconds
+                let isNear: Bool = event.at - lines[position].event.at < Self.agreement(about: event)
                 let keepsOrder: Bool = !event.kind.isObservation || position > observed[track] ?? -1
                 let isSameCrowd: Bool = event.count < Self.crowd || event.subjects.contains(where: lines[position].event.subjects.contains)
                 return isNear && keepsOrder && isSameCrowd && !lines[position].nodes.contains(node) ? position : nil
@@ -63,10 +71,21 @@ public struct Timeline {
             lines[position].nodes.append(node)
             lines[position].event.count = max(lines[position].event.count, event.count)
             lines[position].event.response = lines[position].event.response ?? event.response
+            if event.fields["brief"] == nil { lines[position].event.fields["brief"] = nil }
             byContent[content] = position
             if event.kind.isObservation { observed[track] = position }
         }
         return lines
+    }
+
+    /// Within how many milliseconds another node's like event is the same one.
+    private static func agreement(about event: RecordedEvent) -> Int64 {
+        switch event.kind {
+        case .node: event.summary == RecordedEvent.noLeader ? 1_000 : 0
+        // The log dates these, but nodes may divide a crowd differently.
+        case .down, .up: event.count >= crowd ? crowdMilliseconds : 1_000
+        default: agreementMilliseconds
+        }
     }
 
     /// - Parameter events: of one node, oldest first.
@@ -77,10 +96,11 @@ public struct Timeline {
                 let isNear: Bool = event.at - events[groups[group][0]].at <= crowdMilliseconds
                 return isNear && !groups[group].contains { events[$0].subjects == event.subjects } ? group : nil
             }
-            if let group, event.response == nil {
+            let standsAlone: Bool = event.response != nil || event.fields["of"] == "member"
+            if let group, !standsAlone {
                 groups[group].append(position)
             } else {
-                open[event.likeness] = event.response == nil ? groups.count : nil
+                open[event.likeness] = standsAlone ? nil : groups.count
                 groups.append([position])
             }
         }

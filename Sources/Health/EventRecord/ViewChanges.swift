@@ -1,30 +1,62 @@
-public import ClusterHealth
+import ClusterHealth
 import RaftCore
 import StatusDocuments
 
-/// The events between two views: of the list, the targets and the membership. The members' states come as transitions instead.
-public struct ViewChanges {
-    public private(set) var events: [RecordedEvent] = []
+/// The events of one log entry, from the views before and after it.
+struct ViewChanges {
+    private(set) var events: [RecordedEvent] = []
+    /// Targets without a verdict, whose predecessors were down. In maintenance no outage remembers that.
+    private(set) var movedWhileDown: Set<TargetID>
     private let old: ClusterHealthView
     private let new: ClusterHealthView
-    /// By the leader's clock, so that all nodes record about the same.
+    /// By the leader's clock, so that all nodes record the same.
     private let time: Int64
 
-    /// - Complexity: O(targets) if the roster has changed, and otherwise O(targets in maintenance).
-    public init(from old: ClusterHealthView, to new: ClusterHealthView, now: Int64) {
-        (self.old, self.new, time) = (old, new, new.wallTime == old.wallTime ? now : new.wallTime?.milliseconds ?? now)
-        compareMembers()
-        if old.roster.revision != new.roster.revision {
-            // Arrays that share their storage compare in constant time.
-            if old.roster.targets != new.roster.targets { compareLists() }
-            compareStates()
-            compareWarnings()
+    private static let ofMember: [String: String?] = ["of": "member"]
+
+    /// - Complexity: O(targets) if the roster or a history has changed, and otherwise O(targets in maintenance).
+    init(from old: ClusterHealthView, to new: ClusterHealthView, movedWhileDown: Set<TargetID>) {
+        (self.old, self.new, self.movedWhileDown, time) = (old, new, movedWhileDown, new.wallTime?.milliseconds ?? 0)
+        if let gap = new.unwatched.last, gap != old.unwatched.last {
+            let span: String = Words.span(seconds: Double(gap.milliseconds) / 1_000)
+            events.append(RecordedEvent(.gap, "monitoring resumed, after \(span) without a quorum", at: gap.to.milliseconds))
         }
+        compareMembers()
+        compareMemberStates()
+        let isRevised: Bool = old.roster.revision != new.roster.revision
+        // Arrays that share their storage compare in constant time.
+        if isRevised, old.roster.targets != new.roster.targets { compareLists() }
         compareMaintenance()
+        var told: Set<TargetID> = []
+        for (number, outage) in Self.outages(from: old.uptime?.targets, to: new.uptime?.targets) {
+            let id: TargetID = TargetID(UInt32(truncatingIfNeeded: number))
+            told.insert(id)
+            for name in names(of: [id]) { add(outage, of: name) }
+        }
+        guard isRevised else { return }
+        compareStates(except: told)
+        compareWarnings()
     }
 
-    private mutating func add(_ kind: RecordedEvent.Kind, _ subjects: [String], _ summary: String) {
-        if !subjects.isEmpty { events.append(RecordedEvent(kind, of: subjects, summary, at: time)) }
+    private static func outages(from old: UptimeLedger?, to new: UptimeLedger?) -> [(id: UInt64, outage: Outage)] {
+        old.flatMap { new?.changedOutages(since: $0) } ?? []
+    }
+
+    private mutating func add(_ outage: Outage, of name: String, fields: [String: String?] = [:]) {
+        var fields: [String: String?] = fields
+        guard let end = outage.end else {
+            fields["reason"] = outage.reason
+            let summary: String = outage.reason.isEmpty ? "down" : "down: \(Words.failure(outage.reason))"
+            return events.append(RecordedEvent(.down, of: [name], summary, fields: fields, at: outage.start.milliseconds))
+        }
+        let seconds: Int64 = (outage.downMilliseconds + 500) / 1_000
+        fields["seconds"] = String(seconds)
+        let detail: String = ", after \(Words.span(seconds: Double(seconds)))"
+        events.append(RecordedEvent(.up, of: [name], "up", detail: detail, fields: fields, at: end.milliseconds))
+    }
+
+    private mutating func add(_ kind: RecordedEvent.Kind, _ subjects: [String], _ summary: String, fields: [String: String?] = [:]) {
+        if !subjects.isEmpty { events.append(RecordedEvent(kind, of: subjects, summary, fields: fields, at: time)) }
     }
 
     private mutating func compareMembers() {
@@ -37,44 +69,81 @@ public struct ViewChanges {
         }
     }
 
+    private mutating func compareMemberStates() {
+        let outages: [(id: UInt64, outage: Outage)] = Self.outages(from: old.uptime?.nodes, to: new.uptime?.nodes)
+        for (id, row) in new.rows {
+            let (former, outage): (MemberState, Outage?) = (old.rows[id]?.state ?? .unknown, outages.first { $0.id == id.rawValue }?.outage)
+            if let outage { add(outage, of: row.name, fields: Self.ofMember) }
+            guard row.state != former else { continue }
+            switch row.state {
+            case .maintenance: add(.maintenance, [row.name], "in maintenance")
+            case .degraded, .unknown: add(.state, [row.name], row.state.label)
+            case .up where outage == nil && former != .suspect && former != .unknown:
+                add(.up, [row.name], former == .maintenance ? "up, and out of maintenance" : "up", fields: Self.ofMember)
+            // Most suspicions are over in a moment, and a member's first report is no event.
+            case .up, .down, .suspect: if former == .maintenance { add(.maintenance, [row.name], "out of maintenance") }
+            }
+        }
+    }
+
     private mutating func compareLists() {
-        let before: [Target] = old.roster.targets
+        let (before, after): ([Target], [Target]) = (old.roster.targets, new.roster.targets)
         var left: [String: Int] = Dictionary(before.indices.lazy.map { (before[$0].name, $0) }) { first, _ in first }
-        var changes: [String: [String]] = [:]
+        let twins: [Int: Int] = Dictionary(new.twins(since: old).map { ($0.new, $0.old) }) { first, _ in first }
+        var (changes, heirs): ([String: [String]], [(new: Int, old: Int)]) = ([:], [])
         let author: String? = new.roster.list.map { $0.isByHand ? "watch apply" : "the files of \($0.source)" }
-        func note(_ verb: String, _ target: Target) {
-            changes["\(verb) by \(target.source.isEmpty ? author ?? "a list" : "Prometheus")", default: []].append(target.name)
+        func summary(_ verb: String, _ target: Target) -> String {
+            "\(verb) by \(target.source.isEmpty ? author ?? "a list" : "Prometheus")"
         }
-        for target in new.roster.targets {
-            let former: Target? = left.removeValue(forKey: target.name).map { before[$0] }
-            if former != target { note(former == nil ? "added" : "changed", target) }
+        for (position, target) in after.enumerated() {
+            let namesake: Int? = left.removeValue(forKey: target.name)
+            if let former = namesake ?? twins[position], wasDown(old.roster.rows[former]) {
+                movedWhileDown.insert(new.roster.rows[position].id)
+            }
+            if namesake == nil, let twin = twins[position] {
+                heirs.append((position, twin))
+            } else if namesake.map({ before[$0] }) != target {
+                changes[summary(namesake == nil ? "added" : "changed", target), default: []].append(target.name)
+            }
         }
-        for position in left.values.sorted() { note("removed", before[position]) }
+        for heir in heirs {
+            let (target, former): (Target, String) = (after[heir.new], before[heir.old].name)
+            if left.removeValue(forKey: former) != nil {
+                events.append(RecordedEvent(.list, of: [former], summary("renamed", target), detail: ", to \(target.name)", at: time))
+            }
+            events.append(
+                RecordedEvent(.list, of: [target.name], summary("added", target), detail: ", with the history of \(former)", at: time))
+            events[events.count - 1].formerName = RecordedEvent.key(former)
+        }
+        for position in left.values.sorted() { changes[summary("removed", before[position]), default: []].append(before[position].name) }
         for (summary, names) in changes.sorted(by: { $0.key < $1.key }) { add(.list, names, summary) }
     }
 
-    private mutating func compareStates() {
+    private func wasDown(_ row: TargetRow) -> Bool { row.isUp.map { !$0 } ?? movedWhileDown.contains(row.id) }
+
+    /// Tells the verdicts that neither open nor close an outage.
+    private mutating func compareStates(except told: Set<TargetID>) {
         if old.roster.isBlind != new.roster.isBlind {
             let summary: String = new.roster.isBlind ? "no target has data, for lack of probers" : "the targets have data again"
             events.append(RecordedEvent(.gap, summary, at: time))
         }
         for position in new.roster.rows.indices {
             let row: TargetRow = new.roster.rows[position]
-            let former: TargetRow? = old.roster.position(of: row.id).map { old.roster.rows[$0] }
-            guard former != row else { continue }
-            let (name, since): (String, Int64) = (new.roster.targets[position].name, row.sinceWall.milliseconds)
-            let hasChanged: Bool = former?.isUp != row.isUp || former?.timesDown != row.timesDown
-            if hasChanged, let reason = row.problem?.label {
-                events.append(RecordedEvent(.down, of: [name], "down: \(Words.failure(reason))", fields: ["reason": reason], at: since))
-            } else if hasChanged, row.isUp == true, row.timesDown > 0 {
-                // The first success of a target that has never been down is no event.
-                let length: UInt64? = former.flatMap { $0.isUp == false ? row.since.millisecondsSince($0.since) : nil }
-                let detail: String = length.map { ", after \(Words.span(seconds: Double($0) / 1_000))" } ?? ""
-                events.append(RecordedEvent(.up, of: [name], "up", detail: detail, at: since))
-            } else if row.hasNoData != (former?.hasNoData ?? false) {
+            guard let former = old.roster.position(of: row.id).map({ old.roster.rows[$0] }), former != row, !told.contains(row.id) else {
+                continue
+            }
+            let name: String = new.roster.targets[position].name
+            let hasOutage: Bool = new.uptime?.targets.outages(of: UInt64(row.id.rawValue)).first.map { $0.end == nil } ?? false
+            let isInMaintenance: Bool = new.clusterTime.flatMap { new.roster.maintenance(of: row.id, at: $0) } != nil
+            if let reason = row.problem?.label, isInMaintenance, !hasOutage, !wasDown(former) {
+                add(.down, [name], "down: \(Words.failure(reason)), during maintenance", fields: ["reason": reason, "maintenance": "true"])
+            } else if row.isUp == true, !hasOutage, wasDown(former) {
+                add(.up, [name], "up")
+            } else if row.hasNoData != former.hasNoData {
                 add(.state, [name], row.hasNoData ? "without data" : "no longer without data")
             }
         }
+        movedWhileDown = movedWhileDown.filter { id in new.roster.position(of: id).map { new.roster.rows[$0].isUp == nil } ?? false }
     }
 
     private mutating func compareWarnings() {

@@ -7,6 +7,10 @@ public struct TimelineDocument: Codable, Equatable, Sendable {
     public var older: Timestamp?
     /// Advice about a name that no target or member has now.
     public var note: String?
+    /// Where the oldest record begins, if the period reaches further back.
+    public var begins: Timestamp?
+    /// A full record has deleted some events up to this time; absent if the period begins later.
+    public var thinned: Timestamp?
 
     public struct Event: Codable, Equatable, Sendable {
         /// When the first node recorded it.
@@ -23,9 +27,11 @@ public struct TimelineDocument: Codable, Equatable, Sendable {
         public var isObservation: Bool = false
         /// The lines of an error response. Only the admin socket gives them.
         public var response: [String]?
+        /// True for what `events` and the status page leave out at first, and otherwise absent.
+        public var routine: Bool?
 
         enum CodingKeys: String, CodingKey {
-            case at, kind, text, fields, names, count, nodes, response
+            case at, kind, text, fields, names, count, nodes, response, routine
             case isObservation = "observation"
         }
 

@@ -3,6 +3,7 @@
 import contextlib
 import gzip
 import json
+import os
 import re
 import socketserver
 import ssl
@@ -12,7 +13,8 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 import records
-from alertmanagers import Alertmanager, Target, Webhook, watch
+from abilities import need_mounts
+from alertmanagers import HURRIED, Alertmanager, Target, Webhook, watch
 from browser import PHONE, Browser, each, text
 from programs import HOST, Cluster, eventually, free_addresses, request, serve
 
@@ -24,6 +26,8 @@ def response(status, body=b"", *headers):
 
 
 ERROR = response("503 Try Later", BODY, "X-Request-Id: req-4711", "Set-Cookie: id=cookievalue")
+PAGE = (b"<!DOCTYPE html><title>Oops</title><style>" + b"p { color: red }" * 2000
+        + b"</style><h1>Pool <b>exhausted</b></h1><p>&quot;token&quot;: &quot;hunter2&quot;")
 
 
 class Service:
@@ -182,7 +186,7 @@ def test_a_redirect_a_check_and_an_edit_are_named(cleanup, tmp_path, binary):
     # Within ten seconds of the first list, all four additions share a line of the whole timeline.
     shows(cluster, "events --target new", "new is added by the files of")
     shows(cluster, "events --target old", "status 503", "old is removed")
-    shows(cluster, "events --until 1h", "No events")
+    shows(cluster, "events --until 1h", r"^From \d", "No events", "The record begins at")
     cluster.succeed("watch", "apply", "--dry-run", "targets.json")
     assert "applied" not in cluster.succeed("events")
 
@@ -194,7 +198,8 @@ def test_a_redirect_a_check_and_an_edit_are_named(cleanup, tmp_path, binary):
 
 def test_a_rack_has_the_cause_of_its_probers_and_is_found_by_label_without_a_quorum(cleanup, tmp_path, binary):
     broken, healthy = Service(cleanup, ERROR), Service(cleanup, response("200 OK"))
-    alertmanager = Alertmanager(cleanup, tmp_path / "alertmanager", None)
+    rule = "inhibit_rules:\n  - {source_matchers: [member=db0], target_matchers: [member=db1]}\n"
+    alertmanager = Alertmanager(cleanup, tmp_path / "alertmanager", None, HURRIED | {"inhibit_rules:\n": rule})
     rack = {f"db{number}": (broken.url, {"rack": "r7", "team": "shop", "quorum_probers": "b"}) for number in range(3)}
     others = {f"web{number}": (healthy.url, {"rack": "r1", "team": "shop"}) for number in range(4)}
     cluster = Cluster(cleanup, tmp_path, binary, listing(tmp_path, **rack, **others), "--watch.interval=500ms", "--alert.for=0s",
@@ -203,6 +208,7 @@ def test_a_rack_has_the_cause_of_its_probers_and_is_found_by_label_without_a_quo
     # Node a does not probe the rack.
     broken.reply = response("500 Oops")
     shows(cluster, "status", r"r7[^\n]*first status 503, now status 500")
+    eventually(lambda: shows(cluster, "events --target db1", "alert QuorumServerDown [^\n]* inhibited"))
 
     def silence():
         assert "of 3 targets" in cluster.run("alerts", "silence", "--label=team=shop", "--for=1h", "--reason=known").stdout
@@ -218,12 +224,46 @@ def test_a_rack_has_the_cause_of_its_probers_and_is_found_by_label_without_a_quo
     assert "No target has" not in shows(cluster, "events --label rack=r7", "is down: status 503", "Node b does not respond")
 
 
+def test_a_node_that_catches_up_tells_the_same_story_and_routine_is_left_out(cleanup, tmp_path, binary):
+    service, healthy = Service(cleanup, response("200 OK")), Service(cleanup, response("200 OK"))
+    cluster = Cluster(cleanup, tmp_path, binary, listing(tmp_path, web=(service.url, {}), other=(healthy.url, {})),
+                      "--watch.interval=200ms")
+    cluster.wait_for({"web": "up", "other": "up"})
+
+    def all_have(target, *kinds):
+        events = json.loads(cluster.succeed("events", "--target", target, "--json"))["events"]
+        assert [(one["kind"], one["nodes"]) for one in events if one["kind"] in kinds] == [(kind, [*"abc"]) for kind in kinds]
+
+    for name in "abc":
+        eventually(lambda name=name: cluster.get("/-/ready", name))
+    cluster.succeed("maintenance", "on", "other", "--for=1h", "--reason=idle")
+    eventually(lambda: all_have("other", "maintenance"), 60, pause=0.5)
+    cluster.running["c"].terminate()
+    cluster.running["c"].wait(60)
+    service.reply = ERROR
+    shows(cluster, "events --target web", "web is down")
+    listing(tmp_path, shop=(service.url, {}), other=(healthy.url, {}))
+    shows(cluster, "events --target shop", "web is down", "web is renamed", "shop is added", "status 503")
+    service.reply = response("200 OK")
+    shows(cluster, "events --target shop", "shop is up, after")
+    cluster.start("c")
+    eventually(lambda: all_have("shop", "down", "up"), 60, pause=0.5)
+    cluster.succeed("transfer-leadership")
+    print(shows(cluster, "events", r"routine events? \w+ left out; --all shows everything.\n$"))
+    assert cluster.succeed("events", "--all").count("no leader") > cluster.succeed("events").count("no leader")
+    browser = Browser(cleanup, tmp_path)
+    browser.open(f"http://{cluster.web['a']}/")
+    browser.wait(text("#routine-events"), re.compile(r"Show \d+ routine"))
+    browser.value("$('routine-events').click()")
+    browser.wait(text("#events"), re.compile("no leader is known"))
+
+
 def test_the_record_obeys_its_limits_and_a_damaged_one_is_only_a_finding(cleanup, tmp_path, binary):
     target, path = Target(cleanup), tmp_path / "a/events.sqlite"
     cluster = Cluster(cleanup, tmp_path, binary, watch(tmp_path, {"db": target}), "--watch.interval=200ms", names="a")
     cluster.wait_for({"db": "up"})
     restart(cluster, "--events.max-mib=4", meanwhile=lambda: records.fill(path, 5, [f"noisy-{number:0200}" for number in range(50)]))
-    shows(cluster, "events --since 30d --limit 300", "status 500", "For older events")
+    shows(cluster, "events --since 30d --limit 300", "status 500", "For older events", "A full record has deleted")
     restart(cluster, "--events.retention=1d", meanwhile=lambda: path.stat().st_size <= 4 << 20 or pytest.fail("the record is too large"))
     assert "status 500" not in shows(cluster, "events --since 30d", "started")
 
@@ -240,21 +280,35 @@ def test_the_record_obeys_its_limits_and_a_damaged_one_is_only_a_finding(cleanup
     shows(cluster, "status", "^(?!.*The record of events)")
 
 
+def test_a_lowered_limit_shrinks_the_record_on_a_full_disk(cleanup, tmp_path, binary):
+    need_mounts()
+    cluster = Cluster(cleanup, tmp_path, binary, names="a")
+    shows(cluster, "events", "is the leader")
+    script = 'mv a full && mkdir a && mount -t tmpfs -o size=8M none a && cp full/* a && exec "$@"'
+    cluster.launcher = lambda name: ["unshare", "--mount", "sh", "-c", script, "sh"]
+    restart(cluster, "--events.max-mib=4",
+            meanwhile=lambda: records.fill(tmp_path / "a/events.sqlite", 5, [f"noisy-{number:0200}" for number in range(50)]))
+    shows(cluster, "events", "Node a keeps no record")
+    assert os.path.getsize(f"/proc/{cluster.running['a'].pid}/cwd/a/events.sqlite") <= 4 << 20
+
+
 @pytest.mark.parametrize(("reply", "shown"), [
     (ERROR, r'\| HTTP/1.1 503 Try Later\n\| X-Request-Id: req-4711\n\|\n'
             r'\| pool exhausted \\u001b\[2J\n\| {"api_token": "xxxxx"}\n\| \.+…\n'),
     (response("500 Oops", gzip.compress(BODY), "Content-Encoding: gzip"), "pool exhausted"),
     (response("404 No", b"\x89PNG\0\0"), "the body is not text"),
     (response("401 No", b"Unauthorized: got Bearer hunter2\npassword=hunter2&user=me"), "got Bearer xxxxx\n. password=xxxxx&user=me"),
+    (response("502 No", PAGE, "Content-Type: text/html"), r'\| Oops\n\| Pool exhausted\n\| "token": "xxxxx"'),
+    (response("502 No", gzip.compress(PAGE), "Content-Type: text/html", "Content-Encoding: gzip"), "Pool exhausted"),
     (response("200 OK", b"hunter2"), r"ms\n\nup\n$"),
-], ids=["plain", "gzip", "binary", "echo", "healthy"])
+], ids=["plain", "gzip", "binary", "echo", "page", "gzip page", "healthy"])
 def test_probe_shows_the_beginning_of_an_error_response(cleanup, binary, reply, shown):
     output = subprocess.run([binary, "probe", Service(cleanup, reply).url], capture_output=True, text=True, timeout=60).stdout
     assert re.search(shown, output) and not re.search("hunter2|cookievalue|beyond|\x1b", output), output
 
 
 @pytest.mark.parametrize(("words", "error"), [
-    ("events --since yesterday", "is no duration"), ("events --since 1h --until 2h", "not before"), ("events --limit 0", "--limit"),
+    ("events --since soon", "is no duration"), ("events --since 1h --until 2h", "not before"), ("events --limit 0", "--limit"),
     ("events --responses --url http://127.0.0.1:1", "admin socket"), ("probe --target db --module icmp", "from the node"),
 ])
 def test_a_wrong_argument_is_refused(binary, words, error):

@@ -1,7 +1,11 @@
+import ClusterHealth
 import FoundationEssentials
+import RaftCore
 import Testing
 
 @testable import EventRecord
+
+private let day: Int64 = 86_400_000
 
 final class RecordFileTests {
     private let directory: URL = FileManager.default.temporaryDirectory.appending(path: "record-\(UUID())")
@@ -9,13 +13,17 @@ final class RecordFileTests {
 
     init() throws {
         try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true)
-        file = RecordFile(directory: directory.path, retentionMilliseconds: 1 << 40, maximumBytes: 4 << 20)
+        file = RecordFile(directory: directory.path, retentionMilliseconds: 30 * day, maximumBytes: 4 << 20)
+    }
+
+    private func restart() {
+        file = RecordFile(directory: directory.path, retentionMilliseconds: 30 * day, maximumBytes: 4 << 20, node: "a", isExpected: true)
     }
 
     deinit { try? FileManager.default.removeItem(at: directory) }
 
-    private func write(_ events: [RecordedEvent]) {
-        let isWritten: Bool = file.write(EventRow.rows(of: events), now: 0)
+    private func write(_ events: [RecordedEvent], now: Int64 = 0) {
+        let isWritten: Bool = file.write(EventRow.rows(of: events), now: now)
         #expect(isWritten, "\(file.problem ?? "")")
     }
 
@@ -63,6 +71,81 @@ final class RecordFileTests {
         }
     }
 
+    @Test(arguments: [1] as [UInt64]) func `10,000 noisy targets push out no recent verdict or command`(seed: UInt64) {
+        var (random, kept): (RandomSource, [Int64]) = (RandomSource(seed: seed), [])
+        let names: [String] = (0..<10_000).map { "server-\($0)" }
+        func some(_ count: Int) -> [String] { Array(names[Int(random.number(below: UInt64(10_001 - count)))...].prefix(count)) }
+        for batch in Int64(0)..<200 {
+            let now: Int64 = batch * day / 10
+            var events: [RecordedEvent] = (Int64(0)..<100).map { step in
+                let kind: RecordedEvent.Kind = batch < 150 && random.number(below: 2) == 0 ? .state : .probeFailed
+                return RecordedEvent(kind, of: [names[Int(batch * 100 + step) % 10_000]], "timed out", at: now + step * 2_000)
+            }
+            events.append(RecordedEvent(.probeFailed, of: some(500), "refused", at: now))
+            for step in Int64(1)...4 where batch >= 175 {
+                let size: Int = [0, 1, 300][Int(random.number(below: 3))]
+                events.append(RecordedEvent(size == 0 || step == 1 ? .command : .down, of: some(size), "kept", at: now + step))
+                kept.append(now + step)
+            }
+            write(events, now: now)
+        }
+        #expect(events(of: nil).filter { $0.summary == "kept" }.map(\.at) == kept.reversed())
+        #expect(file.page(EventQuery(), names: []).thinned != nil)
+    }
+
+    @Test func `nothing expires for a day after a jump of the clock, also across a restart`() {
+        write([RecordedEvent(.command, "old", at: day)], now: day)
+        for now in [41 * day, day + 20_000, 41 * day] { write([RecordedEvent(.node, "new", at: now)], now: now) }
+        restart()
+        for hour in Int64(0)..<24 { write([], now: 41 * day + hour * 3_600_000) }
+        #expect(events(of: nil).count == 4 && file.page(EventQuery(), names: nil).begins == day)
+        write([], now: 42 * day)
+        #expect(events(of: nil).count == 2 && file.page(EventQuery(), names: nil).begins == 12 * day)
+        restart()
+        write([], now: 99 * day)
+        #expect(events(of: nil).count == 2)
+    }
+
+    @Test(arguments: [nil, 5, 100] as [Int?]) func `a flipped bit after a crash costs only the last minute, and is a gap`(offset: Int?)
+        throws
+    {
+        write([RecordedEvent(.down, of: ["db"], "down", at: 0)])
+        write([], now: 50_000)
+        write([RecordedEvent(.up, of: ["db"], "up", at: 60_000)], now: 60_000)
+        let paths: [URL] = ["events.sqlite", "events.sqlite-wal"].map { directory.appending(path: $0) }
+        var contents: [Data] = try paths.map { try Data(contentsOf: $0) }
+        if let offset { contents[1][offset] ^= 1 }
+        restart()
+        for (path, content) in zip(paths, contents) { try content.write(to: path) }
+        write([], now: 70_000)
+        #expect(events(of: ["db"]).map(\.kind) == [offset == nil ? .up : .gap, .down])
+    }
+
+    @Test func `the record knows the last entry that it has, unless another program wrote later`() {
+        for told in [LogIndex(7), nil] {
+            file.write(EventRow.rows(of: [RecordedEvent(.node, "stopped", at: 0)]), toldThrough: told, now: 0)
+            restart()
+            write([])
+            #expect(file.toldThrough == told)
+        }
+    }
+
+    @Test(arguments: [1, 30]) func `a timeline follows renames, but not the next holder of a name`(count: Int) {
+        func add(_ kind: RecordedEvent.Kind, _ name: String, from former: String? = nil, at time: Int64) {
+            var events: [RecordedEvent] = (0..<count).map { RecordedEvent(kind, of: ["\(name)\($0)"], "", at: time) }
+            for number in 0..<count { events[number].formerName = former.map { "\($0)\(number)" } }
+            write(events)
+        }
+        add(.down, "a", at: 1)
+        add(.list, "b", from: "a", at: 2)
+        add(.list, "c", from: "b", at: 3)
+        add(.down, "b", at: 4)
+        add(.alert, "a", at: 5)
+        #expect(events(of: ["c0"]).map(\.subjects) == [["a0"], ["c0"], ["b0"], ["a0"]])
+        #expect(events(of: Set((0..<count).map { "c\($0)" })).map(\.count) == [count, count, count, count])
+        #expect(file.page(EventQuery(), names: ["c0"], listed: [Target(name: "a0", address: "a:1", labels: [])]).events.first?.at != 5)
+    }
+
     @Test(arguments: [nil, ["db"], ["db", "other"]] as [Set<String>?])
     func `pages give each event once`(names: Set<String>?) {
         write((0..<700).map { RecordedEvent(.command, of: ["db"], "\($0)", at: $0 / 7) })
@@ -89,6 +172,6 @@ final class RecordFileTests {
         #expect(problems > 5)
         try FileManager.default.removeItem(at: path)
         write([RecordedEvent(.up, of: ["db"], "up", at: 1)])
-        #expect(events(of: ["db"]).count == 1)
+        #expect(events(of: ["db"]).map(\.kind) == [.up, .gap])
     }
 }

@@ -14,7 +14,7 @@ struct TimelineTests {
             page.events = events.reversed()
             return (node, page)
         }
-        return Timeline(pages).document(isOfOneSubject: false) { $0 }.events.map {
+        return Timeline(pages).document(isOfOneSubject: false) { $0 }.events.filter { $0.routine != true }.map {
             "\($0.at.milliseconds / 1_000) \($0.nodes.joined()) \($0.text)"
         }
     }
@@ -30,6 +30,42 @@ struct TimelineTests {
     @Test func `a rack is one line, and a later failure has its own time`() {
         let rack: [RecordedEvent] = (1...7).map { failure("x", of: "r\($0)", at: $0) } + [failure("x", at: 47)]
         #expect(lines(["a": rack, "b": Array(rack.dropFirst())]) == ["1 ab r1, r2, r3, r4, r5 and 2 more: x", "47 ab db: x"])
+    }
+
+    @Test func `each node's start and stop has its own line, and only a handover hides the lack of a leader`() {
+        func own(_ summary: String, at second: Int64) -> RecordedEvent { RecordedEvent(.node, summary, at: second * 1_000) }
+        let shared: [RecordedEvent] = [(1, "handover"), (28, "timeout")].flatMap { (second: Int64, cause: String) in
+            [
+                own(RecordedEvent.noLeader, at: second),
+                RecordedEvent(.leader, of: ["c"], cause, fields: ["cause": cause], at: second * 1_000 + 9),
+            ]
+        }
+        let found: [String] = lines(["a": shared + [own("stopped", at: 30)], "b": shared.suffix(2) + [own("stopped", at: 30)]])
+        #expect(found == ["1 a c is handover", "28 ab no leader is known", "28 ab c is timeout", "30 a stopped", "30 b stopped"])
+    }
+
+    @Test func `an alert is shown again only with news`() {
+        let posts: [(id: String, state: String?)] = [
+            ("1", "active"), ("2", "active"), ("1", "active"), ("1", "inhibited"), ("1", nil), ("1", "resolved"), ("1", "resolved"),
+            ("1", nil),
+        ]
+        let events: [RecordedEvent] = posts.enumerated().map { number, post in
+            RecordedEvent(
+                .alert, post.state == "resolved" ? RecordedEvent.alertResolved : "accepted",
+                fields: ["alert": "QuorumFinding", "alert_id": post.id, "state": post.state], at: Int64(number) * 1_000)
+        }
+        #expect(lines(["a": events]).map { $0.prefix(1) }.joined() == "01357")
+    }
+
+    @Test func `a finding is routine if it ended before any node could alert`() {
+        func finding(brief: String?) -> [RecordedEvent] {
+            [
+                RecordedEvent(.finding, "slow", fields: ["finding": "slow"], at: 0),
+                RecordedEvent(.finding, "resolved: slow", fields: ["finding": "slow", "brief": brief], at: 9_000),
+            ]
+        }
+        #expect(lines(["a": finding(brief: "true"), "b": finding(brief: "true")]).isEmpty)
+        #expect(lines(["a": finding(brief: "true"), "b": finding(brief: nil)]).count == 2)
     }
 
     @Test func `a night of flapping is summarised, counts every change, and ends with the last`() {

@@ -36,7 +36,7 @@ final class AlertChannel: Sendable {
                         guard !Task.isCancelled else { return }
                         board.with { $0.finish(request, outcome, at: $1, wall: SystemClock.wall()) }
                         next.yield()
-                        inbox?.add(events.withLock { $0.events(after: request.action, outcome, at: SystemClock.wall().milliseconds) })
+                        inbox?.add(events.withLock { $0.events(after: request, outcome, at: SystemClock.wall().milliseconds) })
                     }
                 }
             }

@@ -27,7 +27,10 @@ struct AlertmanagerClient {
         var status: Status?
 
         struct Receiver: Codable { let name: String }
-        struct Status: Codable { let state: String? }
+        struct Status: Codable {
+            let state: String?
+            let silencedBy: [String]?
+        }
     }
 
     private static let path: String = "/api/v2/alerts"
@@ -66,6 +69,7 @@ struct AlertmanagerClient {
                     Alert(labels: labels(document.labels), annotations: labels(document.annotations)),
                     startsAt: time(document.startsAt), endsAt: time(document.endsAt))
                 (listed.receivers, listed.isSuppressed) = (document.receivers?.map(\.name) ?? [], document.status?.state == "suppressed")
+                listed.isSilenced = document.status?.silencedBy?.isEmpty == false
                 listed.updatedAt = time(document.updatedAt)
                 return listed
             }

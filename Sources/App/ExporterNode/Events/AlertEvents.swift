@@ -9,23 +9,32 @@ struct AlertEvents {
     private var known: [Int: (isFiring: Bool, postedAt: Int64)] = [:]
     /// Accepted alerts whose event waits for the next read, which names their receivers.
     private var unread: [Int: (alert: Alert, at: Int64)] = [:]
+    /// What was last told of a firing alert. Only one Alertmanager counts, because its peers learn of a silence at different times.
+    private var states: [Int: (state: State, alertmanager: Int)] = [:]
     private var prunedAt: Int64 = 0
+
+    private enum State: String {
+        case active, silenced, inhibited, resolved
+
+        init(_ listed: ListedAlert) { self = listed.isSilenced ? .silenced : listed.isSuppressed ? .inhibited : .active }
+    }
 
     private static let readWaitMilliseconds: Int64 = 15_000
     /// Longer than the time between two renewals, and than a resolve is repeated.
     private static let memoryMilliseconds: Int64 = 900_000
 
-    mutating func events(after action: DeliveryRequest.Action, _ outcome: DeliveryOutcome, at now: Int64) -> [RecordedEvent] {
+    mutating func events(after request: DeliveryRequest, _ outcome: DeliveryOutcome, at now: Int64) -> [RecordedEvent] {
         var events: [RecordedEvent] = []
-        if case .post(let postings) = action, case .accepted = outcome {
+        if case .post(let postings) = request.action, case .accepted = outcome {
             for posting in postings where posting.alert.name != .heartbeat {
                 events += accepted(posting.alert, isFiring: posting.startsAt < posting.endsAt, at: now)
             }
-        } else if case .listed(let alerts) = outcome, !unread.isEmpty {
-            events = alerts.flatMap { told(Self.identity($0.alert), listed: $0) }
+        } else if case .listed(let alerts) = outcome, !known.isEmpty {
+            events = alerts.flatMap { read($0, from: request.alertmanager, at: now) }
         }
         if abs(now - prunedAt) > Self.memoryMilliseconds {
             (known, prunedAt) = (known.filter { now - $0.value.postedAt < Self.memoryMilliseconds }, now)
+            states = states.filter { [known] in known[$0.key] != nil }
         }
         return events + release(acceptedBefore: now - Self.readWaitMilliseconds)
     }
@@ -38,22 +47,46 @@ struct AlertEvents {
     private mutating func accepted(_ alert: Alert, isFiring: Bool, at now: Int64) -> [RecordedEvent] {
         let identity: Int = Self.identity(alert)
         guard known.updateValue((isFiring, now), forKey: identity)?.isFiring != isFiring else { return [] }
-        guard isFiring else { return told(identity, listed: nil) + [Self.event(alert, "resolved at Alertmanager", at: now)] }
+        states[identity] = nil
+        guard isFiring else { return told(identity, listed: nil) + [Self.event(alert, RecordedEvent.alertResolved, .resolved, at: now)] }
         unread[identity] = (alert, now)
         return []
+    }
+
+    private mutating func read(_ listed: ListedAlert, from alertmanager: Int, at now: Int64) -> [RecordedEvent] {
+        let (identity, state): (Int, State) = (Self.identity(listed.alert), State(listed))
+        let former: (state: State, alertmanager: Int) = states[identity] ?? (.active, alertmanager)
+        guard known[identity]?.isFiring == true, former.alertmanager == alertmanager else { return [] }
+        states[identity] = (state, alertmanager)
+        guard unread[identity] == nil, state != former.state else { return told(identity, listed: listed) }
+        return [
+            Self.event(listed.alert, state == .active ? "is no longer \(former.state.rawValue)" : "is \(state.rawValue)", state, at: now)
+        ]
     }
 
     private mutating func told(_ identity: Int, listed: ListedAlert?) -> [RecordedEvent] {
         guard let (alert, time) = unread.removeValue(forKey: identity) else { return [] }
         let receivers: [String] = Set(listed?.receivers ?? []).sorted()
         let route: String = receivers.isEmpty ? "" : ", for the receiver\(receivers.count == 1 ? "" : "s") \(Words.list(receivers))"
-        return [Self.event(alert, "accepted by Alertmanager" + route, at: time)]
+        let state: State? = listed.map { State($0) }
+        let fate: String = state.flatMap { $0 == .active ? nil : ", but \($0.rawValue)" } ?? route
+        return [Self.event(alert, "accepted by Alertmanager" + fate, state, at: time)]
     }
 
-    private static func event(_ alert: Alert, _ words: String, at time: Int64) -> RecordedEvent {
+    private static func event(_ alert: Alert, _ words: String, _ state: State?, at time: Int64) -> RecordedEvent {
         let (name, member): (String, String) = (alert.labels["alertname"], alert.labels["member"])
-        return RecordedEvent(.alert, of: member.isEmpty ? [] : [member], "alert \(name) \(words)", fields: ["alert": name], at: time)
+        let id: String = String(UInt32(truncatingIfNeeded: identity(alert) >> 32), radix: 16)
+        return RecordedEvent(
+            .alert, of: member.isEmpty ? [] : [member], "alert \(name) \(words)",
+            fields: ["alert": name, "alert_id": id, "state": state?.rawValue], at: time)
     }
 
-    private static func identity(_ alert: Alert) -> Int { alert.labels.flatMap { [$0.name, $0.value] }.hashValue }
+    /// FNV-1a, because all nodes must come to the same one.
+    private static func identity(_ alert: Alert) -> Int {
+        var hash: UInt64 = 0xcbf2_9ce4_8422_2325
+        for label in alert.labels {
+            for byte in "\(label.name)=\(label.value)\0".utf8 { hash = (hash ^ UInt64(byte)) &* 0x100_0000_01b3 }
+        }
+        return Int(truncatingIfNeeded: hash)
+    }
 }

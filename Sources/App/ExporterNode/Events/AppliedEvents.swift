@@ -4,52 +4,70 @@ import NodeReplica
 import RaftCore
 import StatusDocuments
 import ViewDocuments
+import WireFormat
 
-/// Follows the node's published state, and tells what has changed in the view and who leads.
+/// Follows the node's published state. It gives its `ViewStory` the view after each entry, and tells who leads.
 struct AppliedEvents {
-    private var view: ClusterHealthView?
-    private var leadership: (term: Term, name: String)?
-    /// When the leader became known, while its event waits for the election's cause. That comes with one of its first rounds.
-    private var untoldSince: Int64?
-    private var latestTerm: Term?
+    private(set) var story: ViewStory
+    /// The term of the last leader that this node has known.
+    private var followedTerm: Term?
+    private var hasLeader: Bool = false
+    /// The last term whose election is told, or is no news.
+    private var toldTerm: Term?
+    /// A term's first round, while its event waits for the election's cause. That comes with one of the first rounds.
+    private var untold: (term: Term, at: Int64)?
 
     /// A leader of an earlier version tells no cause.
     private static let causeWaitMilliseconds: Int64 = 3_000
 
-    mutating func events(upTo snapshot: ReplicaSnapshot, at now: Int64) -> [RecordedEvent] {
-        defer { view = snapshot.view }
-        return leaderEvents(snapshot, at: now) + (view.map { ViewChanges(from: $0, to: snapshot.view, now: now).events } ?? [])
+    init(_ story: ViewStory) { self.story = story }
+
+    mutating func events(of step: EventInbox.Step) -> [RecordedEvent] {
+        let snapshot: ReplicaSnapshot = step.snapshot
+        var events: [RecordedEvent] = snapshot.caughtUp ? contact(snapshot.status, at: step.at) : []
+        // A node that catches up publishes one view for many entries. Keeping the others would make the driver copy all targets for each.
+        for entry in step.entries.dropLast() where story.isNews(snapshot.appliedIndex, isReplay: step.isReplay) {
+            guard var view = story.last?.view, entry.index == story.last?.index.next else { break }
+            // The replica exits at an entry that it cannot read.
+            do { try view.apply(entry) } catch { break }
+            events += take(view, at: LogPosition(index: entry.index, term: entry.term), of: step)
+        }
+        return events + take(snapshot.view, at: LogPosition(index: snapshot.appliedIndex, term: snapshot.appliedTerm), of: step)
     }
 
-    private mutating func leaderEvents(_ snapshot: ReplicaSnapshot, at now: Int64) -> [RecordedEvent] {
-        let status: RaftStatus = snapshot.status
+    private mutating func contact(_ status: RaftStatus, at now: Int64) -> [RecordedEvent] {
         let name: String? = status.leader.flatMap { status.membership?.member($0)?.name }
-        var events: [RecordedEvent] = []
-        if let former = leadership, name == nil || former.term != status.term {
-            events += election(nil)
-            if name == nil { events.append(RecordedEvent(.node, "no leader is known", at: now)) }
-            leadership = nil
-        }
-        if leadership == nil, let name {
-            // A node that has only lost contact for a while has seen no election.
-            let isKnown: Bool = latestTerm == status.term
-            if isKnown { events.append(RecordedEvent(.node, "follows the leader \(name) again", at: now)) }
-            (leadership, untoldSince, latestTerm) = ((status.term, name), isKnown ? nil : now, status.term)
-        }
-        guard let since = untoldSince else { return events }
-        let cause: ElectionCause? = snapshot.view.electionCause(in: status.term)
-        // A node that has just started finds a leader that may have been elected long ago.
-        if view == nil, cause != nil, status.leader != status.id { untoldSince = nil }
-        return cause != nil || now - since >= Self.causeWaitMilliseconds ? events + election(cause) : events
+        let hadLeader: Bool = exchange(&hasLeader, with: name != nil)
+        guard let name else { return hadLeader ? [RecordedEvent(.node, RecordedEvent.noLeader, at: now)] : [] }
+        // A node that has only lost contact for a while has seen no election.
+        let isSame: Bool = exchange(&followedTerm, with: status.term) == status.term
+        return isSame && !hadLeader ? [RecordedEvent(.node, "follows the leader \(name) again", at: now)] : []
     }
 
-    private mutating func election(_ cause: ElectionCause?) -> [RecordedEvent] {
-        guard let leadership, let since = untoldSince.take() else { return [] }
-        let document: ElectionDocument? = cause.map { ElectionDocument($0) }
+    private mutating func take(_ view: ClusterHealthView, at position: LogPosition, of step: EventInbox.Step) -> [RecordedEvent] {
+        var events: [RecordedEvent] = []
+        if position.term != toldTerm {
+            if position.index == story.last?.index.next, story.isNews(position.index, isReplay: step.isReplay) {
+                events = election(in: position.term, view, step.snapshot.status)
+            } else if view.electionCause(in: position.term) != nil {
+                toldTerm = position.term
+            }
+        }
+        return events + story.events(at: position.index, view, isReplay: step.isReplay)
+    }
+
+    private mutating func election(in term: Term, _ view: ClusterHealthView, _ status: RaftStatus) -> [RecordedEvent] {
+        guard view.wallTime != story.last?.view.wallTime, let now = view.wallTime?.milliseconds else { return [] }
+        let since: Int64 = untold.flatMap { $0.term == term ? $0.at : nil } ?? now
+        untold = (term, since)
+        var leader: MemberRow? = view.rows.values.first { $0.sample?.raft?.term == term.rawValue && $0.sample?.raft?.leadingCause != 0 }
+        if status.term == term, now - since >= Self.causeWaitMilliseconds { leader = leader ?? status.leader.flatMap { view.rows[$0] } }
+        guard let leader else { return [] }
+        toldTerm = term
+        let document: ElectionDocument? = view.electionCause(in: term).map { ElectionDocument($0) }
         return [
             RecordedEvent(
-                .leader, of: [leadership.name], "the leader of term \(leadership.term)",
-                detail: document.map { ". \($0.text.dropLast())" } ?? "",
+                .leader, of: [leader.name], "the leader of term \(term)", detail: document.map { ". \($0.text.dropLast())" } ?? "",
                 fields: ["cause": document?.cause], at: since)
         ]
     }

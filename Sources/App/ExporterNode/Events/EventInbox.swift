@@ -7,18 +7,34 @@ import Synchronization
 
 /// Where the event loops leave what is to be recorded. Each call only appends to a bounded list; `EventRecorder` does the work.
 final class EventInbox: Sendable {
-    private let state: Mutex<Content> = Mutex(Content())
+    /// Whether the node's store has a past, so that there should be a record of it.
+    let hasRunBefore: Bool
+    private let state: Mutex<Content>
 
     struct Content {
         var events: [RecordedEvent] = []
         var probes: [(target: String, result: ProbeResult)] = []
-        var snapshots: [(snapshot: ReplicaSnapshot, at: Int64)] = []
+        var steps: [Step] = []
         var dropped: Int = 0
     }
 
+    /// A published state, with the entries that lead to it from the step before.
+    struct Step {
+        let snapshot: ReplicaSnapshot
+        let entries: [LogEntry]
+        /// Whether the node had not caught up since its start.
+        let isReplay: Bool
+        let at: Int64 = SystemClock.wall().milliseconds
+    }
+
     private static let maximumItems: Int = 2 * TargetList.maximumTargets
-    /// Each can hold a copy of all targets' rows. Beyond this, the newest replaces the one before, and their changes are seen together.
-    private static let maximumSnapshots: Int = 8
+    /// Each can hold a copy of all targets' rows. Beyond this, the newest replaces the one before, and takes over its entries.
+    private static let maximumSteps: Int = 8
+
+    init(startingFrom snapshot: ReplicaSnapshot) {
+        hasRunBefore = snapshot.status.lastLogIndex > .zero
+        state = Mutex(Content(steps: [Step(snapshot: snapshot, entries: [], isReplay: true)]))
+    }
 
     func add(_ events: [RecordedEvent]) {
         state.withLock { if $0.events.count < Self.maximumItems { $0.events += events } else { $0.dropped += events.count } }
@@ -29,12 +45,14 @@ final class EventInbox: Sendable {
         state.withLock { if $0.probes.count < Self.maximumItems { $0.probes.append((target, result)) } else { $0.dropped += 1 } }
     }
 
-    /// What is applied again after a start is no news.
     func add(_ new: ReplicaSnapshot, after old: ReplicaSnapshot) {
-        guard new.caughtUp, !old.caughtUp || new.appliedIndex != old.appliedIndex || new.status.leader != old.status.leader else { return }
+        guard new.caughtUp != old.caughtUp || new.appliedIndex != old.appliedIndex || new.status.leader != old.status.leader else { return }
         state.withLock { content in
-            if content.snapshots.count == Self.maximumSnapshots { content.snapshots.removeLast() }
-            content.snapshots.append((new, SystemClock.wall().milliseconds))
+            let replacesLast: Bool = content.steps.count >= Self.maximumSteps && content.steps.last?.isReplay == !old.caughtUp
+            var entries: [LogEntry] = replacesLast ? content.steps.removeLast().entries : []
+            // Missing entries leave a gap in the record, as a snapshot does.
+            if entries.count < Self.maximumItems { entries += new.appliedEntries }
+            content.steps.append(Step(snapshot: new, entries: entries, isReplay: !old.caughtUp))
         }
     }
 

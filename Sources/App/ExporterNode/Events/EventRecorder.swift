@@ -12,7 +12,8 @@ actor EventRecorder: Service {
     private let disk: RecordDisk
     private let problemChanged: @Sendable (String?) -> Void
     private var problem: String?
-    private var applied: AppliedEvents = AppliedEvents()
+    /// Nil until the record has said which entries it has. The inbox waits meanwhile.
+    private var applied: AppliedEvents?
     private var damper: FlapDamper = FlapDamper()
     private var log: EventLog
 
@@ -23,11 +24,15 @@ actor EventRecorder: Service {
     init(_ configuration: NodeConfiguration, inbox: EventInbox, logger: Logger, problemChanged: @escaping @Sendable (String?) -> Void) {
         self.inbox = inbox
         self.problemChanged = problemChanged
-        disk = RecordDisk(configuration.events, directory: configuration.storagePath, member: configuration.cluster.member)
+        disk = RecordDisk(
+            configuration.events, directory: configuration.storagePath, member: configuration.cluster.member,
+            hasRunBefore: inbox.hasRunBefore)
         log = EventLog(logger)
     }
 
     func run() async throws {
+        let told: LogIndex?? = await disk.flush { $0.toldThrough }
+        applied = AppliedEvents(ViewStory(node: disk.member, toldThrough: told ?? nil))
         await cancelWhenGracefulShutdown { await self.follow() }
         collect()
         record(exchange(&damper, with: FlapDamper()).pending + [RecordedEvent(.node, "stopped", at: SystemClock.wall().milliseconds)])
@@ -36,14 +41,12 @@ actor EventRecorder: Service {
     }
 
     /// This node's part of a timeline, with the error responses.
-    func page(_ query: EventQuery, names: Set<String>?) async -> EventPage {
+    func page(_ query: EventQuery, in roster: Roster) async -> EventPage {
         collect()
         let held: [RecordedEvent] = damper.pending
-        guard var page = await disk.flush(then: { $0.page(query, names: names) }) else {
-            return EventPage(absence: disk.problem == nil ? .busy : .noRecord)
-        }
-        page.add(unwritten: held, query, names: names)
-        return page
+        let names: Set<String>? = query.names(in: roster)
+        return await disk.flush { $0.page(query, names: names, listed: roster.targets, unwritten: held) }
+            ?? EventPage(absence: disk.problem == nil ? .busy : .noRecord)
     }
 
     private func follow() async {
@@ -63,16 +66,17 @@ actor EventRecorder: Service {
     }
 
     private func collect() {
+        guard applied != nil else { return }
         let (content, now): (EventInbox.Content, Int64) = (inbox.take(), SystemClock.steadyMilliseconds)
         var events: [RecordedEvent] = content.probes.map { RecordedEvent($0.result, of: $0.target) } + content.events
-        for (snapshot, time) in content.snapshots { events += applied.events(upTo: snapshot, at: time) }
+        for step in content.steps { events += applied?.events(of: step) ?? [] }
         record(events.filter { damper.admits($0, at: now) }, lost: content.dropped)
     }
 
     private func record(_ events: [RecordedEvent], lost: Int = 0) {
         let (rows, now): ([EventRow], Int64) = (EventRow.rows(of: events), SystemClock.steadyMilliseconds)
         for row in rows { log.write(row.event, at: now) }
-        disk.enqueue(rows, lost: lost)
+        disk.enqueue(rows, lost: lost, toldThrough: applied?.story.toldThrough)
     }
 }
 

@@ -8,7 +8,7 @@ import Synchronization
 
 /// Uses the record's file on a thread of its own, so that a hung disk holds up nobody for long.
 final class RecordDisk: Sendable {
-    private let member: String
+    let member: String
     private let lane: BlockingLane = BlockingLane(name: "events", timeout: .milliseconds(1_500))
     /// Only the lane takes this lock.
     private let file: Mutex<RecordFile>
@@ -20,6 +20,7 @@ final class RecordDisk: Sendable {
         /// Events that the record will never have. It says so once it can be written again.
         var lost: Int = 0
         var problem: String?
+        var toldThrough: LogIndex?
     }
 
     private static let maximumQueuedBytes: Int = 8 << 20
@@ -27,20 +28,20 @@ final class RecordDisk: Sendable {
     /// A caller waits for its turn so many times for 20 ms.
     private static let maximumAttempts: Int = 40
 
-    init(_ settings: NodeConfiguration.Events, directory: String, member: String) {
+    init(_ settings: NodeConfiguration.Events, directory: String, member: String, hasRunBefore: Bool) {
         self.member = member
         file = Mutex(
             RecordFile(
                 directory: directory, retentionMilliseconds: settings.retention.wholeNanoseconds / 1_000_000,
-                maximumBytes: Int64(settings.maximumMebibytes) << 20))
+                maximumBytes: Int64(settings.maximumMebibytes) << 20, node: member, isExpected: hasRunBefore))
     }
 
     var problem: String? { state.withLock(\.problem) }
     var hasQueuedRows: Bool { state.withLock { !$0.rows.isEmpty } }
 
-    func enqueue(_ rows: [EventRow], lost: Int) {
+    func enqueue(_ rows: [EventRow], lost: Int, toldThrough: LogIndex?) {
         state.withLock { state in
-            state.lost += lost
+            (state.lost, state.toldThrough) = (state.lost + lost, toldThrough)
             guard state.bytes < Self.maximumQueuedBytes else { return state.lost += Self.events(in: rows) }
             state.rows += rows
             state.bytes += rows.reduce(0) { $0 + $1.bytes }
@@ -66,13 +67,13 @@ final class RecordDisk: Sendable {
     }
 
     private func work<Value: Sendable>(_ body: @Sendable (inout RecordFile) -> Value) -> Value {
-        let taken: State = state.withLock { exchange(&$0, with: State(problem: $0.problem)) }
+        let taken: State = state.withLock { exchange(&$0, with: State(problem: $0.problem, toldThrough: $0.toldThrough)) }
         let now: Int64 = SystemClock.wall().milliseconds
         let gap: [RecordedEvent] =
             taken.lost == 0
             ? [] : [RecordedEvent(.gap, "node \(member) could not record \(Words.number(taken.lost)) of its earlier events", at: now)]
         let (isWritten, value, problem): (Bool, Value, String?) = file.withLock { file in
-            (file.write(taken.rows + EventRow.rows(of: gap), now: now), body(&file), file.problem)
+            (file.write(taken.rows + EventRow.rows(of: gap), toldThrough: taken.toldThrough, now: now), body(&file), file.problem)
         }
         state.withLock { state in
             state.problem = problem

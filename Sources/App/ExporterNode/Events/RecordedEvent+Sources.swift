@@ -47,30 +47,12 @@ extension RecordedEvent {
         }
     }
 
-    /// Nil for a suspicion, because most are over in a moment, and for a member's first report.
-    init?(_ transition: ClusterHealthView.Transition) {
-        let isRoutine: Bool = transition.to == .up && (transition.from == .suspect || transition.from == .unknown)
-        guard transition.to != .suspect, !isRoutine else { return nil }
-        let reason: String? = transition.reason?.label
-        let (kind, summary): (Kind, String) =
-            switch transition.to {
-            case .up: (.up, transition.from == .maintenance ? "up, and out of maintenance" : "up")
-            case .down: (.down, "down" + (reason.map { ": \(Words.failure($0))" } ?? ""))
-            case .maintenance: (.maintenance, "in maintenance")
-            case .degraded, .suspect, .unknown: (.state, transition.to.label)
-            }
-        self.init(kind, of: [transition.name], summary, fields: ["reason": reason], at: transition.wallTime.milliseconds)
-    }
-
-    init(_ gap: Unwatched) {
-        let span: String = Words.span(seconds: Double(gap.milliseconds) / 1_000)
-        self.init(.gap, "monitoring resumed, after \(span) without a quorum", at: gap.to.milliseconds)
-    }
-
     /// Without the finding's lines, which can quote secrets.
-    init(_ finding: Finding, hasEnded: Bool) {
+    ///
+    /// - Parameter isBrief: whether it has ended before it could alert.
+    init(_ finding: Finding, hasEnded: Bool, isBrief: Bool = false) {
         self.init(
-            .finding, of: finding.member.isEmpty ? [] : [finding.member], (hasEnded ? "resolved: " : "") + finding.phrase,
-            fields: ["finding": finding.key], at: SystemClock.wall().milliseconds)
+            .finding, of: finding.member.isEmpty ? [] : [finding.member], (hasEnded ? Self.resolvedPrefix : "") + finding.phrase,
+            fields: ["finding": finding.key, "brief": isBrief ? "true" : nil], at: SystemClock.wall().milliseconds)
     }
 }

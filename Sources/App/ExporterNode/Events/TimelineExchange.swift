@@ -82,7 +82,7 @@ actor TimelineExchange: Service {
 
     private func ownPage(_ query: EventQuery) async -> EventPage {
         let roster: Roster = query.labels.isEmpty ? driver.snapshot.view.roster : await latestView().roster
-        return await recorder?.page(query, names: query.names(in: roster)) ?? EventPage(absence: .noRecord)
+        return await recorder?.page(query, in: roster) ?? EventPage(absence: .noRecord)
     }
 
     private func page(_ query: EventQuery, of peer: NodeID, _ snapshot: ReplicaSnapshot) async -> EventPage {

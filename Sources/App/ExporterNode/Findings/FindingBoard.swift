@@ -49,10 +49,13 @@ final class FindingBoard: Sendable {
     func follow(_ snapshot: ReplicaSnapshot, atMilliseconds now: UInt64) {
         // What is applied again after a start is no news.
         let view: ClusterHealthView = snapshot.caughtUp ? snapshot.view : ClusterHealthView()
-        let changes: FindingTracker.Changes = state.withLock { state in
-            state.tracker.update(view, own: (snapshot.status.id, state.own), atMilliseconds: now)
+        let (due, changes): ([Finding], FindingTracker.Changes) = state.withLock { state in
+            (state.tracker.due, state.tracker.update(view, own: (snapshot.status.id, state.own), atMilliseconds: now))
         }
-        events?.add(changes.began.map { RecordedEvent($0, hasEnded: false) } + changes.ended.map { RecordedEvent($0, hasEnded: true) })
+        let ends: [RecordedEvent] = changes.ended.map {
+            RecordedEvent($0, hasEnded: true, isBrief: $0.row.alert != nil && !due.contains($0))
+        }
+        events?.add(changes.began.map { RecordedEvent($0, hasEnded: false) } + ends)
         for finding in changes.began { logger.log(level: finding.row.level.logged, finding.phrase, metadata: ["finding": finding.key]) }
         for finding in changes.ended { logger.info("resolved: \(finding.phrase)", metadata: ["finding": finding.key]) }
     }

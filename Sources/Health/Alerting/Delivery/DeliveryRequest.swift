@@ -43,6 +43,7 @@ public struct ListedAlert: Equatable, Sendable {
     public var receivers: [String] = []
     /// Silenced or inhibited.
     public var isSuppressed: Bool = false
+    public var isSilenced: Bool = false
 
     public init(_ alert: Alert, startsAt: WallTime?, endsAt: WallTime? = nil) {
         (self.alert, self.startsAt, self.endsAt) = (alert, startsAt, endsAt)

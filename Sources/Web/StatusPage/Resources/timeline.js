@@ -21,6 +21,10 @@ class Timeline {
     // Each request makes every node read its record.
     this.feed = new Feed(5000, () => this.received());
     $(`more-${id}`).addEventListener("click", () => this.extend());
+    $(`routine-${id}`).addEventListener("click", () => {
+      this.showsRoutine = !this.showsRoutine;
+      this.draw();
+    });
   }
 
   request(query, version) {
@@ -41,7 +45,7 @@ class Timeline {
   async extend() {
     const until = this.older;
     this.shown += 4 * this.step;
-    if (until && this.events.length < this.shown) {
+    if (until && this.events.filter(event => !event.routine).length < this.shown) {
       try {
         const { events, older, missing } = await ask(`api/v1/timeline?${new URLSearchParams({ ...this.query, until })}`);
         if (this.older !== until) return;
@@ -57,16 +61,24 @@ class Timeline {
   draw() {
     const { response, hasFailed } = this.feed;
     const now = clusterNow();
-    const lines = this.events.map(({ at, kind, text, nodes, observation }) =>
-      ({ at: Date.parse(at), state: kind, text, nodes: observation && nodes }));
+    const lines = this.events.map(({ at, kind, text, nodes, observation, routine }) =>
+      ({ at: Date.parse(at), state: kind, text, routine, nodes: observation && nodes }));
     const start = lines[0]?.at ?? Infinity;
     const all = [...lines.reverse(), ...this.older ? [] : this.earlier().filter(line => line.at < start)];
-    const items = all.slice(0, this.shown).map(line => eventItem(line, now));
+    // Routine does not count towards the length, so that showing it pushes nothing out.
+    const beyond = all.filter(line => !line.routine)[this.shown];
+    const within = beyond ? all.slice(0, all.indexOf(beyond)) : all;
+    const routine = within.filter(line => line.routine).length;
+    say($(`routine-${this.id}`), routine ? `${this.showsRoutine ? "Hide" : "Show"} ${routine} routine event${routine > 1 ? "s" : ""}` : "");
+    const items = within.filter(line => this.showsRoutine || !line.routine).map(line => eventItem(line, now));
     patch($(this.id), this.isOldestFirst ? items.reverse() : items);
     $(this.id).hidden = items.length === 0;
-    $(`more-${this.id}`).hidden = !this.older && all.length <= this.shown;
+    $(`more-${this.id}`).hidden = !this.older && !beyond;
     const notes = hasFailed ? ["The nodes' records could not be loaded."] : response?.missing.map(node => node.text) ?? [];
-    if (response && items.length === 0) notes.push("No events are recorded.");
+    if (response && all.length === 0) notes.push("No events are recorded.");
+    const [begins, thinned] = [response?.begins, response?.thinned].map(Date.parse);
+    if (begins && (this.query.since || all.length === 0)) notes.push(`The record begins at ${zonedMoment(begins, now)}.`);
+    if (thinned >= (beyond?.at ?? 0)) notes.push(`A full record has deleted some events up to ${zonedMoment(thinned, now)}.`);
     say($(`${this.id}-note`), [...new Set([...notes, ...this.olderNotes])].join(" "));
   }
 }

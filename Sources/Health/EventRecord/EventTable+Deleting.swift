@@ -1,0 +1,77 @@
+import SQLite
+
+extension EventTable {
+    /// A row that is to be deleted.
+    struct Doomed {
+        let id: Int64
+        let at: Int64
+        let bytes: Int64
+    }
+
+    /// Small transactions keep the write-ahead log small.
+    private static let rowsPerDeletion: Int = 32
+    private static let bytesPerDeletion: Int64 = 128 << 10
+
+    func expire(before time: Int64) throws {
+        let sql: String = "SELECT rowid, at, bytes FROM events WHERE at < ? ORDER BY at LIMIT \(Self.rowsPerDeletion)"
+        while case var rows = try database.rows(sql, [.integer(time)]).map(Self.doomed(_:))[...], !rows.isEmpty {
+            // An index that lists a missing row would keep this loop going.
+            guard try deleteSome(&rows, raising: .expired, to: time) else { throw Damage() }
+        }
+    }
+
+    /// Deletes no more than the limit demands, and keeps the rest of an `Eviction` for the next call.
+    func shrink(toBytes limit: Int64, now: Int64) throws {
+        while case let size = try fileBytes(), size > limit {
+            let isFresh: Bool = evicted.isEmpty
+            if isFresh { evicted = try evict(excess: 1 - Double(limit) / Double(size), now: now)[...] }
+            if evicted.isEmpty { return }
+            // The rows of an earlier eviction may have expired.
+            guard try deleteSome(&evicted, raising: .thinned, to: nil) || !isFresh else { throw Damage() }
+        }
+    }
+
+    private func evict(excess: Double, now: Int64) throws -> [Doomed] {
+        // Quotes in a text are escaped, so these match only a whole value.
+        let sql: String = """
+            SELECT rowid, at, bytes, owner, instr(event, '"probe_failed"') OR instr(event, '"probe_succeeded"') OR instr(event, '"flapping"')
+            FROM events ORDER BY rowid
+            """
+        func forEachRow(_ body: (Doomed, Eviction.Row) -> Void) throws {
+            try database.forEachRow(sql) { values in
+                let row: Doomed = try Self.doomed(values)
+                let (isProbe, isRecent): (Bool, Bool) = (values[4].integer == 1, row.at > now - Eviction.recentMilliseconds)
+                body(row, Eviction.Row(owner: values[3].text ?? "", bytes: row.bytes, isProbe: isProbe, isRecent: isRecent))
+            }
+        }
+        var (eviction, rows): (Eviction, [Doomed]) = (Eviction(), [])
+        try forEachRow { eviction.count($1) }
+        eviction.decide(excess: excess)
+        try forEachRow { if eviction.takes($1) { rows.append($0) } }
+        return rows
+    }
+
+    /// Deletes the first few rows, and raises a mark to a time, or else to theirs.
+    ///
+    /// - Returns: whether any of them was there.
+    private func deleteSome(_ rows: inout ArraySlice<Doomed>, raising mark: Mark, to time: Int64?) throws -> Bool {
+        try write {
+            var (freed, latest): (Int64, Int64) = (0, try value(of: mark) ?? 0)
+            for _ in 0..<Self.rowsPerDeletion where freed < Self.bytesPerDeletion {
+                guard let row = rows.popFirst() else { break }
+                try database.run("DELETE FROM events WHERE rowid = ? AND at = ?", [.integer(row.id), .integer(row.at)])
+                if try database.value("SELECT changes()") == .integer(1) { freed += row.bytes }
+                latest = max(latest, time ?? row.at)
+            }
+            if freed > 0 { try set(mark, to: latest) }
+            return freed > 0
+        }
+    }
+
+    private func fileBytes() throws -> Int64 { try (database.value("PRAGMA page_count")?.integer ?? 0) * pageBytes }
+
+    private static func doomed(_ values: [SQLiteValue]) throws -> Doomed {
+        guard let id = values[0].integer, let at = values[1].integer else { throw Damage() }
+        return Doomed(id: id, at: at, bytes: min(max(1, values[2].integer ?? 1), 1 << 36))
+    }
+}

@@ -1,0 +1,79 @@
+/// Chooses the rows that a full record loses next. It sees all rows twice, oldest first, so that it need not hold them.
+///
+///     for row in rows { eviction.count(row) }
+///     eviction.decide(excess: 0.01)
+///     let doomed = rows.filter { eviction.takes($0) }
+///
+/// The least valuable tier that has more than its reserve gives way. Within it, the owners with the most rows lose their oldest ones.
+/// Rows count and not bytes, because a mass outage is only one event for each of its targets.
+struct Eviction {
+    private var shares: [Tier: [String: Share]] = [:]
+    private var chosen: Tier = .loneProbes
+    /// So many rows may each owner keep.
+    private var level: Int64 = 0
+    private var bytesToFree: Int64 = 0
+
+    /// Ascending by value.
+    enum Tier: CaseIterable {
+        case loneProbes, crowdProbes, oldDecisions, recentDecisions
+
+        /// Eighths of the record that no higher tier can take. Without them, noisy targets' verdicts would push out a quiet one's past.
+        fileprivate var reserve: Int64 {
+            switch self {
+            case .loneProbes, .oldDecisions: 2
+            case .crowdProbes: 1
+            case .recentDecisions: 0
+            }
+        }
+    }
+
+    struct Row {
+        let owner: String
+        let bytes: Int64
+        let tier: Tier
+
+        init(owner: String, bytes: Int64, isProbe: Bool, isRecent: Bool) {
+            (self.owner, self.bytes) = (owner, bytes)
+            let probes: Tier = owner.hasPrefix(EventRow.sharedPrefix) ? .crowdProbes : .loneProbes
+            tier = isProbe ? probes : isRecent ? .recentDecisions : .oldDecisions
+        }
+    }
+
+    private struct Share {
+        var rows: Int64 = 0
+        var bytes: Int64 = 0
+
+        mutating func add(_ row: Row) { (rows, bytes) = (rows + 1, bytes + row.bytes) }
+    }
+
+    /// Friday night is still recent on Monday.
+    static let recentMilliseconds: Int64 = 3 * 86_400_000
+
+    mutating func count(_ row: Row) { shares[row.tier, default: [:]][row.owner, default: Share()].add(row) }
+
+    /// - Parameter excess: the part of the record that is above its limit, from 0 to 1.
+    mutating func decide(excess: Double) {
+        let sizes: [Tier: Int64] = shares.mapValues { $0.values.reduce(0) { $0 + $1.bytes } }
+        let total: Int64 = sizes.values.reduce(0, +)
+        // At least a twentieth at a time, so that the rows are rarely read.
+        let goal: Int64 = Int64(Double(total) * max(0.05, excess / 2)) + 1
+        func surplus(_ tier: Tier) -> Int64 { sizes[tier, default: 0] - (total - goal) / 8 * tier.reserve }
+        chosen = Tier.allCases.first { surplus($0) > goal / 2 } ?? Tier.allCases.max { surplus($0) < surplus($1) } ?? chosen
+        bytesToFree = min(goal, surplus(chosen))
+        let owners: [Share] = Array(shares[chosen, default: [:]].values)
+        var tooHigh: Int64 = owners.map(\.rows).max() ?? 0
+        while tooHigh - level > 1 {
+            let middle: Int64 = (level + tooHigh) / 2
+            var freed: Int64 = 0
+            for share in owners where share.rows > middle { freed += share.bytes / share.rows * (share.rows - middle) }
+            if freed >= bytesToFree { level = middle } else { tooHigh = middle }
+        }
+    }
+
+    mutating func takes(_ row: Row) -> Bool {
+        guard bytesToFree > 0, row.tier == chosen, shares[chosen]?[row.owner]?.rows ?? 0 > level else { return false }
+        shares[chosen]?[row.owner]?.rows -= 1
+        bytesToFree -= row.bytes
+        return true
+    }
+}

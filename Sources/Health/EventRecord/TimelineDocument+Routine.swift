@@ -1,0 +1,74 @@
+public import StatusDocuments
+
+extension TimelineDocument {
+    /// A leader that hands over has a successor within this time.
+    private static let handoverMilliseconds: Int64 = 3_000
+
+    /// Marks the events that tell a reader nothing new. It goes by the other events, so call it again after joining pages.
+    public mutating func markRoutine() {
+        for position in repeatedPosts + briefFindings + handoverMoments { events[position].routine = true }
+    }
+
+    /// Each new leader posts the alerts and the recent resolves again.
+    private var repeatedPosts: [Int] {
+        // The posts that are shown, by alert name and subject; and their targets, by alert name and whether they are resolves.
+        var (told, totals): ([[String]: [Event]], [String: Int]) = ([:], [:])
+        var repeated: [Int] = []
+        for (position, event) in events.enumerated() where event.has(.alert) {
+            let alert: String = event["alert"] ?? ""
+            let (keys, sum): ([[String]], String) = (
+                event.names.isEmpty ? [[alert]] : event.names.map { [alert, $0] }, "\(alert) \(event.isResolve)"
+            )
+            let isKnown: Bool = keys.allSatisfy { key in
+                guard let former = told[key]?.last(where: { $0.agrees(with: event, in: "alert_id") }) else { return false }
+                return former.isResolve == event.isResolve && (event["state"] == nil || event["state"] == former["state"] ?? "active")
+            }
+            // A crowd names only its first targets, so a larger one has news.
+            if isKnown, event.count <= totals[sum, default: 0] {
+                repeated.append(position)
+            } else {
+                for key in keys { told[key, default: []].append(event) }
+                totals[sum, default: 0] += event.count
+            }
+        }
+        return repeated
+    }
+
+    private var briefFindings: [Int] {
+        var (starts, brief): ([String: [Int]], [Int]) = ([:], [])
+        for (position, event) in events.enumerated() where event.has(.finding) {
+            guard let key = event["finding"] else { continue }
+            guard event.text.hasPrefix(RecordedEvent.resolvedPrefix) else {
+                starts[key, default: []].append(position)
+                continue
+            }
+            // After a restart, a node sees only the end of a long finding, which then has a second start.
+            if let start = starts.removeValue(forKey: key), start.count == 1, event["brief"] != nil { brief += start + [position] }
+        }
+        return brief
+    }
+
+    private var handoverMoments: [Int] {
+        let elections: [Event] = events.filter { $0.has(.leader) }
+        return events.indices.filter { position in
+            guard events[position].has(.node), events[position].text == RecordedEvent.noLeader else { return false }
+            let time: Int64 = events[position].at.milliseconds
+            // The election is dated by the new leader's clock, which may be a little behind.
+            guard let next = elections.first(where: { $0.at.milliseconds >= time - 250 }) else { return false }
+            return next["cause"] == "handover" && next.at.milliseconds - time <= Self.handoverMilliseconds
+        }
+    }
+}
+
+extension TimelineDocument.Event {
+    fileprivate subscript(field: String) -> String? { fields.labels.first { $0.name == field }?.value }
+
+    /// By its text, because version 0.5.0 records no `state`.
+    fileprivate var isResolve: Bool { text.hasSuffix(RecordedEvent.alertResolved) }
+
+    fileprivate func has(_ kind: RecordedEvent.Kind) -> Bool { self.kind == kind.rawValue }
+
+    fileprivate func agrees(with other: Self, in field: String) -> Bool {
+        self[field] == nil || other[field] == nil || self[field] == other[field]
+    }
+}
