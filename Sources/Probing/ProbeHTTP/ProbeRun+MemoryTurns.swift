@@ -14,6 +14,7 @@ extension ProbeRun {
 
     /// Records the size of a body that a check has needed.
     public func noteBody(bytes: Int, wasKept: Bool) {
+        hasMeasuredBody = true
         withLessons { lessons in
             let takesTurns: Bool = (lessons.largeBody != nil || !wasKept) && MemoryBudget.shared.isWorthWaiting(forSize: bytes)
             lessons.largeBody = takesTurns ? (bytes, wasKept ? .now : lessons.largeBody?.since ?? .now) : nil

@@ -70,15 +70,18 @@ final class BuiltInHTTPProbe: CheckedKind {
         }
 
         private static func learn(from transfer: HTTPTransfer) {
-            let (run, hasAsked): (ProbeRun, Bool) = (transfer.run, transfer.asksForCompression)
+            let run: ProbeRun = transfer.run
+            guard run.allowsCompression else { return }
+            var choice: CompressionChoice = run.compression
             switch run.outcome {
-            case .success: run.withLessons { $0.compression.succeeded(hasAsked: hasAsked) }
-            case .failure(let problem) where hasAsked && run.traffic.httpRequests > 0:
+            case .success: choice.succeeded()
+            case .failure(let problem) where run.traffic.httpRequests > 0:
                 let isCompressed: Bool = transfer.head.flatMap { ContentCoding(of: $0) } != nil
                 let isUnread: Bool = problem == .silent || problem.reason == "compression"
-                run.withLessons { $0.compression.failed(isLikelyCause: isCompressed && isUnread) }
-            case .failure, .noResult, nil: break
+                choice.failed(isLikelyCause: isCompressed && isUnread)
+            case .failure, .noResult, nil: return
             }
+            run.withLessons { $0.compression = choice }
         }
 
         /// Whether a stream, or a download that would not be read to its end anyway, is still arriving at the timeout.
@@ -105,7 +108,7 @@ final class BuiltInHTTPProbe: CheckedKind {
 
     func start(_ run: ProbeRun) {
         guard var request = run.prepared({ Self.request(for: run) }) else { return run.giveUp("the address is no valid http or https URL") }
-        if run.allowsCompression, run.withLessons({ $0.compression.isAllowed }) {
+        if run.allowsCompression, run.compression.isAllowed {
             request.headers.fields.append(("Accept-Encoding", "gzip"))
         }
         run.awaitMemoryTurn { [request] in self.send(request, reserved: $0, in: run) }

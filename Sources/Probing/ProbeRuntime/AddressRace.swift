@@ -37,7 +37,7 @@ final class AddressRace {
     private func startOthers() {
         while completion != nil, let address = waiting.popLast() {
             let run = first.worker.makeRun(first.request, completion: ended)
-            run.lookup.address = address
+            (run.lookup.address, run.compression) = (address, first.compression)
             runs.append(run)
             run.start()
         }

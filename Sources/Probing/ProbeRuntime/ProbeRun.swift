@@ -31,6 +31,10 @@ public final class ProbeRun {
     /// Nil for a proxy.
     var dialled: NetworkAddress?
     public var traffic: ProbeTraffic = ProbeTraffic()
+    /// The target's choice when the probe began. All runs of an `AddressRace` have the same, so that they count as one probe.
+    public internal(set) lazy var compression: CompressionChoice = withLessons { $0.compression }
+    /// Whether it has got as far as the size of a body that a check needs.
+    public var hasMeasuredBody: Bool = false
     /// Set from `onFinish` on.
     public private(set) var outcome: ProbeResult.Outcome?
     public private(set) var isFinished = false
@@ -200,6 +204,8 @@ public final class ProbeRun {
         (sockets, continuations, onTimeout, retry) = ([], [], nil, nil)
         worker.remove(self)
         if case .failure = outcome { for name in lookup.names { worker.environment.resolver.doubt(name) } }
+        // A dead target would otherwise be first in the queue for memory each time, and hold its share until the timeout.
+        if case .failure = outcome, !hasMeasuredBody { withLessons { $0.largeBody = nil } }
         var result = ProbeResult(
             outcome: outcome, detail: detail.isEmpty ? "" : masking(detail), duration: .nanoseconds(phaseBegan - began),
             phases: phases)

@@ -40,6 +40,8 @@ def handle(client, _, site):
             client.sendall(response(bytes(12 << 20) + b"!")[:-1])
             time.sleep(1.6)
             reply = b"!"
+        elif path == "slow-link":
+            reply = BROKEN["error"] if len(site.asked[path]) == 2 else ASKED["page"] if asks else response(PAGE)[:1000]
         else:
             reply = (UNASKED | OTHERS | (ASKED if asks else {})).get(path) if asks or path not in ASKED else response(PAGE)
         site.bytes.update(sent=len(request), received=len(reply))
@@ -116,6 +118,15 @@ def test_compression_takes_no_target_down(watch, site):
     eventually(is_probed_again, pause=0.1)
     assert all(site.asked[path][0] for path in BROKEN)
     assert not [name for name, target in node.targets().items() for one in target["transitions"] if one["to"] == "down" and one["count"]]
+
+
+def test_a_page_that_arrives_only_with_gzip_returns_after_an_error(watch, site):
+    node = watch(["slow-link"], "--watch.interval=500ms", __watch_timeout__="1s")
+
+    def has_returned_to_gzip():
+        assert False in site.asked["slow-link"] and site.asked["slow-link"][-2:] == [True, True]
+    eventually(has_returned_to_gzip, 60, pause=0.1)
+    node.wait_for({"slow-link": "up"})
 
 
 def test_the_bytes_are_counted_and_the_uncompressed_length_stays_true(watch, site):

@@ -33,13 +33,34 @@ struct ProbeReuseTests {
         func plainProbes(isLikelyCause: Bool) -> Int? {
             choice.failed(isLikelyCause: isLikelyCause)
             return (1...30_000).first { _ in
-                choice.succeeded(hasAsked: false)
+                choice.succeeded()
                 return choice.isAllowed
             }
         }
         var pauses: [Int?] = (0..<4).map { _ in plainProbes(isLikelyCause: false) }
-        choice.succeeded(hasAsked: true)
+        choice.succeeded()
         pauses.append(plainProbes(isLikelyCause: true))
         #expect(pauses == [20, 1_000, 20_000, 20_000, 1_000])
+    }
+
+    @Test(arguments: [false, true]) func `after any past, the only way that works is found and kept`(needsCompression: Bool) {
+        for past in 0..<1_024 {
+            var choice: CompressionChoice = CompressionChoice()
+            func probe(succeeds: Bool) -> Bool {
+                if succeeds { choice.succeeded() } else { choice.failed(isLikelyCause: false) }
+                return succeeds
+            }
+            for bit in 0..<10 { _ = probe(succeeds: (past >> bit) & 1 == 1) }
+            let results: [Bool] = (0..<10).map { _ in probe(succeeds: choice.isAllowed == needsCompression) }
+            #expect(!results.dropFirst(2).contains(false), "past \(past)")
+        }
+    }
+
+    @Test func `a broken compressor does not confirm a lone failure`() {
+        var choice: CompressionChoice = CompressionChoice()
+        choice.failed(isLikelyCause: true)
+        choice.succeeded()
+        choice.failed(isLikelyCause: false)
+        #expect(!choice.isAllowed)
     }
 }
