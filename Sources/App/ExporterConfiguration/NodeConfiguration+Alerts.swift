@@ -3,6 +3,10 @@ public import ClusterHealth
 import DocumentFiles
 
 extension NodeConfiguration {
+    public var holds: PageHolds {
+        PageHolds(usual: alerts.hold, stopped: alerts.stoppedHold, interval: max(watch.interval, watch.urlInterval ?? .zero))
+    }
+
     /// The Alertmanagers to which the cluster posts, and what it posts.
     public struct Alerts: Equatable, Sendable {
         /// URLs without credentials or a final slash, all different. Empty when this node sends nothing.
@@ -10,6 +14,7 @@ extension NodeConfiguration {
         /// The path of a file in Prometheus's HTTP client format.
         public let clientFile: String?
         public let hold: Duration
+        let stoppedHold: Duration
         /// No name twice.
         public let labels: [Target.Label]
         public let sendsWarnings: Bool
@@ -43,15 +48,19 @@ extension NodeConfiguration {
             }
             let warnings: Located<Bool>? = reader.value(of: OptionTable.alertWarnings)
             if let warnings, warnings.value, !isOn { reader.note(warnings.place, "true", "has no effect", allowed: needed) }
-            guard let hold = reader.value(of: OptionTable.alertFor), let warnings else { return nil }
-            return Alerts(alertmanagers: alertmanagers, clientFile: file, hold: hold.value, labels: labels, sendsWarnings: warnings.value)
+            let stopped: Located<Duration>? = reader.value(of: OptionTable.alertStoppedFor)
+            guard let hold = reader.value(of: OptionTable.alertFor), let stopped, let warnings else { return nil }
+            return Alerts(
+                alertmanagers: alertmanagers, clientFile: file, hold: hold.value, stoppedHold: stopped.value, labels: labels,
+                sendsWarnings: warnings.value)
         }
     }
 }
 
 extension OptionTable {
     static let alerts: [OptionDescription] = [
-        alertmanager.description, alertmanagerConfigFile.description, alertFor.description, alertLabel.description,
+        alertmanager.description, alertmanagerConfigFile.description, alertFor.description, alertStoppedFor.description,
+        alertLabel.description,
         alertWarnings.description,
     ]
 
@@ -62,7 +71,11 @@ extension OptionTable {
         "alert.alertmanager-config-file", "FILE",
         help: "File with TLS and authentication for the Alertmanagers, in Prometheus's HTTP client format.", parse: ValueParsers.path)
     fileprivate static let alertFor: ConfigurationOption<Duration> = ConfigurationOption(
-        "alert.for", "DURATION", default: "30s", help: "How long a target or a member is down before the cluster posts its alert.",
+        "alert.for", "DURATION", default: "30s", help: "How long a target or a member is down before its page is due.",
+        parse: ValueParsers.duration(.zero, .seconds(86_400)))
+    fileprivate static let alertStoppedFor: ConfigurationOption<Duration> = ConfigurationOption(
+        "alert.stopped-for", "DURATION", default: "0s",
+        help: "How long a member that was shut down cleanly, as for a reboot, is down before its page is due. At least `--alert.for`.",
         parse: ValueParsers.duration(.zero, .seconds(86_400)))
     fileprivate static let alertLabel: ConfigurationOption<Target.Label> = ConfigurationOption(
         "alert.label", "NAME=VALUE", .repeatable,

@@ -75,8 +75,11 @@ extension AdminRoutes {
         }
         var document = TargetChangesDocument(change, of: view.roster)
         let audit: TargetAudit = TargetAudit(targets: list.targets, modules: modules.current, thresholds: thresholds)
+        let imported: [Target] = zip(view.roster.rows, view.roster.targets).filter(\.0.isImported).map(\.1)
         let warnings: [String] =
-            (audit.forecast + audit.findings()).flatMap { $0?.lines ?? [] }
+            (audit.forecast + audit.findings() + [TargetAudit.brokenDependencies(among: list.targets + imported)]).flatMap {
+                $0?.lines ?? []
+            }
             + list.targets.strangeProbers(besides: view.membership?.voterNames ?? [])
         if !warnings.isEmpty { document.warnings = warnings }
         return try json(document)

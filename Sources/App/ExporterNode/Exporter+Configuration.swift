@@ -12,7 +12,7 @@ extension Exporter {
         var limits = RaftConfiguration.Limits()
         limits.compactEntries = raft.snapshotEntries
         limits.tailEntries = raft.snapshotEntries / 5
-        return ReplicaConfiguration(
+        var replica: ReplicaConfiguration = ReplicaConfiguration(
             raft: try RaftConfiguration(
                 heartbeatInterval: raft.heartbeatInterval, electionTimeout: raft.electionTimeout, limits: limits),
             observer: try ObserverConfiguration(downAfter: health.downAfter),
@@ -20,6 +20,8 @@ extension Exporter {
                 interval: health.interval, reportFreshness: max(.milliseconds(500), min(raft.electionTimeout * 3 / 2, health.downAfter))),
             verdict: VerdictSettings(upAfterMilliseconds: UInt32(clamping: health.upAfter.wholeNanoseconds / 1_000_000)),
             roster: try RosterTiming(interval: configuration.watch.interval, timeout: configuration.watch.timeout))
+        replica.holds = configuration.holds
+        return replica
     }
 
     static func transportConfiguration(_ configuration: NodeConfiguration, own: Membership.Member) throws -> TransportConfiguration {

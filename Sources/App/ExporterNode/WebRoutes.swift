@@ -213,7 +213,6 @@ struct WebRoutes: Sendable {
         let snapshot = driver.snapshot
         let age = documents.freshness.age(of: snapshot, at: SystemClock.moment())
         var document: TargetsDocument = documents.targets(snapshot.view, question, age: age, serveLimit: snapshot.serveLimit)
-        await checkCauses(of: &document, in: snapshot.view)
         let silenced: SilenceSummary? = silences?.summary
         for position in document.targets.indices {
             document.targets[position].silences = silenced?.ids(of: document.targets[position].name)

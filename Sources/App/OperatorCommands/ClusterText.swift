@@ -105,7 +105,7 @@ struct ClusterText {
         let maintenance = member.maintenance.map { "Until \($0.until): \($0.reason)." } ?? ""
         let concern = concern(member)
         let address = concern?.level == "critical" ? "Address: \(member.address)" : ""
-        return [maintenance, concern?.text ?? "", address].filter { !$0.isEmpty }.joined(separator: " ")
+        return [maintenance, concern?.text ?? "", member.page?.text ?? "", address].filter { !$0.isEmpty }.joined(separator: " ")
     }
 
     // MARK: The node that was asked

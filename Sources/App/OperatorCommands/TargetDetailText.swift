@@ -26,7 +26,7 @@ struct TargetDetailText {
     }
 
     private var advice: [String] {
-        [detail.target.isUp == nil ? detail.target.detail : nil, detail.hint].compactMap { $0?.printable }
+        [detail.target.isUp == nil ? detail.target.detail : nil, detail.target.page?.text, detail.hint].compactMap { $0?.printable }
     }
 
     private var facts: [String] {

@@ -27,7 +27,7 @@ struct TargetsText {
             groups.filter { !$0.isPutAside }.map(row) + self.rows(Array(targets), obstacle: summary.obstacle)
             + groups.filter(\.isPutAside).map(row)
         let lines = TextColumns.lines([["TARGET", "STATE", "NOTE"]] + rows.map { $0.cells.map(\.printable) })
-        let left = found.total - targets.count - groups.reduce(0) { $0 + $1.folded }
+        let left = found.total - targets.reduce(0) { $0 + 1 + ($1.page?.waitingTargets ?? 0) } - groups.reduce(0) { $0 + $1.folded }
         let more = left > 0 ? ["and \(Words.number(left)) more: quorum-exporter watch list"] : []
         return counts + [lines[0]] + zip(lines.dropFirst(), rows).map { colour.text($0, level: $1.level) } + more
     }
@@ -53,7 +53,8 @@ struct TargetsText {
         }
         let state = "\(Words.number(group.folded)) of \(Words.number(group.counts.total)) down\(span(group.since))"
         let reasons: [String] = group.reasons ?? group.reason.map { [$0] } ?? []
-        return ("critical", ["\(group.label) \(group.value)", state, group.cause ?? reasons.map(Words.reason).joined(separator: ", ")])
+        let cause: String = group.cause ?? reasons.map(Words.reason).joined(separator: ", ")
+        return ("critical", ["\(group.label) \(group.value)", state, cause + words(group.page)])
     }
 
     /// Targets that are unknown for one cause are one row, which leaves out a cause that the headline has.
@@ -71,8 +72,10 @@ struct TargetsText {
         let isUnsteady = target.state == "up" && target.isFlapping
         let level = target.state == "down" ? "critical" : target.state == "maintenance" ? "notice" : "warning"
         let state = isUnsteady ? "flapping" : target.state + (target.state == "maintenance" ? "" : span(target.since))
-        return (level, [target.title ?? target.name, state, note(on: target)])
+        return (level, [target.title ?? target.name, state, note(on: target) + words(target.page)])
     }
+
+    private func words(_ page: PageDocument?) -> String { page?.text.map { ". " + $0 } ?? "" }
 
     private func note(on target: TargetDocument) -> String {
         let maintenance = target.maintenance.map { "Until \($0.until): \($0.reason)." }

@@ -94,6 +94,9 @@ extension Replica {
         }
         planner?.proposed(round, at: instant)
         round.roster = roster?.part
+        // A round with a list may fill an entry by itself.
+        let reports: [TargetReport] = roster?.encoded == nil ? rosterPlanner?.agedReports(at: instant) ?? [] : []
+        round.outages = OutageRound(after: view, holds: configuration.holds, reports: reports, at: time)
         round.unwatched = timeWithoutView()
         round.floors = view.floors
         for (voter, floor) in raft.floors { round.floors[voter] = floor.raised(by: round.floors[voter]) }

@@ -11,6 +11,7 @@ public struct ReplicaConfiguration: Equatable, Sendable {
     public let roster: RosterTiming
     /// Work on up to so many targets takes a few milliseconds, and is done without a `Job`. Only the simulator lowers it.
     public var inlineTargets: Int = 500
+    public var holds: PageHolds = PageHolds()
 
     public init(
         raft: RaftConfiguration, observer: ObserverConfiguration, rounds: RoundPlanner.Configuration, verdict: VerdictSettings,

@@ -64,9 +64,7 @@ public struct Alert: Equatable, Sendable {
     /// When its outage began. In a mass failure, the label `since` is the incident's start.
     var start: String? { annotations.value(of: "down_since") ?? labels.value(of: "since") }
 
-    var startWall: WallTime? {
-        start.flatMap { Timestamp("\($0.prefix(10))T\($0.dropFirst(11).prefix(8))Z") }.map { WallTime(milliseconds: $0.milliseconds) }
-    }
+    var startWall: WallTime? { start.flatMap(WallTime.init(alertLabel:)) }
 
     /// The alert of one outage, which Alertmanager tells from those of others. An empty text adds no label.
     func identified(by since: String) -> Alert {
@@ -88,6 +86,13 @@ extension Alert.Name {
     static let watched: [Alert.Name] = [
         .heartbeat, .noLeader, .serversUnwatched, .probersMissing, .pagesFailing, .pagesAtRisk, .receiverFailing, .test,
     ]
+}
+
+extension WallTime {
+    init?(alertLabel text: String) {
+        guard let time = Timestamp("\(text.prefix(10))T\(text.dropFirst(11).prefix(8))Z") else { return nil }
+        self.init(milliseconds: time.milliseconds)
+    }
 }
 
 extension [Target.Label] {

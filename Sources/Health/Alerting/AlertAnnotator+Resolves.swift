@@ -1,4 +1,5 @@
 import ClusterHealth
+import RaftCore
 import StatusDocuments
 
 // Why an alert has ended. Alertmanager replaces an alert's annotations by those of its resolve.
@@ -18,24 +19,18 @@ extension AlertAnnotator {
         init(_ outcome: Outcome, _ text: String) { (self.outcome, self.text) = (outcome, text) }
 
         /// - Parameters:
-        ///   - start: nil when it is not known.
-        ///   - history: newest first. It has the length, because the wall clock may have been corrected.
-        init(recoveryOf name: String, from start: WallTime?, to end: WallTime, history: [Outage]) {
-            // Whole seconds, so that it is the difference of the two times as they are shown. A new leader's clock may be behind.
-            var seconds: Int64? = start.flatMap { $0 <= end ? end.milliseconds / 1_000 - $0.milliseconds / 1_000 : nil }
-            if let start, let last = history.first {
-                let length: Int64 = (last.downMilliseconds + 500) / 1_000
-                let isOwn: Bool = last.start.milliseconds / 1_000 == start.milliseconds / 1_000
-                let ended: Int = history.count { $0.end.map { AlertAnnotator.isLater($0, than: start) } ?? true }
-                if isOwn || ended == 1 {
-                    seconds = seconds.flatMap { abs($0 - length) <= 1 ? $0 : nil } ?? length
-                } else if ended > 1 {
-                    // A resolve that comes late can find it up after a second outage.
-                    seconds = nil
-                }
+        ///   - history: newest first. The alert's outage is the first that has ended after its start.
+        ///   - upSince: of its row, for an outage that the history has lost.
+        init(recoveryOf name: String, from start: WallTime?, history: [Outage], upSince: WallTime) {
+            let own: Outage? = start.flatMap { start in
+                // After a crash loop, a full history may have only later ones.
+                let listed: [Outage] = history.filter { history.count < Outage.maximumListed || $0.start <= start }
+                return history.first { $0.start.milliseconds / 1_000 == start.milliseconds / 1_000 }
+                    ?? listed.last { $0.end.map { AlertAnnotator.isLater($0, than: start) } ?? false }
             }
+            let seconds: Int64? = own?.seconds ?? start.flatMap { history.isEmpty && $0 <= upSince ? $0.age(at: upSince) / 1_000 : nil }
             self.init(.recovered, "\(name) recovered" + (seconds.map { " after \(Words.span(seconds: Double($0)))" } ?? ""))
-            (upSince, self.seconds) = (end, seconds)
+            (self.upSince, self.seconds) = (own?.end ?? upSince, seconds)
         }
     }
 
@@ -50,15 +45,22 @@ extension AlertAnnotator {
     ]
 
     /// The same labels, with the annotations of the alert's end. It has none where the view says nothing about it.
-    ///
-    /// - Parameter successor: the alert with the same name and member that fires now.
-    func resolved(_ alert: Alert, successor: Alert?) -> Alert {
-        let end: Ending? = view.clusterTime == nil ? nil : ending(of: alert, successor: successor)
-        return Self.withPastCause(alert).setting([
+    func resolved(_ alert: Alert) -> Alert {
+        let end: Ending? = view.clusterTime == nil ? nil : ending(of: alert)
+        return Self.withPastCause(withLastCause(alert)).setting([
+            "waiting_targets": nil,
             "page_url": Self.timelineURL(of: alert), "outcome": end?.outcome.rawValue, "resolution": end?.text,
             "up_since": end?.upSince?.alertLabel,
             "duration": end?.seconds.map { Words.span(seconds: Double($0)) }, "duration_seconds": end?.seconds.map { String($0) },
         ])
+    }
+
+    /// The alert may be a former leader's, or say that the target responds again.
+    private func withLastCause(_ alert: Alert) -> Alert {
+        guard alert.name == .serverDown, let outage = closedPage(of: alert)?.details, let page = outage.page, let last = outage.lastReason,
+            outage.respondsAgain || last != outage.reason
+        else { return alert }
+        return withCause(alert, of: page.subject, first: alert.labels["reason"], PresentCause(reason: last))
     }
 
     /// A target's summary ends with its cause.
@@ -77,32 +79,33 @@ extension AlertAnnotator {
         return "\(page)&outage=\(start.milliseconds / 1_000)"
     }
 
-    private func ending(of alert: Alert, successor: Alert?) -> Ending? {
-        if alert.name == .serverDown { return ending(ofTarget: alert, successor: successor) }
+    private func ending(of alert: Alert) -> Ending? {
+        if alert.name == .serverDown { return ending(ofTarget: alert) }
         if alert.name == .nodeDown { return ending(ofMember: alert) }
         if alert.name == .mostServersDown { return endingOfMost }
         guard let warning = Self.warnings.first(where: { $0.name == alert.name }) else { return nil }
         return ending(ofWarning: alert, warning.kind, relief: warning.relief)
     }
 
-    private func ending(ofTarget alert: Alert, successor: Alert?) -> Ending {
+    private func ending(ofTarget alert: Alert) -> Ending {
         let name: String = title(of: alert)
         guard let position = position(of: alert) else { return Ending(.removed, "\(name) was removed from the targets") }
         let (row, start): (TargetRow, WallTime?) = (view.roster.rows[position], alert.startWall)
-        guard let isUp = row.isUp, !row.hasNoData, !view.roster.isBlind else {
-            return Ending(.unknown, "\(name) \(states[position] == .maintenance ? "is in maintenance, and " : "")has no data")
-        }
-        if isUp {
-            let history: [Outage] = OutageCourse(row, in: view).history
-            var end: Ending = Ending(recoveryOf: name, from: start, to: row.sinceWall, history: history)
+        let (present, history): (Outage.Details?, [Outage]) = (outages.details(at: position), view.outages(ofTargetAt: position))
+        let hasData: Bool = row.isUp != nil && !row.hasNoData && !view.roster.isBlind
+        if present == nil, hasData ? row.isUp == true : history.first?.end != nil {
+            var end: Ending = Ending(recoveryOf: name, from: start, history: history, upSince: row.sinceWall)
             if hasFailedRepeatedly(row, history) { end.text += " (it has failed repeatedly, so its next page may wait five minutes)" }
             return end
         }
-        if states[position] == .maintenance { return Ending(.maintenance, "\(name) is in maintenance, but still down") }
-        if let successor, successor.labels.value(of: "since") == alert.labels.value(of: "since") {
-            return Ending(.down, "\(name) is still down, and now alerts with other labels")
+        let isSame: Bool = isAboutPresentOutage(alert)
+        if isSame, present?.page != nil { return Ending(.down, "\(name) is still down, and now alerts with other labels") }
+        if states[position] == .maintenance {
+            return hasData
+                ? Ending(.maintenance, "\(name) is in maintenance, but still down")
+                : Ending(.unknown, "\(name) is in maintenance, and has no data")
         }
-        return Ending(.down, "\(name) is \(Self.isLater(row.sinceWall, than: start) ? "down again" : "still down")")
+        return hasData ? Ending(.down, "\(name) is \(isSame ? "still down" : "down again")") : Ending(.unknown, "\(name) has no data")
     }
 
     /// Whether it is flapping, or on its way there. This may be its owner's last message before pages begin to wait.
@@ -113,12 +116,12 @@ extension AlertAnnotator {
 
     private func ending(ofMember alert: Alert) -> Ending {
         let name: String = "Member \(alert.subject.member)"
-        guard let row = member(of: alert) else { return Ending(.removed, "\(name) was removed from the cluster") }
+        guard let row = member(of: alert)?.value else { return Ending(.removed, "\(name) was removed from the cluster") }
         return switch row.state {
         case .up, .suspect, .degraded:
-            Ending(recoveryOf: name, from: alert.startWall, to: row.sinceWall, history: course(of: alert)?.history ?? [])
+            Ending(recoveryOf: name, from: alert.startWall, history: history(of: alert), upSince: row.sinceWall)
         case .maintenance: Ending(.maintenance, "\(name) is in maintenance")
-        case .down: Ending(.down, "\(name) is \(Self.isLater(row.sinceWall, than: alert.startWall) ? "down again" : "down")")
+        case .down: Ending(.down, "\(name) is \(isAboutPresentOutage(alert) ? "down" : "down again")")
         case .unknown: Ending(.unknown, "\(name) has no data")
         }
     }

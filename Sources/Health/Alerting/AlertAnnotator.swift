@@ -4,99 +4,93 @@ import StatusDocuments
 
 /// Adds to alerts what only the view knows, as annotations. rules/README.md lists them.
 ///
-///     annotator.observe(view, overview, titles: titles, firing: alerts)
+///     annotator.observe(view, overview, outages, titles: titles)
+///     annotator.blameGroups(overview, firing: alerts)
 ///     annotator.annotated(alert, probes: probes)
 ///     annotator.resolved(formerAlert, successor: nil)
 ///
-/// An alert that changes is posted again. So no annotation counts the targets that are down, and a figure changes once a minute.
+/// An alert that changes is posted again. So only a parent's annotation counts targets that are down, and a figure changes once a minute.
 struct AlertAnnotator: Sendable {
     private(set) var view: ClusterHealthView = ClusterHealthView()
     /// At the positions of the targets. Empty before the first round.
     private(set) var states: [TargetState] = []
     private(set) var titles: [String] = []
     /// The positions of the targets, ascending by name.
-    private var byName: [Int] = []
+    private(set) var byName: [Int] = []
+    private(set) var outages: OpenOutages = OpenOutages(undecided: ClusterHealthView())
+    /// The pages that have a former name of their target, ascending by that name.
+    private(set) var renamed: [(member: String, position: Int)] = []
+    /// The indexes of the targets' closed pages, ascending by name.
+    private(set) var closedByName: [Int] = []
+    /// At the indexes of `outages.targets`.
+    private var waiting: [[Int]] = []
     /// Made when an outage first needs it.
     private var groups: FailedGroups?
     private var blamesGroups: Bool = false
 
     /// - Complexity: O(targets + labels of those that are down), unless the list has changed.
-    mutating func observe(_ new: ClusterHealthView, _ overview: RosterOverview, titles: [String], firing: [Alert]) {
+    mutating func observe(_ new: ClusterHealthView, _ overview: RosterOverview, _ open: OpenOutages, titles: [String]) {
         let targets: [Target] = new.roster.targets
         // Arrays that share their storage compare in constant time.
         if targets != view.roster.targets { (byName, groups) = (targets.indices.sorted { targets[$0].name < targets[$1].name }, nil) }
-        (view, states, self.titles) = (new, overview.states, titles)
+        if case let closed = new.uptime?.targets.closedPages ?? [], closed != view.uptime?.targets.closedPages {
+            let names: [String] = closed.map(\.name)
+            closedByName = closed.indices.sorted { names[$0] < names[$1] }
+        }
+        (view, states, self.titles, outages, waiting) = (new, overview.states, titles, open, open.waiting(in: new.roster))
+        renamed = open.targets.compactMap { item in
+            item.details.page.flatMap { $0.subject.name == targets[item.position].name ? nil : ($0.subject.name, item.position) }
+        }.sorted { $0.member < $1.member }
+    }
+
+    mutating func blameGroups(_ overview: RosterOverview, firing: [Alert]) {
         // When most targets are down, so are most of each rack, and no rack is the cause.
         blamesGroups =
             !firing.isEmpty && overview.count(.down) >= FailedGroups.fewest
             && !firing.contains { $0.subject.name == Alert.Name.mostServersDown.rawValue }
         guard blamesGroups else { return }
-        if groups == nil { groups = FailedGroups(targets) }
+        if groups == nil { groups = FailedGroups(view.roster.targets) }
         groups?.count(states)
     }
 
-    /// The same alert with its start, its failed group and its exact cause. Without data, it stays as it is.
-    func annotated(_ alert: Alert, reports: [TargetReport] = [], probes: OwnProbes.Lookup) -> Alert {
-        if alert.subject.name == Alert.Name.nodeDown.rawValue {
-            guard let row = member(of: alert), row.state == .down else { return alert }
-            return alert.setting(["down_since": alert.labels.value(of: "since") ?? row.sinceWall.alertLabel])
-        }
-        guard alert.subject.name == Alert.Name.serverDown.rawValue, let position = position(of: alert), states[position] == .down else {
-            return alert
-        }
+    /// The same alert with its failed group, the targets behind it and its exact cause. Without data, it keeps the first two.
+    func annotated(_ alert: Alert, probes: OwnProbes.Lookup) -> Alert {
+        guard alert.subject.name == Alert.Name.serverDown.rawValue, let position = firingPosition(of: alert),
+            let index = outages.index(of: position)
+        else { return alert }
+        let (outage, target): (Outage.Details, Target) = (outages.targets[index].details, view.roster.targets[position])
+        let own: OwnProbes? = probes(view.roster.rows[position].id, target)
+        // Without details, only the row has the cause at a new address.
+        let first: String? = outage.lastReason == nil ? view.roster.rows[position].problem?.label : nil
+        let present: PresentCause? = PresentCause(agreed: outage.lastReason, respondsAgain: outage.respondsAgain, own: own?.cause)
+        let caused: Alert = withCause(
+            alert, of: target, first: first ?? alert.labels["reason"], present, certificateExpiry: own?.certificateExpiry)
+        guard states[position] == .down else { return caused }
         let group: FailedGroups.Group? = blamesGroups ? groups?.group(ofTargetAt: position) : nil
-        return withCause(alert, at: position, reports, probes).setting([
-            "down_since": alert.annotations.value(of: "down_since") ?? start(of: alert, view.roster.rows[position]),
+        return caused.setting([
             "failed_group": group?.name, "failed_group_size": group.map { String($0.size) },
             "failed_group_all": group?.isAllDown == true ? "true" : nil,
+            "waiting_targets": waiting[index].isEmpty ? nil : String(waiting[index].count),
         ])
     }
 
     /// The label `reason` stays, so that nothing pages twice, and the texts follow what most probers report now. Only the leader's own
     /// probes see a redirect, and when a certificate expired.
-    private func withCause(_ alert: Alert, at position: Int, _ reports: [TargetReport], _ probes: OwnProbes.Lookup) -> Alert {
-        let (row, target): (TargetRow, Target) = (view.roster.rows[position], view.roster.targets[position])
-        guard let first = row.problem?.label else { return alert }
-        let own: OwnProbes? = probes(row.id, target)
-        let seen: [TargetException] = reports.compactMap { report in
-            report.exceptions.position(of: row.id, by: \.target).map { report.exceptions[$0] }
-        }
-        let present: PresentCause? = PresentCause(
-            among: seen.filter { $0.stage != .unprobed }.map(\.problem.label), first: first, own: own?.cause)
-        // A new leader has no reports yet, and keeps the texts that it has found.
-        guard present != nil || first == "certificate" || first != alert.labels.value(of: "reason") else { return alert }
+    func withCause(_ alert: Alert, of target: Target, first: String, _ present: PresentCause?, certificateExpiry: WallTime? = nil) -> Alert
+    {
+        guard present != nil || first == "certificate" || first != alert.labels["reason"] else { return alert }
         var (cause, advice): (String, String) = AlertSender.words(for: present?.reason ?? first, of: target)
         if let host = present?.host { advice = "The target redirects to \(host.plain), so check that server." }
+        if present == .responding { advice = "It has failed repeatedly, so it is up only after more probes in a row have succeeded." }
         if let text = present?.text(first: first) {
             cause = text.plain
-        } else if first == "certificate", let expiry = own?.certificateExpiry, let now = view.wallTime,
-            expiry < now
-        {
+        } else if first == "certificate", let expiry = certificateExpiry, let now = view.wallTime, expiry < now {
             cause = "its certificate expired \(OwnProbes.text(seconds: now.milliseconds / 1_000 - expiry.milliseconds / 1_000)) ago"
             advice = "Renew it."
         }
         guard let former = alert.annotations.value(of: "cause"), former != cause, let summary = alert.annotations.value(of: "summary")
         else { return alert }
         return alert.setting(["cause": cause, "summary": String(summary.dropLast(former.count)) + cause, "description": advice])
-    }
-
-    /// In a mass failure, the label `since` is the incident's start, and not the target's own.
-    private func start(of alert: Alert, _ row: TargetRow) -> String? {
-        let since: String? = alert.labels.value(of: "since")
-        return since == row.incident?.alertLabel ? row.sinceWall.alertLabel : since
-    }
-
-    func position(of alert: Alert) -> Int? {
-        byName.position(of: alert.subject.member) { view.roster.targets[$0].name }.map { byName[$0] }
-    }
-
-    func member(of alert: Alert) -> MemberRow? { view.rows.map(\.value).first { $0.name == alert.subject.member } }
-
-    /// Nil unless the alert says that a target or member of the view is down.
-    func course(of alert: Alert) -> OutageCourse? {
-        if alert.name == .serverDown { return position(of: alert).map { OutageCourse(view.roster.rows[$0], in: view) } }
-        guard alert.name == .nodeDown else { return nil }
-        return view.rows.first { $1.name == alert.subject.member }.map { OutageCourse($0, $1, in: view) }
     }
 
     /// A target that has left keeps the title of its alert.

@@ -4,34 +4,34 @@ import StatusDocuments
 
 // The labels and texts of the alerts about the view, in the words of `rules/quorum.rules.yml`.
 extension AlertSender {
-    /// The labels that stay as they were when the alert of a target started.
-    struct Outage {
-        let address: String
-        let reason: String
-        let since: String
-        let incident: String
-    }
-
-    func serverDown(_ target: Target, _ title: String, _ outage: Outage, held: Alert? = nil) -> Alert {
+    /// - Parameters:
+    ///   - target: as it is now, for the texts.
+    ///   - held: the alert that fires about an assumed outage. It keeps the labels that an earlier version has given it.
+    func serverDown(_ target: Target, _ title: String, _ outage: Outage.Details, _ page: Outage.Page, held: Alert? = nil) -> Alert {
+        func label(_ name: String, _ own: String) -> String { held?.labels[name] ?? own }
+        let reason: String = label("reason", outage.reason)
         // The label keeps the address that the outage began at.
         let address: String = Redaction.text(target.address)
         let isAddress: Bool = title.contains("://") || title == address || title.hasPrefix(address + " (")
-        let (cause, advice): (String, String) = Self.words(for: outage.reason, of: target)
-        let severity: String = target.labels.value(of: "severity") ?? ""
+        let (cause, advice): (String, String) = Self.words(for: reason, of: target)
+        let severity: String = page.subject.labels.value(of: "severity") ?? ""
         return alert(
             .serverDown,
             [
-                "member": target.name, "address": outage.address, "reason": outage.reason, "since": outage.since,
-                "incident": outage.incident, "severity": severity.isEmpty ? "critical" : severity,
-            ], listed: target.labels(continuing: held),
+                "member": page.subject.name, "address": label("address", Redaction.text(page.subject.address)), "reason": reason,
+                "since": label("since", page.since.alertLabel), "incident": label("incident", outage.incident.alertLabel),
+                "severity": severity.isEmpty ? "critical" : severity,
+            ], listed: page.subject.labels(continuing: held),
             texts: [
                 "title": title.plain, "summary": "\(isAddress ? title : "\(title) at \(address)") is down: \(cause)".plain,
                 "cause": cause, "description": advice, "page_url": "\(url)/?target=\(Words.percentEncoded(target.name))",
+                "down_since": held?.start ?? outage.since.alertLabel, "due_since": outage.dueLabel,
             ])
     }
 
     /// - Parameter alerts: of the single targets, the newest first.
-    func mostServersDown(_ alerts: [Alert], down: Int, of all: Int, incident: String) -> Alert {
+    func mostServersDown(_ alerts: [Alert], _ mass: MassFailure) -> Alert {
+        let (down, all): (Int, Int) = (mass.down, mass.all)
         var counts: [(reason: String, count: Int)] = []
         for reason in alerts.compactMap({ $0.labels.value(of: "reason") }) {
             if let known = counts.firstIndex(where: { $0.reason == reason }) {
@@ -42,9 +42,8 @@ extension AlertSender {
         }
         let reasons: [String] = counts.sorted { $0.count > $1.count }.prefix(3).map { "\(Words.reason($0.reason)) (\($0.count))" }
         let some: [String] = alerts.prefix(5).compactMap { $0.annotations.value(of: "title") }
-        let pages: Bool = alerts.contains { !["warning", "info", "none"].contains($0.labels.value(of: "severity")) }
         return alert(
-            .mostServersDown, ["incident": incident, "severity": pages ? "critical" : "warning"],
+            .mostServersDown, ["incident": mass.incident.alertLabel, "severity": mass.isCritical ? "critical" : "warning"],
             texts: [
                 "summary": "\(down == all ? "All" : "\(down) of") \(all) targets of cluster \(title) are down",
                 "description": """
@@ -54,9 +53,9 @@ extension AlertSender {
             ])
     }
 
-    func nodeDown(_ row: MemberRow, tolerance: Int) -> Alert {
+    func nodeDown(_ member: Target, _ outage: Outage.Details, since: String, tolerance: Int) -> Alert {
         let cause: String =
-            switch row.downReason {
+            switch DownReason.allCases.first(where: { $0.label == outage.lastReason ?? outage.reason }) {
             case .refused: ": connection refused"
             case .silent: ": heartbeats timed out"
             case .closed: ": its connections closed"
@@ -68,11 +67,12 @@ extension AlertSender {
             ? "The failure tolerance is 0: if one more voter fails, the quorum is lost."
             : "\(tolerance) more \(tolerance == 1 ? "voter" : "voters") may fail before the quorum is lost."
         return alert(
-            .nodeDown, ["member": row.name, "severity": "critical"],
+            .nodeDown, ["member": member.name, "since": since, "severity": "critical"],
             texts: [
-                "summary": "Member \(row.name) of cluster \(title) is down\(cause)",
+                "down_since": since.isEmpty ? outage.since.alertLabel : since, "due_since": outage.dueLabel,
+                "summary": "Member \(member.name) of cluster \(title) is down\(cause)",
                 "description": """
-                Its address is \(row.address).
+                Its address is \(member.address).
                 \(risk)
                 If its machine runs, `journalctl -u quorum-exporter` there says why the process exited.
                 `systemctl restart quorum-exporter` starts it, also when it hangs. It catches up unless its disk was replaced.
@@ -88,7 +88,8 @@ extension AlertSender {
         let checks: [String] = target.labels.filter { $0.check.map(causes.contains) == true }.map {
             "\($0.name): \(Redaction.text($0.value))".plain
         }
-        let advice: String = checks.isEmpty ? log : (["Its page shows what was found. The list expects:"] + checks).joined(separator: "\n")
+        let advice: String =
+            checks.isEmpty ? log : (["The status page shows what was found. The list expects:"] + checks).joined(separator: "\n")
         return switch reason {
         case "silent": ("the probe timed out", "Check the machine and the network, including a shared uplink of the probers.")
         case "refused": ("connection refused", "Start the service.")
@@ -107,9 +108,7 @@ extension AlertSender {
     }
 }
 
-extension AlertSender.Outage {
-    init(of alert: Alert) {
-        func label(_ name: String) -> String { alert.labels.value(of: name) ?? "" }
-        self.init(address: label("address"), reason: label("reason"), since: label("since"), incident: label("incident"))
-    }
+extension Outage.Details {
+    /// The annotation `due_since`.
+    fileprivate var dueLabel: String? { isAssumed ? nil : page?.dueAt.alertLabel }
 }

@@ -5,7 +5,7 @@ import RaftCore
 /// The alerts that a view gives cause for: what `AlertRules` makes of it when it waits for nothing. So every node can tell what a silence
 /// covers, without the cost of listing alerts.
 ///
-/// One of these may not fire yet, and a firing one keeps the `reason` and the `address` that it started with.
+/// One of these may not fire yet.
 public struct DueAlerts: Sendable {
     let sender: AlertSender
     /// Sorted. Prometheus may add labels to those that the rules send.
@@ -38,19 +38,29 @@ public struct DueAlerts: Sendable {
 
     public func alerts(in scope: SilenceScope) -> [Alert] { all.filter { scope.includes($0.subject) } }
 
-    func alert(about subject: Alert.Subject) -> Alert? { all.position(of: subject, by: \.subject).map { all[$0] } }
+    /// The subject may have the present name of a renamed target, as the alerts of the rules do.
+    func alert(about subject: Alert.Subject) -> Alert? {
+        if let position = all.position(of: subject, by: \.subject) { return all[position] }
+        guard let page = annotator.position(named: subject.member).flatMap(annotator.outages.details)?.page else { return nil }
+        return all.position(of: Alert.Subject(name: subject.name, member: page.subject.name), by: \.subject).map { all[$0] }
+    }
 
-    /// Whether the alert that fires about this outage may have such a `since` or `incident`.
+    /// The present name of the target or member that an alert is about.
+    public func presentName(of member: String) -> String {
+        annotator.renamedPosition(of: member).map { annotator.view.roster.targets[$0].name } ?? member
+    }
+
+    /// Whether an alert of the rules, or of an earlier version, may have such a `since` or `incident` for this outage.
     func mayHaveKept(_ time: String, as label: String, _ alert: Alert) -> Bool {
-        guard let course = annotator.course(of: alert) else { return time == alert.labels["incident"] }
-        let (start, rowStart): (String, String) = (course.start, course.rowStart.alertLabel)
-        if time == rowStart || label == "incident" && course.mayHaveJoined(time) { return true }
-        return (time == alert.labels["incident"] || start < rowStart && time < rowStart) && course.hasNotRecovered(since: time)
+        guard let outage = annotator.presentOutage(of: alert) else { return time == alert.labels["incident"] }
+        if time == outage.since.alertLabel || time == outage.verdictWall.alertLabel { return true }
+        if outage.isAssumed, label == "incident", time < outage.since.alertLabel { return true }
+        return (time == alert.labels["incident"] || outage.isAssumed) && annotator.hasNotRecovered(alert, since: time)
     }
 
     /// Whether it is about an outage that had begun by then.
     func began(_ alert: Alert, by time: WallTime) -> Bool {
-        (annotator.course(of: alert)?.start ?? alert.start).map { $0 <= time.alertLabel } ?? false
+        alert.start.map { $0 <= time.alertLabel } ?? false
     }
 }
 

@@ -41,7 +41,8 @@ struct WarningRules: Sendable {
         }
 
         func isDown(_ position: Int) -> Bool {
-            held(Alert.Subject(name: Alert.Name.serverDown.rawValue, member: overview.roster.targets[position].name)) != nil
+            let name: String = view.outage(ofTargetAt: position)?.page?.subject.name ?? overview.roster.targets[position].name
+            return held(Alert.Subject(name: Alert.Name.serverDown.rawValue, member: name)) != nil
         }
     }
 

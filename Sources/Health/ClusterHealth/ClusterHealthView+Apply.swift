@@ -72,7 +72,7 @@ extension ClusterHealthView {
         transitions.removeFirst(max(0, transitions.count - ClusterHealthView.maximumTransitions))
         var outcome = ApplyOutcome(transitions: changes, divergence: divergence)
         if let part = round.roster {
-            let news = roster.apply(part, members: membership, at: time, wallTime: round.wallTime)
+            let news = roster.apply(part, members: membership, history: uptime?.targets, at: time, wallTime: round.wallTime)
             // The round may tell of the file of a node that was removed meanwhile.
             if let membership { roster.keepNodes(of: membership) }
             outcome.events = news.events

@@ -35,8 +35,11 @@ public enum FeatureLevel {
     /// A leader continues the alerts of all findings. No entry needs it.
     public static let findings: UInt32 = 7
 
+    /// Replicas take the `OutageRound` of a round. No entry needs it, so a downgrade stays possible.
+    public static let outages: UInt32 = 8
+
     /// The level of this program. Those before the first level tell 0.
-    public static let own: UInt32 = findings
+    public static let own: UInt32 = outages
 }
 
 extension RosterCommand {

@@ -29,6 +29,8 @@ public struct HealthRound: Equatable, Sendable {
     public var unplannedElections: UInt64 = 0
     /// The part about watched servers; nil while nothing about them changes.
     public var roster: RosterRound?
+    /// Nil while a member is below `FeatureLevel.outages`.
+    public var outages: OutageRound?
     /// A history as of the round before this one. Version 0.1.0 keeps none without it, so a cluster's first round has an empty one.
     public var uptime: UptimeHistory?
 

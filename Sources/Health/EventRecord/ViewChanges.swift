@@ -49,7 +49,7 @@ struct ViewChanges {
             let summary: String = outage.reason.isEmpty ? "down" : "down: \(Words.failure(outage.reason))"
             return events.append(RecordedEvent(.down, of: [name], summary, fields: fields, at: outage.start.milliseconds))
         }
-        let seconds: Int64 = (outage.downMilliseconds + 500) / 1_000
+        let seconds: Int64 = outage.seconds
         fields["seconds"] = String(seconds)
         let detail: String = ", after \(Words.span(seconds: Double(seconds)))"
         events.append(RecordedEvent(.up, of: [name], "up", detail: detail, fields: fields, at: end.milliseconds))

@@ -5,6 +5,7 @@ extension Prober {
     struct Probed: Sendable {
         var rhythm: ProbeRhythm
         var history = TargetHistory()
+        var recovery: RecoveryClock = RecoveryClock()
         /// When the last probe of the normal rhythm began.
         var regular: MonotonicInstant
         /// When the last probe of all began.
@@ -30,6 +31,8 @@ extension Prober {
         /// Set while probes end without a result.
         var noResultSince: MonotonicInstant?
         var isInMaintenance: Bool = false
+        /// As in `TargetException`.
+        var isFromMaintenance: Bool = false
         /// When its last maintenance ended.
         var releasedAt: MonotonicInstant?
 
@@ -38,7 +41,7 @@ extension Prober {
 
         mutating func setMaintenance(_ isOn: Bool, at now: MonotonicInstant) {
             guard isOn != isInMaintenance else { return }
-            isInMaintenance = isOn
+            (isInMaintenance, isFromMaintenance) = (isOn, true)
             if isOn { history.maintenanceBegins() } else { releasedAt = now }
         }
     }

@@ -21,6 +21,8 @@ extension Prober {
             var exception = TargetException(
                 target: ids[position], stage: stage, problem: targets[position].history.problem, silenceTenths: UInt32(clamping: silence))
             exception.isSlow = stage != .unprobed && targets[position].failedSlowly
+            exception.recoveryTenths = stage == .lost ? targets[position].recovery.tenths(at: now) : nil
+            exception.isFromMaintenance = stage != .unprobed && targets[position].isFromMaintenance
             report.exceptions.append(exception)
         }
         (report.opinions, report.skipped) = (opinions, skipped)

@@ -244,8 +244,10 @@ public struct Prober: Sendable {
         targets[position].noResultSince = nil
         beginHistory(at: position)
         if targets[position].history.stage == .unprobed { targets[position].silentSince = targets[position].began }
+        targets[position].recovery.record(isSuccess: problem == nil, wasLost: targets[position].history.stage == .lost, at: now)
         if let problem {
             targets[position].history.failed(problem)
+            if !targets[position].isInMaintenance, !targets[position].hasStaleFailure { targets[position].isFromMaintenance = false }
             targets[position].failedSlowly = now.nanoseconds - targets[position].began.nanoseconds > targets[position].rhythm.confirmation
         } else {
             if targets[position].isInMaintenance {
@@ -266,7 +268,7 @@ public struct Prober: Sendable {
     private mutating func beginHistory(at position: Int) {
         guard targets[position].isOwed else { return }
         targets[position].isOwed = false
-        targets[position].history = TargetHistory()
+        (targets[position].history, targets[position].recovery) = (TargetHistory(), RecoveryClock())
         owed -= 1
     }
 

@@ -8,7 +8,7 @@ public enum SettingLabel {
     private static let prefix: String = "quorum_"
     private static let names: [String] =
         (WarningSetting.allCases.map(\.rawValue) + ["quorum_group", "quorum_key", "quorum_title", publication, Target.probersLabel]
-        + Target.Check.allCases.map(\.rawValue)).sorted()
+        + [Dependencies.label] + Target.Check.allCases.map(\.rawValue)).sorted()
 
     /// Why a check has a bad value; nil for any other label. It is an error, because a target without its check would look healthy.
     public static func error(in label: Target.Label) -> String? { label.check == nil ? nil : TargetChecks([label]).errors.first }

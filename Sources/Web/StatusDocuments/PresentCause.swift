@@ -7,6 +7,17 @@ public struct PresentCause: Equatable, Sendable {
 
     public init(reason: String, host: String? = nil) { (self.reason, self.host) = (reason, host) }
 
+    /// The probers only confirm its recovery.
+    public static let responding: PresentCause = PresentCause(reason: "responds again")
+
+    /// - Parameters:
+    ///   - agreed: the outage's last cause. Without one, this node's own counts.
+    ///   - own: this node's, which alone knows of a redirect.
+    public init?(agreed: String?, respondsAgain: Bool, own: PresentCause?) {
+        guard let reason = agreed ?? own?.reason else { return nil }
+        self = respondsAgain ? .responding : PresentCause(reason: reason, host: own?.reason == reason ? own?.host : nil)
+    }
+
     /// The most frequent cause; nil without any. A tie goes to the first cause, so that one prober's trouble is not told as a change.
     ///
     /// - Parameter own: this node's, which alone knows of a redirect.

@@ -142,10 +142,12 @@ public struct MemberDocument: Codable, Equatable, Sendable {
     public var webURL: String
     /// Present while an operator has put it aside.
     public var maintenance: MaintenanceDocument?
+    /// Present during an outage.
+    public var page: PageDocument?
 
     /// The keys as written.
     enum CodingKeys: String, CodingKey {
-        case member, id, role, address, maintenance
+        case member, id, role, address, maintenance, page
         case webURL = "web_url"
     }
 

@@ -55,12 +55,14 @@ public struct TargetDocument: Codable, Equatable, Sendable {
     public var state: String
     /// The truth underneath, which maintenance does not hide; absent while unknown.
     public var isUp: Bool?
-    /// When `up` last changed; absent while unknown.
+    /// When `up` last changed, or when its outage began; absent while unknown.
     public var since: Timestamp?
     /// Why it went down, such as `refused` or `status 503`.
     public var reason: String?
     /// Why it fails now, as `PresentCause.text`; absent when `reason` says it all.
     public var cause: String?
+    /// Present during an outage.
+    public var page: PageDocument?
     public var isFlapping: Bool
     /// Of `unreliable`, `slow`, `partial` and `certificate`; absent when it has none.
     public var warnings: [String]?
@@ -74,7 +76,7 @@ public struct TargetDocument: Codable, Equatable, Sendable {
     /// The keys as written.
     enum CodingKeys: String, CodingKey {
         case name, title, address, probe, module, detail, phases, labels, state, since, reason, warnings, transitions, maintenance
-        case silences, cause
+        case silences, cause, page
         case isUp = "up"
         case isFlapping = "flapping"
     }
@@ -137,8 +139,8 @@ public struct TargetGroupDocument: Codable, Equatable, Sendable {
     public var reasons: [String]?
     /// Only with `fold=true`: why most of them fail now, as in `TargetDocument`.
     public var cause: String?
-    /// The name of the target about which the probers are asked for `cause`. It has no key, so it stays on the node.
-    public var representative: String?
+    /// Only with `fold=true`, and when the pages of all of them wait for one reason.
+    public var page: PageDocument?
     /// Only with `fold=true`, and when it stands for fewer than `counts.down`: for how many.
     public var together: Int?
     /// Only with `fold=true`, and when all of them are in the same maintenance.
@@ -151,7 +153,7 @@ public struct TargetGroupDocument: Codable, Equatable, Sendable {
     public var folded: Int { isPutAside ? counts.maintenance : together ?? counts.down }
 
     /// The keys as written.
-    enum CodingKeys: String, CodingKey { case label, value, counts, since, reason, reasons, together, cause, maintenance }
+    enum CodingKeys: String, CodingKey { case label, value, counts, since, reason, reasons, together, cause, page, maintenance }
 
     public init(
         label: String, value: String, counts: TargetCountsDocument, since: Timestamp? = nil, reason: String? = nil,

@@ -73,10 +73,12 @@ public struct MemberStateDocument: Codable, Equatable, Sendable {
     public var maintenance: MaintenanceDocument?
     /// `isolated`, `overloaded` or `not_ready`, while it is up and no full prober.
     public var proberTrouble: String?
+    /// Present during an outage.
+    public var page: PageDocument?
 
     /// The keys as written.
     enum CodingKeys: String, CodingKey {
-        case member, id, role, address, state, since, transitions, sample, maintenance
+        case member, id, role, address, state, since, transitions, sample, maintenance, page
         case matchIndex = "match_index"
         case proberTrouble = "prober_warning"
         case webURL = "web_url"

@@ -11,7 +11,8 @@ extension Documents {
         let overview = RosterOverview(view.roster, at: view.clusterTime ?? ClusterTime(milliseconds: 0))
         let titles: TargetTitles = titleCache.titles(of: view.roster)
         var detail = TargetDetailDocument(
-            kind: "target", target: document(at: position, overview, view, view.targetsResumedAt, titles, view.proberLosses))
+            kind: "target",
+            target: document(at: position, overview, view, view.targetsResumedAt, titles, view.proberLosses, dependents(in: view)))
         detail.module = detail.target.module
         detail.history = history(of: UInt64(view.roster.rows[position].id.rawValue), in: view.uptime?.targets, wall: view.wallTime)
         detail.planned = nextPlan(in: view) { $0.covers(view.roster.targets[position]) }
@@ -38,10 +39,11 @@ extension Documents {
     package func detail(ofNode id: NodeID, _ row: MemberRow, _ view: ClusterHealthView) -> TargetDetailDocument {
         let node = TargetDocument(
             name: row.name, address: row.address, state: row.state.label, isUp: row.isUp,
-            since: row.isUp == nil ? nil : timestamp(view.shownSince(row)), reason: row.downReason?.label, isFlapping: row.flapping,
+            since: row.isUp == nil ? nil : since(row, id: id, view), reason: row.downReason?.label, isFlapping: row.flapping,
             transitions: zip(MemberState.allCases, row.transitionsTo).map { TransitionCountDocument(to: $0.label, count: $1) },
             maintenance: row.maintenance.flatMap { document($0, view) })
         var detail = TargetDetailDocument(kind: "node", target: node)
+        detail.target.page = page(of: view.outage(ofMember: id))
         detail.history = history(of: id.rawValue, in: view.uptime?.nodes, wall: view.wallTime)
         detail.planned = nextPlan(in: view) { $0.subject == .member(id) }
         return detail

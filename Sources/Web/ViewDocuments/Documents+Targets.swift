@@ -15,7 +15,7 @@ extension Documents {
         let titles: TargetTitles = titleCache.titles(of: view.roster)
         var summary: TargetsSummaryDocument = TargetsSummaryDocument(
             counts: counts(overview.count), isBlind: view.roster.isBlind, down: down.map { view.roster.targets[$0].name },
-            groups: overview.explanation.prefix(limit).map { document($0, view.roster) },
+            groups: overview.explanation.prefix(limit).map { document($0, view) },
             list: view.roster.list.map { list in
                 TargetListMarkDocument(
                     digest: list.digest.checksum.hexadecimal, source: list.source, isByHand: list.isByHand, at: timestamp(list.wallTime))
@@ -49,17 +49,23 @@ extension Documents {
         guard let time = view.clusterTime else { return document }
         let overview = RosterOverview(view.roster, at: time)
         var positions = overview.positions(matching: question.filter)
+        let dependents: [Int: [Int]] = dependents(in: view)
+        if let parent = question.behind {
+            positions = positions.filter(Set(dependents.first { view.roster.targets[$0.key].name == parent }?.value ?? []).contains)
+        }
         document.total = positions.count
         if let name = question.group {
-            document.groups = overview.groups(of: positions, by: name).prefix(question.limit).map { self.document($0, view.roster) }
+            document.groups = overview.groups(of: positions, by: name).prefix(question.limit).map { self.document($0, view) }
             return document
         }
         if question.isFolded {
-            let outages = foldOutages(&positions, overview).prefix(question.limit)
+            let behind: Set<Int> = Set(positions.flatMap { dependents[$0] ?? [] })
+            positions.removeAll(where: behind.contains)
+            let outages = foldOutages(&positions, overview, view, apart: behind.union(dependents.keys)).prefix(question.limit)
             let maintained = overview.groups(overview.putAside, with: .maintenance, at: positions)
             positions = overview.positions(positions, without: .maintenance, of: maintained)
             let others = maintained.prefix(question.limit - outages.count).map { group in
-                var document = self.document(group, view.roster)
+                var document = self.document(group, view)
                 document.maintenance = maintenance(of: group.label, view)
                 return document
             }
@@ -68,7 +74,9 @@ extension Documents {
         let resumedAt = view.targetsResumedAt
         let titles: TargetTitles = titleCache.titles(of: view.roster)
         let losses: [ProberLoss] = view.proberLosses
-        document.targets = positions.prefix(question.limit).map { self.document(at: $0, overview, view, resumedAt, titles, losses) }
+        document.targets = positions.prefix(question.limit).map {
+            self.document(at: $0, overview, view, resumedAt, titles, losses, dependents)
+        }
         return document
     }
 
@@ -92,15 +100,16 @@ extension Documents {
 
     func document(
         at position: Int, _ overview: RosterOverview, _ view: ClusterHealthView, _ resumed: WallTime?, _ titles: TargetTitles,
-        _ losses: [ProberLoss]
+        _ losses: [ProberLoss], _ dependents: [Int: [Int]] = [:]
     ) -> TargetDocument {
         let (row, target, state) = (view.roster.rows[position], view.roster.targets[position], overview.states[position])
         let isUp = view.roster.isBlind || row.hasNoData ? nil : row.isUp
         let maintenance = view.clusterTime.flatMap { view.roster.maintenance(of: row.id, at: $0) }
+        let failure: (since: WallTime, reason: String)? = isUp == false ? view.failure(ofTargetAt: position) : nil
         var item = TargetDocument(
             name: target.name, address: Redaction.text(target.address), probe: target.probe.label, labels: document(target.labels),
-            state: state.label, isUp: isUp, since: isUp == nil ? nil : timestamp(row.shownSince(resumedAt: resumed)),
-            reason: isUp == false ? row.problem?.label : nil,
+            state: state.label, isUp: isUp, since: isUp == nil ? nil : timestamp(failure?.since ?? row.shownSince(resumedAt: resumed)),
+            reason: failure?.reason,
             isFlapping: view.clusterTime.map(row.isFlapping) ?? false,
             transitions: [
                 TransitionCountDocument(to: TargetState.up.label, count: UInt64(row.timesUp)),
@@ -108,6 +117,8 @@ extension Documents {
             ],
             maintenance: maintenance.flatMap { document($0, view) })
         item.title = titles.title(at: position)
+        item.cause = failure.flatMap { view.presentCause(ofTargetAt: position, own: explainer?.causes()(row.id))?.text(first: $0.reason) }
+        item.page = page(ofTargetAt: position, view, titles, dependents: dependents[position]?.count)
         if !overview.warnings[position].isEmpty { item.warnings = overview.warnings[position].labels }
         explainer?.explain(&item, target, id: row.id, isProbedHere: view.roster.isProbed(at: position, by: own.name))
         if isUp == nil, let loss = losses.first(where: { $0.positions.position(of: position) != nil }) {
@@ -117,31 +128,34 @@ extension Documents {
     }
 
     /// Takes the targets that went down together out of `positions`, and returns their groups.
-    private func foldOutages(_ positions: inout [Int], _ overview: RosterOverview) -> [TargetGroupDocument] {
+    private func foldOutages(_ positions: inout [Int], _ overview: RosterOverview, _ view: ClusterHealthView, apart: Set<Int>)
+        -> [TargetGroupDocument]
+    {
         let (roster, groups) = (overview.roster, overview.explanation)
         guard let name = groups.first?.label.name else { return [] }
-        let down = Dictionary(grouping: overview.states.indices.filter { overview.states[$0] == .down }) { position in
+        let down = Dictionary(grouping: overview.states.indices.filter { overview.states[$0] == .down && !apart.contains($0) }) {
+            position in
             roster.targets[position].label(name)
         }
         var listed = Set(positions)
         defer { positions = positions.filter(listed.contains) }
         return groups.compactMap { group in
-            guard let outage = SharedOutage(among: down[group.label.value] ?? [], in: roster), !listed.isDisjoint(with: outage.positions)
+            guard let outage = SharedOutage(among: down[group.label.value] ?? [], in: view), !listed.isDisjoint(with: outage.positions)
             else { return nil }
             listed.subtract(outage.positions)
-            var item = document(group, roster)
+            var item = document(group, view)
             (item.since, item.reason) = (timestamp(outage.since), outage.reasons.first)
             if outage.positions.count < item.counts.down { item.together = outage.positions.count }
             if outage.reasons.count > 1 { item.reasons = outage.reasons }
             if let first = item.reason, let cause = explainer?.causes() {
-                let seen: [PresentCause] = outage.positions.compactMap { cause(roster.rows[$0].id) }
+                let seen: [PresentCause] = outage.positions.compactMap { view.presentCause(ofTargetAt: $0, own: cause(roster.rows[$0].id)) }
                 let common: PresentCause? = seen.allSatisfy { $0 == seen.first } ? seen.first : nil
                 let present: PresentCause? = PresentCause(among: seen.map(\.reason), first: first, own: common)
                 item.cause = present?.text(first: first)
-                let alike: [Int] = outage.positions.filter { roster.rows[$0].problem?.label == first }
-                let typical: Int? = alike.first { cause(roster.rows[$0].id)?.reason == present?.reason } ?? alike.first
-                item.representative = typical.map { roster.targets[$0].name }
             }
+            let titles: TargetTitles = titleCache.titles(of: roster)
+            let pages: [PageDocument?] = outage.positions.map { page(ofTargetAt: $0, view, titles) }
+            if pages.allSatisfy({ $0?.reason != nil && $0 == pages[0] }) { item.page = pages[0] }
             return item
         }
     }
@@ -156,11 +170,11 @@ extension Documents {
         return document(first, view)
     }
 
-    private func document(_ group: TargetGroup, _ roster: Roster) -> TargetGroupDocument {
-        TargetGroupDocument(
+    private func document(_ group: TargetGroup, _ view: ClusterHealthView) -> TargetGroupDocument {
+        let typical: (since: WallTime, reason: String)? = group.typical.flatMap(view.failure(ofTargetAt:))
+        return TargetGroupDocument(
             label: group.label.name, value: group.label.value, counts: counts(group.count),
-            since: group.typical.map { timestamp(roster.rows[$0].sinceWall) },
-            reason: group.typical.flatMap { roster.rows[$0].problem?.label })
+            since: typical.map { timestamp($0.since) }, reason: typical?.reason)
     }
 
     private func counts(_ count: (TargetState) -> Int) -> TargetCountsDocument {
@@ -179,6 +193,8 @@ package struct TargetsQuestion: Equatable, Sendable {
     var group: String?
     /// Whether those that went down together are one group instead of many targets.
     var isFolded = false
+    /// The name of the target behind whose alert they wait.
+    var behind: String?
     /// The most groups and the most targets in the answer.
     var limit = 100
 
@@ -205,6 +221,7 @@ package struct TargetsQuestion: Equatable, Sendable {
                 }
                 labels.append(Target.Label(name: String(value[..<mark]), value: String(value[value.index(after: mark)...])))
             case "group": group = value
+            case "behind": behind = value
             case "fold": isFolded = value == "true"
             case "limit":
                 guard let number = Int(value), (0...TargetList.maximumTargets).contains(number) else {

@@ -104,9 +104,11 @@ package struct Documents: Sendable {
     }
 
     private func document(_ member: Membership.Member, _ view: ClusterHealthView) -> MemberDocument {
-        MemberDocument(
+        var item: MemberDocument = MemberDocument(
             member: member.name, id: member.id.description, role: member.role.label, address: member.address, webURL: member.webURL,
             maintenance: member.maintenance.flatMap { document($0, view) })
+        item.page = page(of: view.outage(ofMember: member.id))
+        return item
     }
 
     /// Nil for one that is over.
@@ -124,12 +126,13 @@ package struct Documents: Sendable {
         let counts = zip(MemberState.allCases, row.transitionsTo).map { TransitionCountDocument(to: $0.label, count: $1) }
         var member: MemberStateDocument = MemberStateDocument(
             member: row.name, id: id.description, role: row.role.label, address: row.address, webURL: row.webURL, state: row.state.label,
-            isUp: row.isUp, since: row.sinceWall.milliseconds > 0 ? timestamp(view.shownSince(row)) : nil,
+            isUp: row.isUp, since: row.sinceWall.milliseconds > 0 ? since(row, id: id, view) : nil,
             downReason: row.downReason?.label,
             isFlapping: row.flapping, observersReaching: row.observersReaching, transitions: counts,
             // The last numbers of a member that is down would pass for the present.
             sample: row.isUp == false ? nil : row.sample.map(document), matchIndex: row.isUp == false ? nil : matchIndex,
             maintenance: view.maintenance(of: row).flatMap { document($0, view) })
+        member.page = page(of: view.outage(ofMember: id))
         member.proberTrouble = row.isUp == false ? nil : view.roster.warnings.probers[id]?.label
         return member
     }

@@ -15,15 +15,18 @@ struct SharedOutage {
     private static let noResponse: [TargetProblem.Kind] = [.silent, .unreachable, .refused, .closed]
 
     /// The largest one among targets that are down; nil when too few have anything in common.
-    init?(among down: [Int], in roster: Roster) {
+    init?(among down: [Int], in view: ClusterHealthView) {
+        let roster: Roster = view.roster
         let byCause = Dictionary(grouping: down) { position in
             roster.rows[position].problem.flatMap { Self.noResponse.contains($0.kind) ? nil : $0.label } ?? ""
         }
         let candidates = byCause.sorted { $0.key < $1.key }.map { Self.aroundMedian($0.value, roster) }
-        guard let largest = candidates.max(by: { $0.count < $1.count }), largest.count >= Self.fewest else { return nil }
+        guard let largest = candidates.max(by: { $0.count < $1.count }), largest.count >= Self.fewest,
+            let middle = view.failure(ofTargetAt: largest[largest.count / 2])
+        else { return nil }
         positions = largest
-        since = roster.rows[largest[largest.count / 2]].sinceWall
-        let counts = Dictionary(largest.compactMap { roster.rows[$0].problem.map { ($0.label, 1) } }, uniquingKeysWith: +)
+        since = middle.since
+        let counts = Dictionary(largest.compactMap { view.failure(ofTargetAt: $0).map { ($0.reason, 1) } }, uniquingKeysWith: +)
         reasons = counts.sorted { ($1.value, $0.key) < ($0.value, $1.key) }.map(\.key)
     }
 

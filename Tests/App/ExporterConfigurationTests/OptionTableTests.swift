@@ -22,7 +22,8 @@ import Testing
                 "watch.partial-after", "watch.certificate-within", "watch.prometheus", "watch.prometheus-job", "watch.prometheus-pool",
                 "watch.prometheus-config-file", "watch.prometheus-interval", "probe.config-file", "maintenance.file", "events.retention",
                 "events.max-mib", "events.responses",
-                "alert.alertmanager", "alert.alertmanager-config-file", "alert.for", "alert.label", "alert.warnings", "setup.version",
+                "alert.alertmanager", "alert.alertmanager-config-file", "alert.for", "alert.stopped-for", "alert.label", "alert.warnings",
+                "setup.version",
                 "setup.certificate", "log.level",
                 "log.format", "debug.record", "config.file",
             ])

@@ -43,8 +43,8 @@ import WireFormat
     private func longHistory(targets: UInt64) -> UptimeHistory? {
         var track = UptimeTrack(id: 0, nameChecksum: 0, at: 0)
         for _ in 0..<10 {
-            track.enter(.down, isUp: false, reason: String(repeating: "\u{10000}", count: 64), at: 0, wall: 1 << 40)
-            track.enter(.up, isUp: true, reason: "", at: 0, wall: 1 << 40)
+            track.enter(.down, isUp: false, reason: String(repeating: "\u{10000}", count: 64), on: UptimeTimeline(), wall: 1 << 40)
+            track.enter(.up, isUp: true, reason: "", on: UptimeTimeline(), wall: 1 << 40)
         }
         // An empty history ends with its targets' clock, their gaps and their number.
         var bytes = Array(UptimeHistory().encoded.dropLast(3))

@@ -57,6 +57,9 @@ struct AlertmanagerModel {
 extension Alert {
     subscript(label: String) -> String { labels.first { $0.name == label }?.value ?? "" }
 
+    /// Its member, without what the simulation's renames have appended.
+    var who: String { String(self["member"].prefix { $0 != "." }) }
+
     var identity: [String] { labels.map { "\($0.name)=\($0.value)" } }
 
     init(_ member: String, name: Name = .serverDown, severity: String = "critical", summary: String = "") {

@@ -47,8 +47,7 @@ struct DeliveryChecks {
             sent[alert.labels.map(\.value)] = [:]
             guard let leader = world.leader, leader == node else { continue }
             for (server, left) in zip(world.servers, inherited)
-            where left.contains(where: { $0["member"] == alert["member"] && world.outage(of: $0) == world.outage(of: alert) }) {
-                reached.insert(.leaderCouldNotRead)
+            where left.contains(where: { $0.who == alert.who && $0.annotations["due_since"] == alert.annotations["due_since"] }) {
                 expect(!canRead(server, leader, in: world), "a second page for \(alert["member"])", world)
             }
         }
@@ -58,13 +57,17 @@ struct DeliveryChecks {
     mutating func arrived(_ postings: [Posting], at server: Int, term: UInt64, in world: DeliverySimulation) {
         for posting in postings where posting.alert.name == .serverDown {
             let isResolve = posting.endsAt == posting.startsAt || posting.endsAt.milliseconds <= world.clock(of: server)
-            expect(!isResolve || !isOngoing(posting.alert, in: world), "\(posting.alert["member"]) is resolved during its outage", world)
+            // After a maintenance, the next page has the same labels.
+            let isOfEarlierPage = world.targets.contains {
+                $0.name == posting.alert.who && $0.interruptedAt > world.time(in: posting.alert.annotations["due_since"]) ?? .max
+            }
+            expect(
+                !isResolve || isOfEarlierPage || !isOngoing(posting.alert, in: world),
+                "\(posting.alert["member"]) is resolved during its outage", world)
             guard !isResolve else { continue }
             sent[posting.alert.labels.map(\.value), default: [:]][server] = term
-            if let leader = world.leader, canRead(world.servers[server], leader, in: world),
-                inherited[server].contains(where: { $0.labels == posting.alert.labels })
-            {
-                reached.insert(.leaderCouldRead)
+            if let leader = world.leader, inherited[server].contains(where: { $0.labels == posting.alert.labels }) {
+                reached.insert(world.servers.contains { canRead($0, leader, in: world) } ? .leaderCouldRead : .leaderCouldNotRead)
             }
         }
     }
@@ -76,7 +79,7 @@ struct DeliveryChecks {
             let firing = server.model.firing(at: world.clock(of: position)).filter { $0.alert.name == .serverDown }
             let isSettled = world.now >= max(max(server.changedAt, node.changedAt) + Self.settling, world.leaderSince + Self.election)
             for target in world.targets {
-                let own = firing.filter { $0.alert["member"] == target.name }
+                let own = firing.filter { $0.alert.who == target.name }
                 let accepts = isSettled && !node.isCutOff && server.condition.accepts(target.name)
                 let ongoing = own.filter { isOngoing($0.alert, in: world) }
                 lookAtPage(of: target, ongoing, position, reports[position], accepts: accepts, isSettled: isSettled, world)
@@ -105,7 +108,7 @@ struct DeliveryChecks {
         accepts: Bool, isSettled: Bool, _ world: DeliverySimulation
     ) {
         let (key, condition) = ("\(position) \(target.name)", world.servers[position].condition)
-        guard let since = target.downSince, case let late = world.now - since - DeliverySimulation.hold, late > Self.prompt else {
+        guard let page = target.page, case let late = world.now - page.dueAt, late > Self.prompt else {
             return silentSince[key] = nil
         }
         if accepts {
@@ -132,8 +135,8 @@ struct DeliveryChecks {
     ) {
         let server = world.servers[position]
         let isDateRight = server.dateAhead < 5_000
-        // The resolve of a target that is down again waits for the hold, so that it can tell how that ended.
-        let dueAt: Int64 = target.changedAt + (target.downSince == nil ? 0 : DeliverySimulation.hold)
+        guard !target.awaitsPage || target.isInMaintenance else { return }
+        let dueAt: Int64 = max(target.changedAt, target.interruptedAt, target.page?.dueAt ?? 0)
         guard world.now - dueAt > (isDateRight ? Self.prompt : 30_000), world.now - world.leaderSince > Self.settling else {
             return
         }
@@ -167,7 +170,7 @@ struct DeliveryChecks {
     }
 
     private func isOngoing(_ alert: Alert, in world: DeliverySimulation) -> Bool {
-        world.targets.contains { $0.name == alert["member"] && $0.downSince != nil && $0.downSince == world.outage(of: alert) }
+        world.targets.contains { $0.page?.member == alert["member"] && $0.team == alert["team"] && $0.downSince == world.outage(of: alert) }
     }
 
     private mutating func expect(_ holds: Bool, _ violation: @autoclosure () -> String, _ world: DeliverySimulation) {

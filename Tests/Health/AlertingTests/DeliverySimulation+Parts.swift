@@ -44,11 +44,31 @@ extension DeliverySimulation {
         var downSince: Int64?
         var changedAt: Int64 = 0
         var reason = "refused"
-        var incident: Int64?
-        /// The start of its last outage that has outlasted the hold.
+        /// How often it has got another name, address and team.
+        var renames = 0
+        var moves = 0
+        var teams = 0
+        var parent: String?
+        var isInMaintenance = false
+        /// It has failed in maintenance, so its outage has yet to begin.
+        var isDownUnseen = false
+        /// Of its last edit, or the start or end of a maintenance.
+        var editedAt: Int64 = 0
+        /// When the probers have a verdict again after that edit.
+        var decidedAt: Int64 = 0
+        /// When a maintenance or a new team last gave cause for a resolve.
+        var interruptedAt: Int64 = -1
+        /// Its page in the history. `StoryChecks` compares that with the world, and the other checks follow it to the receivers.
+        var page: (member: String, dueAt: Int64)?
+        /// The start of its last outage whose page was due.
         var lastPagedOutage: Int64 = -1
         /// When it last came up and died again between two views.
         var crashedAt: Int64 = -1
+
+        var listedName: String { renames == 0 ? name : "\(name).\(renames)" }
+        var team: String { teams == 0 ? "" : "\(teams)" }
+        /// It is down, and a resolve of an earlier page waits to tell how that ends.
+        var awaitsPage: Bool { downSince != nil && page == nil }
     }
 
     struct Flight {

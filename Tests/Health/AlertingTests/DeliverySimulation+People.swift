@@ -17,7 +17,8 @@ extension DeliverySimulation {
 
     /// `alerts silence`, for longer than a run.
     mutating func silence(_ name: String) {
-        guard let view, let scope = SilenceScope(alertName: name) ?? Optional(SilenceScope([name], in: view)) else { return }
+        guard let view, let scope = SilenceScope(alertName: name) ?? Optional(SilenceScope([listedName(of: name, in: view)], in: view))
+        else { return }
         let found = servers.indices.flatMap { servers[$0].model.notifier.firing(at: clock(of: $0)) }
         let existing = servers.flatMap(\.model.notifier.silences)
         let chosen = FiringAlerts(found, in: scope, due: DueAlerts(view, sender: sender(0)), silences: existing) { _ in nil }.chosen
@@ -28,15 +29,21 @@ extension DeliverySimulation {
             servers[position].model.notifier.change(SilencePlan(silencing: chosen, as: wanted, sender: sender(0), existing: own))
         }
         receipts.silenced(name, at: now)
+        story.silenced[name] = chosen.filter { $0.who == name }.compactMap(outage(of:))
     }
 
     mutating func unsilence(_ name: String) {
         guard let view else { return }
-        let (scope, due) = (SilenceScope([name], in: view), DueAlerts(view, sender: sender(0)))
+        story.silenced[name] = nil
+        let (scope, due) = (SilenceScope([listedName(of: name, in: view)], in: view), DueAlerts(view, sender: sender(0)))
         for position in servers.indices {
             let own = servers[position].model.notifier.silences
             servers[position].model.notifier.change(SilencePlan(unsilencing: scope, due: due, existing: own) { _ in nil })
         }
+    }
+
+    private func listedName(of name: String, in view: ClusterHealthView) -> String {
+        view.roster.targets.first { $0.name.hasPrefix(name) }?.name ?? name
     }
 
     /// Warnings go to the pager's URL too, as with the files of `init`.

@@ -10,15 +10,15 @@ import RaftCore
 struct DeliverySimulation {
     static let step: Int64 = 250
     static let hold: Int64 = 10_000
-    private static let epoch: Int64 = 1_800_000_000_000
+    static let epoch: Int64 = 1_800_000_000_000
 
     private var random: RandomSource
     private(set) var now: Int64 = 0
     var servers: [Server] = []
     var nodes: [Node] = []
-    private(set) var targets = (0..<9).map { Subject(name: "t\($0)", isCritical: $0 % 3 != 2) }
+    var targets = (0..<9).map { Subject(name: "t\($0)", isCritical: $0 % 3 != 2) }
     /// Learners, so that their deaths cost no quorum.
-    private(set) var members = (0..<2).map { Subject(name: "m\($0)", isCritical: true) }
+    var members = (0..<2).map { Subject(name: "m\($0)", isCritical: true) }
     /// The `FeatureLevel` of the members.
     var level = FeatureLevel.own
     var sendsWarnings = false
@@ -26,8 +26,8 @@ struct DeliverySimulation {
     var broken: [String: Int64] = [:]
     var receiversChangedAt: Int64 = 0
     private let isCalm: Bool
-    /// Keeps the history of the targets.
-    private var recorder = ClusterHealthView()
+    /// The view after the latest entry.
+    var recorder = ClusterHealthView()
     private(set) var view: ClusterHealthView?
     private(set) var leader: Int? = 0
     private(set) var term: UInt64 = 1
@@ -41,7 +41,8 @@ struct DeliverySimulation {
     var receipts = ReceiptChecks()
     private(set) var resolves: ResolveChecks = ResolveChecks()
     private(set) var rebootedAt: Int64?
-    private var events: [RosterEvent] = []
+    var story = StoryChecks()
+    var records = RecordChecks()
     private var unwatched: [Unwatched] = []
 
     /// - Parameter seed: nil for a world in which only the test changes anything.
@@ -52,17 +53,21 @@ struct DeliverySimulation {
         }
         for position in servers.indices { servers[position].model.notifier.bug = bug }
         nodes = (0..<3).map { _ in Node(delivery: Delivery(alertmanagers: 2, at: instant)) }
+        // A chain, and a parent that is only a warning.
+        if !isCalm { (targets[7].parent, targets[6].parent, targets[3].parent) = ("t6", "t4", "t5") }
     }
 
-    var violations: [String] { checks.violations + receipts.violations + resolves.violations }
+    var violations: [String] { checks.violations + receipts.violations + resolves.violations + story.violations + records.violations }
 
     var instant: MonotonicInstant { MonotonicInstant(nanoseconds: now * 1_000_000) }
 
     func clock(of server: Int) -> Int64 { Self.epoch + now + servers[server].clockAhead }
 
     /// The second in which an alert's outage began, which identifies it.
-    func outage(of alert: Alert) -> Int64? {
-        let parts = alert.annotations["down_since"].dropFirst(11).prefix(8).split(separator: ":").compactMap { Int64($0) }
+    func outage(of alert: Alert) -> Int64? { time(in: alert.annotations["down_since"]) }
+
+    func time(in label: String) -> Int64? {
+        let parts = label.dropFirst(11).prefix(8).split(separator: ":").compactMap { Int64($0) }
         return parts.count == 3 ? (parts[0] * 3_600 + parts[1] * 60 + parts[2]) * 1_000 - Self.epoch % 86_400_000 : nil
     }
 
@@ -93,17 +98,10 @@ struct DeliverySimulation {
 
     // MARK: The world
 
-    /// A target joins an incident as in `Incident`.
     mutating func set(_ name: String, isDown: Bool) {
-        let latest = targets.filter { $0.downSince != nil }.max { $0.changedAt < $1.changedAt }
-        let open = latest.flatMap { now - $0.changedAt <= 60_000 ? $0.incident : nil }.flatMap { now - $0 <= 300_000 ? $0 : nil }
         if let position = targets.firstIndex(where: { $0.name == name }) {
-            // As in `Roster`, a target that has come back since the last event gets a new one.
-            if isDown, open == nil || events.last.map({ $0.wallTime <= wall(targets[position].changedAt) }) == true {
-                events.append(RosterEvent(kind: .down, count: 1, clusterTime: time(now), wallTime: wall(now)))
-            }
             (targets[position].downSince, targets[position].changedAt) = (isDown ? now : nil, now)
-            targets[position].incident = isDown ? open ?? now : nil
+            targets[position].decidedAt = min(now, targets[position].decidedAt)
         } else if let position = members.firstIndex(where: { $0.name == name }) {
             (members[position].downSince, members[position].changedAt) = (isDown ? now : nil, now)
         }
@@ -142,6 +140,7 @@ struct DeliverySimulation {
         (nodes[node].delivery, nodes[node].changedAt) = (Delivery(alertmanagers: 2, at: instant), now)
         nodes[node].boot += 1
         checks.restarted(node)
+        records.restart(node)
         if leader == node { loseLeader(for: 2_000) }
     }
 
@@ -155,6 +154,7 @@ struct DeliverySimulation {
     private mutating func commitRound() {
         if !isCalm {
             disturb()
+            disturbList()
             disturbPeople()
         }
         if let electionAt, electionAt <= now { elect(pick([0, 1, 2])) }
@@ -162,43 +162,30 @@ struct DeliverySimulation {
         if leader != nil { view = currentView }
     }
 
-    private mutating func record() {
-        func aged(_ subject: Subject) -> Subject {
-            var aged: Subject = subject
-            if let since = subject.downSince, now - since >= Self.hold { aged.lastPagedOutage = since }
-            return aged
-        }
-        (targets, members) = (targets.map(aged), members.map(aged))
-        // A target that has left the list counts as up, so that its outage ends.
-        guard let all = roster(of: Array(targets.enumerated())) else { return }
-        let rows = memberRows
-        recorder = ClusterHealthView(
-            membership: membership(of: rows), rows: rows, clusterTime: recorder.clusterTime, wallTime: recorder.wallTime, transitions: [],
-            roster: all,
-            uptime: recorder.uptime)
-        var round = HealthRound(clusterTime: time(now), wallTime: wall(now), ruleVersion: 0, settings: VerdictSettings())
-        round.roster = RosterRound()
-        _ = recorder.apply(round)
-    }
-
     private mutating func disturb() {
-        let down: [Subject] = (targets + members).filter { $0.downSince != nil && now - $0.changedAt > 2_000 }
+        let down: [Subject] = (targets + members).filter { $0.downSince != nil && now - max($0.changedAt, $0.editedAt) > 2_000 }
         if chance(once: 900) { return reboot(recovering: down.map(\.name).filter { _ in chance(once: 2) }) }
-        for subject in down {
+        for subject in down where !subject.isInMaintenance {
             let isLooping: Bool = subject.crashedAt == subject.changedAt
             guard chance(once: isLooping ? 5 : 400) else { continue }
             if isLooping, chance(once: 2) { set(subject.name, isDown: false) } else { crash(subject.name) }
+            // A crash reaches back in time, so nothing else may come before it in this second.
+            break
         }
         for member in members where now - member.changedAt > 5_000 && chance(once: 120) {
             set(member.name, isDown: member.downSince == nil)
         }
-        for position in targets.indices where now - targets[position].changedAt > 5_000 {
+        for position in targets.indices where isSettled(targets[position]) {
             if chance(once: 30) { targets[position].reason = pick(["refused", "silent", "closed"]) }
             // Slowly enough not to count as flapping.
             guard chance(once: targets[position].downSince == nil ? 200 : 120) else { continue }
             let ends = targets[position].downSince != nil
+            guard ends || !targets[position].isInMaintenance else {
+                targets[position].isDownUnseen.toggle()
+                continue
+            }
             set(targets[position].name, isDown: !ends)
-            targets[position].isListed = !ends || !chance(once: 5)
+            targets[position].isListed = !ends || targets[position].isInMaintenance || !chance(once: 5)
         }
         for position in servers.indices {
             let changes = chance(once: 150)
@@ -240,7 +227,7 @@ struct DeliverySimulation {
                 lastView: view ?? ClusterHealthView()),
             at: instant)
         guard leader == node, let view else { return }
-        let (instant, titles) = (instant, targets.filter(\.isListed).map(\.name))
+        let (instant, titles) = (instant, view.roster.targets.map(\.name))
         let passed = LeadershipCheck(term: Term(term), index: LogIndex(UInt64(now / 1_000)), startedAt: instant)
         nodes[node].delivery.lead(passed, at: instant) { $0.evaluate(view, titles: titles) }
         guard let successor = nodes[node].delivery.successor(of: NodeID(UInt64(node + 1)), in: view, at: instant) else { return }
@@ -248,11 +235,11 @@ struct DeliverySimulation {
         elect(Int(successor.rawValue) - 1)
     }
 
-    private func time(_ at: Int64) -> ClusterTime { ClusterTime(milliseconds: UInt64(at)) }
+    func time(_ at: Int64) -> ClusterTime { ClusterTime(milliseconds: UInt64(at)) }
 
-    private func wall(_ at: Int64) -> WallTime { WallTime(milliseconds: Self.epoch + at) }
+    func wall(_ at: Int64) -> WallTime { WallTime(milliseconds: Self.epoch + at) }
 
-    private var memberRows: NodeMap<MemberRow> {
+    var memberRows: NodeMap<MemberRow> {
         var rows = NodeMap<MemberRow>()
         for (number, one) in (nodes.indices.map { Subject(name: "n\($0)", isCritical: true) } + members).enumerated() {
             var row = MemberRow(name: one.name, role: number < nodes.count ? .voter : .learner, address: "", webURL: "")
@@ -264,50 +251,29 @@ struct DeliverySimulation {
                 }
             }
             (row.state, row.isUp, row.sample) = (one.downSince == nil ? .up : .down, one.downSince == nil, sample)
+            row.downReason = one.downSince == nil ? nil : .refused
             (row.since, row.sinceWall) = (time(one.changedAt), wall(one.changedAt))
             rows[NodeID(UInt64(number + 1))] = row
         }
         return rows
     }
 
-    private func membership(of rows: NodeMap<MemberRow>) -> Membership {
+    func membership(of rows: NodeMap<MemberRow>) -> Membership {
         let listed = rows.map { Membership.Member(id: $0, name: $1.name, role: $1.role, address: "", webURL: "") }
         return Membership(clusterID: ClusterID(high: 1, low: 1), members: listed)
     }
 
-    private var currentView: ClusterHealthView? {
-        let rows = memberRows
-        return roster(of: targets.enumerated().filter(\.element.isListed)).map {
-            ClusterHealthView(
-                membership: membership(of: rows), rows: rows, clusterTime: time(now), wallTime: wall(now), transitions: [],
-                unwatched: unwatched,
-                roster: $0,
-                uptime: recorder.uptime)
-        }
-    }
-
-    private func roster(of listed: [(offset: Int, element: Subject)]) -> Roster? {
-        let rows = listed.map { number, target in
-            TargetRow(
-                id: TargetID(UInt32(number + 1)), isUp: target.downSince == nil,
-                problem: target.downSince == nil ? nil : TargetProblem(.malformed, reason: target.reason), since: time(target.changedAt),
-                sinceWall: wall(target.changedAt), timesUp: 0, timesDown: 0, changeWeight: 0, changedAt: time(now),
-                incident: target.incident.map(wall), hasNoData: false)
-        }
-        let definitions = listed.map { _, target in
-            Target(
-                name: target.name, address: target.name + ":22",
-                labels: target.isCritical ? [] : [.init(name: "severity", value: "warning")])
-        }
-        return Roster(
-            rows: rows, targets: definitions, lastID: TargetID(UInt32(targets.count)), list: nil, files: NodeMap(), maintained: [],
-            isBlind: false, events: events, revision: 0, chain: 0)
+    private var currentView: ClusterHealthView {
+        ClusterHealthView(
+            membership: recorder.membership, rows: memberRows, clusterTime: time(now), wallTime: wall(now), transitions: [],
+            unwatched: unwatched, roster: recorder.roster, uptime: recorder.uptime)
     }
 
     // MARK: The network
 
     private mutating func start(_ request: DeliveryRequest, from node: Int) {
         check { $0.started(request, by: node, in: $1) }
+        if case .post(let postings) = request.action { checkStory { $0.posted(postings.map(\.alert), in: $1) } }
         let condition = servers[request.alertmanager].condition
         var flight = Flight(request: request, node: node, boot: nodes[node].boot, term: leader == node ? term : 0, timesOutAt: now + 10_000)
         let isLost = nodes[node].isCutOff && !nodes[node].isRefused || condition == .loses && chance(once: 4)
@@ -354,7 +320,7 @@ struct DeliverySimulation {
         case .post(let postings):
             if condition == .redirects || condition == .redirectsAndRefusesReads { return status(200) }
             if condition == .refusesLargePosts, postings.count > 2 { return status(413) }
-            if condition == .refusesOneTarget, postings.contains(where: { $0.alert["member"] == "t0" }) { return status(422) }
+            if condition == .refusesOneTarget, postings.contains(where: { $0.alert.who == "t0" }) { return status(422) }
             let code = servers[position].model.post(postings, at: clock)
             check { $0.arrived(postings, at: position, term: flight.term, in: $1) }
             return condition == .loses && chance(once: 4) ? nil : status(code)
@@ -369,5 +335,5 @@ struct DeliverySimulation {
 
     mutating func chance(once bound: UInt64) -> Bool { random.number(below: bound) == 0 }
 
-    private mutating func pick<Value>(_ values: [Value]) -> Value { values[Int(random.number(below: UInt64(values.count)))] }
+    mutating func pick<Value>(_ values: [Value]) -> Value { values[Int(random.number(below: UInt64(values.count)))] }
 }

@@ -7,11 +7,14 @@ struct DeliverySimulationTests {
         let seeds = ProcessInfo.processInfo.environment["QUORUM_DELIVERY_SEEDS"].flatMap(UInt64.init) ?? 20
         var (reached, receipts) = (Set<DeliveryChecks.Premise>(), Set<ReceiptChecks.Premise>())
         var resolves: Set<ResolveChecks.Premise> = []
+        var (stories, records) = (Set<StoryChecks.Premise>(), Set<RecordChecks.Premise>())
         for seed in 1...seeds {
             var simulation = DeliverySimulation(seed: seed)
             simulation.wait(1_200)
             #expect(simulation.violations == [], "seed \(seed)")
             reached.formUnion(simulation.checks.reached)
+            stories.formUnion(simulation.story.reached)
+            records.formUnion(simulation.records.reached)
             resolves.formUnion(simulation.resolves.reached)
             receipts.formUnion(simulation.receipts.reached)
         }
@@ -24,6 +27,8 @@ struct DeliverySimulationTests {
         #expect(scheduled.violations == [])
         receipts.formUnion(scheduled.receipts.reached)
         #expect(Set(DeliveryChecks.Premise.allCases).subtracting(reached) == [])
+        #expect(Set(StoryChecks.Premise.allCases).subtracting(stories) == [])
+        #expect(Set(RecordChecks.Premise.allCases).subtracting(records) == [])
         #expect(Set(ResolveChecks.Premise.allCases).subtracting(resolves) == [])
         #expect(Set(ReceiptChecks.Premise.allCases).subtracting(receipts) == [])
     }

@@ -231,7 +231,6 @@ struct DeliveryStoryTests {
         }
     }
 
-    /// The history lacks the removed target's outage, so it does not show that this outage was over before the next one began.
     @Test func aRemovedTargetLendsItsIncidentToNoLaterOutage() {
         calm { world in
             world.set("t3", isDown: true, for: 6)

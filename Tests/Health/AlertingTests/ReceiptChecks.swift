@@ -26,7 +26,7 @@ struct ReceiptChecks {
         for (position, server) in world.servers.enumerated() where server.condition != .stopped {
             for alert in server.model.firing(at: world.clock(of: position)).map(\.alert) {
                 expect(alert.name != .pagesFailing || hasPagerFailed, "pages are said to fail", world)
-                let name = alert.name == .noLeader ? alert["alertname"] : alert["member"]
+                let name = alert.name == .noLeader ? alert["alertname"] : alert.who
                 let subject = (world.targets + world.members).first { $0.name == name }
                 guard let start = alert.name == .noLeader && world.leader == nil ? world.leaderSince : subject?.downSince,
                     alert.name == .noLeader ? world.now - start > 45_000 : world.outage(of: alert) == start
@@ -45,7 +45,7 @@ struct ReceiptChecks {
     ) {
         let server = world.servers[position]
         let recent = server.model.notifier.sent.reversed().prefix { $0.at >= world.clock(of: position) - (world.now - start) }
-        if recent.contains(where: { $0.firing.contains { $0.name == alert.name && $0["member"] == alert["member"] } }) {
+        if recent.contains(where: { $0.firing.contains { $0.name == alert.name && $0.who == alert.who } }) {
             reached.insert(alert.name == .serverDown ? .targetNotifies : alert.name == .nodeDown ? .memberNotifies : .quorumNotifies)
             if silencedAt[name].map({ $0 < start }) == true { reached.insert(.notifiesAfterSilence) }
         } else if silencedAt[name].map({ $0 >= start }) == true {

@@ -27,20 +27,18 @@ struct RemadeAlertTests {
             var round: HealthRound = HealthRound(
                 clusterTime: ClusterTime(milliseconds: UInt64(seconds) * 1_000), wallTime: WallTime(milliseconds: Int64(seconds) * 1_000),
                 ruleVersion: 0, settings: VerdictSettings())
-            round.roster = roster
+            (round.roster, round.outages) = (roster, OutageRound(holds: PageHolds()))
             _ = view.apply(round)
             first.evaluate(view, titles: view.roster.targets.map(\.name))
             if seconds == 199 { paged = first.firing }
         }
         var next: AlertRules = AlertRules(sender)
         next.evaluate(view, titles: view.roster.targets.map(\.name))
-        #expect(paged.count == (down == 3 ? 4 : Int(down)) && view.roster.rows[0].sinceWall == WallTime(milliseconds: 201_000))
-        #expect(next.firing.map { [$0["alertname"], $0["incident"]] } == paged.map { [$0["alertname"], $0["incident"]] })
-        // In a mass failure, `since` depends on how many were down when the alert began.
-        if down < 3 { #expect(next.firing.map(\.labels) == paged.map(\.labels)) }
+        #expect(paged.count == (down == 3 ? 4 : Int(down)) && view.roster.rows[0].sinceWall == WallTime(milliseconds: 5_000))
+        #expect(next.firing.map(\.labels) == paged.map(\.labels))
     }
 
-    @Test func aNameThatReturnsDownAfterALongTimeHasANewOutage() {
+    @Test(arguments: [false, true]) func aNameThatReturnsDownAfterALongTimeHasANewOutage(hasDetails: Bool) {
         var (view, rules): (ClusterHealthView, AlertRules) = (ClusterHealthView(), AlertRules(sender))
         var starts: [String] = []
         for seconds in UInt64(1)...1_100 {
@@ -52,7 +50,7 @@ struct RemadeAlertTests {
             var round: HealthRound = HealthRound(
                 clusterTime: ClusterTime(milliseconds: seconds * 1_000), wallTime: WallTime(milliseconds: Int64(seconds) * 1_000),
                 ruleVersion: 0, settings: VerdictSettings())
-            round.roster = roster
+            (round.roster, round.outages) = (roster, hasDetails ? OutageRound(holds: PageHolds()) : nil)
             _ = view.apply(round)
             rules.evaluate(view, titles: view.roster.targets.map(\.name))
             if [99, 1_100].contains(seconds) { starts += rules.firing.flatMap { [$0["since"], $0["incident"]] }.compactMap(\.self) }

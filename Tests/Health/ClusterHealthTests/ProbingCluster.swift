@@ -68,6 +68,15 @@ struct ProbingCluster {
 
     mutating func changeLeader() { leader.planner = RosterPlanner(leadingSince: leader.now, lastView: leader.now) }
 
+    /// With a round each second, as members of this version have it.
+    mutating func runRounds(seconds: Int) {
+        leader.level = FeatureLevel.own
+        for _ in 0..<seconds {
+            run(seconds: 1)
+            leader.apply(nil)
+        }
+    }
+
     mutating func run(seconds: Double) {
         for _ in 0..<Int(seconds * 4) {
             leader.pass(seconds: 0.25)

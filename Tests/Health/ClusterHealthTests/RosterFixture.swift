@@ -8,6 +8,8 @@ struct RosterFixture {
     var planner = RosterPlanner(leadingSince: MonotonicInstant(nanoseconds: 0))
     private(set) var now = MonotonicInstant(nanoseconds: 0)
     let voters: [NodeID]
+    /// The members report this `FeatureLevel`; nil for no sample.
+    var level: UInt32?
 
     init(voters: Int = 3, targets: Int) { self.init(voters: voters, list: RosterFixture.list(targets)) }
 
@@ -52,11 +54,13 @@ struct RosterFixture {
     }
 
     @discardableResult
-    mutating func apply(_ part: RosterRound) -> ClusterHealthView.ApplyOutcome {
+    mutating func apply(_ part: RosterRound?) -> ClusterHealthView.ApplyOutcome {
         var round = HealthRound(
             clusterTime: ClusterTime(milliseconds: milliseconds), wallTime: wall, ruleVersion: VerdictRule.version,
             settings: VerdictSettings())
         round.roster = part
+        for voter in voters { round.samples[voter] = level.map { HealthSample(measuredAt: wall, version: "", featureLevel: $0) } }
+        round.outages = OutageRound(after: view, holds: PageHolds(), reports: planner.agedReports(at: now), at: round.clusterTime)
         planner.rosterChanged(at: now)
         return view.apply(round)
     }

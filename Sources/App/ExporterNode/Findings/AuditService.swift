@@ -47,6 +47,7 @@ struct AuditService: Service {
         let targets: [Target] = view.roster.targets
         let audit: TargetAudit = TargetAudit(targets: targets, modules: modules.current, thresholds: thresholds)
         return audit.findings(unread: view.roster.list?.isByHand == true ? view.roster.listedTargets : []) + [
+            TargetAudit.brokenDependencies(among: targets),
             Finding(.windowIgnored, lines: windows.content?.unmatched(among: targets) ?? [], names: [findings.member]),
             Finding(.advice, lines: targets.strangeProbers(besides: view.membership?.voterNames ?? [])),
         ]

@@ -19,7 +19,9 @@ struct FileCheck {
     var errors: [String] { findings.filter { $0.row.level == .error }.flatMap(\.lines) }
 
     init(_ configuration: NodeConfiguration, thresholds: ThresholdCheck) {
-        self.init(configuration.watch.files, moduleFile: configuration.moduleFile, thresholds: thresholds)
+        self.init(
+            configuration.watch.files, moduleFile: configuration.moduleFile, thresholds: thresholds,
+            imports: !configuration.prometheus.servers.isEmpty)
         guard let path = configuration.maintenanceFile else { return }
         do throws(ConfigurationMistakes) {
             let (windows, all): (WindowFile, [Target]?) = (
@@ -32,7 +34,7 @@ struct FileCheck {
         }
     }
 
-    init(_ files: [String], moduleFile: String?, thresholds: ThresholdCheck = ThresholdCheck()) {
+    init(_ files: [String], moduleFile: String?, thresholds: ThresholdCheck = ThresholdCheck(), imports: Bool = false) {
         var modules: ModuleSet?
         do { modules = try ModuleSet(checking: moduleFile) } catch { found.append(Finding(.moduleFileRefused, lines: error.lines)) }
         found.append(Finding(.advice, lines: modules?.warnings ?? []))
@@ -44,6 +46,7 @@ struct FileCheck {
             summary = ", and probes \(count) target\(count == 1 ? "" : "s")" + (count == 0 ? "" : ": \(servers.list.countsByModule)")
             targets = servers.list.targets
             found += servers.findings(of: "")
+            if !imports { found.append(TargetAudit.brokenDependencies(among: servers.list.targets)) }
             guard let modules else { return }
             let audit: TargetAudit = TargetAudit(targets: servers.list.targets, modules: modules, thresholds: thresholds)
             found += audit.forecast + audit.findings()

@@ -32,6 +32,18 @@ struct TargetAudit {
         ]
     }
 
+    /// The labels `quorum_depends_on` that withhold nothing.
+    ///
+    /// - Parameter all: the imported targets too, because a parent may be among them.
+    static func brokenDependencies(among all: [Target]) -> Finding? {
+        let dependencies: Dependencies = Dependencies(all)
+        let start: String = "the label \(Dependencies.label) is ignored, because"
+        let causes: [(name: String, text: String)] =
+            dependencies.orphans.map { (all[$0].name, "\(start) no target is called \((all[$0].parentName ?? "").quoted)") }
+            + dependencies.cyclic.map { (all[$0].name, "\(start) it leads back to the target itself") }
+        return Finding(.labelIgnored, lines: lines(causes), count: causes.count, names: causes.map(\.name).sorted())
+    }
+
     /// What would become of the targets if the list were active.
     var forecast: [Finding?] {
         let (own, local): ([String], [String]) = (

@@ -30,9 +30,6 @@ extension WebRoutes {
             let probers: [NodeID] = view.probers(ofTargetAt: position).voters
             let measurements = asksProbers ? await driver.measurements(of: id, by: probers, within: WebRoutes.measurementTimeout) : nil
             document = documents.detail(ofTargetAt: position, view, measurements)
-            if let measurements, document.target.reason != nil {
-                document.target.cause = cause(of: view.roster.rows[position], measurements)
-            }
         } else if let (id, row) = view.rows.first(where: { $1.name == name }) {
             document = documents.detail(ofNode: id, row, view)
         } else {

@@ -32,7 +32,6 @@ struct TargetExplainer: OwnResults {
         // This node may be in the minority. Then its result does not explain the verdict.
         guard let result = watcher.measurements?.result(of: id), document.isUp == nil ? result.obstacle != nil : result.problem != nil
         else { return }
-        document.cause = document.reason.flatMap { result.presentCause?.text(first: $0) }
         document.detail = result.detail.isEmpty ? nil : result.detail
         document.phases = result.phases.map { PhaseDocument(name: $0.name, seconds: $0.duration / .seconds(1)) }
     }

@@ -70,8 +70,9 @@ extension AdminRoutes {
         let author: String = try silenceText("author", request.queryValue("author") ?? "quorum-exporter")
         let scope: Scope = try scope(of: request)
         var session: SilenceSession = try await session(scope, readsAlerts: true)
+        let due: DueAlerts = scope.due
         let firing: FiringAlerts = FiringAlerts(
-            session.alertmanagers.flatMap(\.alerts), in: scope.chosen, due: scope.due,
+            session.alertmanagers.flatMap(\.alerts), in: scope.chosen, due: due,
             silences: session.alertmanagers.flatMap { $0.silences ?? [] }, compile: LabelFilter.re2)
         let alerts: [Alert] = firing.chosen
         guard !alerts.isEmpty else {
@@ -79,7 +80,8 @@ extension AdminRoutes {
             throw refusal(409, "no_alert", scope.chosen.alertName.map { "no \($0) fires" } ?? "no alert fires for \(scope.title)\(hint)")
         }
         if scope.chosen.alertName == nil {
-            CommandEvents.affects(alerts.map { $0.labels["member"].isEmpty ? $0.labels["alertname"] : $0.labels["member"] })
+            CommandEvents.affects(
+                alerts.map { $0.labels["member"].isEmpty ? $0.labels["alertname"] : due.presentName(of: $0.labels["member"]) })
         }
         var ends: [Timestamp] = []
         await session.change(scope.service.board) { alertmanager, existing in
@@ -96,11 +98,15 @@ extension AdminRoutes {
         if alerts.contains(where: { $0.name == .pagesFailing }) {
             notes.append("Nothing retries the pager now, so run 'alerts test' after the repair.")
         }
+        if case let count = firing.dependents, count > 0 {
+            let who: String = count == 1 ? "1 target waits behind it, and does" : "\(Words.number(count)) targets wait behind it, and do"
+            notes.append("\(who) not page while its alert fires.")
+        }
         if firing.leavesMass {
             notes.append("QuorumMostServersDown still notifies, until every target that is down is silenced: use --all.")
         }
         if !firing.waiting.isEmpty { notes.append("Not silenced, because no alert fires yet: \(scope.title(of: firing.waiting)).") }
-        let members: [String] = alerts.map { $0.labels["member"] }.filter { !$0.isEmpty }
+        let members: [String] = alerts.map { due.presentName(of: $0.labels["member"]) }.filter { !$0.isEmpty }
         let subject: String = Self.names(of: alerts) + (members.isEmpty ? "" : " of \(scope.title(of: members))")
         return try await outcome("\(subject): silenced until \(ends.first?.description ?? "")", notes: notes, session, scope)
     }
@@ -131,7 +137,7 @@ extension AdminRoutes {
         var (released, kept): ([String], [Silence]) = ([], [])
         await session.change(scope.service.board) { _, existing in
             let plan: SilencePlan = SilencePlan(unsilencing: scope.chosen, due: due, existing: existing, compile: LabelFilter.re2)
-            released += plan.released
+            released += plan.released.map(due.presentName)
             for silence in plan.kept where !kept.contains(where: silence.isCopy) { kept.append(silence) }
             return plan
         }

@@ -45,6 +45,11 @@ public struct RecordingHead: Equatable, Sendable {
         bytes.add(configuration.roster.timeout ?? .zero)
         bytes.add(configuration.roster.second)
         bytes.add(signed: Int64(configuration.inlineTargets))
+        for hold in [
+            configuration.holds.usualMilliseconds, configuration.holds.stoppedMilliseconds, configuration.holds.intervalMilliseconds,
+        ] {
+            bytes.add(Duration.milliseconds(hold))
+        }
     }
 
     init(from cursor: inout RecordingCursor) throws(RecordingProblem) {
@@ -60,6 +65,10 @@ public struct RecordingHead: Equatable, Sendable {
         let second = cursor.remaining > 0 ? try cursor.duration("second") : .seconds(1)
         configuration = try configuration.with(probeTimeout: timeout > .zero ? timeout : nil, second: second)
         if cursor.remaining > 0 { configuration.inlineTargets = Int(try cursor.signed("inline targets")) }
+        if cursor.remaining > 0 {
+            configuration.holds = PageHolds(
+                usual: try cursor.duration("hold"), stopped: try cursor.duration("hold"), interval: try cursor.duration("hold"))
+        }
     }
 }
 

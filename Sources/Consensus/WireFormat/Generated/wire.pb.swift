@@ -1830,6 +1830,9 @@ struct WireHealthRound: ProtobufMessage {
     var roster: WireRosterRound { get { _roster ?? WireRosterRound() } set { _roster = newValue } }
     var hasRoster: Bool { _roster != nil }
     var unplannedElections: UInt64 = 0
+    private var _outages: WireOutageRound?
+    var outages: WireOutageRound { get { _outages ?? WireOutageRound() } set { _outages = newValue } }
+    var hasOutages: Bool { _outages != nil }
     var uptime: [UInt8] = []
     var handovers: UInt64 = 0
     var unknownFields: [UInt8] = []
@@ -1893,6 +1896,7 @@ struct WireHealthRound: ProtobufMessage {
             case 74: floors.append(try reader.message())
             case 82: roster = try reader.message(_roster.take())
             case 88: unplannedElections = try reader.uint64()
+            case 98: outages = try reader.message(_outages.take())
             case 322: uptime = try reader.bytes()
             case 328: handovers = try reader.uint64()
             default: return false
@@ -1911,6 +1915,7 @@ struct WireHealthRound: ProtobufMessage {
         for value in floors { writer.tag(74); writer.message(value) }
         if let value = _roster { writer.tag(82); writer.message(value) }
         if unplannedElections != 0 { writer.tag(88); writer.uint64(unplannedElections) }
+        if let value = _outages { writer.tag(98); writer.message(value) }
         if !uptime.isEmpty { writer.tag(322); writer.bytes(uptime) }
         if handovers != 0 { writer.tag(328); writer.uint64(handovers) }
     }
@@ -2383,6 +2388,9 @@ struct WireTargetReport: ProtobufMessage {
     var hasOpinions: Bool { _opinions != nil }
     var overloaded: Bool = false
     var skippedSteps: [UInt32] = []
+    var recovering: [UInt32] = []
+    var recoveryTenths: [Int64] = []
+    var fromMaintenance: [UInt32] = []
     var unknownFields: [UInt8] = []
 
     struct Opinions: ProtobufMessage {
@@ -2458,6 +2466,12 @@ struct WireTargetReport: ProtobufMessage {
             case 104: overloaded = try reader.bool()
             case 112: skippedSteps.append(try reader.uint32())
             case 114: try reader.packed(&skippedSteps) { reader throws(MalformedProtobuf) in try reader.uint32() }
+            case 120: recovering.append(try reader.uint32())
+            case 122: try reader.packed(&recovering) { reader throws(MalformedProtobuf) in try reader.uint32() }
+            case 128: recoveryTenths.append(try reader.sint64())
+            case 130: try reader.packed(&recoveryTenths) { reader throws(MalformedProtobuf) in try reader.sint64() }
+            case 136: fromMaintenance.append(try reader.uint32())
+            case 138: try reader.packed(&fromMaintenance) { reader throws(MalformedProtobuf) in try reader.uint32() }
             default: return false
         }
         return true
@@ -2477,6 +2491,9 @@ struct WireTargetReport: ProtobufMessage {
         if let value = _opinions { writer.tag(98); writer.message(value) }
         if overloaded != false { writer.tag(104); writer.bool(overloaded) }
         if !skippedSteps.isEmpty { writer.tag(114); writer.packed(skippedSteps) { $0.uint32($1) } }
+        if !recovering.isEmpty { writer.tag(122); writer.packed(recovering) { $0.uint32($1) } }
+        if !recoveryTenths.isEmpty { writer.tag(130); writer.packed(recoveryTenths) { $0.sint64($1) } }
+        if !fromMaintenance.isEmpty { writer.tag(138); writer.packed(fromMaintenance) { $0.uint32($1) } }
     }
 }
 
@@ -2745,6 +2762,7 @@ struct WireViewSnapshot: ProtobufMessage {
     var uptime: [UInt8] = []
     var departedUptime: [UInt8] = []
     var handovers: UInt64 = 0
+    var outageDetails: [UInt8] = []
     var unknownFields: [UInt8] = []
 
     struct Row: ProtobufMessage {
@@ -2854,6 +2872,7 @@ struct WireViewSnapshot: ProtobufMessage {
             case 322: uptime = try reader.bytes()
             case 330: departedUptime = try reader.bytes()
             case 336: handovers = try reader.uint64()
+            case 346: outageDetails = try reader.bytes()
             default: return false
         }
         return true
@@ -2873,6 +2892,7 @@ struct WireViewSnapshot: ProtobufMessage {
         if !uptime.isEmpty { writer.tag(322); writer.bytes(uptime) }
         if !departedUptime.isEmpty { writer.tag(330); writer.bytes(departedUptime) }
         if handovers != 0 { writer.tag(336); writer.uint64(handovers) }
+        if !outageDetails.isEmpty { writer.tag(346); writer.bytes(outageDetails) }
     }
 }
 
@@ -3122,5 +3142,52 @@ struct WireTimelineFrame: ProtobufMessage {
         if sequence != 0 { writer.tag(8); writer.uint64(sequence) }
         if reply != false { writer.tag(16); writer.bool(reply) }
         if !content.isEmpty { writer.tag(26); writer.bytes(content) }
+    }
+}
+
+struct WireOutageRound: ProtobufMessage {
+    var holdMilliseconds: UInt32 = 0
+    var stoppedHoldMilliseconds: UInt32 = 0
+    var notes: [WireOutageRound.Note] = []
+    var intervalMilliseconds: UInt32 = 0
+    var unknownFields: [UInt8] = []
+
+    struct Note: ProtobufMessage {
+        var target: UInt32 = 0
+        var reason: String = ""
+        var recoveryTenths: Int64 = 0
+        var unknownFields: [UInt8] = []
+        init() {}
+        mutating func read(tag: UInt32, from reader: inout ProtobufReader) throws(MalformedProtobuf) -> Bool {
+            switch tag {
+                case 8: target = try reader.uint32()
+                case 18: reason = try reader.string()
+                case 24: recoveryTenths = try reader.sint64()
+                default: return false
+            }
+            return true
+        }
+        func write(to writer: inout ProtobufWriter) {
+            if target != 0 { writer.tag(8); writer.uint32(target) }
+            if !reason.isEmpty { writer.tag(18); writer.string(reason) }
+            if recoveryTenths != 0 { writer.tag(24); writer.sint64(recoveryTenths) }
+        }
+    }
+    init() {}
+    mutating func read(tag: UInt32, from reader: inout ProtobufReader) throws(MalformedProtobuf) -> Bool {
+        switch tag {
+            case 8: holdMilliseconds = try reader.uint32()
+            case 16: stoppedHoldMilliseconds = try reader.uint32()
+            case 26: notes.append(try reader.message())
+            case 32: intervalMilliseconds = try reader.uint32()
+            default: return false
+        }
+        return true
+    }
+    func write(to writer: inout ProtobufWriter) {
+        if holdMilliseconds != 0 { writer.tag(8); writer.uint32(holdMilliseconds) }
+        if stoppedHoldMilliseconds != 0 { writer.tag(16); writer.uint32(stoppedHoldMilliseconds) }
+        for value in notes { writer.tag(26); writer.message(value) }
+        if intervalMilliseconds != 0 { writer.tag(32); writer.uint32(intervalMilliseconds) }
     }
 }

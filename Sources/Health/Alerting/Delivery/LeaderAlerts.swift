@@ -69,8 +69,8 @@ struct LeaderAlerts: Sendable {
         }
         evaluate(&rules)
         let own: [Alert] = rules.firing
-        if past == nil, rules.annotator.view.clusterTime != nil { past = PastOutages(rules, at: now) }
-        let recalled: [PastOutages.Page] = past?.takeResolves(rules, listed: others, at: now) ?? []
+        if past == nil, rules.annotator.view.clusterTime != nil { past = PastOutages(rules) }
+        let recalled: [PastOutages.Page] = past?.takeResolves(rules, listed: others) ?? []
         twins = Self.distinct(twins + others).compactMap { twin in
             rules.counterpart(of: twin).flatMap { $0.labels == twin.labels ? nil : Alert(labels: twin.labels, annotations: $0.annotations) }
         }

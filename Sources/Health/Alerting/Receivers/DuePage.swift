@@ -3,7 +3,7 @@ import RaftCore
 
 /// A critical alert that Alertmanager has routed to the default pagers, and has neither silenced nor inhibited.
 struct DuePage: Sendable {
-    /// By the cluster's clock. It follows from the outage's start, because an alert that is only posted again notifies nobody.
+    /// By the cluster's clock. The alert tells it, because an alert that is only posted again notifies nobody.
     private let wall: WallTime
     /// No later than its first notification.
     let dueAt: MonotonicInstant
@@ -21,7 +21,8 @@ struct DuePage: Sendable {
     {
         let pages: [Alert] = listed.filter { !$0.isSuppressed && $0.receivers.contains(where: pagers.contains) }.map(\.alert)
         let times: [Int64] = pages.filter { $0.isCritical && $0.name != .pagesFailing }.compactMap { alert in
-            alert.startWall.map { $0.milliseconds + (alert.name?.isOutage == true ? hold.wholeNanoseconds / 1_000_000 : 0) }
+            if let due = WallTime(alertLabel: alert.annotations["due_since"]) { return due.milliseconds }
+            return alert.startWall.map { $0.milliseconds + (alert.name?.isOutage == true ? hold.wholeNanoseconds / 1_000_000 : 0) }
         }
         guard let newest = times.max(), newest > former?.wall.milliseconds ?? .min else { return nil }
         wall = WallTime(milliseconds: newest)

@@ -7,14 +7,21 @@ public struct FiringAlerts: Sendable {
     public let waiting: [String]
     /// Whether `QuorumMostServersDown` is left out, because the outage of another target still notifies.
     public private(set) var leavesMass: Bool = false
+    private let due: DueAlerts
+
+    /// How many targets wait behind the chosen alerts.
+    public var dependents: Int {
+        chosen.map(\.subject).distinct.reduce(0) { $0 + (due.alert(about: $1).flatMap { Int($0.annotations["waiting_targets"]) } ?? 0) }
+    }
 
     /// - Parameters:
     ///   - found: those of all clusters that share the Alertmanagers.
     ///   - silences: the active ones.
     public init(_ found: [Alert], in scope: SilenceScope, due: DueAlerts, silences: [Silence], compile: LabelFilter.Compiler) {
         let own: [Alert] = LeaderAlerts.distinct(found).filter { Self.belongs($0, to: due) }
+        self.due = due
         chosen = own.filter { scope.includes($0.subject) }
-        let members: [String] = chosen.map { $0.labels["member"] }.distinct
+        let members: [String] = chosen.map { due.presentName(of: $0.labels["member"]) }.distinct
         waiting = scope.names.filter { name in
             members.position(of: name) == nil
                 && [Alert.Name.serverDown, .nodeDown].contains { due.alert(about: Alert.Subject(name: $0.rawValue, member: name)) != nil }

@@ -10,12 +10,17 @@ public struct SilenceScope: Sendable {
     private var isAllTargets: Bool = false
     /// The values of `probers` whose targets are all among the names.
     private var losses: [String] = []
+    /// The names under which those targets page, ascending. A renamed one keeps its former name.
+    private var pagedNames: [String] = []
 
     /// Targets or a member.
     public init(_ names: [String], in view: ClusterHealthView) {
         let (sorted, targets): ([String], [Target]) = (names.distinct, view.roster.targets)
         (self.names, alertName) = (sorted, nil)
         isAllTargets = !targets.isEmpty && targets.allSatisfy { sorted.position(of: $0.name) != nil }
+        pagedNames = targets.indices.compactMap { position in
+            sorted.position(of: targets[position].name).flatMap { _ in view.outage(ofTargetAt: position)?.page?.subject.name }
+        }.sorted()
         losses = view.proberLosses.filter { $0.positions.allSatisfy { sorted.position(of: targets[$0].name) != nil } }.map(\.probers)
     }
 
@@ -36,6 +41,7 @@ public struct SilenceScope: Sendable {
         case .probersMissing:
             let probers: [String] = subject.member.split(separator: ",").map(String.init)
             return isAllTargets || losses.contains(subject.member) || probers.contains { names.position(of: $0) != nil }
+        case .serverDown where pagedNames.position(of: subject.member) != nil: return true
         default: return names.position(of: subject.member) != nil
         }
     }

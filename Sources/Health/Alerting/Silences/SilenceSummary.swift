@@ -46,7 +46,7 @@ public struct SilenceSummary: Sendable {
         for (silence, subjects) in groups {
             var document: SilenceDocument = SilenceDocument(
                 id: silence.id, author: Self.shown(silence.author), reason: Self.shown(silence.comment), until: silence.end)
-            let owners: [String] = subjects.map(\.owner).filter { !$0.isEmpty }.distinct
+            let owners: [String] = subjects.map(\.owner).filter { !$0.isEmpty }.map(due.presentName).distinct
             (document.alerts, document.count) = (subjects.map(\.name).distinct, owners.count)
             document.titles = owners.prefix(Self.maximumTitles).map(title)
             let missing: [String] = zip(listings, silenced).filter { _, own in subjects.contains { own.position(of: $0) == nil } }.map(

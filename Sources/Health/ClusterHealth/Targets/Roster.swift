@@ -34,6 +34,7 @@ public struct Roster: Equatable, Sendable {
     /// The least `FeatureLevel` that understands this roster. It never falls.
     public private(set) var requiredLevel: UInt32 = 0
     private(set) var groupsByProbers: ProberGroups = ProberGroups()
+    public private(set) var dependencies: Dependencies = Dependencies([])
     /// Whether targets have checks that no prober applies yet, because the required level is below `FeatureLevel.checks`.
     public private(set) var hasWaitingChecks: Bool = false
 
@@ -111,8 +112,12 @@ public struct Roster: Equatable, Sendable {
 
     /// Takes the roster's part of a round.
     ///
-    /// - Parameter members: the configuration before the round.
-    mutating func apply(_ round: RosterRound, members: Membership?, at time: ClusterTime, wallTime: WallTime) -> Outcome {
+    /// - Parameters:
+    ///   - members: the configuration before the round.
+    ///   - history: it knows the outages that have outlasted an edit.
+    mutating func apply(_ round: RosterRound, members: Membership?, history: UptimeLedger? = nil, at time: ClusterTime, wallTime: WallTime)
+        -> Outcome
+    {
         var outcome = Outcome()
         revision += 1
         let isLevelRaised: Bool = round.requiredLevel > requiredLevel
@@ -134,7 +139,7 @@ public struct Roster: Equatable, Sendable {
             "the verdict about \($0.target) does not follow from its evidence"
         }
         events += outcome.events
-        outcome.events += apply(round.verdicts, at: time, wallTime: wallTime, &checksum)
+        outcome.events += apply(round.verdicts, history, at: time, wallTime: wallTime, &checksum)
         // The chain leaves out these marks, warnings and incidents, because earlier versions ignore them and must reach the same digest.
         for position in round.dataLost.compactMap(position(of:)) { rows[position].hasNoData = true }
         for position in round.dataRegained.compactMap(position(of:)) { rows[position].hasNoData = false }
@@ -150,6 +155,7 @@ public struct Roster: Equatable, Sendable {
 
     private mutating func readSettings() {
         groupsByProbers = ProberGroups(targets, isSetting: requiredLevel >= FeatureLevel.probers)
+        dependencies = Dependencies(targets)
         hasWaitingChecks = requiredLevel < FeatureLevel.checks && targets.contains(where: \.hasChecks)
     }
 
@@ -166,7 +172,7 @@ public struct Roster: Equatable, Sendable {
     }
 
     private mutating func apply(
-        _ verdicts: [TargetVerdict], at time: ClusterTime, wallTime: WallTime, _ checksum: inout WordChecksum
+        _ verdicts: [TargetVerdict], _ history: UptimeLedger?, at time: ClusterTime, wallTime: WallTime, _ checksum: inout WordChecksum
     ) -> [RosterEvent] {
         var changed: (up: [Int], down: [Int]) = ([], [])
         let incident: WallTime? = Incident.open(among: rows, at: time, wallTime: wallTime)
@@ -175,18 +181,23 @@ public struct Roster: Equatable, Sendable {
             guard let position = position(of: verdict.target) else { continue }
             // Service discovery adds targets all the time. Their first success would push the outages out of the events.
             let isRoutine = verdict.isUp && rows[position].isUp == nil && rows[position].isImported
+            let isFirstFailure: Bool = !verdict.isUp && rows[position].isUp == nil
+            let continued: Outage.Details? = isFirstFailure ? history?.track(of: UInt64(verdict.target.rawValue))?.details : nil
             // A target that has come back since that event must not be listed as down before its return.
-            if let earlier = outage, !verdict.isUp, rows[position].timesDown > 0, rows[position].since >= events[earlier].clusterTime {
+            if let earlier = outage, !verdict.isUp, continued == nil, rows[position].timesDown > 0,
+                rows[position].since >= events[earlier].clusterTime
+            {
                 outage = nil
             }
             let isInMaintenance: Bool = maintenance(of: verdict.target, at: time) != nil
             rows[position].take(
                 isUp: verdict.isUp, problem: verdict.problem, isInMaintenance: isInMaintenance, at: time, wallTime: wallTime)
             rows[position].incident = verdict.isUp ? nil : incident ?? wallTime
+            if let continued { rows[position].resume(continued) }
             checksum.add(UInt64(verdict.target.rawValue) << 32 | UInt64(verdict.problem?.code ?? 0))
             checksum.add(UInt64(rows[position].timesUp) << 32 | UInt64(rows[position].timesDown))
             if requiredLevel >= FeatureLevel.modules, let problem = verdict.problem { checksum.add(Array(problem.reason.utf8)) }
-            guard !isRoutine else { continue }
+            guard !isRoutine, continued == nil else { continue }
             if verdict.isUp { changed.up.append(position) } else { changed.down.append(position) }
         }
         let (down, up) = (event(.down, changed.down, at: time, wallTime), event(.up, changed.up, at: time, wallTime))

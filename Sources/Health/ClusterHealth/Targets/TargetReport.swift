@@ -73,6 +73,11 @@ public struct TargetException: Equatable, Sendable {
     public var silenceTenths: UInt32
     /// The failed probe took longer than `TargetTiming.confirmation`. Targets that fail quickly do not wait for this one.
     public var isSlow = false
+    /// Set while the prober only confirms the recovery of an unsteady target: for how many tenths of a second its outage has been over, if
+    /// the run of successes goes on. It is negative at first for a target whose outage began late, because it needed extra failures.
+    public var recoveryTenths: Int32?
+    /// The target is or was in maintenance, and no probe that began after its end has failed.
+    public var isFromMaintenance: Bool = false
 
     /// How sure the place is.
     public enum Stage: UInt8, Equatable, Sendable, CaseIterable {

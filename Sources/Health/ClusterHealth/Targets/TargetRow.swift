@@ -75,6 +75,11 @@ public struct TargetRow: Equatable, Sendable {
         return changeWeight - UInt32(min(UInt64(changeWeight), faded))
     }
 
+    /// The first verdict after an edit has only confirmed an outage.
+    mutating func resume(_ outage: Outage.Details) {
+        (since, sinceWall, incident) = (outage.verdictAt, outage.verdictWall, outage.incident)
+    }
+
     /// The places have agreed on another state.
     ///
     /// - Parameter isInMaintenance: such a change does not count for flapping.

@@ -22,7 +22,8 @@ extension ClusterHealthView {
         guard var history = earlier.uptime, history.nodes.timeline.now > uptime?.nodes.timeline.now ?? -1, let clusterTime, let wallTime
         else { return false }
         history.skip(wallTime.milliseconds &- (earlier.wallTime ?? wallTime).milliseconds)
-        history.record(rows, wall: wallTime)
+        history.dropDetails()
+        history.record(rows, at: clusterTime, wall: wallTime)
         history.record(roster, Succession(), at: clusterTime, wall: wallTime)
         uptime = history
         return true
@@ -34,7 +35,10 @@ extension ClusterHealthView {
     mutating func advanceUptime(to round: HealthRound) -> Bool {
         let isNew = (round.uptime ?? (uptime == nil ? UptimeHistory() : nil)).map { offer($0) } ?? false
         if isNew { uptime?.installedAt = round.clusterTime }
+        keepOutageDetails(round.outages?.holds)
         if let clusterTime, let wallTime { uptime?.advance(to: round, from: clusterTime, wall: wallTime, isBlind: roster.isBlind) }
+        if round.unwatched != nil || round.roster?.isBlind != nil { uptime?.targets.breakRuns() }
+        if let outages = round.outages { uptime?.take(outages) }
         return isNew
     }
 
@@ -43,9 +47,11 @@ extension ClusterHealthView {
     /// - Parameter previous: the time of the round before it.
     mutating func recordUptime(after round: HealthRound, _ succession: Succession, isNew: Bool, previous: ClusterTime?) {
         guard let time = clusterTime else { return }
-        uptime?.record(rows, wall: round.wallTime)
+        uptime?.record(rows, at: time, wall: round.wallTime)
         // No round tells of a maintenance that expires.
         let hasExpiry = roster.maintained.contains { $0.maintenance?.holds(at: previous ?? time) != $0.maintenance?.holds(at: time) }
-        if round.roster != nil || isNew || hasExpiry { uptime?.record(roster, succession, at: time, wall: round.wallTime) }
+        let haveTargetsChanged: Bool = round.roster != nil || isNew || hasExpiry
+        if haveTargetsChanged { uptime?.record(roster, succession, at: time, wall: round.wallTime) }
+        decidePages(after: round, haveTargetsChanged: haveTargetsChanged)
     }
 }

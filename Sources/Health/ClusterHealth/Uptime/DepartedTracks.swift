@@ -3,7 +3,7 @@ import RaftCore
 /// The histories of targets or nodes that were removed, so that a name which returns goes on with its own.
 struct DepartedTracks: Equatable, Sendable {
     /// Ascending by the checksum of the name, none twice.
-    private var entries: [Entry] = []
+    private(set) var entries: [Entry] = []
 
     /// The track has had no data since its departure, which is the end of its spans.
     struct Entry: Equatable, Sendable {
@@ -52,6 +52,8 @@ struct DepartedTracks: Equatable, Sendable {
     func entry(named keys: [UInt64], now: Int64) -> Entry? {
         keys.compactMap { entries.position(of: $0, by: \.track.nameChecksum) }.map { entries[$0] }.first { $0.isKept(at: now) }
     }
+
+    mutating func updateTracks(_ change: (inout UptimeTrack) -> Void) { for index in entries.indices { change(&entries[index].track) } }
 
     /// Adds those that leave, and forgets those that have expired or whose names are present again.
     ///

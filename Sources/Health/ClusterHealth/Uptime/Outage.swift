@@ -7,6 +7,11 @@ public struct Outage: Equatable, Sendable {
     public internal(set) var downMilliseconds: Int64 = 0
     /// The reason at its start.
     public let reason: String
+    /// Only while it lasts.
+    var details: Details?
+
+    /// Its length, as every outlet tells it.
+    public var seconds: Int64 { (downMilliseconds + 500) / 1_000 }
 
     /// How many are listed for each target. Older ones still count.
     public static let maximumListed = 10

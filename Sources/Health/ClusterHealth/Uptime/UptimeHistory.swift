@@ -7,11 +7,17 @@ import RaftCore
 /// Each round extends it, whichever version proposed that one. Earlier versions drop all or parts of it, so replicas may differ. The one
 /// with less `coverage` then fetches another's. No verdict and no digest depends on it.
 public struct UptimeHistory: Equatable, Sendable {
-    public private(set) var targets = UptimeLedger()
-    public private(set) var nodes = UptimeLedger()
+    public internal(set) var targets = UptimeLedger()
+    public internal(set) var nodes = UptimeLedger()
     /// The time of the round that installed it.
     public internal(set) var installedAt = ClusterTime(milliseconds: 0)
     private var restart: Restart?
+    /// Whether open outages have their `Outage.Details`.
+    var keepsDetails: Bool = false
+    /// How many rounds with an `OutageRound` it has taken. A node that has been downgraded for a while has missed some.
+    private var detailedRounds: Int64 = 0
+    /// Oldest first. Only the last one may still last.
+    public private(set) var massFailures: [MassFailure] = []
 
     /// The last gap that only wall clocks have measured. A clock is often wrong after a boot, so the gap follows its steps for an hour.
     private struct Restart: Equatable, Sendable {
@@ -31,8 +37,8 @@ public struct UptimeHistory: Equatable, Sendable {
 
     public init() {}
 
-    /// - Returns: nil for bytes that are not `encoded` and `encodedDeparted`.
-    public init?(encoded: [UInt8], departed: [UInt8] = []) {
+    /// - Returns: nil for bytes that are not `encoded`, `encodedDeparted` and `encodedDetails`.
+    public init?(encoded: [UInt8], departed: [UInt8] = [], details: [UInt8] = []) {
         var reader = PackedReader(encoded)
         guard reader.number() == UptimeHistory.format else { return nil }
         installedAt = ClusterTime(milliseconds: reader.word())
@@ -43,18 +49,29 @@ public struct UptimeHistory: Equatable, Sendable {
         nodes = UptimeLedger(from: &reader)
         targets = UptimeLedger(from: &reader)
         guard reader.isAtEnd, !reader.isDamaged else { return nil }
-        guard !departed.isEmpty else { return }
-        reader = PackedReader(departed)
-        nodes.departed = DepartedTracks(from: &reader, now: nodes.timeline.now)
-        targets.departed = DepartedTracks(from: &reader, now: targets.timeline.now)
+        if !departed.isEmpty {
+            reader = PackedReader(departed)
+            nodes.departed = DepartedTracks(from: &reader, now: nodes.timeline.now)
+            targets.departed = DepartedTracks(from: &reader, now: targets.timeline.now)
+            guard reader.isAtEnd, !reader.isDamaged else { return nil }
+        }
+        guard !details.isEmpty else { return }
+        reader = PackedReader(details)
+        (detailedRounds, keepsDetails) = (reader.number(), !reader.isAtEnd)
+        if keepsDetails {
+            nodes.readDetails(from: &reader)
+            targets.readDetails(from: &reader)
+            for _ in 0..<reader.count(atMost: MassFailure.maximumKept) { massFailures.append(MassFailure(from: &reader)) }
+        }
         guard reader.isAtEnd, !reader.isDamaged else { return nil }
     }
 
     /// - Returns: nil for bytes that are not an `archive`.
     public init?(archive: [UInt8]) {
         var reader = PackedReader(archive)
-        let present = reader.block(atMost: archive.count)
-        self.init(encoded: Array(present), departed: Array(archive[reader.position...]))
+        var (present, details): (ArraySlice<UInt8>, ArraySlice<UInt8>) = (reader.block(atMost: archive.count), [])
+        if present.isEmpty { (details, present) = (reader.block(atMost: archive.count), reader.block(atMost: archive.count)) }
+        self.init(encoded: Array(present), departed: Array(archive[reader.position...]), details: Array(details))
     }
 
     /// All but the departed targets and nodes, which version 0.1.0 could not read.
@@ -77,17 +94,34 @@ public struct UptimeHistory: Equatable, Sendable {
         return bytes
     }
 
-    /// All of it.
+    /// What version 0.5.0 could not read. Empty when it has never kept details.
+    public var encodedDetails: [UInt8] {
+        var bytes: [UInt8] = []
+        if detailedRounds > 0 || keepsDetails { bytes.pack(detailedRounds) }
+        guard keepsDetails else { return bytes }
+        nodes.packDetails(into: &bytes)
+        targets.packDetails(into: &bytes)
+        bytes.pack(Int64(massFailures.count))
+        for mass in massFailures { mass.pack(into: &bytes) }
+        return bytes
+    }
+
+    /// All of it. An empty block announces details, which it has only while every member can read them.
     public var archive: [UInt8] {
         var bytes: [UInt8] = []
+        if keepsDetails { for block in [[], encodedDetails] { bytes.pack(block: block) } }
         bytes.pack(block: encoded)
         return bytes + encodedDeparted
     }
 
     /// The milliseconds that it reaches back, summed over all targets and nodes. Of two copies at one index, the greater is the richer.
+    /// Rounds with details count too, but not beside an earlier version, which could never catch up with them.
     ///
     /// - Complexity: O(targets)
-    public var coverage: UInt64 { nodes.coverage &+ targets.coverage }
+    public var coverage: UInt64 { nodes.coverage &+ targets.coverage &+ (keepsDetails ? UInt64(detailedRounds) : 0) }
+
+    /// The one that lasts.
+    public var massFailure: MassFailure? { massFailures.last { $0.closedAt == nil } }
 
     /// Books a time of which nothing is known.
     mutating func skip(_ milliseconds: Int64) {
@@ -118,11 +152,15 @@ public struct UptimeHistory: Equatable, Sendable {
             length: gap - elapsed)
     }
 
-    mutating func record(_ members: NodeMap<MemberRow>, wall: WallTime) {
+    mutating func record(_ members: NodeMap<MemberRow>, at time: ClusterTime, wall: WallTime) {
         let rows = Array(members)
         nodes.record(
             rows.map { UptimeLedger.Reading(id: $0.rawValue, isUp: $1.isUp, isInMaintenance: $1.state == .maintenance) },
-            Succession(), wall: wall.milliseconds.packable, name: { rows[$0].value.name }, reason: { rows[$0].value.downReason?.label })
+            Succession(), at: time, wall: wall.milliseconds.packable, name: { rows[$0].value.name },
+            reason: { rows[$0].value.downReason?.label },
+            details: { [keepsDetails] index, details, _ in
+                if keepsDetails { details = details ?? Outage.Details(rows[index].value) }
+            })
     }
 
     /// - Complexity: O(targets), with a small constant.
@@ -133,8 +171,41 @@ public struct UptimeHistory: Equatable, Sendable {
                 isInMaintenance: roster.maintenance(of: row.id, at: time) != nil)
         }
         targets.record(
-            readings, succession, wall: wall.milliseconds.packable, name: { roster.targets[$0].name },
-            reason: { roster.rows[$0].problem?.label })
+            readings, succession, at: time, wall: wall.milliseconds.packable, name: { roster.targets[$0].name },
+            reason: { roster.rows[$0].problem?.label },
+            details: { [keepsDetails] position, details, wasInMaintenance in
+                guard keepsDetails else { return }
+                var outage: Outage.Details = details ?? Outage.Details(roster.rows[position], since: wall, heldSince: time)
+                if wasInMaintenance { (outage.followsMaintenance, outage.isUnconfirmed) = (true, true) }
+                details = outage
+            })
+    }
+
+    /// One with other labels closes the former one.
+    mutating func record(_ mass: MassFailure?, at time: ClusterTime) {
+        if var former = massFailure {
+            massFailures.removeLast()
+            former.closedAt = time
+            if former.incident != mass?.incident || former.isCritical != mass?.isCritical { massFailures.append(former) }
+        }
+        if let mass { massFailures = massFailures.suffix(MassFailure.maximumKept - 1) + [mass] }
+    }
+
+    mutating func take(_ round: OutageRound) {
+        (keepsDetails, detailedRounds) = (true, (detailedRounds + 1).packable)
+        for note in round.notes { targets.take(note) }
+    }
+
+    mutating func forgetClosedPages(at time: ClusterTime) {
+        nodes.forgetClosedPages(at: time)
+        targets.forgetClosedPages(at: time)
+        massFailures.removeAll { time.millisecondsSince($0.closedAt ?? time) > ClosedPage.keptMilliseconds }
+    }
+
+    mutating func dropDetails() {
+        nodes.dropDetails()
+        targets.dropDetails()
+        (keepsDetails, massFailures) = (false, [])
     }
 
     private mutating func correctRestart(after milliseconds: Int64, wall: Int64) {

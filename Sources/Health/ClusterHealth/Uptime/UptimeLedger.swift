@@ -4,8 +4,12 @@ import RaftCore
 public struct UptimeLedger: Equatable, Sendable {
     var timeline = UptimeTimeline()
     /// Ascending by ID.
-    private(set) var tracks: [UptimeTrack] = []
+    var tracks: [UptimeTrack] = []
     var departed = DepartedTracks()
+    /// The indexes of the tracks with an open outage, ascending.
+    private(set) var open: [Int] = []
+    /// Oldest first.
+    public internal(set) var closedPages: [ClosedPage] = []
 
     /// What the view says of a target or node.
     struct Reading {
@@ -19,6 +23,7 @@ public struct UptimeLedger: Equatable, Sendable {
     init(from reader: inout PackedReader) {
         timeline = UptimeTimeline(from: &reader)
         for _ in 0..<reader.count() where !reader.isDamaged { tracks.append(UptimeTrack(from: &reader, now: timeline.now)) }
+        open = tracks.indices.filter { tracks[$0].hasOutage }
     }
 
     func pack(into bytes: inout [UInt8]) {
@@ -66,7 +71,11 @@ public struct UptimeLedger: Equatable, Sendable {
     ///   - readings: of all, ascending by ID.
     ///   - name: of the one at an index of `readings`.
     ///   - reason: why that one is down.
-    mutating func record(_ readings: [Reading], _ succession: Succession, wall: Int64, name: (Int) -> String, reason: (Int) -> String?) {
+    ///   - details: gives that one's outage its details when it goes down, also straight from a maintenance.
+    mutating func record(
+        _ readings: [Reading], _ succession: Succession, at time: ClusterTime, wall: Int64, name: (Int) -> String,
+        reason: (Int) -> String?, details: (Int, inout Outage.Details?, _ wasInMaintenance: Bool) -> Void
+    ) {
         var boundaries: [Int64] = []
         func compact(_ track: inout UptimeTrack, on timeline: UptimeTimeline) {
             // Staggered, so that targets that flap together do not all merge in one round.
@@ -76,10 +85,11 @@ public struct UptimeLedger: Equatable, Sendable {
         }
         let timeline = timeline
         if !tracks.elementsEqual(readings, by: { $0.id == $1.id }) {
-            let (gone, arrived): ([UptimeTrack], [UInt64]) = match(readings, succession, name: name)
+            departed.updateTracks { if timeline.now - $0.spans.end > Outage.Details.longestAbsenceMilliseconds { $0.details = nil } }
+            let (gone, arrived): ([UptimeTrack], [UInt64]) = match(readings, succession, at: time, name: name)
             let leaving = gone.map { track in
                 var track = track
-                track.enter(.noData, isUp: nil, reason: "", at: timeline.now, wall: wall)
+                track.enter(.noData, isUp: nil, reason: "", on: timeline, wall: wall)
                 compact(&track, on: timeline)
                 return DepartedTracks.Entry(track: track, maintenance: succession.maintenance(ofRemoved: track.id))
             }
@@ -88,21 +98,26 @@ public struct UptimeLedger: Equatable, Sendable {
         for (index, reading) in readings.enumerated() {
             let state = UptimeTrack.State(isUp: reading.isUp, isInMaintenance: reading.isInMaintenance)
             guard tracks[index].isChanged(by: state, isUp: reading.isUp) else { continue }
-            tracks[index].enter(state, isUp: reading.isUp, reason: reason(index) ?? "", at: timeline.now, wall: wall)
+            let wasInMaintenance: Bool = tracks[index].isInMaintenance
+            if reading.isUp == true { closePage(of: tracks[index], at: time) }
+            tracks[index].enter(state, isUp: reading.isUp, reason: reason(index) ?? "", on: timeline, wall: wall)
+            if state == .down { details(index, &tracks[index].details, wasInMaintenance) }
             compact(&tracks[index], on: timeline)
         }
+        open = tracks.indices.filter { tracks[$0].hasOutage }
     }
 
     /// Gives each reading its track: its own, that of a predecessor, or a new one.
     ///
     /// - Returns: the tracks whose IDs are gone, and the keys of the names with new IDs.
     private mutating func match(
-        _ readings: [Reading], _ succession: Succession, name: (Int) -> String
+        _ readings: [Reading], _ succession: Succession, at time: ClusterTime, name: (Int) -> String
     ) -> (gone: [UptimeTrack], arrived: [UInt64]) {
         var gone: [UptimeTrack] = tracks.filter { readings.position(of: $0.id, by: \.id) == nil }
         for index in gone.indices { gone[index].nameChecksum = succession.nameKey(ofRemoved: gone[index].id) ?? gone[index].nameChecksum }
         gone.sort { $0.nameChecksum < $1.nameChecksum }
         var arrived: [UInt64] = []
+        var (moves, renames): ([(former: UInt64, new: UInt64)], [(former: UInt64, new: UInt64)]) = ([], [])
         tracks = readings.enumerated().map { index, reading in
             if let own = tracks.position(of: reading.id, by: \.id) { return tracks[own] }
             let (checksum, keys): (UInt64, [UInt64]) = (UptimeLedger.checksum(of: name(index)), UptimeLedger.keys(of: name(index)))
@@ -111,9 +126,18 @@ public struct UptimeLedger: Equatable, Sendable {
             let moved: Int? = keys.compactMap { gone.position(of: $0, by: \.nameChecksum) }.first
             let former = moved.map { gone[$0] } ?? predecessor(named: keys, or: twin)
             guard var track = former else { return UptimeTrack(id: reading.id, nameChecksum: checksum, at: timeline.now) }
+            if moved != nil {
+                moves.append((track.id, reading.id))
+            } else if let twin, track.id == twin.id {
+                renames.append((track.id, reading.id))
+                track.details?.page = nil
+                track.details?.twin = twin.id
+            }
             (track.id, track.nameChecksum) = (reading.id, checksum)
             return track
         }
+        // The sort is stable, so a target that has kept the name goes before a twin.
+        handOnPages(of: &gone, successors: (moves + renames).sorted { $0.former < $1.former }, at: time)
         return (gone, arrived)
     }
 

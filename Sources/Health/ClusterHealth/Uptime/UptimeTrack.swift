@@ -8,7 +8,7 @@ struct UptimeTrack: Equatable, Sendable {
     /// The state since the end of `spans`.
     private var state = State.noData
     private var beganOutage = false
-    private var outage: Outage?
+    private var open: OpenOutage = .none
     /// The latest outages that have ended, as packed blocks, oldest first.
     private var ended: [UInt8] = []
 
@@ -20,6 +20,12 @@ struct UptimeTrack: Equatable, Sendable {
         case maintenance = 3
 
         init(isUp: Bool?, isInMaintenance: Bool) { self = isInMaintenance ? .maintenance : isUp.map { $0 ? .up : .down } ?? .noData }
+    }
+
+    /// Most tracks have none, so it takes no room in them.
+    private enum OpenOutage: Equatable, Sendable {
+        case none
+        indirect case some(Outage)
     }
 
     init(id: UInt64, nameChecksum: UInt64, at position: Int64) {
@@ -49,11 +55,27 @@ struct UptimeTrack: Equatable, Sendable {
         bytes.pack(block: ended)
     }
 
-    /// - Parameter isUp: also ends an outage during maintenance.
-    func isChanged(by newState: State, isUp: Bool?) -> Bool { newState != state || (isUp == true && outage != nil) }
+    var isDown: Bool { state == .down }
+    var isInMaintenance: Bool { state == .maintenance }
+    var hasOutage: Bool { if case .some = open { true } else { false } }
 
-    mutating func enter(_ newState: State, isUp: Bool?, reason: String, at position: Int64, wall: Int64) {
+    /// Of the open outage. Without one, setting them does nothing.
+    var details: Outage.Details? {
+        get { outage?.details }
+        set { outage?.details = newValue }
+    }
+
+    /// - Parameter isUp: also ends an outage during maintenance.
+    func isChanged(by newState: State, isUp: Bool?) -> Bool { newState != state || (isUp == true && hasOutage) }
+
+    mutating func enter(_ newState: State, isUp: Bool?, reason: String, on timeline: UptimeTimeline, wall: Int64) {
+        // The time in which the probers only made sure of a recovery counts as up.
+        let recoveredAt: Int64? = newState != .up ? nil : isUnconfirmed ? spans.end : details?.recoveredAt
+        let position: Int64 = min(max(spans.end, recoveredAt ?? .max), timeline.now)
         let span = currentSpan(at: position)
+        if isUnconfirmed, beganOutage { outage = nil }
+        details?.isUnconfirmed = false
+        details?.recoveredAt = nil
         spans.append(span)
         spans.removeExpired()
         outage?.downMilliseconds += span.down
@@ -62,7 +84,7 @@ struct UptimeTrack: Equatable, Sendable {
         if beganOutage { outage = Outage(start: wall, reason: reason) }
         guard isUp == true, var last = outage else { return }
         // The wall clock may have been set back meanwhile.
-        last.end = WallTime(milliseconds: max(wall, last.start.milliseconds + last.downMilliseconds))
+        last.end = WallTime(milliseconds: max(wall - timeline.age(of: position), last.start.milliseconds + last.downMilliseconds))
         outage = nil
         if let oldest = endedBlocks.dropLast(Outage.maximumListed - 1).last { ended = Array(ended[oldest.endIndex...]) }
         ended.pack(block: last.packed)
@@ -77,12 +99,23 @@ struct UptimeTrack: Equatable, Sendable {
     /// Newest first.
     func outages(now: Int64) -> [Outage] {
         var all = endedBlocks.map(Outage.init(packed:))
-        if var outage {
-            outage.downMilliseconds += currentSpan(at: now).down
-            all.append(outage)
-        }
+        if let outage = openOutage(now: now) { all.append(outage) }
         return all.suffix(Outage.maximumListed).reversed()
     }
+
+    /// With its length so far. One that began at the end of a maintenance is none until a probe has failed since.
+    func openOutage(now: Int64) -> Outage? {
+        guard var outage, !(isUnconfirmed && beganOutage) else { return nil }
+        outage.downMilliseconds += currentSpan(at: now).down
+        return outage
+    }
+
+    private var outage: Outage? {
+        get { if case .some(let outage) = open { outage } else { nil } }
+        set { open = newValue.map(OpenOutage.some) ?? .none }
+    }
+
+    private var isUnconfirmed: Bool { details?.isUnconfirmed ?? false }
 
     private var endedBlocks: [ArraySlice<UInt8>] {
         var reader = PackedReader(ended)
@@ -96,6 +129,7 @@ struct UptimeTrack: Equatable, Sendable {
         switch state {
         case .noData: return UptimeTotals(noData: length)
         case .up: return UptimeTotals(up: length)
+        case .down where isUnconfirmed: return UptimeTotals(noData: length)
         case .down: return UptimeTotals(down: length, outages: beganOutage ? 1 : 0)
         case .maintenance: return UptimeTotals(maintenance: length)
         }

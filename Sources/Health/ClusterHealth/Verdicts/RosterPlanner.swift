@@ -54,6 +54,17 @@ public struct RosterPlanner: Equatable, Sendable {
         reports.filter { now < $0.value.at + timing.reportFreshness }.map(\.value.report)
     }
 
+    /// The fresh reports, with their times of recovery as of now.
+    public func agedReports(at now: MonotonicInstant) -> [TargetReport] {
+        reports.values.filter { now < $0.at + timing.reportFreshness }.map { arrival in
+            var report: TargetReport = arrival.report
+            for index in report.exceptions.indices where report.exceptions[index].recoveryTenths != nil {
+                report.exceptions[index].recoveryTenths? &+= Int32(clamping: (now - arrival.at).tenths)
+            }
+            return report
+        }
+    }
+
     /// The verdicts and warnings that a round must hold now; nil when there are none.
     ///
     /// - Parameters:

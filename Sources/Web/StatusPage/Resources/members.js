@@ -47,7 +47,8 @@ function showMember(row, member, concern, { status, view, record }, now, seen) {
     row.strip.setAttribute("aria-label", summary);
   }
   const isTrouble = concern && concern.level === "critical";
-  say(row.note, [maintenance(member), concern?.text, isTrouble && `Address: ${member.address}`].filter(Boolean).join(" "));
+  const notes = [maintenance(member), concern?.text, !view.stale && member.page?.text, isTrouble && `Address: ${member.address}`];
+  say(row.note, notes.filter(Boolean).join(" "));
   say(row.numbers, member.up && !view.stale ? numbers(member.sample, downTime) : "");
 }
 

@@ -53,7 +53,7 @@ function verdict({ target, stale, blind, kind, probers, hint, history }, now) {
   const outages = history?.windows.map(({ uptime }) => uptime.outages);
   return [
     level, target.state === "unknown" ? `The state of ${title} is unknown.` : `${title} is ${predicate}.`, maintenance(target),
-    cause && sentence(cause), warningText(target), since && `${lead} ${since}`, whence(probers), hint,
+    cause && sentence(cause), warningText(target), since && `${lead} ${since}`, target.page?.text, whence(probers), hint,
     outages && `${plural(outages[0], "outage")} in 24 hours, ${outages[3]} in 90 days.`, ...silenceLines(target, now),
   ];
 }

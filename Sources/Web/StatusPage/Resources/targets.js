@@ -59,13 +59,14 @@ function refreshTargets() {
   arrangeTargets();
 }
 
+const isFolded = () => !filters.search && filters.labels.length === 0;
+
 /** The matching targets that are not simply up. */
 function problemPath({ blind }) {
   // While no state is known, there is no worst one.
   const troubles = blind ? "maintenance" : "down,unknown,flapping,warning,maintenance";
   const state = filters.state === "up" ? "flapping" : filters.state || troubles;
-  const fold = !filters.search && filters.labels.length === 0;
-  return `api/v1/targets?${filterQuery({ state, group: null })}&fold=${fold}&limit=${mostRows}`;
+  return `api/v1/targets?${filterQuery({ state, group: null })}&fold=${isFolded()}&limit=${mostRows}`;
 }
 
 function arrangeTargets() {
@@ -83,7 +84,9 @@ function arrangeTargets() {
   };
   const items = [
     ...groups.filter(group => foldedState(group) === "down").map(groupItem),
-    ...targets.map(target => showTarget(row(`target ${target.name}`, targetRow), target, now)),
+    ...targets.map(target => isFolded() && target.page?.waiting_targets
+      ? showParent(row(`parent ${target.name}`, () => parentRow(target)), target, now)
+      : showTarget(row(`target ${target.name}`, targetRow), target, now)),
     ...groups.filter(group => foldedState(group) === "maintenance").map(groupItem),
   ];
   targetRows.clear();
@@ -93,7 +96,8 @@ function arrangeTargets() {
   say($("more-problems"), hiddenRows > 0 ? `Show ${hiddenRows} more` : "");
   $("targets").classList.toggle("old", Boolean(latest.isStale) || problemFeed.hasFailed);
   $("problems").hidden = items.length === 0;
-  say($("found"), foundText(total - groups.reduce((sum, group) => sum + foldedCount(group), 0), targets.length));
+  const behind = isFolded() ? targets.reduce((sum, target) => sum + (target.page?.waiting_targets ?? 0), 0) : 0;
+  say($("found"), foundText(total - behind - groups.reduce((sum, group) => sum + foldedCount(group), 0), targets.length));
 }
 
 /** What the rows leave out. */
@@ -126,7 +130,7 @@ function showTarget(row, target, now) {
   say(row.note, [
     maintenance(target), state === "flapping" && "It goes up and down again and again.",
     state === "maintenance" && target.reason && "It is down.", causeText(target), warningText(target),
-    target.silences && "Silenced.",
+    !row.box && target.page?.text, target.silences && "Silenced.",
   ].filter(Boolean).join(" "));
   say(row.numbers, [!isAddressInTitle(target) && target.address, phaseText(target.phases || [])].filter(Boolean).join(" · "));
   return row.item;
@@ -163,7 +167,26 @@ function groupRow({ label, value }, state) {
     since: el("span", "since"), note: el("p", "note"), list: el("ul", "inner"), rows: new Map(), feed: new Feed(0, arrangeTargets) };
   row.box.append(el("summary", "", el("div", "who", row.name), el("div", "how", row.state, row.since), row.note), row.list);
   row.item.append(row.box);
-  const path = `api/v1/targets?${new URLSearchParams({ state, label: `${label}:${value}`, limit: mostRows })}`;
+  return withInnerFeed(row, { state, label: `${label}:${value}` });
+}
+
+/** A target, and below it those whose pages wait behind its alert. */
+function parentRow({ name }) {
+  const row = { ...targetRow(), box: el("details", "behind"), count: el("summary"), list: el("ul", "inner"), rows: new Map(),
+    feed: new Feed(0, arrangeTargets) };
+  row.box.append(row.count, row.list);
+  row.item.append(row.box);
+  return withInnerFeed(row, { behind: name });
+}
+
+function showParent(row, target, now) {
+  showTarget(row, target, now);
+  say(row.count, target.page.text);
+  return showInner(row, now);
+}
+
+function withInnerFeed(row, query) {
+  const path = `api/v1/targets?${new URLSearchParams({ ...query, limit: mostRows })}`;
   row.refresh = () => row.box.open && row.feed.request(path);
   row.box.addEventListener("toggle", row.refresh);
   return row;
@@ -177,7 +200,12 @@ function showGroup(row, group, state, now) {
   say(row.name, `${group.label} ${group.value}`);
   say(row.state, `${count === total ? `all ${number(total)}` : `${number(count)} of ${number(total)}`} ${targetStates[state].word}`);
   say(row.since, group.since && state === "down" ? `for ${span(now - Date.parse(group.since))}` : "");
-  say(row.note, state === "maintenance" ? maintenance(group) : reasons.length ? sentence(reasons.map(reasonText).join(", ")) : "");
+  const notes = [reasons.length && sentence(reasons.map(reasonText).join(", ")), group.page?.text];
+  say(row.note, state === "maintenance" ? maintenance(group) : notes.filter(Boolean).join(" "));
+  return showInner(row, now);
+}
+
+function showInner(row, now) {
   if (!row.box.open || !row.feed.response) return row.item;
   const items = row.feed.response.targets.map(target => {
     if (!row.rows.has(target.name)) row.rows.set(target.name, targetRow());

@@ -41,6 +41,7 @@ struct SubjectNode {
         "watch.unreliable-failures": "test_warnings.py", "watch.slow-above": "test_warnings.py", "watch.partial-after": "test_warnings.py",
         "watch.certificate-within": "test_warnings.py",
         "alert.alertmanager": "test_alert_delivery.py", "alert.alertmanager-config-file": "test_alert_delivery.py",
+        "alert.stopped-for": "test_outages.py",
         "alert.for": "test_alert_delivery.py", "alert.label": "test_alert_delivery.py", "alert.warnings": "test_alert_rules.py",
         "probe.config-file": "test_module_files.py", "watch.timeout": "test_module_files.py",
         "maintenance.file": "test_planned_maintenance.py",

@@ -1,7 +1,8 @@
 import ClusterHealth
 import RaftCore
 
-/// From one round to the next, each history grows by the true time between them, and only in the state that the view showed.
+/// From one round to the next, each history grows by the true time between them, and only in the state that the view showed. Only the
+/// probers' caution is booked again later, as docs/uptime.md says.
 ///
 /// `TargetHonesty` and `DetectorOracle` compare those states with the world, and `StateMachineSafety` the replicas' histories.
 struct UptimeTruth {
@@ -28,6 +29,10 @@ struct UptimeTruth {
         let state: KeyPath<UptimeTotals, Int64>
         /// The member left and returned since the last round. Its new row does not tell the state that this round books.
         var hasReturned: Bool = false
+        /// It is down, and its probers only confirm its recovery.
+        var respondsAgain: Bool = false
+        /// It is down, and no probe has failed since its maintenance.
+        var isUnconfirmed: Bool = false
     }
 
     private static let maximumProposals = 16
@@ -49,6 +54,7 @@ struct UptimeTruth {
             for (name, before) in last.accounts.sorted(by: { $0.key < $1.key }) {
                 guard !before.hasReturned, var grown = accounts[name]?.totals else { continue }
                 grown -= before.totals
+                if let after = accounts[name] { grown = withoutCorrection(grown, from: before, to: after, by: last.round) }
                 guard let step = last.step, !isRight(grown, from: before, step, hasGap: last.round.unwatched != nil) else { continue }
                 throw Violation("uptime", "the history of \(name) grew by \(grown) in \(step.milliseconds) ms")
             }
@@ -56,6 +62,19 @@ struct UptimeTruth {
         let step = last.map { (milliseconds - $0.milliseconds, $0.term == term) }
         proposals.append(Proposal(round: round, term: term, milliseconds: milliseconds, accounts: accounts, step: step))
         if proposals.count > UptimeTruth.maximumProposals { proposals.removeFirst() }
+    }
+
+    /// The growth as it would be if the round had booked no earlier time again.
+    private func withoutCorrection(_ grown: UptimeTotals, from before: Account, to after: Account, by round: HealthRound) -> UptimeTotals {
+        var plain: UptimeTotals = grown
+        if before.isUnconfirmed, !after.isUnconfirmed {
+            // The time since its maintenance has become up or down.
+            if after.state == \.up, plain.up > 0 { (plain.noData, plain.up) = (plain.noData + plain.up, 0) }
+            if plain.down > 0 { (plain.noData, plain.down) = (plain.noData + plain.down, 0) }
+        } else if before.respondsAgain || round.outages?.notes.isEmpty == false, after.state == \.up, before.state != \.up, plain.up > 0 {
+            (plain.down, plain.up) = (plain.down + plain.up, 0)
+        }
+        return plain
     }
 
     private func isRight(_ grown: UptimeTotals, from before: Account, _ step: (milliseconds: Int64, isSameTerm: Bool), hasGap: Bool) -> Bool
@@ -100,7 +119,11 @@ struct UptimeTruth {
                 case .unknown: \.noData
                 }
             let totals = history.targets.totals(of: UInt64(view.roster.rows[position].id.rawValue), last: .max)
-            accounts[view.roster.targets[position].name] = Account(totals: totals, state: state)
+            let outage: Outage.Details? = view.outage(ofTargetAt: position)
+            let isUnconfirmed: Bool = outage?.isUnconfirmed ?? false
+            accounts[view.roster.targets[position].name] = Account(
+                totals: totals, state: isUnconfirmed ? \.noData : state, respondsAgain: outage?.respondsAgain ?? false,
+                isUnconfirmed: isUnconfirmed)
         }
         return accounts
     }

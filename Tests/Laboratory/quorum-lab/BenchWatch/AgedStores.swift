@@ -46,6 +46,7 @@ enum AgedStores {
                 clusterTime: ClusterTime(milliseconds: start.milliseconds + UInt64(offset)),
                 wallTime: WallTime(milliseconds: end.milliseconds - length + offset), ruleVersion: 0, settings: VerdictSettings())
             round.roster = RosterRound(fit: 7, verdicts: verdicts)
+            round.outages = OutageRound(holds: PageHolds())
             round.uptime = offset == 0 ? UptimeHistory() : nil
             _ = view.apply(round)
         }
@@ -53,6 +54,7 @@ enum AgedStores {
         for (hour, offset) in stride(from: 0, to: length, by: 3_600_000).enumerated() {
             let targets = byHour[hour % 168] ?? []
             apply(at: offset, targets.map { TargetVerdict(target: $0, problem: .refused, places: 7) })
+            apply(at: offset + 30_000, [])
             apply(at: offset + 300_000, targets.map { TargetVerdict(target: $0, problem: nil, places: 7) })
         }
         apply(at: length, [])

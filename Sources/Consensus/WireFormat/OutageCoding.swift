@@ -1,0 +1,33 @@
+import ClusterHealth
+
+// The part of a round about outages.
+
+func wireOutageRound(_ round: OutageRound) -> WireOutageRound {
+    var wire: WireOutageRound = WireOutageRound()
+    (wire.holdMilliseconds, wire.stoppedHoldMilliseconds) = (round.holds.usualMilliseconds, round.holds.stoppedMilliseconds)
+    wire.intervalMilliseconds = round.holds.intervalMilliseconds
+    wire.notes = round.notes.map { note in
+        var item: WireOutageRound.Note = WireOutageRound.Note()
+        item.target = note.target.rawValue
+        switch note.sight {
+        case .fails(let reason): item.reason = reason
+        case .responds(let tenths): item.recoveryTenths = Int64(tenths)
+        }
+        return item
+    }
+    return wire
+}
+
+func readOutageRound(_ wire: WireOutageRound, _ field: String) throws(WireFormatError) -> OutageRound {
+    try checkTargets(wire.notes.map(\.target), field + ".notes", pairedWith: [])
+    let notes: [OutageRound.Note] = wire.notes.map { item in
+        let sight: OutageRound.Sight =
+            item.reason.isEmpty
+            ? .responds(recoveryTenths: Int32(clamping: item.recoveryTenths)) : .fails(reason: TargetProblem(reason: item.reason).label)
+        return OutageRound.Note(TargetID(item.target), sight)
+    }
+    return OutageRound(
+        holds: PageHolds(
+            usual: .milliseconds(wire.holdMilliseconds), stopped: .milliseconds(wire.stoppedHoldMilliseconds),
+            interval: .milliseconds(wire.intervalMilliseconds)), notes: notes)
+}

@@ -1,0 +1,59 @@
+import RaftCore
+
+// The fallback for outages without details, which is needed beside a member below `FeatureLevel.outages`. An assumed incident is wrong
+// for a target that has joined another one's incident, and whose row has been replaced since.
+extension ClusterHealthView {
+    /// - Parameter holds: this node's. They count only while the history keeps no details.
+    public func closedPagesOfTargets(holds: PageHolds) -> [ClosedPage] {
+        guard let ledger = uptime?.targets, !keepsOutageDetails else { return uptime?.targets.closedPages ?? [] }
+        return zip(roster.rows, roster.targets).compactMap {
+            assumedPage(UInt64($0.id.rawValue), in: ledger, $1, closedAt: $0.since, holds)
+        }
+    }
+
+    public func closedPagesOfMembers(holds: PageHolds) -> [ClosedPage] {
+        guard let ledger = uptime?.nodes, !keepsOutageDetails else { return uptime?.nodes.closedPages ?? [] }
+        return rows.compactMap {
+            assumedPage($0.rawValue, in: ledger, Target(name: $1.name, address: $1.address), closedAt: $1.since, holds)
+        }
+    }
+
+    /// The details of an open outage: those of its row, with the history's start if an edit has replaced the row.
+    func assumed(_ id: UInt64, in ledger: UptimeLedger?, isDown: Bool, _ ofRow: Outage.Details) -> Outage.Details? {
+        guard let time = clusterTime, let wall = wallTime else { return nil }
+        func ago(_ milliseconds: Int64) -> ClusterTime {
+            ClusterTime(milliseconds: time.milliseconds - min(time.milliseconds, UInt64(clamping: milliseconds)))
+        }
+        var details: Outage.Details = ofRow
+        if let ledger, let track = ledger.track(of: id), let open = track.openOutage(now: ledger.timeline.now) {
+            let absence: Int64 = wall.milliseconds.packable - open.start.milliseconds.packable - open.downMilliseconds
+            if open.start < ofRow.since, absence <= Outage.Details.longestAbsenceMilliseconds {
+                let began: ClusterTime = ago(open.downMilliseconds)
+                details = Outage.Details(
+                    since: open.start, reason: open.reason, incident: min(open.start, ofRow.incident), verdictAt: began,
+                    verdictWall: open.start, heldSince: began)
+            }
+            if track.totals(since: track.spans.end - 1, now: ledger.timeline.now).maintenance > 0 {
+                (details.heldSince, details.followsMaintenance) = (ago(ledger.timeline.now - track.spans.end), true)
+            }
+        } else if !isDown {
+            return nil
+        }
+        (details.isAssumed, details.lastReason) = (true, nil)
+        return details
+    }
+
+    /// The page of the latest outage, if that has outlasted the hold and has ended lately.
+    private func assumedPage(_ id: UInt64, in ledger: UptimeLedger, _ subject: Target, closedAt: ClusterTime, _ holds: PageHolds)
+        -> ClosedPage?
+    {
+        guard let time = clusterTime, time.millisecondsSince(closedAt) <= ClosedPage.keptMilliseconds,
+            let outage = ledger.outages(of: id).first, outage.end != nil, outage.downMilliseconds >= holds.usualMilliseconds
+        else { return nil }
+        let dueAt: WallTime = WallTime(milliseconds: outage.start.milliseconds + Int64(holds.usualMilliseconds))
+        let details: Outage.Details = Outage.Details(
+            since: outage.start, reason: outage.reason, incident: outage.start, verdictAt: closedAt, verdictWall: outage.start,
+            heldSince: closedAt, page: Outage.Page(of: subject, since: outage.start, dueAt: dueAt), isAssumed: true)
+        return ClosedPage(owner: id, details: details, closedAt: closedAt)
+    }
+}

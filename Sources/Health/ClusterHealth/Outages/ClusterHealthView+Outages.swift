@@ -1,0 +1,84 @@
+public import RaftCore
+
+extension ClusterHealthView {
+    /// Whether the last round had an `OutageRound`.
+    public var keepsOutageDetails: Bool { uptime?.keepsDetails ?? false }
+
+    /// The outage of a target that is down, or that was down before its present maintenance or time without data.
+    public func outage(ofTargetAt position: Int) -> Outage.Details? {
+        let row: TargetRow = roster.rows[position]
+        guard row.isUp != true else { return nil }
+        let id: UInt64 = UInt64(row.id.rawValue)
+        guard !keepsOutageDetails else { return uptime?.targets.track(of: id)?.details }
+        return assumed(id, in: uptime?.targets, isDown: row.isUp == false, Outage.Details(row, since: row.sinceWall, heldSince: row.since))
+    }
+
+    /// The same of a member.
+    public func outage(ofMember id: NodeID) -> Outage.Details? {
+        guard let row = rows[id], row.isUp != true else { return nil }
+        guard !keepsOutageDetails else { return uptime?.nodes.track(of: id.rawValue)?.details }
+        return assumed(id.rawValue, in: uptime?.nodes, isDown: row.state == .down, Outage.Details(row))
+    }
+
+    /// The latest outages of a target, newest first.
+    public func outages(ofTargetAt position: Int) -> [Outage] {
+        uptime?.targets.outages(of: UInt64(roster.rows[position].id.rawValue)) ?? []
+    }
+
+    /// Whether an outage of the target has ended after a time. Without a history, one may have.
+    func hasRecovered(targetAt position: Int, after time: WallTime) -> Bool {
+        uptime == nil || outages(ofTargetAt: position).contains { $0.end ?? time > time }
+    }
+
+    // MARK: Applying
+
+    /// Begins or ends the keeping of details, before a round is applied. All replicas do so at the same round, from the same rows.
+    mutating func keepOutageDetails(_ holds: PageHolds?) {
+        if holds == nil, keepsOutageDetails { uptime?.dropDetails() }
+        guard let holds, !keepsOutageDetails else { return }
+        let (members, targets): ([ClosedPage], [ClosedPage]) = (closedPagesOfMembers(holds: holds), closedPagesOfTargets(holds: holds))
+        uptime?.nodes.closedPages = members.sorted { $0.closedAt < $1.closedAt }
+        uptime?.targets.closedPages = targets.sorted { $0.closedAt < $1.closedAt }
+        store(OpenOutages(undecided: self))
+    }
+
+    /// Decides about the pages, after the history has taken the states of a round.
+    ///
+    /// - Parameter haveTargetsChanged: whether the state of any target may have.
+    mutating func decidePages(after round: HealthRound, haveTargetsChanged: Bool) {
+        guard let holds = round.outages?.holds, let time = clusterTime else { return }
+        uptime?.forgetClosedPages(at: time)
+        let decidesTargets: Bool = haveTargetsChanged || uptime?.targets.hasWaitingPages == true
+        var open: OpenOutages = decidesTargets ? OpenOutages(undecided: self) : OpenOutages(membersOf: self)
+        let paged: Int = open.targets.count { $0.details.page != nil }
+        if round.roster?.change?.changesTargets == true { open.followEdit(of: roster, wall: round.wallTime) }
+        open.decide(self, holds)
+        store(open)
+        let alerting: [OpenOutages.Item] = open.targets.filter { $0.details.page != nil }
+        guard haveTargetsChanged || alerting.count != paged else { return }
+        let mass: MassFailure? =
+            alerting.isEmpty ? nil : MassFailure(RosterOverview(roster, at: time), alerting: alerting, after: uptime?.massFailure?.incident)
+        uptime?.record(mass, at: time)
+    }
+
+    private mutating func store(_ open: OpenOutages) {
+        guard let time = clusterTime else { return }
+        for (id, details) in open.members { uptime?.nodes.set(details, of: id.rawValue, at: time) }
+        for item in open.targets { uptime?.targets.set(item.details, of: UInt64(roster.rows[item.position].id.rawValue), at: time) }
+    }
+}
+
+extension Outage.Details {
+    init(_ row: TargetRow, since: WallTime, heldSince: ClusterTime) {
+        let reason: String = (row.problem ?? .silent).label
+        self.init(
+            since: since, reason: reason, incident: row.incident ?? row.sinceWall, verdictAt: row.since, verdictWall: row.sinceWall,
+            heldSince: heldSince, lastReason: reason)
+    }
+
+    init(_ row: MemberRow) {
+        self.init(
+            since: row.sinceWall, reason: row.downReason?.label ?? "", incident: row.sinceWall, verdictAt: row.since,
+            verdictWall: row.sinceWall, heldSince: row.since)
+    }
+}

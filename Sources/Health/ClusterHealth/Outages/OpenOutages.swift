@@ -1,0 +1,140 @@
+public import RaftCore
+
+/// The outages that last, each with the decision about its page.
+///
+///     for item in OpenOutages(view, holds: holds).targets where item.details.page != nil { … }
+public struct OpenOutages: Equatable, Sendable {
+    /// Ascending by position.
+    public private(set) var targets: [Item] = []
+    public private(set) var members: NodeMap<Outage.Details> = NodeMap()
+
+    public struct Item: Equatable, Sendable {
+        /// In the target set.
+        public let position: Int
+        public var details: Outage.Details
+    }
+
+    /// A target that fails later than this after its parent has worked without it.
+    private static let dependentMilliseconds: UInt64 = 300_000
+
+    /// - Parameter holds: this node's. They count only while the history keeps no details, and so no decisions.
+    /// - Complexity: O(open outages × log targets), and O(targets) without details.
+    public init(_ view: ClusterHealthView, holds: PageHolds) {
+        self.init(undecided: view)
+        if !view.keepsOutageDetails { decide(view, holds) }
+    }
+
+    /// With only those decisions that the history has.
+    public init(undecided view: ClusterHealthView) {
+        self.init(membersOf: view)
+        guard view.keepsOutageDetails, let ledger = view.uptime?.targets else {
+            targets = view.roster.rows.indices.compactMap { position in
+                view.outage(ofTargetAt: position).map { Item(position: position, details: $0) }
+            }
+            return
+        }
+        targets = ledger.open.compactMap { index in
+            let position: Int? = view.roster.position(of: TargetID(UInt32(truncatingIfNeeded: ledger.tracks[index].id)))
+            return position.flatMap { position in ledger.tracks[index].details.map { Item(position: position, details: $0) } }
+        }
+    }
+
+    init(membersOf view: ClusterHealthView) { for (id, _) in view.rows { members[id] = view.outage(ofMember: id) } }
+
+    public func index(of position: Int) -> Int? { targets.position(of: position, by: \.position) }
+
+    public func details(at position: Int) -> Outage.Details? { index(of: position).map { targets[$0].details } }
+
+    /// For each item of `targets`, the positions of the targets that wait behind its alert, directly or in a chain.
+    public func waiting(in roster: Roster) -> [[Int]] {
+        var (waiting, roots): ([[Int]], [Int]) = (targets.map { _ in [] }, Array(targets.indices))
+        for index in parentsFirst(in: roster) where targets[index].details.isCovered && targets[index].details.wait == .dependency {
+            guard let parent = roster.dependencies.parent(of: targets[index].position).flatMap(self.index(of:)) else { continue }
+            roots[index] = roots[parent]
+            waiting[roots[parent]].append(targets[index].position)
+        }
+        return waiting
+    }
+
+    /// Runs the `PageRule` for each outage, as of the view's last round.
+    mutating func decide(_ view: ClusterHealthView, _ holds: PageHolds) {
+        guard let time = view.clusterTime, let wall = view.wallTime else { return }
+        let rule: PageRule = PageRule(holds: holds, time: time)
+        func decide(_ outage: inout Outage.Details, _ situation: PageRule.Situation, of subject: Target, since: () -> WallTime) {
+            rule.decide(&outage, situation)
+            guard outage.wait == nil else { return outage.page = nil }
+            guard outage.page == nil else { return }
+            let overdue: UInt64 = outage.isAssumed ? time.millisecondsSince(outage.heldSince) - rule.hold(of: outage, situation) : 0
+            let dueAt: WallTime = WallTime(milliseconds: wall.milliseconds &- Int64(clamping: overdue))
+            (outage.page, outage.isUnconfirmed) = (Outage.Page(of: subject, since: since(), dueAt: dueAt), false)
+        }
+        for (id, row) in view.rows {
+            guard var outage = members[id] else { continue }
+            outage.lastReason = row.downReason?.label ?? outage.lastReason
+            let situation: PageRule.Situation = PageRule.Situation(
+                isInMaintenance: row.state == .maintenance, hasData: row.isUp == false, isStopped: row.downReason == .stopped)
+            decide(&outage, situation, of: Target(name: row.name, address: row.address)) { [since = outage.since] in since }
+            members[id] = outage
+        }
+        var isMost: Bool?
+        for index in parentsFirst(in: view.roster) {
+            let item: Item = targets[index]
+            var outage: Outage.Details = item.details
+            decide(&outage, situation(of: item, in: view.roster, at: time), of: view.roster.targets[item.position]) {
+                isMost = isMost ?? RosterOverview(view.roster, at: time).isMostDown(alerting: targets.filter { $0.details.page != nil })
+                // A second outage in one incident must not get the labels of the first.
+                let sharesStart: Bool = isMost == true && !view.hasRecovered(targetAt: item.position, after: item.details.incident)
+                return sharesStart ? item.details.incident : item.details.since
+            }
+            targets[index].details = outage
+        }
+    }
+
+    /// Gives the pages the present labels of their targets. A page gives up a former name that another target has taken.
+    ///
+    /// - Complexity: O(targets × log renamed)
+    mutating func followEdit(of roster: Roster, wall: WallTime) {
+        let formerNames: [String] = targets.compactMap { item in
+            item.details.page.flatMap { $0.subject.name == roster.targets[item.position].name ? nil : $0.subject.name }
+        }.sorted()
+        let taken: [String] = formerNames.isEmpty ? [] : roster.targets.map(\.name).filter { formerNames.position(of: $0) != nil }.sorted()
+        for index in targets.indices {
+            guard var page = targets[index].details.page else { continue }
+            let (target, former): (Target, Target) = (roster.targets[targets[index].position], page.subject)
+            if taken.position(of: former.name) != nil { page.subject.name = target.name }
+            if target.routingLabels != former.routingLabels {
+                page.subject.labels = (target.routingLabels + former.labels.filter(\.isSetting)).sorted { $0.name < $1.name }
+            }
+            if page.subject != former { page.dueAt = wall }
+            targets[index].details.page = page
+        }
+    }
+
+    private func parentsFirst(in roster: Roster) -> [Int] {
+        guard !roster.dependencies.isEmpty else { return Array(targets.indices) }
+        let depths: [Int] = targets.map { roster.dependencies.depth(of: $0.position) }
+        return targets.indices.sorted { (depths[$0], $0) < (depths[$1], $1) }
+    }
+
+    private func situation(of item: Item, in roster: Roster, at time: ClusterTime) -> PageRule.Situation {
+        let row: TargetRow = roster.rows[item.position]
+        var situation: PageRule.Situation = PageRule.Situation(
+            isInMaintenance: roster.maintenance(of: row.id, at: time) != nil, hasData: roster.isDown(at: item.position),
+            isFlapping: row.isFlapping(at: time), intervalMilliseconds: roster.targets[item.position].intervalMilliseconds)
+        if let twin = item.details.twin.flatMap({ roster.position(of: TargetID(UInt32(truncatingIfNeeded: $0))) }) {
+            situation.doesTwinAlert =
+                roster.targets[twin].hasSameProbe(as: roster.targets[item.position])
+                && details(at: twin)?.page?.subject.routingLabels == roster.targets[item.position].routingLabels
+        }
+        guard let position = roster.dependencies.parent(of: item.position), let parent = details(at: position) else { return situation }
+        let mayWithhold: Bool = roster.isDown(at: position) && parent.wait != .maintenance && roster.targets[position].isCritical
+        if mayWithhold, item.details.verdictAt.millisecondsSince(parent.verdictAt) <= Self.dependentMilliseconds {
+            situation.parent = parent.page != nil || parent.isCovered ? .alerts : .down
+        }
+        return situation
+    }
+}
+
+extension Roster {
+    fileprivate func isDown(at position: Int) -> Bool { !isBlind && !rows[position].hasNoData && rows[position].isUp == false }
+}

@@ -1,0 +1,146 @@
+// The details of outages as bytes. They are stored apart from the tracks, because version 0.5.0 refuses a track with more in it.
+
+extension Outage.Details {
+    /// In the order of their bits.
+    private var flags: [Bool] {
+        [
+            isAssumed, followsMaintenance, isUnconfirmed, isCovered, isReleased, lastReason != nil, recoveredAt != nil, twin != nil,
+            page != nil,
+        ]
+    }
+
+    /// - Parameter former: as it was given to `pack`.
+    init(from reader: inout PackedReader, after former: Outage.Details?) {
+        let bits: Int64 = reader.number()
+        func has(_ flag: Int64) -> Bool { (bits >> flag) & 1 == 1 }
+        since = reader.wall(near: former?.since)
+        (incident, verdictWall) = (reader.wall(near: since), reader.wall(near: since))
+        verdictAt = reader.time(near: former?.verdictAt)
+        heldSince = reader.time(near: verdictAt)
+        reason = reader.text(like: former?.reason)
+        let wait: Int = Int(reader.number(atMost: Int64(PageWait.allCases.count)))
+        self.wait = wait == 0 ? nil : PageWait.allCases[wait - 1]
+        (isAssumed, followsMaintenance, isUnconfirmed, isCovered, isReleased) = (has(0), has(1), has(2), has(3), has(4))
+        lastReason = has(5) ? reader.text(like: reason) : nil
+        recoveredAt = has(6) ? reader.number() : nil
+        twin = has(7) ? reader.word() : nil
+        guard has(8) else { return }
+        let model: Target? = former?.page?.subject
+        var subject: Target = Target(name: reader.text(like: model?.name), address: reader.text(like: model?.address))
+        for index in 0..<reader.count() where !reader.isDamaged {
+            let like: Target.Label? = model?.labels.dropFirst(index).first
+            subject.labels.append(Target.Label(name: reader.text(like: like?.name), value: reader.text(like: like?.value)))
+        }
+        page = Outage.Page(of: subject, since: reader.wall(near: since), dueAt: reader.wall(near: since))
+    }
+
+    /// Targets that fail together have much in common, so only the differences from the former details take room.
+    func pack(into bytes: inout [UInt8], after former: Outage.Details?) {
+        bytes.pack(flags.reversed().reduce(0) { $0 << 1 | ($1 ? 1 : 0) })
+        bytes.pack(since, near: former?.since)
+        bytes.pack(incident, near: since)
+        bytes.pack(verdictWall, near: since)
+        bytes.pack(verdictAt, near: former?.verdictAt)
+        bytes.pack(heldSince, near: verdictAt)
+        bytes.pack(reason, like: former?.reason)
+        bytes.pack(wait.flatMap(PageWait.allCases.firstIndex).map { Int64($0 + 1) } ?? 0)
+        if let lastReason { bytes.pack(lastReason, like: reason) }
+        if let recoveredAt { bytes.pack(recoveredAt) }
+        if let twin { bytes.pack(word: twin) }
+        guard let page else { return }
+        let model: Target? = former?.page?.subject
+        bytes.pack(page.subject.name, like: model?.name)
+        bytes.pack(page.subject.address, like: model?.address)
+        bytes.pack(Int64(page.subject.labels.count))
+        for (index, label) in page.subject.labels.enumerated() {
+            let like: Target.Label? = model?.labels.dropFirst(index).first
+            bytes.pack(label.name, like: like?.name)
+            bytes.pack(label.value, like: like?.value)
+        }
+        bytes.pack(page.since, near: since)
+        bytes.pack(page.dueAt, near: since)
+    }
+}
+
+extension ClosedPage {
+    init(from reader: inout PackedReader, after former: ClosedPage?) {
+        (owner, closedAt) = (reader.word(), reader.time(near: former?.closedAt))
+        details = Outage.Details(from: &reader, after: former?.details)
+    }
+
+    func pack(into bytes: inout [UInt8], after former: ClosedPage?) {
+        bytes.pack(word: owner)
+        bytes.pack(closedAt, near: former?.closedAt)
+        details.pack(into: &bytes, after: former?.details)
+    }
+}
+
+extension MassFailure {
+    init(from reader: inout PackedReader) {
+        (incident, down, all, isCritical) = (reader.wall(near: nil), Int(reader.number()), Int(reader.number()), reader.number() == 1)
+        closedAt = reader.number() == 1 ? reader.time(near: nil) : nil
+    }
+
+    func pack(into bytes: inout [UInt8]) {
+        bytes.pack(incident, near: nil)
+        for number in [down, all, isCritical ? 1 : 0, closedAt == nil ? 0 : 1] { bytes.pack(Int64(number)) }
+        if let closedAt { bytes.pack(closedAt, near: nil) }
+    }
+}
+
+extension UptimeTrack {
+    /// Reads what `packDetails` has written. Nothing is stored for a track without an open outage.
+    mutating func readDetails(from reader: inout PackedReader, after former: inout Outage.Details?) {
+        guard hasOutage, reader.number(atMost: 1) == 1 else { return }
+        former = Outage.Details(from: &reader, after: former)
+        details = former
+    }
+
+    func packDetails(into bytes: inout [UInt8], after former: inout Outage.Details?) {
+        guard hasOutage else { return }
+        bytes.pack(details == nil ? 0 : 1)
+        details?.pack(into: &bytes, after: former)
+        former = details ?? former
+    }
+}
+
+extension [UInt8] {
+    fileprivate mutating func pack(_ wall: WallTime, near other: WallTime?) {
+        pack(difference: wall.milliseconds &- (other?.milliseconds ?? 0))
+    }
+
+    fileprivate mutating func pack(_ time: ClusterTime, near other: ClusterTime?) {
+        pack(difference: Int64(bitPattern: time.milliseconds &- (other?.milliseconds ?? 0)))
+    }
+
+    /// The length of the start that the two texts share, and the rest.
+    fileprivate mutating func pack(_ text: String, like other: String?) {
+        let shared: Int = zip(text.utf8, (other ?? "").utf8).prefix(PackedReader.longestSharedText).prefix { $0 == $1 }.count
+        pack(Int64(shared))
+        pack(block: Array(text.utf8.dropFirst(shared)))
+    }
+
+    /// With the sign in the lowest bit.
+    private mutating func pack(difference: Int64) { pack(word: UInt64(bitPattern: (difference &<< 1) ^ (difference >> 63))) }
+}
+
+extension PackedReader {
+    /// Bounds the memory that a few bytes can ask for.
+    fileprivate static let longestSharedText: Int = 127
+
+    fileprivate mutating func wall(near other: WallTime?) -> WallTime { WallTime(milliseconds: difference() &+ (other?.milliseconds ?? 0)) }
+
+    fileprivate mutating func time(near other: ClusterTime?) -> ClusterTime {
+        ClusterTime(milliseconds: UInt64(bitPattern: difference()) &+ (other?.milliseconds ?? 0))
+    }
+
+    fileprivate mutating func text(like other: String?) -> String {
+        let shared: [UInt8] = Array((other ?? "").utf8.prefix(Int(number(atMost: Int64(Self.longestSharedText)))))
+        return String(decoding: shared + block(atMost: .max), as: UTF8.self)
+    }
+
+    private mutating func difference() -> Int64 {
+        let bits: UInt64 = word()
+        return Int64(bitPattern: bits >> 1) ^ -Int64(bits & 1)
+    }
+}

@@ -1,0 +1,67 @@
+import RaftCore
+
+extension OutageRound {
+    /// Reports are about a second old, so smaller differences in the time of a recovery mean nothing.
+    private static let recoveryPrecisionMilliseconds: Int64 = 2_000
+
+    /// What the leader's next round says. Nil while a member would ignore it, because that member's history would then differ.
+    ///
+    /// - Parameters:
+    ///   - reports: the fresh ones.
+    ///   - time: of the round.
+    /// - Complexity: O(open outages × reports × log targets)
+    public init?(after view: ClusterHealthView, holds: PageHolds, reports: [TargetReport], at time: ClusterTime) {
+        guard view.member(below: FeatureLevel.outages) == nil, view.rows.values.contains(where: { $0.sample != nil }) else { return nil }
+        self.init(holds: holds)
+        guard let ledger = view.uptime?.targets, !ledger.open.isEmpty, !view.roster.isBlind else { return }
+        let all: ProberSet = ProberSet(names: nil, in: view.membership)
+        let ready: [TargetReport] = reports.filter { $0.isReady && all.voters.contains($0.observer) }
+        let now: Int64 = ledger.timeline.now + Int64(clamping: time.millisecondsSince(view.clusterTime ?? time)).packable
+        for index in ledger.open where notes.count < Self.maximumNotes && ledger.tracks[index].isDown {
+            let id: TargetID = TargetID(UInt32(truncatingIfNeeded: ledger.tracks[index].id))
+            guard let details = ledger.tracks[index].details, let position = view.roster.position(of: id) else { continue }
+            let set: ProberSet = view.roster.proberNames(at: position).map { ProberSet(names: $0, in: view.membership) } ?? all
+            guard let sight = Sight(of: id, details, in: ready, set) else { continue }
+            let isNews: Bool =
+                switch sight {
+                case .fails(let reason): details.isUnconfirmed || details.respondsAgain || reason != details.lastReason
+                case .responds(let tenths):
+                    details.recoveredAt.map { now - 100 * Int64(tenths) > $0 + Self.recoveryPrecisionMilliseconds } ?? true
+                }
+            if isNews { notes.append(Note(id, sight)) }
+        }
+    }
+}
+
+extension OutageRound.Sight {
+    /// Nil when too few probers can tell, or when the verdict "up" is about to follow.
+    fileprivate init?(of target: TargetID, _ details: Outage.Details, in reports: [TargetReport], _ set: ProberSet) {
+        var (reaching, outdated): (Int, Int) = (0, 0)
+        var (recoveries, problems): ([Int32], [TargetProblem]) = ([], [])
+        for report in reports where report.covers(target) {
+            guard let exception = report.exceptions.position(of: target, by: \.target).map({ report.exceptions[$0] }) else {
+                reaching += 1
+                continue
+            }
+            guard exception.stage != .unprobed else { continue }
+            if let tenths = exception.recoveryTenths {
+                recoveries.append(tenths)
+            } else if exception.isFromMaintenance {
+                outdated += 1
+            } else {
+                problems.append(exception.problem)
+            }
+        }
+        let voting: Int = reaching + outdated + recoveries.count + problems.count
+        let needed: Int = set.needed(voting: voting)
+        guard voting >= needed, reaching < needed else { return nil }
+        if reaching + recoveries.count >= needed {
+            self = .responds(recoveryTenths: recoveries.sorted(by: >)[needed - reaching - 1])
+            return
+        }
+        guard voting - problems.count < needed else { return nil }
+        // One prober's trouble is no change of the cause.
+        let common: TargetProblem? = problems.first { one in problems.count { $0 == one } >= needed }
+        self = .fails(reason: common?.label ?? details.lastReason ?? details.reason)
+    }
+}

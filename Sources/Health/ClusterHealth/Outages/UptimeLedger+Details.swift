@@ -1,0 +1,99 @@
+// Keeps the details of the tracks' outages, and the pages that they leave behind.
+extension UptimeLedger {
+    /// Whether time alone can make a page due.
+    var hasWaitingPages: Bool { open.contains { tracks[$0].isDown && tracks[$0].details.map { $0.page == nil && !$0.isCovered } == true } }
+
+    func track(of id: UInt64) -> UptimeTrack? { tracks.position(of: id, by: \.id).map { tracks[$0] } }
+
+    /// A page that has ended, or has other labels now, is closed.
+    mutating func set(_ details: Outage.Details, of id: UInt64, at time: ClusterTime) {
+        guard let index = tracks.position(of: id, by: \.id), tracks[index].details != details else { return }
+        if tracks[index].details?.page != details.page { closePage(of: tracks[index], at: time) }
+        tracks[index].details = details
+    }
+
+    mutating func take(_ note: OutageRound.Note) {
+        guard let index = tracks.position(of: UInt64(note.target.rawValue), by: \.id), tracks[index].isDown,
+            var details = tracks[index].details
+        else { return }
+        switch note.sight {
+        case .fails(let reason): (details.lastReason, details.recoveredAt, details.isUnconfirmed) = (reason, nil, false)
+        case .responds(let tenths): details.recoveredAt = (timeline.now - 100 * Int64(tenths)).packable
+        }
+        tracks[index].details = details
+    }
+
+    /// Nobody has seen whether the runs of successes went on.
+    mutating func breakRuns() {
+        for index in open where tracks[index].details?.respondsAgain == true { tracks[index].details?.recoveredAt = nil }
+    }
+
+    mutating func closePage(of track: UptimeTrack, at time: ClusterTime) {
+        guard let details = track.details, details.page != nil else { return }
+        closedPages.append(ClosedPage(owner: track.id, details: details, closedAt: time))
+    }
+
+    mutating func forgetClosedPages(at time: ClusterTime) {
+        let expired: Int = closedPages.prefix { time.millisecondsSince($0.closedAt) > ClosedPage.keptMilliseconds }.count
+        let count: Int = max(expired, closedPages.count - ClosedPage.maximumCount)
+        if count > 0 { closedPages = Array(closedPages.dropFirst(count)) }
+    }
+
+    /// Gives the page of each track that has left to one successor, or closes it.
+    ///
+    /// - Parameter successors: the new IDs of those whose tracks went on in this change, ascending by the former ID.
+    mutating func handOnPages(of gone: inout [UptimeTrack], successors: [(former: UInt64, new: UInt64)], at time: ClusterTime) {
+        let twins: [(former: UInt64, new: UInt64)] = tracks.compactMap { track in
+            track.details.flatMap { $0.page == nil ? $0.twin : nil }.map { ($0, track.id) }
+        }.sorted { $0 < $1 }
+        func heir(of id: UInt64) -> Int? {
+            let new: UInt64? =
+                successors.position(of: id, by: \.former).map { successors[$0].new }
+                ?? twins.position(of: id, by: \.former).map { twins[$0].new }
+            return new.flatMap { tracks.position(of: $0, by: \.id) }
+        }
+        for index in gone.indices {
+            guard let details = gone[index].details else { continue }
+            guard let heir = heir(of: gone[index].id) else {
+                closePage(of: gone[index], at: time)
+                gone[index].details?.page = nil
+                continue
+            }
+            if details.page != nil {
+                // Two names with a page each may have one heir.
+                if tracks[heir].details?.page != details.page { closePage(of: tracks[heir], at: time) }
+                tracks[heir].details?.page = details.page
+            }
+            gone[index].details = nil
+        }
+        for (twin, id) in twins where tracks.position(of: twin, by: \.id) == nil {
+            guard let index = tracks.position(of: id, by: \.id) else { continue }
+            let successor: UInt64? = heir(of: twin).flatMap { $0 == index ? nil : tracks[$0].id }
+            tracks[index].details?.twin = successor
+        }
+        for index in closedPages.indices where tracks.position(of: closedPages[index].owner, by: \.id) == nil {
+            if let heir = heir(of: closedPages[index].owner) { closedPages[index].owner = tracks[heir].id }
+        }
+    }
+
+    mutating func dropDetails() {
+        for index in open { tracks[index].details = nil }
+        departed.updateTracks { $0.details = nil }
+        closedPages = []
+    }
+
+    mutating func readDetails(from reader: inout PackedReader) {
+        var former: Outage.Details?
+        for index in open { tracks[index].readDetails(from: &reader, after: &former) }
+        departed.updateTracks { $0.readDetails(from: &reader, after: &former) }
+        for _ in 0..<reader.count() where !reader.isDamaged { closedPages.append(ClosedPage(from: &reader, after: closedPages.last)) }
+    }
+
+    func packDetails(into bytes: inout [UInt8]) {
+        var former: Outage.Details?
+        for index in open { tracks[index].packDetails(into: &bytes, after: &former) }
+        for entry in departed.entries { entry.track.packDetails(into: &bytes, after: &former) }
+        bytes.pack(Int64(closedPages.count))
+        for index in closedPages.indices { closedPages[index].pack(into: &bytes, after: closedPages[..<index].last) }
+    }
+}

@@ -1,0 +1,50 @@
+/// Which target is the gateway or host of which, by their label `quorum_depends_on`.
+public struct Dependencies: Equatable, Sendable {
+    /// Both are at the positions of the targets, and empty if no target has the label.
+    private var parents: [Int?] = []
+    private var depths: [Int] = []
+    /// The positions of the targets whose label names no target.
+    public private(set) var orphans: [Int] = []
+    /// The positions of the targets that depend on themselves through others. They count as having no parent.
+    public private(set) var cyclic: [Int] = []
+
+    public static let label: String = "quorum_depends_on"
+
+    /// A target that names itself has no parent, so that the label may stand on a group that includes the parent.
+    ///
+    /// - Complexity: O(n log n) if a target has the label, and otherwise O(n).
+    public init(_ targets: [Target]) {
+        guard targets.contains(where: { $0.parentName != nil }) else { return }
+        let byName: [Int] = targets.indices.sorted { targets[$0].name < targets[$1].name }
+        for (position, target) in targets.enumerated() {
+            parents.append(target.parentName.flatMap { name in byName.position(of: name) { targets[$0].name } }.map { byName[$0] })
+            if target.parentName != nil, parents[position] == nil { orphans.append(position) }
+        }
+        depths = targets.map { _ in 0 }
+        var isVisited: [Bool] = targets.map { _ in false }
+        for start in targets.indices {
+            var (path, next): ([Int], Int?) = ([], start)
+            while let position = next, !isVisited[position] {
+                path.append(position)
+                (isVisited[position], next) = (true, parents[position])
+            }
+            for position in path.drop(while: { $0 != next }) {
+                parents[position] = nil
+                cyclic.append(position)
+            }
+            for position in path.reversed() { depths[position] = parents[position].map { depths[$0] + 1 } ?? 0 }
+        }
+    }
+
+    public var isEmpty: Bool { parents.isEmpty }
+
+    public func parent(of position: Int) -> Int? { isEmpty ? nil : parents[position] }
+
+    /// How many ancestors a target has.
+    func depth(of position: Int) -> Int { isEmpty ? 0 : depths[position] }
+}
+
+extension Target {
+    /// The other target that its label names.
+    public var parentName: String? { labels.first { $0.name == Dependencies.label && !$0.value.isEmpty && $0.value != name }?.value }
+}

@@ -1,0 +1,26 @@
+import RaftCore
+
+/// Measures the time by which the prober's own caution would lengthen the outage of an unsteady target.
+///
+/// Two failures in a row lose a steady target, and two successes bring it back. An unsteady one needs more of both. So its outage is over
+/// at the second success of an unbroken run, plus the time by which the extra failures have delayed its start.
+struct RecoveryClock: Sendable {
+    private var hasSucceededLast: Bool?
+    /// When the second of the latest equal outcomes came.
+    private var repeatedAt: MonotonicInstant?
+    private var delayNanoseconds: Int64 = 0
+
+    /// - Parameter wasLost: whether the target was lost before this probe.
+    mutating func record(isSuccess: Bool, wasLost: Bool, at now: MonotonicInstant) {
+        (repeatedAt, hasSucceededLast) = (isSuccess == hasSucceededLast ? repeatedAt ?? now : nil, isSuccess)
+        if !wasLost { delayNanoseconds = now.nanoseconds - (repeatedAt ?? now).nanoseconds }
+    }
+
+    var isRunning: Bool { hasSucceededLast == true && repeatedAt != nil }
+
+    /// As `TargetException.recoveryTenths`, of a target that is lost.
+    func tenths(at now: MonotonicInstant) -> Int32? {
+        guard isRunning, let repeatedAt else { return nil }
+        return Int32(clamping: (now.nanoseconds - repeatedAt.nanoseconds - delayNanoseconds) / 100_000_000)
+    }
+}

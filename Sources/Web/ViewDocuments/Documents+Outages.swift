@@ -1,0 +1,57 @@
+import ClusterHealth
+import RaftCore
+import StatusDocuments
+
+// What the documents say of an outage that lasts.
+extension Documents {
+    /// The positions of the targets that wait behind each alert, by the position of its target.
+    func dependents(in view: ClusterHealthView) -> [Int: [Int]] {
+        guard !view.roster.dependencies.isEmpty else { return [:] }
+        let open: OpenOutages = OpenOutages(undecided: view)
+        return Dictionary(uniqueKeysWithValues: zip(open.targets.map(\.position), open.waiting(in: view.roster)).filter { !$1.isEmpty })
+    }
+
+    func page(ofTargetAt position: Int, _ view: ClusterHealthView, _ titles: TargetTitles, dependents: Int? = nil) -> PageDocument? {
+        var document: PageDocument? = page(
+            of: view.outage(ofTargetAt: position), parent: view.roster.dependencies.parent(of: position).map { titles.all[$0] })
+        guard let dependents else { return document }
+        document?.waitingTargets = dependents
+        document?.text = "\(Words.number(dependents)) \(dependents == 1 ? "target waits" : "targets wait") behind it."
+        return document
+    }
+
+    /// Nil without an outage, and while the history has no decision.
+    func page(of outage: Outage.Details?, parent: String? = nil) -> PageDocument? {
+        guard let wait = outage?.wait else { return outage?.page.map { PageDocument(dueSince: timestamp($0.dueAt)) } }
+        let why: String? =
+            switch wait {
+            case .maintenance, .noData: nil
+            case .hold: "it has not been down for long enough"
+            case .flapping: "a flapping target waits five minutes"
+            case .recovering: "it responds again"
+            case .dependency: "it depends on \(parent ?? "another target")"
+            case .stopped: "it was shut down cleanly"
+            case .duplicate: "it alerts under its former name"
+            }
+        return PageDocument(reason: wait.rawValue, text: why.map { "No alert yet: \($0)." })
+    }
+
+    /// Since when a member is in its state. An outage goes on through a maintenance, and through a replacement of the node.
+    func since(_ row: MemberRow, id: NodeID, _ view: ClusterHealthView) -> Timestamp {
+        timestamp((row.state == .down ? view.outage(ofMember: id)?.since : nil) ?? view.shownSince(row))
+    }
+}
+
+extension ClusterHealthView {
+    /// The start and the first cause of a target that is down. One that has failed in maintenance has no outage, and only its row.
+    func failure(ofTargetAt position: Int) -> (since: WallTime, reason: String)? {
+        guard let problem = roster.rows[position].problem else { return nil }
+        return outage(ofTargetAt: position).map { ($0.since, $0.reason) } ?? (roster.rows[position].sinceWall, problem.label)
+    }
+
+    func presentCause(ofTargetAt position: Int, own: PresentCause?) -> PresentCause? {
+        let isInMaintenance: Bool = clusterTime.flatMap { roster.maintenance(of: roster.rows[position].id, at: $0) } != nil
+        let outage: Outage.Details? = isInMaintenance ? nil : outage(ofTargetAt: position)
+        return PresentCause(agreed: outage?.lastReason, respondsAgain: outage?.respondsAgain ?? false, own: own)
+    }
+}

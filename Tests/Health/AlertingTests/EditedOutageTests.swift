@@ -1,0 +1,126 @@
+import Alerting
+import ClusterHealth
+import RaftCore
+import StatusDocuments
+import Testing
+
+/// An edit does not restart an outage.
+struct EditedOutageTests {
+    private func paged() -> OutageWorld {
+        var world = OutageWorld(Target("db"))
+        world.decide(.refused, ["db"])
+        world.wait(until: 40)
+        return world
+    }
+
+    @Test func aDeadTargetThatKeepsMovingPagesOnTime() {
+        var world = OutageWorld(Target("db"))
+        for number in Int64(1)...5 {
+            world.decide(number == 1 ? .refused : .silent, ["db"])
+            world.wait(until: number * 20)
+            world.edit([Target("db", at: "host\(number)")])
+        }
+        #expect(world.rules.firing.map { $0["reason"] } == ["refused"] && world.view.roster.events.count { $0.kind == .down } == 1)
+        world.decide(nil, ["db"])
+        #expect(world.pages == ["db 30"] && world.resolves == ["db recovered after 1 min 40 s"])
+    }
+
+    @Test(arguments: [false, true]) func aRenamedTargetKeepsItsAlert(areBothListed: Bool) {
+        var world = paged()
+        world.edit([Target("new", at: "db")] + (areBothListed ? [Target("db")] : []))
+        world.decide(.refused, ["new"])
+        world.wait(until: 100)
+        world.edit([Target("new", at: "db")])
+        #expect(world.rules.firing.map { $0.annotations["title"] } == ["new"])
+        let due = DueAlerts(world.view, sender: OutageWorld.sender)
+        let found = FiringAlerts(world.rules.firing, in: SilenceScope(["new"], in: world.view), due: due, silences: []) { _ in nil }
+        #expect(found.chosen == world.rules.firing && found.waiting == [])
+        let plan = SilencePlan(
+            silencing: found.chosen, as: Silence(author: "", comment: "", end: Timestamp(milliseconds: 0)), sender: OutageWorld.sender,
+            existing: [])
+        #expect(SilenceSummary([("one", plan.creations)], due: due, compile: { _ in { _ in true } }, title: { $0 }).ids(of: "new") != nil)
+        world.decide(nil, ["new"])
+        #expect(world.pages == ["db 30"] && world.resolves == ["new recovered after 1 min 40 s"])
+    }
+
+    @Test(arguments: [false, true]) func twoNamesOfOneTargetPageOnceThroughAMoveAndTheRecovery(keepsOld: Bool) {
+        var world = paged()
+        world.edit([Target("db"), Target("new", at: "db")])
+        world.decide(.refused, ["new"])
+        world.edit([Target("new", at: "moved")] + (keepsOld ? [Target("db", at: "moved")] : []))
+        let names = (keepsOld ? ["db"] : []) + ["new"]
+        world.decide(.refused, names)
+        world.wait(until: 100)
+        for name in names { world.decide(nil, [name]) }
+        #expect(world.pages == ["db 30"] && world.resolves == ["\(names[0]) recovered after 1 min 40 s"])
+    }
+
+    @Test func aResolveThatIsOwedOutlastsTheUpgrade() {
+        var world = paged()
+        world.holds = nil
+        world.decide(nil, ["db"])
+        world.holds = PageHolds()
+        world.wait(until: 45)
+        #expect(world.view.closedPagesOfTargets(holds: PageHolds()).map { $0.details.page?.subject.name } == ["db"])
+    }
+
+    @Test func aSecondNameWithAnotherOwnerPagesThatOwner() {
+        var world = paged()
+        world.edit([Target("db"), Target("new", at: "db", ["team": "web"])])
+        world.decide(.refused, ["new"])
+        #expect(world.pages == ["db 30", "new 40"] && world.resolves == [])
+    }
+
+    @Test func anAlertGivesUpANameThatAnotherTargetTakes() {
+        var world = paged()
+        world.edit([Target("new", at: "db")])
+        world.decide(.refused, ["new"])
+        world.wait(until: 50)
+        world.edit([Target("new", at: "db"), Target("db", at: "other")])
+        world.decide(nil, ["db"])
+        #expect(world.pages == ["db 30", "new 50"] && world.resolves == ["new is still down, and now alerts with other labels"])
+    }
+
+    @Test func aNewTeamIsPagedAndANewSettingIsNot() {
+        var world = paged()
+        world.edit([Target("db", behind: "z0")])
+        world.wait(until: 50)
+        world.edit([Target("db", ["team": "web"])])
+        #expect(world.pages == ["db 30", "db 50"] && world.rules.firing.map { $0["since"] } == ["1970-01-01 00:00:00 UTC"])
+    }
+
+    @Test func anOutageThatSpansAnUpgradeAndADowngradePagesOnce() {
+        var world = OutageWorld(Target("gateway"), Target("db", behind: "gateway"))
+        world.holds = nil
+        world.decide(.refused, ["db", "gateway"])
+        for (second, holds) in [(Int64(40), PageHolds()), (60, nil), (80, PageHolds())] {
+            world.wait(until: second)
+            world.edit([Target("gateway"), Target("db", at: "host\(second)", behind: "gateway")])
+            world.holds = holds
+            world.decide(.silent, ["db"])
+        }
+        world.decide(nil, ["db"])
+        #expect(world.pages == ["db 30", "gateway 30"] && world.resolves == ["db recovered after 1 min 20 s"])
+    }
+
+    @Test func aClosedPageIsKeptForAnHour() {
+        var world = paged()
+        world.edit([])
+        world.commit { $0.clusterTime = ClusterTime(milliseconds: 3_640_000) }
+        #expect(world.view.uptime?.targets.closedPages.count == 1 && world.resolves == ["db was removed from the targets"])
+        world.commit { $0.clusterTime = ClusterTime(milliseconds: 3_641_000) }
+        #expect(world.view.uptime?.targets.closedPages == [])
+    }
+
+    @Test func damagedDetailsAreRefusedOrReadWithoutATrap() throws {
+        var (world, random) = (paged(), RandomSource(seed: 1))
+        world.edit([Target("db", ["team": "web"])])
+        let history = try #require(world.view.uptime)
+        let read: [UptimeHistory] = (0..<2_000).compactMap { _ in
+            var bytes = history.encodedDetails
+            bytes[Int(random.number(below: UInt64(bytes.count)))] = UInt8(random.number(below: 256))
+            return UptimeHistory(encoded: history.encoded, details: bytes)
+        }
+        #expect((1..<2_000).contains(read.count) && read.allSatisfy { UptimeHistory(archive: $0.archive) == $0 })
+    }
+}

@@ -1,0 +1,79 @@
+import Alerting
+import ClusterHealth
+import RaftCore
+import Testing
+
+/// A view that takes a round each second, and a leader that alerts about it. Ten healthy targets keep any outage from being a mass failure.
+struct OutageWorld {
+    private(set) var view = ClusterHealthView()
+    private(set) var rules = AlertRules(Self.sender)
+    /// The member of each alert that has begun, with its second; and the words of each resolve.
+    private(set) var (pages, resolves): ([String], [String]) = ([], [])
+    /// Nil beside version 0.5.0.
+    var holds: PageHolds? = PageHolds()
+    private var now: Int64 = 0
+
+    static let sender = AlertSender(clusterName: "c", clusterID: "1f", member: "a", url: "")
+
+    init(_ targets: Target...) {
+        let member = Membership.Member(id: NodeID(1), name: "m", role: .voter, address: "", webURL: "")
+        view.apply(Membership(clusterID: ClusterID(high: 1, low: 1), members: [member]))
+        edit(targets)
+        decide(nil, view.roster.targets.map(\.name))
+    }
+
+    func outage(_ name: String) -> Outage.Details? { view.roster.targets.firstIndex { $0.name == name }.flatMap(view.outage(ofTargetAt:)) }
+
+    func id(_ name: String) -> TargetID { zip(view.roster.rows, view.roster.targets).first { $1.name == name }?.0.id ?? TargetID(0) }
+
+    mutating func edit(_ targets: [Target]) {
+        let change = view.change(to: targets + (0..<10).map { Target("z\($0)") }, at: ClusterTime(milliseconds: UInt64(now) * 1_000))
+        commit { $0.roster = RosterRound(change: change) }
+    }
+
+    mutating func decide(_ problem: TargetProblem?, _ names: [String]) {
+        let verdicts = names.map(id).sorted().map { TargetVerdict(target: $0, problem: problem, places: 1) }
+        commit { $0.roster = RosterRound(fit: 1, verdicts: verdicts) }
+    }
+
+    mutating func see(_ name: String, _ sight: OutageRound.Sight) { commit { [id = id(name)] in $0.outages?.notes = [.init(id, sight)] } }
+
+    mutating func maintain(_ name: String, until second: UInt64) {
+        var change = RosterChange()
+        change.maintained = [.init(target: id(name), maintenance: .init(endMilliseconds: second * 1_000, reason: ""))]
+        commit { $0.roster = RosterRound(change: change) }
+    }
+
+    mutating func wait(until second: Int64) {
+        while now < second {
+            now += 1
+            commit { _ in }
+        }
+    }
+
+    mutating func commit(_ fill: (inout HealthRound) -> Void) {
+        var round = HealthRound(
+            clusterTime: ClusterTime(milliseconds: UInt64(now) * 1_000), wallTime: WallTime(milliseconds: now * 1_000), ruleVersion: 0,
+            settings: VerdictSettings())
+        round.outages = holds.map { OutageRound(holds: $0) }
+        fill(&round)
+        _ = view.apply(round)
+        if let history = view.uptime {
+            #expect(UptimeHistory(encoded: history.encoded, departed: history.encodedDeparted, details: history.encodedDetails) == history)
+            #expect(holds == nil || UptimeHistory(archive: history.archive) == history)
+        }
+        let former = rules.firing
+        rules.evaluate(view, titles: view.roster.targets.map(\.name))
+        pages += rules.firing.filter { new in !former.contains { $0.labels == new.labels } }.map { "\($0["member"]) \(now)" }
+        resolves += former.filter { old in !rules.firing.contains { $0.labels == old.labels } }.map {
+            rules.resolved($0).annotations["resolution"]
+        }
+    }
+}
+
+extension Target {
+    init(_ name: String, at host: String? = nil, behind parent: String? = nil, _ labels: KeyValuePairs<String, String> = [:]) {
+        let all = (parent.map { [Label(name: Dependencies.label, value: $0)] } ?? []) + labels.map { Label(name: $0, value: $1) }
+        self.init(name: name, address: "\(host ?? name):22", labels: all)
+    }
+}

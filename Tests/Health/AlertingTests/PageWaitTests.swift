@@ -1,0 +1,110 @@
+import Alerting
+import ClusterHealth
+import RaftCore
+import Testing
+
+/// A page means that somebody must act, and no wait loses one.
+struct PageWaitTests {
+    private var world = OutageWorld(Target("gateway", behind: "gateway"), Target("host", behind: "gateway"), Target("app", behind: "host"))
+
+    @Test mutating func aChainPagesAtItsRootAndThenWhereItStaysDead() {
+        world.decide(.silent, ["app", "host"])
+        world.wait(until: 10)
+        world.decide(.silent, ["gateway"])
+        world.wait(until: 400)
+        #expect(world.rules.firing.map { $0.annotations["waiting_targets"] } == ["2"])
+        world.decide(nil, ["gateway"])
+        world.wait(until: 420)
+        #expect(world.outage("host")?.wait == .dependency)
+        world.wait(until: 500)
+        world.decide(nil, ["host"])
+        world.wait(until: 600)
+        #expect(world.pages == ["gateway 40", "host 430", "app 530"])
+    }
+
+    @Test(arguments: [Int64(300), 301]) mutating func aTargetThatHasWorkedWithoutItsParentPages(second: Int64) {
+        world.decide(.silent, ["gateway"])
+        world.wait(until: second)
+        world.decide(.silent, ["host"])
+        world.wait(until: 400)
+        #expect(world.pages == ["gateway 30"] + (second > 300 ? ["host 331"] : []))
+    }
+
+    @Test mutating func aTargetIsProbedOnceMoreBeforeItPagesAfterItsParent() {
+        world.holds = PageHolds(interval: .seconds(60))
+        world.decide(.silent, ["gateway", "host"])
+        world.wait(until: 100)
+        world.decide(nil, ["gateway"])
+        world.wait(until: 200)
+        #expect(world.pages == ["gateway 30", "host 165"])
+    }
+
+    @Test mutating func aTimeWithoutDataBreaksARunOfSuccesses() {
+        world.decide(.silent, ["app"])
+        world.see("app", .responds(recoveryTenths: 0))
+        world.commit { $0.roster = RosterRound(isBlind: true) }
+        #expect(world.outage("app")?.respondsAgain == false)
+    }
+
+    @Test mutating func aParentThatDoesNotAlertAddsAMinute() {
+        for _ in 0..<4 { for problem in [TargetProblem.silent, nil] { world.decide(problem, ["gateway"]) } }
+        world.decide(.silent, ["gateway", "host"])
+        world.wait(until: 100)
+        #expect(world.pages == ["host 90"] && world.outage("gateway")?.wait == .flapping)
+    }
+
+    @Test mutating func aPageThatIsDueStaysDue() {
+        world.decide(.silent, ["host"])
+        world.wait(until: 35)
+        world.decide(.silent, ["gateway"])
+        world.see("host", .responds(recoveryTenths: 0))
+        world.wait(until: 100)
+        #expect(world.pages == ["host 30", "gateway 65"] && world.resolves == [])
+        let alert = world.rules.firing[1]
+        #expect(alert.annotations["cause"] == "first timed out, now responds again")
+        world.decide(nil, ["host"])
+        #expect(
+            world.resolves == ["host recovered after 35 s"] && world.rules.resolved(alert).annotations["cause"] == "the probe timed out")
+    }
+
+    @Test(arguments: ["warning", "maintenance", "unknown", "missing", "cycle"]) mutating func someParentsWithholdNothing(kind: String) {
+        let host = Target("host", behind: "gateway")
+        world.decide(.silent, ["gateway", "host"])
+        switch kind {
+        case "warning": world.edit([Target("gateway", ["severity": "warning"]), host])
+        case "maintenance": world.maintain("gateway", until: 100)
+        case "unknown": world.edit([Target("gateway", at: "other"), host])
+        case "missing": world.edit([host])
+        default: world.edit([Target("gateway", behind: "host"), host])
+        }
+        world.wait(until: 30)
+        let dependencies = world.view.roster.dependencies
+        #expect(world.pages.contains("host 30"))
+        #expect(dependencies.orphans.count == (kind == "missing" ? 1 : 0) && dependencies.cyclic.count == (kind == "cycle" ? 2 : 0))
+    }
+
+    @Test(arguments: [Int64(50), 200]) mutating func aTargetThatRespondsAgainWaitsTwoMinutesAtMost(failsAt: Int64) {
+        world.decide(.silent, ["app"])
+        world.see("app", .responds(recoveryTenths: 0))
+        world.wait(until: failsAt)
+        world.see("app", .fails(reason: "silent"))
+        #expect(world.pages == ["app \(min(failsAt, 150))"])
+    }
+
+    @Test(arguments: [(DownReason.stopped, 0, 30), (.stopped, 300, 300), (.refused, 300, 30)])
+    mutating func onlyACleanShutdownHasTheLongerHold(reason: DownReason, stopped: Int, expected: Int) {
+        world.holds = PageHolds(stopped: .seconds(stopped))
+        world.commit { $0.decisions[NodeID(1)] = HealthRound.Decision(state: .down, downReason: reason) }
+        world.wait(until: 310)
+        #expect(world.pages == ["m \(expected)"])
+    }
+
+    @Test(arguments: [true, false]) mutating func theHoldBeginsAgainWhenAMaintenanceExpires(hasFreshFailure: Bool) {
+        world.decide(.silent, ["app"])
+        world.maintain("app", until: 100)
+        world.wait(until: 103)
+        if hasFreshFailure { world.see("app", .fails(reason: "silent")) }
+        world.wait(until: 200)
+        #expect(world.pages == ["app \(hasFreshFailure ? 130 : 160)"])
+    }
+}
