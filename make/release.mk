@@ -36,7 +36,8 @@ endif
 	@$(call build,--product quorum-lab $(QUICK))
 	$(DEBUG)/quorum-lab upgrade "$(or $(FORMER_BINARY),$(FORMER_FOLDER)/$(FASTEST_PROGRAM))" $(DEBUG)/quorum-exporter
 	FORMER_BINARY="$(or $(FORMER_BINARY),$(FORMER_FOLDER)/$(FASTEST_PROGRAM))" \
-		$(PYTHON) -B -m pytest -q --tb=short Tests/Probing/Acceptance/check_mixed_checks.py Tests/Consensus/Acceptance/check_membership.py
+		$(PYTHON) -B -m pytest -q --tb=short Tests/Probing/Acceptance/check_mixed_checks.py Tests/Consensus/Acceptance/check_membership.py \
+		Tests/App/Acceptance/check_spanning_outage.py
 
 CHECK_DEPLOYMENT = $(PYTHON) -B -m pytest -q --exitfirst --tb=short --binary=$(PROGRAM)
 
