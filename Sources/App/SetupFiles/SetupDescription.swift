@@ -35,6 +35,7 @@ public struct SetupDescription: Sendable {
             YAMLValue.Entry(key: "watch.follow-redirects", value: .text("true")),
             YAMLValue.Entry(key: "watch.url-interval", value: .text("15s")),
             YAMLValue.Entry(key: "events.responses", value: .text("true")),
+            YAMLValue.Entry(key: "alert.stopped-for", value: .text("5m")),
         ])
     }
 
@@ -79,6 +80,8 @@ public struct SetupDescription: Sendable {
         #
         # watch.url-interval is how often each node probes a URL. Other targets are probed every 5 s. A shorter interval pages sooner, and
         # costs your sites more traffic. Pages wait for it too, so that a dead rack is one notification.
+        #
+        # alert.stopped-for is how long a machine may be away after a clean shutdown, as for a reboot, before it pages.
         #
         # To keep the target list beside this file, and in git, write `watch.file: []` and deploy the list with `watch apply`.
         #
