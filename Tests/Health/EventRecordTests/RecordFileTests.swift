@@ -76,13 +76,14 @@ final class RecordFileTests {
         let names: [String] = (0..<10_000).map { "server-\($0)" }
         func some(_ count: Int) -> [String] { Array(names[Int(random.number(below: UInt64(10_001 - count)))...].prefix(count)) }
         for batch in Int64(0)..<200 {
-            let now: Int64 = batch * day / 10
+            // The noise after the last verdict would fill the record by itself.
+            let now: Int64 = (batch < 40 ? 0 : 10 * day) + batch * day / 100
             var events: [RecordedEvent] = (Int64(0)..<100).map { step in
-                let kind: RecordedEvent.Kind = batch < 150 && random.number(below: 2) == 0 ? .state : .probeFailed
+                let kind: RecordedEvent.Kind = batch < 40 && random.number(below: 2) == 0 ? .state : .probeFailed
                 return RecordedEvent(kind, of: [names[Int(batch * 100 + step) % 10_000]], "timed out", at: now + step * 2_000)
             }
             events.append(RecordedEvent(.probeFailed, of: some(500), "refused", at: now))
-            for step in Int64(1)...4 where batch >= 175 {
+            for step in Int64(1)...4 where (40..<60).contains(batch) {
                 let size: Int = [0, 1, 300][Int(random.number(below: 3))]
                 events.append(RecordedEvent(size == 0 || step == 1 ? .command : .down, of: some(size), "kept", at: now + step))
                 kept.append(now + step)
