@@ -34,12 +34,18 @@ struct DeliverySimulationTests {
     }
 
     @Test(arguments: NotifierModel.PlantedBug.allCases) func aPlantedBugIsFound(bug: NotifierModel.PlantedBug) {
-        var found: [String] = []
-        for seed in UInt64(1)...100 where found.isEmpty {
-            var simulation = DeliverySimulation(seed: seed, bug: bug)
-            simulation.wait(1_200)
-            found = simulation.violations
+        // A second outage after a silenced one, within one incident, is too rare to leave to the seeds.
+        var simulation = DeliverySimulation(seed: nil, bug: bug)
+        let name = bug == .membersLackSince ? "m0" : "t1"
+        simulation.wait(20)
+        for one in ["t0", name] { simulation.set(one, isDown: true) }
+        simulation.wait(30)
+        simulation.silence(name)
+        for (isDown, seconds) in [(false, Int64(6)), (true, 100)] {
+            simulation.set(name, isDown: isDown)
+            simulation.wait(seconds)
         }
-        #expect(found.first?.contains("nobody is notified of \(bug == .membersLackSince ? "m" : "t")") == true, "\(found)")
+        let found = simulation.violations
+        #expect(found.first?.contains("nobody is notified of \(name)") == true, "\(found)")
     }
 }

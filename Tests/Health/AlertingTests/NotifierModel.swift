@@ -41,6 +41,7 @@ struct NotifierModel {
     /// The receivers that respond with status 404.
     var failing: Set<String> = []
     private(set) var silences: [Silence] = []
+    private var filters: [LabelFilter] = []
     private(set) var sent: [Notification] = []
     private(set) var counts: [String: (requests: Int, failures: Int)] = [:]
     private var groups: [Group] = []
@@ -71,7 +72,7 @@ struct NotifierModel {
     func routed(_ alert: ListedAlert) -> ListedAlert {
         var listed: ListedAlert = alert
         listed.receivers = [Self.route(of: alert.alert).receiver]
-        listed.isSuppressed = silences.contains { LabelFilter($0.matchers) { _ in nil }.matches(alert.alert.labels) }
+        listed.isSuppressed = filters.contains { $0.matches(alert.alert.labels) }
         return listed
     }
 
@@ -101,6 +102,7 @@ struct NotifierModel {
             silences.append(silence)
         }
         silences.removeAll { plan.endings.contains($0.id) }
+        filters = silences.map { LabelFilter($0.matchers) { _ in nil } }
     }
 
     /// Silences and the log are on its disk.
@@ -108,7 +110,6 @@ struct NotifierModel {
 
     /// - Returns: false if the receiver has failed.
     private mutating func notify(_ group: Group, at now: Int64) -> Bool {
-        let filters = silences.map { LabelFilter($0.matchers) { _ in nil } }
         let isInhibited =
             group.route.receiver == "heartbeat" && firing(at: now).contains { $0.name == .pagesFailing || $0.name == .pagesAtRisk }
         let heard = group.alerts.filter { one in !isInhibited && !filters.contains { $0.matches(one.alert.labels) } }
