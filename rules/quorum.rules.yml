@@ -1777,7 +1777,7 @@ groups:
         annotations:
           title: '{{ or $labels.quorum_display_name $labels.member }}'
           summary: "{{ or $labels.quorum_display_name $labels.member }} is unreliable"
-          description: Its probes fail again and again, from most probers. Its page has the last failures.
+          description: Its probes fail again and again, from most probers. The status page has the last failures.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumserverunreliable{{ end }}'
           page_url: >-
             {{ with printf "job:quorum_page:info{cluster=%q,job=%q}" $labels.cluster $labels.job | query -}}
@@ -1795,7 +1795,7 @@ groups:
         annotations:
           title: '{{ or $labels.quorum_display_name $labels.member }}'
           summary: "{{ or $labels.quorum_display_name $labels.member }} is slow"
-          description: Most of its responses take too long, from most probers. Its page shows which phase is slow.
+          description: Most of its responses take too long, from most probers. The status page shows which phase is slow.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumserverslow{{ end }}'
           page_url: >-
             {{ with printf "job:quorum_page:info{cluster=%q,job=%q}" $labels.cluster $labels.job | query -}}
@@ -1817,7 +1817,7 @@ groups:
             {{- range $at, $_ := printf "max by (from) (quorum_cluster_link_up{cluster=%q,job=%q,to=%q}) == 0"
               $labels.cluster $labels.job $labels.member | query | sortByLabel "from" }}
             {{- if $at }},{{ else }}:{{ end }} {{ .Labels.from }}{{ end }}
-          description: The others reach it, so check the network between them. Its page shows what each prober gets.
+          description: The others reach it, so check the network between them. The status page shows what each prober gets.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumserverpartial{{ end }}'
           page_url: >-
             {{ with printf "job:quorum_page:info{cluster=%q,job=%q}" $labels.cluster $labels.job | query -}}

@@ -23,18 +23,18 @@ extension AlertSender {
         case .serverSlow:
             figure = facts.probes?.slowness
             summary = "\(title) is slow\(figure.map { ": " + $0 } ?? ""), \(since)"
-            advice = "Most of its responses take too long, from most probers. Its page shows which phase is slow."
+            advice = "Most of its responses take too long, from most probers. The status page shows which phase is slow."
         case .serverUnreliable:
             figure = facts.probes?.failures
             summary = "\(title) is unreliable\(figure.map { ": " + $0 } ?? ""), \(since)"
-            advice = "Its probes fail again and again, from most probers. Its page has the last failures."
+            advice = "Its probes fail again and again, from most probers. The status page has the last failures."
         case .serverPartial where !facts.losses.isEmpty:
             let losses: [String] = facts.losses.map { "\($0.prober) (\(Words.reason($0.reason)))" }
             summary = "\(title) fails from prober\(losses.count == 1 ? "" : "s") \(Words.list(losses)), \(since)"
             advice = "The other probers reach it. Check the network from there, and whether the target blocks that address."
         case .serverPartial:
             summary = "\(title) is lost by some probers, \(since)"
-            advice = "The others reach it, so check the network between them. Its page shows what each prober gets."
+            advice = "The others reach it, so check the network between them. The status page shows what each prober gets."
         case .certificateEnds:
             summary = "The certificate of \(title) \(facts.probes?.expiry(at: facts.now) ?? "expires soon, or has expired")"
             advice = "Clients that verify it refuse an expired certificate. Renew it."

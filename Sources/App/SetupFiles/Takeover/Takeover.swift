@@ -18,6 +18,7 @@ struct Takeover {
     /// `quorum.rules.yml` is too large to keep. These are the fingerprints of all its lines, and of each that today's rules lack.
     private static let formerRules: String = "5c250ba49b997574"
     private static let droppedRuleLines: [String] = [
+        "b89c30c4a7dae5fe", "ec000a0c73a9a418",
         "66f4e9f36736590e", "d8497e767dd651a0", "3f4b5f04a5b5ea8b", "9c9c71dd4f6ffca", "77ba56381f9aca7b", "f643d50b01ce149f",
         "498c21ee46657d36", "ade07115b6d7760b", "f1b54cf98d96478", "3637de8729573e2c", "a95181898cee73e9", "85147290aac3f6f4",
         "eff83bd0526a41fb",
