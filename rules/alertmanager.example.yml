@@ -1,5 +1,6 @@
 # An Alertmanager configuration to copy from: each problem is one notification, and none waits behind one of another kind.
-# Fill in the receivers. Start each Alertmanager with --data.maintenance-interval=15s, and peers with --cluster.peer-timeout=5s.
+# Fill in the receivers. Start each Alertmanager with --data.maintenance-interval=15s, and peers with --cluster.peer-timeout=5s and
+# --cluster.pushpull-interval=2s.
 
 # A title and a text for receivers that have their own layout, such as chat and mail.
 templates:
@@ -82,6 +83,7 @@ receivers:
     #     title_link: '{{ template "quorum.link" . }}'
     #     text: '{{ template "quorum.text" . }}'
     #     fallback: '{{ template "quorum.title" . }}'
+    #     color: '{{ template "quorum.color" . }}'
     #     mrkdwn_in: [pretext]
     #     http_config: {follow_redirects: false}
   # For warnings. It takes the same settings, such as another channel.

@@ -23,7 +23,10 @@ struct AlertmanagerRoutes: Sendable {
     static let mergedTemplateName: String = "quorum.tmpl"
     /// A peer waits this long for each earlier one, and then sends the alerts as they were before. The last of seven must be done within
     /// the routes' `group_interval`, or it fires again what the first has resolved.
-    static let peerFlags: [String] = ["--cluster.peer-timeout=5s"]
+    ///
+    /// After a power cut, gossip over TLS goes into dead connections for minutes. An exchange of the whole state dials anew, so it has to
+    /// happen within that wait.
+    static let peerFlags: [String] = ["--cluster.peer-timeout=5s", "--cluster.pushpull-interval=2s"]
     /// Alertmanager saves which notifications it has sent only this often, and at an orderly stop. Without that, it sends no resolve.
     static let savingFlag: String = "--data.maintenance-interval=15s"
 

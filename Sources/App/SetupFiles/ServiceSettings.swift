@@ -17,6 +17,7 @@ struct ServiceSettings: Equatable, Sendable {
     static let title: String = #"{{ template "quorum.title" . }}"#
     static let text: String = #"{{ template "quorum.text" . }}"#
     private static let link: String = #"{{ template "quorum.link" . }}"#
+    private static let color: String = #"{{ template "quorum.color" . }}"#
     /// Makes the template after it escape Markdown.
     private static let markdown: String = #"{{ define "quorum.escape" }}{{ template "quorum.markdown" . }}{{ end }}"#
     /// An alert has about 1 kB, and many servers take 100 kB. `truncatedAlerts` counts the rest.
@@ -46,7 +47,7 @@ extension ServiceSettings {
             integration: "slack",
             lines: [
                 "api_url: \(yamlText(url.text))", "send_resolved: true", "title: '\(title)'", "title_link: '\(link)'", "text: '\(text)'",
-                "fallback: '\(title)'", "mrkdwn_in: [pretext]",
+                "fallback: '\(title)'", "color: '\(color)'", "mrkdwn_in: [pretext]",
             ])
     }
 

@@ -10,7 +10,7 @@ from receivers import Services
 def test_a_short_outage_notifies_once_and_resolves_once(cleanup, tmp_path, binary):
     services, gossip = Services(cleanup), free_addresses(7)
     machine = init(binary, tmp_path, *"abcdefg", f"--notify={services.notify('webhook')}")
-    flags = re.findall(r"--cluster.peer-timeout=\w+", (machine / "etc/default/prometheus-alertmanager").read_text())
+    flags = re.findall(r"--cluster.(?:peer-timeout|pushpull-interval)=\w+", (machine / "etc/default/prometheus-alertmanager").read_text())
     flags += [f"--cluster.peer={address}" for address in gossip]
     peers = [GeneratedAlertmanager(cleanup, machine, f"peer{number}", [*flags, f"--cluster.listen-address={address}"], is_hurried=False)
              for number, address in enumerate(gossip)]

@@ -74,7 +74,9 @@ def test_each_service_gets_the_page_and_its_resolve(everybody):
     assert (trigger["event_action"], trigger["payload"]["severity"], trigger["client_url"]) == ("trigger", "critical", PAGE)
 
     everybody.alertmanager.resolve(alerts)
-    resolve = everybody.read("Resolved: the alerts of 2 targets|Resolved: db_. is down.*")["pagerduty"].raw
+    resolves = everybody.read("Resolved: the alerts of 2 targets|Resolved: db_. is down.*")
+    assert [one["slack"].raw["attachments"][0]["color"] for one in (pages, resolves)] == ["danger", "good"]
+    resolve = resolves["pagerduty"].raw
     assert (resolve["event_action"], resolve["dedup_key"]) == ("resolve", trigger["dedup_key"])
 
 
@@ -83,7 +85,7 @@ def test_sixteen_warnings_fit_and_are_all_named(everybody):
     everybody.alertmanager.post([slow("sixteen", name) for name in names])
     messages = everybody.read(r"https://shop.example/department/\d\d/health is slow, since 02:00 UTC \(and 15 more\)")
     assert all(f"{name} is slow" in one.text for name in names for one in messages.values())
-    assert messages["pagerduty"].raw["payload"]["severity"] == "warning"
+    assert messages["pagerduty"].raw["payload"]["severity"] == messages["slack"].raw["attachments"][0]["color"] == "warning"
 
 
 def test_the_newest_warning_comes_first(everybody):
