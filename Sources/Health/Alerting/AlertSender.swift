@@ -112,7 +112,7 @@ extension AlertSender {
     func noLeader(unreached: [String], canRead: Bool) -> Alert {
         let effect: String =
             canRead
-            ? "No leader posts to its Alertmanagers, so no new outage is reported."
+            ? "No leader posts to its Alertmanagers, so no new outage is reported, unless only \(member) is cut off."
             : "It cannot read this Alertmanager, so it does not know whether the others have a leader."
         let found: String =
             unreached.isEmpty

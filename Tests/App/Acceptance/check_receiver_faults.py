@@ -14,7 +14,7 @@ from functools import partial
 import pytest
 
 from alertmanagers import Target, watch
-from generated import GeneratedAlertmanager, alertmanager_minor, init_with
+from generated import GeneratedAlertmanager, alert, alertmanager_minor, init_with
 from programs import Cluster, eventually
 from receivers import MailServer, Services
 
@@ -154,6 +154,44 @@ def a_pager_takes_no_resolves(start):
     assert not site.alarms and "accepted and sent" in site.node.run("alerts", "test").stdout
 
 
+def post_foreign(site, number, **labels):
+    """Somebody else's page, in a group of its own."""
+    site.alertmanager.post([alert("QuorumServerDown", f"foreign-{number}", labels, summary=f"foreign-{number}")])
+
+
+def two_notifications_arrive_at_their_second_attempt(start):
+    site = start("slack")
+    for number in range(2):
+        site.tried.failing["slack"] = "blip"
+        post_foreign(site, number)
+        site.wait(lambda number=number: f"foreign-{number}" in str(site.inbox))
+        time.sleep(60)
+    site.wait_for_heartbeats(1)
+    assert not site.alarms and not site.tried.failing
+
+
+def a_team_without_targets_fails(start):
+    site = start("slack", lambda tried, healthy: {"notify": healthy, "owners": [{"name": "hr", "matchers": "team=hr", "notify": tried}]})
+    site.tried.failing["slack"] = 404
+    post_foreign(site, 0, team="hr")
+    site.wait(lambda: site.alarms)
+    site.wait_for_heartbeats(1)
+    assert site.alarms == {"QuorumReceiverFailing"}
+
+
+def the_pager_is_busy_and_then_hangs(start):
+    site = start("slack", lambda tried, healthy: {"notify": [tried], "warnings": [tried if HAS_NAMES else healthy]})
+    site.tried.failing["slack"] = "slow"
+    for number in range(55):
+        post_foreign(site, number)
+        time.sleep(2)
+    assert len(site.inbox) > 40 and not site.listed("QuorumReceiverFailing")
+    site.tried.failing["slack"] = "hang"
+    site.targets["first-db"].kill()
+    site.wait_for_pause()
+    site.tried.failing.clear()
+
+
 def targets_recover_while_the_machine_has_no_power(start):
     site = start("mail")
     for count, (name, target) in enumerate(site.targets.items()):
@@ -184,6 +222,7 @@ STORIES = {f"{kind}_{word}": partial(one_of_two_pagers_fails, kind=kind, fault=f
 STORIES |= {f"{kind}_fails_once": partial(the_only_pager_fails_once, kind=kind) for kind in INTEGRATIONS}
 STORIES |= {story.__name__: story for story in [
     a_test_finds_the_only_pager_dead, an_owner_fails, the_other_pager_is_off_duty, the_switch_fails, a_pager_takes_no_resolves,
+    two_notifications_arrive_at_their_second_attempt, a_team_without_targets_fails, the_pager_is_busy_and_then_hangs,
     targets_recover_while_the_machine_has_no_power]}
 
 

@@ -31,15 +31,38 @@ struct RoutingTests {
 
     @Test func `routes inherit, continue and end at the first match`() throws {
         let routing: Routing = try #require(Routing(configuration: configuration))
-        let roles: ReceiverRoles = routing.roles(for: sender)
+        let roles: ReceiverRoles = routing.roles(for: sender, targets: [target(["team": "db"])])
         #expect(roles.paging == ["archive", "pager"] && roles.switches == ["switch"] && roles.pageWait == .seconds(60))
         #expect(
             roles.keys(of: roles.paging).map(\.integration) == ["sns", "slack", "email"] && !roles.isShared(.init(integration: "webhook")))
         #expect(roles.itemCount(of: ["pager", "db"], countedBy: .init(integration: "email")) == 2)
-        #expect(roles.owners == ["db", "never", "pager"] && roles.pageInterval == .seconds(600))
+        #expect(roles.owners == ["db", "pager"] && roles.pageInterval == .seconds(600))
         #expect(roles.finishesAll(.init(integration: "slack", receiver: "db")) && !roles.finishesAll(.init(integration: "slack")))
         #expect(routing.repeatInterval(of: [sender.test(at: WallTime(milliseconds: 0))]) == .seconds(4 * 3_600))
         #expect(routing.repeatInterval(of: [sender.heartbeat]) == .seconds(36 * 3_600))
+    }
+
+    private func target(_ labels: KeyValuePairs<String, String?>) -> Target {
+        Target(name: "t", address: "t:22", labels: [Target.Label](labels))
+    }
+
+    @Test func `only receivers that a listed target can reach are owners`() throws {
+        let text: String = """
+            route:
+              receiver: pager
+              group_interval: 1m
+              routes:
+              - {receiver: db, match: {team: db}, group_interval: 5m}
+              - {receiver: batch, match: {exported_job: batch}}
+              - {receiver: night, match: {severity: page, reason: refused}}
+            receivers: [\(["pager", "db", "batch", "night"].map { "{name: \($0), slack_configs: [{}]}" }.joined(separator: ", "))]
+            """
+        let routing: Routing = try #require(Routing(configuration: text))
+        let others: [Target] = [target(["team": "web"]), target(["severity": "warning", "team": "db"])]
+        let roles: ReceiverRoles = routing.roles(for: sender, targets: others)
+        #expect(roles.owners == ["pager"] && roles.pageInterval == .seconds(60))
+        let owned: [Target] = [target(["team": "db"]), target(["job": "web"]), target(["job": "batch"]), target(["severity": "page"])]
+        #expect(routing.roles(for: sender, targets: others + owned).owners == ["batch", "db", "night", "pager"])
     }
 
     @Test(arguments: ["", "[", "route: {}", "{route: {routes: [{matchers: [a]}]}, receivers: []}"])

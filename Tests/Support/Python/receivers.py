@@ -99,14 +99,16 @@ def switch(request, body):
 
 
 def fault(failing, name):
-    """The status with which a service refuses now, or None. `failing` has a status, "once", or "hang" for as long as that stays there."""
+    """The status with which a service refuses now, or None. `failing` has a status, "once", "blip", "slow", or "hang" while it stays."""
     for _ in range(900):
         if failing.get(name) != "hang":
             break
         time.sleep(1)
     status = failing.get(name)
-    if status == "once":
-        return 429 if failing.pop(name, None) else None
+    if status == "slow":
+        return time.sleep(3)
+    if status in ("once", "blip"):
+        return {"once": 429, "blip": 503}[status] if failing.pop(name, None) else None
     return status
 
 

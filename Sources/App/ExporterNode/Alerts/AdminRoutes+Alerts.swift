@@ -14,7 +14,7 @@ extension AdminRoutes {
         let clients: [AlertmanagerClient] = alerts.settings.alertmanagers.map {
             AlertmanagerClient(url: $0, settings: alerts.settings, timeout: .seconds(4))
         }
-        let before: [Inspection] = await clients.each { await $0.inspect(sender) }
+        let before: [Inspection] = await clients.each { await $0.inspect(sender, targets: []) }
         let (alert, postedAt): (Alert, ContinuousClock.Instant) = (sender.test(at: SystemClock.wall()), .now)
         var document: AlertingDocument = alerts.board.document
         for (position, found) in await clients.each({ await Self.test(&$0, with: alert, of: sender) }).enumerated() {

@@ -1,4 +1,5 @@
 import Alerting
+import ClusterHealth
 import DocumentFiles
 
 extension AlertmanagerClient {
@@ -14,10 +15,10 @@ extension AlertmanagerClient {
         struct Configuration: Decodable { let original: String }
     }
 
-    mutating func inspect(_ sender: AlertSender) async -> Inspection {
+    mutating func inspect(_ sender: AlertSender, targets: [Target]) async -> Inspection {
         let counters: Result<NotificationCounters, Failure> = await counters()
         let (gossip, routing): (Gossip?, Routing?) = await status()
-        return Inspection(counters: counters, roles: routing?.roles(for: sender), gossip: gossip)
+        return Inspection(counters: counters, roles: routing?.roles(for: sender, targets: targets), gossip: gossip)
     }
 
     mutating func counters() async -> Result<NotificationCounters, Failure> {

@@ -44,7 +44,7 @@ struct AlertmanagerClient {
         do {
             switch action {
             case .read(let sender, let names): return .listed(try await alerts(of: sender, named: names))
-            case .inspect(let sender): return .inspected(await inspect(sender))
+            case .inspect(let sender, let targets): return .inspected(await inspect(sender, targets: targets))
             case .post(let postings):
                 try await post(postings)
                 return .accepted(date: date)

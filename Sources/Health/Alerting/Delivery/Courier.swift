@@ -108,9 +108,10 @@ struct Courier: Sendable {
     // MARK: Requests
 
     /// - Parameter mayPost: false holds the batches back.
-    mutating func requests(to position: Int, _ duty: Duty, _ sender: AlertSender, mayPost: Bool, at now: MonotonicInstant)
-        -> [DeliveryRequest]
-    {
+    mutating func requests(
+        to position: Int, _ duty: Duty, _ sender: AlertSender, targets: [Target] = [], receivers: ReceiverWatch? = nil, mayPost: Bool,
+        at now: MonotonicInstant
+    ) -> [DeliveryRequest] {
         var requests: [DeliveryRequest] = []
         func add(_ action: DeliveryRequest.Action) -> UInt64 {
             lastNumber += 1
@@ -118,7 +119,7 @@ struct Courier: Sendable {
             return lastNumber
         }
         if pulse.isDue(at: now) {
-            let beat: Posting? = duty == .lead ? clock?.firing(sender.heartbeat, at: now) : nil
+            let beat: Posting? = duty == .lead ? clock?.firing(receivers?.heartbeat(of: sender, at: now) ?? sender.heartbeat, at: now) : nil
             pulse.flight = (add(.post(beat.map { [$0] } ?? [])), now)
             pulse.dueAt = now + Self.interval
         }
@@ -126,7 +127,8 @@ struct Courier: Sendable {
         poster.outbox.holdsResolves = secondsAhead == nil && resolvesWaitUntil.map { now < $0 } ?? true
         if mayPost, let clock, case let batch = poster.nextBatch(number: lastNumber + 1, at: now), !batch.isEmpty {
             let postings: [Posting] = batch.map {
-                $0.isFiring ? clock.firing($0.alert, at: now) : clock.resolved($0.alert, secondsAhead: secondsAhead ?? 0, at: now)
+                let alert: Alert = sender.relaying($0.alert, isStandIn: duty == .standIn)
+                return $0.isFiring ? clock.firing(alert, at: now) : clock.resolved(alert, secondsAhead: secondsAhead ?? 0, at: now)
             }
             _ = add(.post(postings))
         }
@@ -136,7 +138,9 @@ struct Courier: Sendable {
             read.flight = (add(.read(sender, only: listsAll ? nil : Alert.Name.watched)), now)
             heartbeat.isExpected = heartbeat.acceptedAt.map { now < $0 + Self.interval * 2 } ?? false
         }
-        if inspection.isDue(at: now) { (inspection.flight, inspection.dueAt) = ((add(.inspect(sender)), now), now + Self.interval) }
+        if inspection.isDue(at: now) {
+            (inspection.flight, inspection.dueAt) = ((add(.inspect(sender, targets: targets)), now), now + Self.interval)
+        }
         return requests
     }
 

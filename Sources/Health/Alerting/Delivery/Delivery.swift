@@ -22,6 +22,8 @@ public struct Delivery: Sendable {
     private var handover: Handover
     /// This node has a view and believes that it leads, but no leadership check passes, so it posts nothing.
     private var unconfirmed: Trouble?
+    /// Since when this node has noticed that it has no view.
+    private var searchesSince: MonotonicInstant?
 
     /// What a node knows of its cluster.
     public struct Standing: Sendable {
@@ -34,15 +36,18 @@ public struct Delivery: Sendable {
         /// Of the last view that it has had.
         let lastRound: WallTime?
         let identifiesOutages: Bool
+        let targets: [Target]
 
         public init(sender: AlertSender, isLeader: Bool, hasView: Bool, unreachedWithoutView: [String]?, lastView: ClusterHealthView) {
-            (lastRound, identifiesOutages) = (lastView.wallTime, lastView.identifiesOutages)
+            (lastRound, identifiesOutages, targets) = (lastView.wallTime, lastView.identifiesOutages, lastView.roster.targets)
             (self.sender, self.isLeader, self.hasView, self.unreachedWithoutView) = (sender, isLeader, hasView, unreachedWithoutView)
         }
     }
 
     /// A leader that was deposed or frozen stops sending after this.
     private static let confirmationLasts: Duration = .seconds(3)
+    /// A machine that was frozen wakes up with an old view and an expired heartbeat. Its peers need this long to reach it again.
+    private static let shortestSearch: Duration = .seconds(12)
 
     public init(alertmanagers: Int, at now: MonotonicInstant) {
         couriers = Array(repeating: Courier(), count: alertmanagers)
@@ -54,6 +59,8 @@ public struct Delivery: Sendable {
 
     public mutating func observe(_ standing: Standing, at now: MonotonicInstant) {
         self.standing = standing
+        searchesSince = standing.hasView ? nil : searchesSince ?? now
+        inheritStreaks(standing.sender, at: now)
         let isUnconfirmed: Bool = standing.isLeader && standing.hasView && !isConfirmed(at: now)
         unconfirmed =
             isUnconfirmed ? Trouble("this node's leadership checks fail, so it posts nothing", since: now, after: unconfirmed) : nil
@@ -70,7 +77,7 @@ public struct Delivery: Sendable {
         for position in couriers.indices {
             if hasLeader {
                 standDown(at: position, at: now)
-            } else if let unreached = standing.unreachedWithoutView {
+            } else if let unreached = standing.unreachedWithoutView, let searchesSince, now - searchesSince >= Self.shortestSearch {
                 standIn(at: position, standing, unreached: unreached, at: now)
             }
         }
@@ -108,11 +115,12 @@ public struct Delivery: Sendable {
     }
 
     public mutating func requests(at now: MonotonicInstant) -> [DeliveryRequest] {
-        guard let sender = standing?.sender else { return [] }
+        guard let standing else { return [] }
         return couriers.indices.flatMap { position in
             let duty: Courier.Duty = duty(at: position, at: now)
             let mayPost: Bool = leader.map { duty == .lead && $0.firing != nil } ?? true
-            return couriers[position].requests(to: position, duty, sender, mayPost: mayPost, at: now)
+            return couriers[position].requests(
+                to: position, duty, standing.sender, targets: standing.targets, receivers: receivers, mayPost: mayPost, at: now)
         }
     }
 
@@ -170,6 +178,14 @@ public struct Delivery: Sendable {
     }
 
     // MARK: Receivers
+
+    private mutating func inheritStreaks(_ sender: AlertSender, at now: MonotonicInstant) {
+        for courier in couriers {
+            guard let listed = courier.heartbeat.listed, let posted = courier.heartbeat.newest, let clock = courier.clock else { continue }
+            let age: Int64 = posted.wall.age(at: clock.time(1, from: now))
+            receivers.inherit(from: listed.alert, postedAt: now + .milliseconds(-age), sender, at: now)
+        }
+    }
 
     private mutating func finishInspection(_ outcome: DeliveryOutcome, at position: Int, _ now: MonotonicInstant) {
         couriers[position].finishInspection()

@@ -16,8 +16,8 @@ public struct DeliveryRequest: Equatable, Sendable {
         case post([Posting])
         /// Lists the sender's alerts that are not resolved: those of some names, or all.
         case read(AlertSender, only: [Alert.Name]?)
-        /// Reads its counters, its configuration and its peers.
-        case inspect(AlertSender)
+        /// Reads its counters, its configuration and its peers. The targets decide which of its receivers can be paged.
+        case inspect(AlertSender, targets: [Target])
     }
 }
 

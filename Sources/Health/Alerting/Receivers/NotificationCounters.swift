@@ -27,7 +27,10 @@ public struct NotificationCounters: Equatable, Sendable {
         var failures: Int64 = 0
         /// Notifications that were refused for good, or retried until their time was up.
         var abandoned: Int64 = 0
+        /// The total time of the requests that have ended.
+        var requestMilliseconds: Int64 = 0
 
+        var requestSeconds: Double { Double(requestMilliseconds) / 1_000 }
         var successes: Int64 { max(0, requests - failures) }
         /// A resolve that is skipped because of `send_resolved: false` stays in this number for ever.
         var unfinished: Int64 { notifications - abandoned - successes }
@@ -53,10 +56,12 @@ public struct NotificationCounters: Equatable, Sendable {
             case "process_start_time_seconds": startedAt = Double(value)
             case "alertmanager_config_last_reload_success_timestamp_seconds": loadedAt = Double(value)
             case "alertmanager_config_hash": configurationHash = value
-            case Self.prefix + "s_total": add(value, labels, to: \.notifications)
-            case Self.prefix + "_requests_total": add(value, labels, to: \.requests)
-            case Self.prefix + "_requests_failed_total": add(value, labels, to: \.failures)
-            case Self.prefix + "s_failed_total": add(value, labels, to: \.abandoned)
+            case Self.prefix + "s_total": add(Double(value), labels, to: \.notifications)
+            case Self.prefix + "_requests_total": add(Double(value), labels, to: \.requests)
+            case Self.prefix + "_requests_failed_total": add(Double(value), labels, to: \.failures)
+            case Self.prefix + "s_failed_total": add(Double(value), labels, to: \.abandoned)
+            case Self.prefix + "_latency_seconds_sum":
+                add(Double(value).map { ($0 * 1_000).rounded() }, labels, to: \.requestMilliseconds)
             default: break
             }
         }
@@ -82,13 +87,14 @@ public struct NotificationCounters: Equatable, Sendable {
             else { return new }
             return Count(
                 key: new.key, notifications: new.notifications - old.notifications, requests: new.requests - old.requests,
-                failures: new.failures - old.failures, abandoned: new.abandoned - old.abandoned)
+                failures: new.failures - old.failures, abandoned: new.abandoned - old.abandoned,
+                requestMilliseconds: max(0, new.requestMilliseconds - old.requestMilliseconds))
         }
     }
 
     /// Later versions split a counter by further labels, which are added up.
-    private mutating func add(_ value: String, _ labels: ArraySlice<UInt8>, to field: WritableKeyPath<Count, Int64>) {
-        guard let number = Double(value).flatMap({ Int64(exactly: $0) }), (1...Self.maximumValue).contains(number),
+    private mutating func add(_ value: Double?, _ labels: ArraySlice<UInt8>, to field: WritableKeyPath<Count, Int64>) {
+        guard let number = value.flatMap({ Int64(exactly: $0) }), (1...Self.maximumValue).contains(number),
             let integration = Self.value(of: "integration", in: labels)
         else { return }
         let key: Key = Key(

@@ -3,7 +3,7 @@ public struct ReceiverRoles: Equatable, Sendable {
     public let all: [Routing.Receiver]
     /// The names of the default pagers, which get `QuorumPagesFailing`.
     let paging: [String]
-    /// The names of those that get the page about a target or member with some labels.
+    /// The names of those that get the page about a listed target or a member.
     let owners: [String]
     let switches: [String]
     /// The longest `group_wait` of the default pagers, and the longest `group_interval` of any page.
@@ -37,6 +37,11 @@ public struct ReceiverRoles: Equatable, Sendable {
     /// Whether each notification of a counter ends in a success or a failure, so that any other is still in flight.
     func finishesAll(_ key: NotificationCounters.Key) -> Bool {
         !receivers(of: key).contains { $0.skippingResolves.contains(key.integration) }
+    }
+
+    /// Whether a single URL or address is behind a counter.
+    func hasOneDestination(_ key: NotificationCounters.Key) -> Bool {
+        receivers(of: key).flatMap(\.items).count { $0 == key.integration } == 1
     }
 
     /// Whether a counter mixes heartbeats with people's notifications.

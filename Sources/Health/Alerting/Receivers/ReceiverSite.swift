@@ -32,6 +32,11 @@ struct ReceiverSite: Sendable {
         for position in histories.indices { histories[position].expire(quietTime: quietTime, at: now) }
     }
 
+    mutating func inherit(_ note: StreakNote, writtenAt: MonotonicInstant) {
+        let position: Int = place(of: note.key)
+        histories[position].inherit(since: writtenAt + .seconds(-Int64(note.firstAge)), lastAt: writtenAt + .seconds(-Int64(note.lastAge)))
+    }
+
     /// Long enough for the next attempt of a page that was refused.
     var quietTime: Duration { max(Self.shortestQuietTime, (roles?.pageInterval ?? .zero) + .seconds(30)) }
 
@@ -58,16 +63,18 @@ struct ReceiverSite: Sendable {
         let changes: [NotificationCounters.Count]? = counters.map(read.changes)
         for position in histories.indices where !isContinued { histories[position].begin(leftOver: 0) }
         for (number, count) in read.counts.enumerated() {
-            let position: Int = histories.firstIndex { $0.key == count.key } ?? histories.count
-            if position == histories.count { histories.append(CounterHistory(count.key)) }
+            let position: Int = place(of: count.key)
             if !isContinued, read.hasOutlivedReload(count.key, after: counters) { histories[position].begin(leftOver: count.unfinished) }
-            if let changes {
-                histories[position].take(changes[number], after: readAt, at: now)
-            } else if count.successes > 0, roles?.mayPage(count.key) ?? true {
-                knownSince = now
-            }
-            if roles?.finishesAll(count.key) == true { histories[position].take(unfinished: count.unfinished, at: now) }
+            histories[position].take(unfinished: count.unfinished, changes?[number], roles: roles, after: readAt, at: now)
+            if changes == nil, count.successes > 0, roles?.mayPage(count.key) ?? true { knownSince = now }
         }
+    }
+
+    /// Adds a history for a new counter.
+    private mutating func place(of key: NotificationCounters.Key) -> Int {
+        if let known = histories.firstIndex(where: { $0.key == key }) { return known }
+        histories.append(CounterHistory(key))
+        return histories.count - 1
     }
 }
 

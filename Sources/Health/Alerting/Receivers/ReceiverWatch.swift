@@ -1,3 +1,4 @@
+import ClusterHealth
 import RaftCore
 import StatusDocuments
 
@@ -6,6 +7,7 @@ struct ReceiverWatch: Sendable {
     private(set) var sites: [ReceiverSite]
     private var peers: [(gossip: Gossip?, lonelySince: MonotonicInstant?)]
     private let startedAt: MonotonicInstant
+    private var hasInherited: Bool = false
 
     init(alertmanagers: Int, at now: MonotonicInstant) {
         (sites, startedAt) = (Array(repeating: ReceiverSite(at: now), count: alertmanagers), now)
@@ -17,6 +19,29 @@ struct ReceiverWatch: Sendable {
         sites[position].take(inspection, isSteady: isSteady, at: now)
         peers[position].gossip = inspection.gossip
         for one in peers.indices { peers[one].lonelySince = lacking(at: one).isEmpty ? nil : peers[one].lonelySince ?? now }
+    }
+
+    /// The heartbeat, with the streaks that a node needs to know when it starts.
+    func heartbeat(of sender: AlertSender, at now: MonotonicInstant) -> Alert {
+        func age(_ time: MonotonicInstant) -> UInt32 { UInt32(clamping: (now - time).components.seconds) }
+        let notes: [StreakNote] = order(of: sender).enumerated().flatMap { rank, position in
+            sites[position].histories.compactMap { history in
+                history.acute.map { StreakNote(alertmanager: rank, key: history.key, firstAge: age($0.since), lastAge: age($0.lastAt)) }
+            }
+        }
+        return sender.heartbeat.setting(["receiver_failures": StreakNote.text(of: notes)])
+    }
+
+    /// Takes the streaks of the first heartbeat that has some, until this node has watched for long enough to judge by itself.
+    mutating func inherit(from heartbeat: Alert, postedAt: MonotonicInstant, _ sender: AlertSender, at now: MonotonicInstant) {
+        guard !hasInherited, now - startedAt < CounterHistory.tolerated, sender.hasSettings(of: heartbeat) else { return }
+        let order: [Int] = order(of: sender)
+        for note in StreakNote.all(in: heartbeat.annotations["receiver_failures"]) where note.alertmanager < order.count {
+            // This node has seen later failures itself, and may have forgiven them.
+            guard postedAt + .seconds(-Int64(note.firstAge)) < startedAt else { continue }
+            sites[order[note.alertmanager]].inherit(note, writtenAt: postedAt)
+            hasInherited = true
+        }
     }
 
     func missingPeers(at position: Int, _ now: MonotonicInstant) -> [Int] {
@@ -31,6 +56,8 @@ struct ReceiverWatch: Sendable {
         }
         return ReceiverFindings(sites: sites, paging: paging, pages: pages, watched: now - startedAt)
     }
+
+    private func order(of sender: AlertSender) -> [Int] { zip(sender.alertmanagers, sites.indices).sorted { $0 < $1 }.map(\.1) }
 
     private func lacking(at position: Int) -> [Int] { peers[position].gossip?.missing(among: peers.map(\.gossip)) ?? [] }
 }

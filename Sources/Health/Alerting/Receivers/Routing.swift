@@ -1,4 +1,4 @@
-import ClusterHealth
+public import ClusterHealth
 
 /// The routes and receivers of one Alertmanager.
 ///
@@ -30,13 +30,22 @@ public struct Routing: Sendable {
             return found.isEmpty ? [self] : found
         }
 
-        /// The routes at which an alert can end that has these labels, and any values for all others.
+        fileprivate var testedNames: [String] { filter.tests.map(\.matcher.name) + children.flatMap(\.testedNames) }
+
+        /// Nil if that depends on the outage.
+        private func accepts(_ labels: [Target.Label]) -> Bool? {
+            let known: [LabelFilter.Test] = filter.tests.filter { !Routing.outageLabels.contains($0.matcher.name) }
+            guard known.allSatisfy({ $0.accepts(labels[$0.matcher.name]) }) else { return false }
+            return known.count == filter.tests.count ? true : nil
+        }
+
+        /// The routes at which an alert can end that has these labels, and any values for those of an outage.
         fileprivate func possibleLeaves(for known: [Target.Label]) -> [Route] {
-            guard filter.tests.allSatisfy({ known.value(of: $0.matcher.name).map($0.accepts) ?? true }) else { return [] }
+            guard accepts(known) != false else { return [] }
             var (found, isTaken): ([Route], Bool) = ([], false)
             for child in children {
                 found += child.possibleLeaves(for: known)
-                guard child.filter.tests.allSatisfy({ known.value(of: $0.matcher.name).map($0.accepts) ?? false }) else { continue }
+                guard child.accepts(known) == true else { continue }
                 isTaken = true
                 if !child.continues { break }
             }
@@ -62,6 +71,9 @@ public struct Routing: Sendable {
         func isCounted(by key: NotificationCounters.Key) -> Bool { integrations.contains(key.integration) && name == key.receiver ?? name }
     }
 
+    /// The list does not tell these labels of an alert. It keeps its `member` and `address` through an edit.
+    private static let outageLabels: [String] = ["member", "address", "reason", "since", "incident", "probers"]
+
     public init(root: Route, receivers: [Receiver]) { (self.root, self.receivers) = (root, receivers) }
 
     /// The longest time between two notifications about one of these alerts, if nothing changes.
@@ -70,16 +82,11 @@ public struct Routing: Sendable {
     }
 
     /// What it does with this cluster's alerts.
-    public func roles(for sender: AlertSender) -> ReceiverRoles {
+    public func roles(for sender: AlertSender, targets: [Target]) -> ReceiverRoles {
         let paging: [Route] = root.leaves(for: sender.pagesFailing.labels).filter(notifies)
         let pages: [Alert.Name] = [.nodeDown, .noLeader, .mostServersDown, .serversUnwatched, .probersMissing]
-        // A target can have any label, and its own wins over a fixed one.
-        let certain: [Target.Label] = sender.alert(.serverDown, ["severity": "critical"]).labels.filter {
-            ["job", "cluster"].contains($0.name) || !sender.labels.contains($0)
-        }
-        let owning: [Route] =
-            (root.possibleLeaves(for: certain) + pages.flatMap { root.leaves(for: sender.alert($0, ["severity": "critical"]).labels) })
-            .filter(notifies)
+        let alerts: [Alert] = pages.map { sender.alert($0, ["severity": "critical"]) } + distinctPages(of: targets, sender)
+        let owning: [Route] = alerts.flatMap { root.possibleLeaves(for: $0.labels) }.filter(notifies)
         let watchdog: [Target.Label] = [Target.Label](["alertname": "QuorumWatchdog", "severity": "none"])
         // Routes without the watchdog's own send it to people, so only a receiver that takes no warnings counts.
         let switches: [String] =
@@ -88,6 +95,27 @@ public struct Routing: Sendable {
         return ReceiverRoles(
             all: receivers, paging: paging.map(\.receiver), owners: owning.map(\.receiver).distinct, switches: switches,
             pageWait: paging.map(\.groupWait).max() ?? .zero, pageInterval: (paging + owning).map(\.groupInterval).max() ?? .zero)
+    }
+
+    /// One page for each kind of target that the routes tell apart.
+    private func distinctPages(of targets: [Target], _ sender: AlertSender) -> [Alert] {
+        let tested: [String] = (root.testedNames + ["severity"]).distinct
+        var seen: [String] = []
+        return targets.compactMap { target in
+            // An alert may have a target's label with the prefix `exported_`.
+            let deciding: [Target.Label] = target.labels.filter { label in tested.contains { $0.hasSuffix(label.name) } }
+            let kind: String = deciding.map { "\($0.name)=\($0.value)" }.joined(separator: "\0")
+            let position: Int = seen.firstPosition { $0 < kind }
+            guard position == seen.count || seen[position] != kind else { return nil }
+            seen.insert(kind, at: position)
+            let severity: String = target.labels["severity"]
+            let own: KeyValuePairs<String, String?> = [
+                "severity": severity.isEmpty ? "critical" : severity, "member": nil, "address": nil, "reason": nil, "since": nil,
+                "incident": nil,
+            ]
+            let alert: Alert = sender.alert(.serverDown, own, listed: target.withoutChecks.labels)
+            return alert.isCritical ? alert : nil
+        }
     }
 
     private func notifies(_ route: Route) -> Bool { receivers.contains { $0.name == route.receiver && !$0.integrations.isEmpty } }

@@ -1,0 +1,75 @@
+import ClusterHealth
+import RaftCore
+import Testing
+
+@testable import Alerting
+
+/// What a node says after it, or the leader, has been away.
+struct ReturningNodeTests {
+    private func paged() -> DeliverySimulation {
+        var world: DeliverySimulation = DeliverySimulation(seed: nil)
+        world.wait(20)
+        world.set("t0", isDown: true)
+        return world
+    }
+
+    private func firing(_ name: Alert.Name, in world: DeliverySimulation) -> [Alert] {
+        world.servers[0].model.list(only: [name], at: world.clock(of: 0)).map(\.alert)
+    }
+
+    @Test func refusalsAddUpAcrossARollingRestart() {
+        var world: DeliverySimulation = paged()
+        world.set("pager", isBroken: true)
+        world.wait(35)
+        for node in world.nodes.indices {
+            world.restart(node)
+            world.wait(8)
+        }
+        #expect(firing(.receiverFailing, in: world) == [])
+        world.wait(35)
+        #expect(firing(.receiverFailing, in: world).count == 1 && world.violations == [])
+    }
+
+    @Test func aStandInSaysThatItsNewsIsOld() {
+        var world: DeliverySimulation = paged()
+        world.wait(30)
+        let original: [String] = firing(.serverDown, in: world).map { $0.annotations["description"] }
+        world.loseLeader(for: 70_000)
+        world.wait(60)
+        #expect(firing(.serverDown, in: world).map { $0.annotations["description"].hasPrefix("This may be over") } == [true])
+        world.wait(30)
+        #expect(firing(.serverDown, in: world).map { $0.annotations["description"] } == original && world.violations == [])
+    }
+
+    @Test func aNodeThatWakesUpLooksForALeaderBeforeItPages() {
+        let world: DeliverySimulation = paged()
+        var delivery: Delivery = world.nodes[2].delivery
+        let alone: Delivery.Standing = Delivery.Standing(
+            sender: world.sender(2), isLeader: false, hasView: false, unreachedWithoutView: [], lastView: ClusterHealthView())
+        delivery.observe(alone, at: world.instant + .seconds(80))
+        #expect(delivery.alarmed == [])
+        delivery.observe(alone, at: world.instant + .seconds(95))
+        #expect(delivery.alarmed == [0, 1])
+    }
+
+    @Test(arguments: ["http://a:1", "https://x.example/status/a", "http://b/a"]) func linksLeadToTheNodeThatPosts(former: String) {
+        func sender(_ url: String) -> AlertSender { AlertSender(clusterName: "c", clusterID: "1", member: "m", url: url) }
+        let made: Alert = sender(former).alert(.serverDown, ["member": "t"], texts: ["page_url": former + "/?target=t&outage=1"])
+        let posted: Alert = sender("http://b").relaying(made, isStandIn: false)
+        #expect(posted.labels == made.labels && posted.annotations["page_url"] == "http://b/?target=t&outage=1")
+        #expect(posted.annotations["runbook_url"] == "http://b/runbooks#quorumserverdown")
+    }
+
+    @Test func notesThatCanBeReadAreWrittenAlike() {
+        var random: RandomSource = RandomSource(seed: 81)
+        let parts: [String] = ["0 ", "1 9 3 ", "4294967295 ", "99999999999 ", "-1 ", " ", "\n", "slack ", "ü b"]
+        var read: Int = 0
+        for _ in 0..<2_000 {
+            let text: String = (0..<8).map { _ in parts[Int(random.number(below: UInt64(parts.count)))] }.joined()
+            let notes: [StreakNote] = StreakNote.all(in: text)
+            #expect(StreakNote.all(in: StreakNote.text(of: notes)) == notes)
+            read += notes.count
+        }
+        #expect(read > 0)
+    }
+}
