@@ -11,6 +11,7 @@ extension NodeConfiguration {
     public struct Alerts: Equatable, Sendable {
         /// URLs without credentials or a final slash, all different. Empty when this node sends nothing.
         public let alertmanagers: [String]
+        public let reloadsOnReturn: Bool
         /// The path of a file in Prometheus's HTTP client format.
         public let clientFile: String?
         public let hold: Duration
@@ -33,6 +34,8 @@ extension NodeConfiguration {
                 if !isOn { reader.note(given.place, given.value, "has no effect", allowed: needed) }
                 return given.value
             }
+            let reloads: Located<Bool>? = reader.value(of: OptionTable.alertReloadOnReturn)
+            if let reloads, reloads.value, !isOn { reader.note(reloads.place, "true", "has no effect", allowed: needed) }
             var labels: [Target.Label] = []
             for given in reader.values(of: OptionTable.alertLabel) ?? [] {
                 if !isOn { reader.note(given.place, given.value.name, "has no effect", allowed: needed) }
@@ -51,8 +54,8 @@ extension NodeConfiguration {
             let stopped: Located<Duration>? = reader.value(of: OptionTable.alertStoppedFor)
             guard let hold = reader.value(of: OptionTable.alertFor), let stopped, let warnings else { return nil }
             return Alerts(
-                alertmanagers: alertmanagers, clientFile: file, hold: hold.value, stoppedHold: stopped.value, labels: labels,
-                sendsWarnings: warnings.value)
+                alertmanagers: alertmanagers, reloadsOnReturn: reloads?.value ?? false, clientFile: file, hold: hold.value,
+                stoppedHold: stopped.value, labels: labels, sendsWarnings: warnings.value)
         }
     }
 }
@@ -60,8 +63,7 @@ extension NodeConfiguration {
 extension OptionTable {
     static let alerts: [OptionDescription] = [
         alertmanager.description, alertmanagerConfigFile.description, alertFor.description, alertStoppedFor.description,
-        alertLabel.description,
-        alertWarnings.description,
+        alertLabel.description, alertWarnings.description, alertReloadOnReturn.description,
     ]
 
     fileprivate static let alertmanager: ConfigurationOption<String> = ConfigurationOption(
@@ -84,6 +86,10 @@ extension OptionTable {
     fileprivate static let alertWarnings: ConfigurationOption<Bool> = ConfigurationOption(
         "alert.warnings", "", .boolean, default: "false",
         help: "Also posts the warnings of targets, and the findings about the monitoring itself.", parse: ValueParsers.boolean)
+    fileprivate static let alertReloadOnReturn: ConfigurationOption<Bool> = ConfigurationOption(
+        "alert.reload-on-return", "", .boolean, default: "false",
+        help: "Reloads an Alertmanager that returns after 15 s or more, which cancels its outdated notifications.",
+        parse: ValueParsers.boolean)
 
     private static func label(_ text: String) throws(ValueProblem) -> Target.Label {
         guard text.utf8.count <= 256, let match = text.unquoted.wholeMatch(of: /([a-zA-Z_][a-zA-Z0-9_]*)=(\P{Cc}+)/),

@@ -37,6 +37,7 @@ public struct SetupDescription: Sendable {
             YAMLValue.Entry(key: "events.responses", value: .text("true")),
             YAMLValue.Entry(key: "alert.stopped-for", value: .text("5m")),
         ])
+        if alertmanagers.isEmpty { parts["settings"]?["alert.reload-on-return"] = .text("true") }
     }
 
     var file: SetupFile { SetupFile(SetupDescription.fileName, text) }
@@ -97,6 +98,7 @@ public struct SetupDescription: Sendable {
         \(part("alertmanager", example: ["route: {repeat_interval: 12h}", "flags: [--log.level=debug]"]))
 
         # Alertmanagers that you run yourself. The machines then get none, and the directory alertmanager has what yours need.
+        # Remove alert.reload-on-return from the settings, unless the nodes may reload them.
         \(part("existing-alertmanagers", example: ["- http://am1.example:9093"]))
         """
     }

@@ -23,7 +23,7 @@ import Testing
                 "watch.prometheus-config-file", "watch.prometheus-interval", "probe.config-file", "maintenance.file", "events.retention",
                 "events.max-mib", "events.responses",
                 "alert.alertmanager", "alert.alertmanager-config-file", "alert.for", "alert.stopped-for", "alert.label", "alert.warnings",
-                "setup.version",
+                "alert.reload-on-return", "setup.version",
                 "setup.certificate", "log.level",
                 "log.format", "debug.record", "config.file",
             ])

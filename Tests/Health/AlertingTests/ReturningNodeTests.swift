@@ -41,6 +41,28 @@ struct ReturningNodeTests {
         #expect(firing(.serverDown, in: world).map { $0.annotations["description"] } == original && world.violations == [])
     }
 
+    @Test(arguments: [(60, [1], [1]), (8, [1], []), (60, [0, 1], [])] as [(Int64, [Int], [Int])])
+    func anAlertmanagerIsReloadedOnceAfterItsResolvesIfAnotherStoodIn(seconds: Int64, away: [Int], expected: [Int]) {
+        var world: DeliverySimulation = paged()
+        func put(_ condition: DeliverySimulation.Condition) {
+            for position in away { (world.servers[position].condition, world.servers[position].changedAt) = (condition, world.now) }
+        }
+        world.wait(30)
+        put(.stopped)
+        world.set("t0", isDown: false)
+        world.wait(seconds)
+        put(.healthy)
+        world.servers[1].postDelay = 3_000
+        var reloaded: [Int] = []
+        for _ in 0..<30 {
+            world.wait(1)
+            let now: MonotonicInstant = world.instant
+            for node in world.nodes.indices { reloaded += world.nodes[node].delivery.reloads(at: now) }
+            #expect(reloaded.isEmpty || world.servers[1].model.list(only: [.serverDown], at: world.clock(of: 1)).isEmpty)
+        }
+        #expect(reloaded == expected && world.violations == [])
+    }
+
     @Test func aNodeThatWakesUpLooksForALeaderBeforeItPages() {
         let world: DeliverySimulation = paged()
         var delivery: Delivery = world.nodes[2].delivery

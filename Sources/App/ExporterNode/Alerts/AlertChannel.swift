@@ -1,18 +1,22 @@
 import Alerting
 import ClusterHealth
 import ExporterConfiguration
+import Logging
 import Synchronization
 
 /// Carries out the requests of the node's `Delivery`, each in a task of its own. It decides nothing.
 final class AlertChannel: Sendable {
     private let board: DeliveryBoard
     private let clients: [AlertmanagerClient]
+    private let reloadsOnReturn: Bool
+    private let logger: Logger
     private let inbox: EventInbox?
     private let events: Mutex<AlertEvents> = Mutex(AlertEvents())
 
     private static let tick: Duration = .milliseconds(200)
 
-    init(_ settings: NodeConfiguration.Alerts, board: DeliveryBoard, inbox: EventInbox? = nil) {
+    init(_ settings: NodeConfiguration.Alerts, board: DeliveryBoard, inbox: EventInbox? = nil, logger: Logger) {
+        (reloadsOnReturn, self.logger) = (settings.reloadsOnReturn, logger)
         self.inbox = inbox
         self.board = board
         clients = settings.alertmanagers.map { AlertmanagerClient(url: $0, settings: settings, timeout: DeliveryRequest.timeout) }
@@ -29,6 +33,7 @@ final class AlertChannel: Sendable {
                 }
             }
             for await _ in turns where !Task.isCancelled {
+                for position in reloadsOnReturn ? board.with({ $0.reloads(at: $1) }) : [] { group.addTask { await self.reload(position) } }
                 for request in board.with({ $0.requests(at: $1) }) {
                     group.addTask { [self] in
                         var client: AlertmanagerClient = clients[request.alertmanager]
@@ -40,6 +45,17 @@ final class AlertChannel: Sendable {
                     }
                 }
             }
+        }
+    }
+
+    /// A second attempt would come too late.
+    private func reload(_ position: Int) async {
+        var client: AlertmanagerClient = clients[position]
+        do {
+            _ = try await client.request("/-/reload", posting: [])
+            logger.info("Alertmanager \(client.url) is back, and was reloaded to cancel its outdated notifications")
+        } catch {
+            logger.warning("Alertmanager \(client.url) is back, and may send outdated notifications; its reload failed: \(error.text)")
         }
     }
 }

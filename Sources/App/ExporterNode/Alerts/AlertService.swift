@@ -34,7 +34,7 @@ struct AlertService: Service {
         if let summary = settings.summary { logger.info("\(summary)") }
         await cancelWhenGracefulShutdown {
             await withDiscardingTaskGroup { group in
-                group.addTask { await AlertChannel(settings, board: board, inbox: driver.events).run() }
+                group.addTask { await AlertChannel(settings, board: board, inbox: driver.events, logger: logger).run() }
                 await followView()
             }
         }

@@ -33,6 +33,8 @@ struct Courier: Sendable {
     private var knownSince: WallTime?
     /// The earliest start in the last read of all alerts, by Alertmanager's clock. Nil if that failed, or listed none.
     private var oldestStart: WallTime?
+    /// The last time in which it took no posts for longer than a restart takes. Nil once it has caught up.
+    private var absence: ClosedRange<MonotonicInstant>?
 
     /// A request that is repeated for ever, one at a time.
     struct Routine: Sendable {
@@ -103,6 +105,12 @@ struct Courier: Sendable {
             (page.alert, running.map { $0 < .milliseconds(page.postedAt.age(at: wall)) } ?? true)
         }
         poster.outbox.recall(resolves, at: now)
+    }
+
+    /// Returns an absence once, as soon as Alertmanager has been read again and has accepted the resolves that it had missed.
+    mutating func takeEndedAbsence() -> ClosedRange<MonotonicInstant>? {
+        guard absence != nil, listedAt != nil, poster.outbox.records.allSatisfy({ $0.isFiring || $0.need == nil }) else { return nil }
+        return absence.take()
     }
 
     // MARK: Requests
@@ -195,7 +203,9 @@ struct Courier: Sendable {
     mutating func finishInspection() { inspection.flight = nil }
 
     private mutating func finishPulse(_ failure: String?, beat: Posting?, startedAt: MonotonicInstant, at now: MonotonicInstant) {
-        if failure == nil, pulse.trouble != nil {
+        if failure == nil, let trouble = pulse.trouble {
+            // A read that left meanwhile may hang until its timeout.
+            if trouble.lasting(at: now) != nil { (absence, read.flight) = (trouble.since...now, nil) }
             poster.recovered(at: now)
             mayHaveRestarted = true
             readAgain()

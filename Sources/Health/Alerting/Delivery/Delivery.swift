@@ -9,6 +9,8 @@ public import RaftCore
 /// 2. After any other call, and several times a second, start all `requests` at once.
 /// 3. Call `finish` for each.
 /// 4. After `lead`, transfer the leadership to a `successor`, if there is one. Put `describe` into the node's sample.
+///
+/// A host that may reload its Alertmanagers also asks for `reloads`, whenever it asks for `requests`.
 public struct Delivery: Sendable {
     private var couriers: [Courier]
     private var standing: Standing?
@@ -48,6 +50,8 @@ public struct Delivery: Sendable {
     private static let confirmationLasts: Duration = .seconds(3)
     /// A machine that was frozen wakes up with an old view and an expired heartbeat. Its peers need this long to reach it again.
     private static let shortestSearch: Duration = .seconds(12)
+    /// The `group_interval` of the bundled routes for pages, after which Alertmanager gives a notification up.
+    private static let staleCopiesLast: Duration = .seconds(60)
 
     public init(alertmanagers: Int, at now: MonotonicInstant) {
         couriers = Array(repeating: Courier(), count: alertmanagers)
@@ -121,6 +125,18 @@ public struct Delivery: Sendable {
             let mayPost: Bool = leader.map { duty == .lead && $0.firing != nil } ?? true
             return couriers[position].requests(
                 to: position, duty, standing.sender, targets: standing.targets, receivers: receivers, mayPost: mayPost, at: now)
+        }
+    }
+
+    /// The Alertmanagers that have just returned and caught up, each once.
+    ///
+    /// A notification has its own copy of the alerts while it waits for peers or retries, so a resolve does not stop it. A reload cancels it,
+    /// and begins again with the present alerts. That drops no page, because another Alertmanager has had all alerts meanwhile.
+    public mutating func reloads(at now: MonotonicInstant) -> [Int] {
+        guard isConfirmed(at: now), leader?.hasJudgedAll == true else { return [] }
+        return couriers.indices.filter { position in
+            guard let absence = couriers[position].takeEndedAbsence(), now - absence.upperBound < Self.staleCopiesLast else { return false }
+            return couriers.contains { $0.pulse.worked?.contains(absence.lowerBound) == true }
         }
     }
 

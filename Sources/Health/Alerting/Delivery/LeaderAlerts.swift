@@ -36,6 +36,9 @@ struct LeaderAlerts: Sendable {
         (confirmedAt, waitsUntil) = (now, now + DeliveryRequest.timeout)
     }
 
+    /// Whether the outboxes know of all alerts that have been read.
+    var hasJudgedAll: Bool { firing != nil && found.isEmpty }
+
     mutating func take(_ listing: Courier.Listing, from alertmanager: Int, at now: MonotonicInstant) {
         unread.removeAll { $0 == alertmanager }
         guard case .found(let alerts) = listing else { return }

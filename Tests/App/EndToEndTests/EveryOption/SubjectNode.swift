@@ -44,7 +44,7 @@ struct SubjectNode {
         "alert.stopped-for": "test_outages.py",
         "alert.for": "test_alert_delivery.py", "alert.label": "test_alert_delivery.py", "alert.warnings": "test_alert_rules.py",
         "probe.config-file": "test_module_files.py", "watch.timeout": "test_module_files.py",
-        "maintenance.file": "test_planned_maintenance.py",
+        "maintenance.file": "test_planned_maintenance.py", "alert.reload-on-return": "check_peers.py",
         "events.retention": "test_events.py", "events.max-mib": "test_events.py", "events.responses": "test_events.py",
         "watch.follow-redirects": "test_checks.py", "watch.protect": "test_stale_lists.py", "setup.version": "test_drift.py",
         "setup.certificate": "test_drift.py",
