@@ -39,7 +39,7 @@ class Site:
             self.start_alertmanager = partial(
                 GeneratedAlertmanager, stack, machine, flags=flags + ["--enable-feature=receiver-name-in-metrics"] * HAS_NAMES,
                 is_hurried=False, authority=getattr(self.tried, "authority", None))
-            self.alertmanager = self.start_alertmanager()
+            self.alertmanager, self.alertmanager_log = self.start_alertmanager(), machine / "etc/prometheus/alertmanager.log"
             self.targets = {name: Target(stack) for name in ["first-db", "second-db"]}
             self.node = Cluster(stack, directory, binary, watch(directory, self.targets), "--alert.for=0s",
                                 f"--alert.alertmanager={self.alertmanager.url}", names="a")
@@ -111,6 +111,8 @@ def a_test_finds_the_only_pager_dead(start):
     assert [site.node.metrics()[name] for name in ["quorum_alert_pages_failing", "quorum_alerts_delivering"]] == [1, 1]
     assert site.node.run("status").stdout.startswith("Pages may reach nobody. Notifications to pager")
     assert json.loads(site.node.get("/api/v1/status"))["headline"]["runbook"] == "QuorumPagesFailing"
+    # On a shared counter, the warning's success would pass for a page's. After a refusal, its next attempt is five minutes away.
+    site.wait(lambda: "tickets/slack" in site.alertmanager_log.read_text())
     site.tried.failing.clear()
     site.wait(lambda: "Pages may have been lost" in str(site.inbox))
     site.wait_for_heartbeats(1)
