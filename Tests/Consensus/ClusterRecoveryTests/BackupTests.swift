@@ -70,6 +70,13 @@ import WireFormat
         #expect(view.roster.events.flatMap(\.causes).map(\.reason) == ["refused", "body mismatch"] && view.handovers == 1)
     }
 
+    /// The code of release 0.5.0 made it.
+    @Test func aReleasedBackupOpensWithItsFailover() throws {
+        let view: ClusterHealthView = try BackupFile.decode(try Self.fixture("backup-55dd5ec.txt")).view
+        #expect(view.roster.rows.map { $0.problem?.label ?? "up" }.sorted() == ["refused", "status 503", "up"])
+        #expect(view.unplannedElections == 1 && view.electionCause(in: Term(3)) == .leaderExited && view.uptime != nil)
+    }
+
     @Test func aRecoveredClusterHasOneVoterANewIdentityAndAllData() throws {
         let state = try BackupFile.decode(bytes)
         let former = try #require(state.view.membership)

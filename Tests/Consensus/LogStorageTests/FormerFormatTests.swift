@@ -176,6 +176,13 @@ import Zlib
         #expect(view.handovers == 1 && view.roster.requiredLevel == FeatureLevel.checks && view.roster.events.last?.removed == 1)
     }
 
+    /// With a backup likewise. The code of release 0.5.0 was killed twice, the first time while it led.
+    @Test func aStoreWithAFailoverOpensWithItsCause() throws {
+        let view: ClusterHealthView = try lastView(in: "store-55dd5ec.gz.txt", cluster: "bars", member: "n0")
+        #expect(view.roster.rows.map { $0.problem?.label ?? "up" }.sorted() == ["refused", "status 503", "up"])
+        #expect(view.unplannedElections == 1 && view.electionCause(in: Term(3)) == .leaderExited && view.uptime != nil)
+    }
+
     @Test(.enabled(if: ProcessInfo.processInfo.environment["QUORUM_WRITE_FIXTURES"] != nil, "only with QUORUM_WRITE_FIXTURES=version"))
     func thePresentBuildsStoreIsWrittenDown() async throws {
         let version = try #require(ProcessInfo.processInfo.environment["QUORUM_WRITE_FIXTURES"])

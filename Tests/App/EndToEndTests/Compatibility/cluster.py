@@ -24,6 +24,7 @@ PAGES = [
     "/api/v1/targets", "/api/v1/targets?fold=true", "/api/v1/targets?limit=x", "/api/v1/grid?group=rack", "/api/v1/uptime",
     "/api/v1/uptime?group=rack", "/api/v1/target?name=c", "/api/v1/target?name=closed", "/api/v1/target?name=secure",
     "/api/v1/target?name=nobody", "/probe", "/api/v1/uptime?from=2020-01-01", "/api/v1/uptime?outages=true",
+    "/api/v1/timeline", "/api/v1/timeline?target=closed",
 ]
 PUBLIC_PAGES = [
     "/", "/status.json", "/logo", "/badge/state.svg?title=Shop", "/badge/uptime.svg?title=Shop&for=7d", "/badge/state.svg?title=Nobody",
@@ -147,6 +148,7 @@ class Cluster:
         for query in ["state=maintenance", "search=https", "label=rack:up", "limit=1", "group=rack", "fold=true"]:
             if 0 <= self.listed(query) < everything:
                 self.seen.add(f"parameter /api/v1/targets {query.partition('=')[0]}")
+        self.command("members can-stop nobody", "that is refused")
         self.command("members remove nobody", "that is refused")
         self.until(lambda: self.command("status", "with targets down") == 0, lambda: "status exits with 0")
 
@@ -159,7 +161,7 @@ class Cluster:
     def probe(self) -> None:
         self.observe("metric quorum_target_source_targets gauge", "json /api/v1/target .history.outages[].start string")
         self.succeed("GET", f"/probe?module=port&target={self.web['a']}", admin=False)
-        for path in ["/api/v1/backup", "/api/v1/targets/settings"]:
+        for path in ["/api/v1/backup", "/api/v1/targets/settings", "/api/v1/timeline/responses"]:
             self.succeed("GET", path)
         self.source.is_failing = True
         self.observe("json /api/v1/status .target_sources[].error string")
