@@ -19,6 +19,9 @@
 # MISSING DATA RESOLVES NOTHING. Only the leader serves the view, so its `instance` changes, and at times there is none. The records drop
 # `instance`, and a record that reads itself holds its last value while the data is missing.
 #
+# OLD SAMPLES PROVE NOTHING. Behind federation, and after a restart of Prometheus, a series that has ended stays visible for five minutes.
+# The records instance:quorum_node:outdated and instance:quorum_servers:settled tell such samples from new ones.
+#
 # Everything is grouped by `cluster, job`. One job may scrape several clusters when each has its own label `cluster`.
 
 groups:
@@ -35,7 +38,12 @@ groups:
             label_replace(quorum_web_info, "url", "$1/runbooks", "url", "(.*?)/?")
             * on (cluster, job, instance) group_left ()
             process_start_time_seconds
+            unless on (cluster, job, instance) instance:quorum_node:outdated
           ))
+
+      # --- Nodes that no longer respond, and whose last samples are still visible.
+      - record: instance:quorum_node:outdated
+        expr: group by (cluster, job, instance) (up == 0 and on (cluster, job, instance) quorum_raft_has_leader)
 
       # --- Where a cluster's status page is: the node that has run longest, among those with a leader if there are any. Alerts have the
       # link as an annotation, because a label that changes would restart them.
@@ -43,10 +51,13 @@ groups:
         expr: |
           bottomk by (cluster, job) (1, max by (cluster, job, url) (
             label_replace(
-              (quorum_web_info and on (cluster, job, instance) quorum_raft_has_leader == 1) or on (cluster, job) quorum_web_info,
+              quorum_web_info and on (cluster, job, instance) quorum_raft_has_leader == 1
+              unless on (cluster, job, instance) instance:quorum_node:outdated
+              or on (cluster, job) quorum_web_info,
               "url", "$1", "url", "(.*?)/?")
             * on (cluster, job, instance) group_left ()
             process_start_time_seconds
+            unless on (cluster, job, instance) instance:quorum_node:outdated
           ))
 
       # --- Jobs that have delivered this exporter's metrics, for as long as they have scrape targets. It reads its own previous value.
@@ -74,6 +85,7 @@ groups:
             quorum_view_term
             == on (cluster, job) group_left ()
             max by (cluster, job) (quorum_view_term)
+            unless on (cluster, job, instance) (instance:quorum_node:outdated or quorum_raft_is_leader == 0)
           )
 
       # --- 1 while the cluster posts its own alerts to Alertmanager: the leader, or without one any node. Held while no node responds.
@@ -83,6 +95,7 @@ groups:
             quorum_alerts_delivering and on (cluster, job, instance) instance:quorum_view:newest
             or on (cluster, job) 0 * instance:quorum_view:newest
             or on (cluster, job) quorum_alerts_delivering
+            unless on (cluster, job, instance) instance:quorum_node:outdated
           )
           or
           (job:quorum_alerts:delivering and job:quorum_job:recent unless on (cluster, job) up == 1)
@@ -163,11 +176,14 @@ groups:
       # --- Whether a source of targets is stale. A node without a leader may have an old copy. Held while no node has one.
       - record: source:quorum_target_source_stale:last
         expr: |
-          max by (cluster, job, source) (quorum_target_source_stale and on (cluster, job, instance) quorum_raft_has_leader == 1)
+          max by (cluster, job, source) (
+            quorum_target_source_stale and on (cluster, job, instance) quorum_raft_has_leader == 1
+            unless on (cluster, job, instance) instance:quorum_node:outdated
+          )
           or
           (
             source:quorum_target_source_stale:last and on (cluster, job) job:quorum_job:recent
-            unless on (cluster, job) quorum_raft_has_leader == 1
+            unless on (cluster, job) (quorum_raft_has_leader == 1 unless on (cluster, job, instance) instance:quorum_node:outdated)
           )
 
       # --- Voters that Prometheus does not scrape. None while a scrape target has yet to respond, because that one may be the voter.
@@ -176,6 +192,10 @@ groups:
           group by (cluster, job, member) (member:quorum_member_info:newest{role="voter"})
           unless on (cluster, job, member) instance:quorum_node:member
           unless on (cluster, job) (up unless on (cluster, job, instance) instance:quorum_node:member)
+
+      # --- instance:quorum_node:up, and those voters as 0, because service discovery may drop a dead node.
+      - record: node:quorum_node:up
+        expr: instance:quorum_node:up or label_replace(0 * member:quorum_node:untargeted, "name", "$1 (not scraped)", "member", "(.*)")
 
       # --- Whether a member is reachable: 0 or 1, also in maintenance. Absent while unknown, and while no node serves the view.
       - record: member:quorum_member_up
@@ -197,6 +217,7 @@ groups:
               or 5 * (quorum_member_state{state="degraded",role!="target"} == 1)
             )
             and on (cluster, job, instance) instance:quorum_view:newest
+            unless timestamp(quorum_member_state{role!="target"}) < on (cluster, job, instance) group_left () instance:quorum_servers:settled
           )
 
       # --- The same, with the last verdict held while no node serves the view. A member that was removed ends.
@@ -232,11 +253,17 @@ groups:
           group by (cluster, job, member) (member:quorum_member_state:last == 3)
 
       # --- 1 when no node that responds has applied a log entry between two scrapes. A healthy cluster applies one a second. A node that
-      # restarts goes back, which is not the same as standing still. While no node responds, it is held.
+      # restarts goes back, which is not the same as standing still. While no node responds, it is held. When samples are late, `offset`
+      # finds the latest one again. So the last two must be equal too, and a standstill begins only with samples that are 20 s apart.
       - record: job:quorum_log:standstill
         expr: |
           min by (cluster, job) (
-            quorum_raft_applied_index == bool quorum_raft_applied_index offset 35s
+            (quorum_raft_applied_index == bool quorum_raft_applied_index offset 35s) * (idelta(quorum_raft_applied_index[5m]) == bool 0)
+            unless on (cluster, job, instance) instance:quorum_node:outdated
+          )
+          *
+          max by (cluster, job) (
+            timestamp(quorum_raft_applied_index) - timestamp(quorum_raft_applied_index offset 35s) >= bool 20 or job:quorum_log:standstill
           )
           or
           (job:quorum_log:standstill and job:quorum_job:recent unless on (cluster, job) up == 1)
@@ -244,7 +271,7 @@ groups:
       # --- Whether any node that responds knows a leader. Held like the one above.
       - record: job:quorum_raft_has_leader:max
         expr: |
-          max by (cluster, job) (quorum_raft_has_leader)
+          max by (cluster, job) (quorum_raft_has_leader unless on (cluster, job, instance) instance:quorum_node:outdated)
           or
           (job:quorum_raft_has_leader:max and job:quorum_job:recent)
 
@@ -375,13 +402,13 @@ groups:
             {{ $up := printf "count(instance:quorum_node:up{cluster=%q,job=%q} == 1) or vector(0)" $labels.cluster $labels.job
             | query | first | value -}}
             {{ $up }} of
-            {{ printf "count(instance:quorum_node:up{cluster=%q,job=%q}) or vector(0)" $labels.cluster $labels.job
+            {{ printf "count(node:quorum_node:up{cluster=%q,job=%q}) or vector(0)" $labels.cluster $labels.job
             | query | first | value }} nodes
             {{ if eq $up 1.0 }}responds{{ else }}respond{{ end }}
           description: |-
             No response:
-            {{- range $at, $_ := printf "instance:quorum_node:up{cluster=%q,job=%q} == 0" $labels.cluster $labels.job
-              | query | sortByLabel "instance" }}
+            {{- range $at, $_ := printf "node:quorum_node:up{cluster=%q,job=%q} == 0" $labels.cluster $labels.job
+              | query | sortByLabel "name" }}
             {{- if $at }},{{ end }} {{ .Labels.name }}
             {{- else }} none
             {{- end }}.
@@ -391,7 +418,7 @@ groups:
             {{- if $at }},{{ end }} {{ .Labels.name }}
             {{- else }} none
             {{- end }}.
-            {{ $gone := printf "count(instance:quorum_node:up{cluster=%q,job=%q} == 0) or vector(0)" $labels.cluster $labels.job
+            {{ $gone := printf "count(node:quorum_node:up{cluster=%q,job=%q} == 0) or vector(0)" $labels.cluster $labels.job
               | query | first | value -}}
             {{ $missing := printf "job:quorum_voters:missing{cluster=%q,job=%q} or vector(0)" $labels.cluster $labels.job
               | query | first | value -}}
@@ -423,8 +450,8 @@ groups:
 
       - alert: QuorumNoView
         expr: |
-          group by (cluster, job) (quorum_build_info)
-          unless on (cluster, job) quorum_view_term
+          group by (cluster, job) (quorum_build_info unless on (cluster, job, instance) instance:quorum_node:outdated)
+          unless on (cluster, job) instance:quorum_view:newest
           unless on (cluster, job) job:quorum_log:standstill == 1
           or ignoring (alertname) alert:quorum_alerts:held{alertname="QuorumNoView"}
         for: 2m
@@ -780,7 +807,10 @@ groups:
       # Probers that the cluster itself names. Held while no node serves the view.
       - record: member:quorum_prober_warning:held
         expr: |
-          group by (cluster, job, member, kind) (quorum_prober_warning and on (cluster, job, instance) instance:quorum_view:newest)
+          group by (cluster, job, member, kind) (
+            quorum_prober_warning and on (cluster, job, instance) instance:quorum_view:newest
+            unless timestamp(quorum_prober_warning) < on (cluster, job, instance) group_left () instance:quorum_servers:settled
+          )
           or
           (
             member:quorum_prober_warning:held and on (cluster, job) job:quorum_job:recent
@@ -1029,6 +1059,7 @@ groups:
         expr: |
           group by (cluster, job, kind, subject, finding, member) (
             quorum_finding_due and on (cluster, job, instance) quorum_raft_has_leader == 1
+            unless timestamp(quorum_finding_due) < on (cluster, job) group_left () max by (cluster, job) (instance:quorum_servers:settled)
           )
           or
           (
@@ -1036,7 +1067,10 @@ groups:
             (last_over_time(quorum_finding[90s]) and on (cluster, job, instance) max_over_time(quorum_raft_has_leader[90s]) == 1)
           )
           or
-          (finding:quorum_finding:due and on (cluster, job) job:quorum_job:recent unless on (cluster, job) quorum_raft_has_leader == 1)
+          (
+            finding:quorum_finding:due and on (cluster, job) job:quorum_job:recent
+            unless on (cluster, job) (quorum_raft_has_leader == 1 and last_over_time(quorum_raft_has_leader[35s]))
+          )
 
       - alert: QuorumFinding
         # The nodes apply each kind's hold. This one only lets a Prometheus that has just started scrape the leader first.
@@ -1068,7 +1102,7 @@ groups:
             or max by (cluster, job) (up{job=~".*quorum.*"}) == 0
             or job:quorum_job:recent and on (cluster, job) ALERTS{alertname="QuorumAllTargetsGone",alertstate="firing"}
           )
-          unless on (cluster, job) quorum_build_info
+          unless on (cluster, job) (quorum_build_info unless on (cluster, job, instance) instance:quorum_node:outdated)
         for: 35s
         labels:
           severity: critical
@@ -1132,7 +1166,7 @@ groups:
 
       # --- Alerts from the cluster.
       - alert: QuorumAlertmanagerFailing
-        # A leader of version 0.4 warns only of its own failures.
+        # A leader of version 0.4 warns only of its own failures. A machine that was shut down may have had the Alertmanager.
         expr: |
           min by (cluster, job, alertmanager) (last_over_time(quorum_alertmanager_up[2m])) == 0
           unless on (cluster, job, alertmanager)
@@ -1216,7 +1250,19 @@ groups:
         expr: |
           group by (cluster, job, instance) (
             quorum_view_term == on (cluster, job) group_left () max by (cluster, job) (quorum_view_term)
+            unless on (cluster, job, instance) (instance:quorum_node:outdated or quorum_raft_is_leader == 0)
           )
+
+      # --- When that view was scraped.
+      - record: job:quorum_view:scraped
+        expr: max by (cluster, job) (timestamp(quorum_view_term) and on (cluster, job, instance) instance:quorum_servers:view)
+
+      # --- The same as it was 15 s ago, because remote write may deliver a scrape in parts. A series of the view whose last sample is older
+      # has ended. So `timestamp(…) >= instance:quorum_servers:settled` selects the series that the newest view has.
+      - record: instance:quorum_servers:settled
+        expr: |
+          instance:quorum_servers:view * on (cluster, job) group_left ()
+          (last_over_time(job:quorum_view:scraped[5m] offset 15s) <= job:quorum_view:scraped or job:quorum_view:scraped)
 
       # --- Like job:quorum_alerts:delivering, which may not exist yet when this group first runs.
       - record: job:quorum_servers:delivering
@@ -1225,6 +1271,7 @@ groups:
             quorum_alerts_delivering and on (cluster, job, instance) instance:quorum_servers:view
             or on (cluster, job) 0 * instance:quorum_servers:view
             or on (cluster, job) quorum_alerts_delivering
+            unless on (cluster, job, instance) instance:quorum_node:outdated
           )
           or
           (job:quorum_servers:delivering and job:quorum_job:recent unless on (cluster, job) up == 1)
@@ -1264,10 +1311,22 @@ groups:
       - record: server:quorum_server_down:newest
         expr: |
           max without (instance, role) (
-            quorum_member_down_info{role="target"}
+            topk by (cluster, job, member) (1,
+              timestamp(quorum_member_down_info{role="target"}) >= on (cluster, job, instance) group_left () instance:quorum_servers:settled
+            ) ^ 0
             * on (cluster, job, instance, member) group_left ()
             quorum_member_state_since_timestamp_seconds{role="target"}
-            and on (cluster, job, instance) instance:quorum_servers:view
+            unless on (cluster, job, member)
+            timestamp(quorum_member_maintenance_info) >= on (cluster, job, instance) group_left () instance:quorum_servers:settled
+          )
+
+      # --- Targets that alert, and have no data now.
+      - record: server:quorum_server_unknown:newest
+        expr: |
+          group by (cluster, job, instance, member) (
+            timestamp(quorum_member_state{state="unknown",role="target"})
+            >= on (cluster, job, instance) group_left () instance:quorum_servers:settled
+            and on (cluster, job, member) server:quorum_server_down:held
           )
 
       # --- How many targets there are, without those in maintenance.
@@ -1295,8 +1354,7 @@ groups:
           max by (cluster, job, state) (
             sum by (cluster, job, instance, state) (
               quorum_targets{state=~"up|down"}
-              or label_replace(quorum_member_state{state="unknown",role="target"}, "state", "down", "", "")
-              and on (cluster, job, member) server:quorum_server_down:held
+              or label_replace(server:quorum_server_unknown:newest, "state", "down", "", "")
             )
             and on (cluster, job, instance) instance:quorum_servers:view
             unless on (cluster, job, instance) quorum_targets_blind == 1
@@ -1324,7 +1382,8 @@ groups:
       - record: server:quorum_server_maintenance:recent
         expr: |
           0 * group by (cluster, job, member) (
-            quorum_member_maintenance_info{role="target"} and on (cluster, job, instance) instance:quorum_servers:view
+            timestamp(quorum_member_maintenance_info{role="target"})
+            >= on (cluster, job, instance) group_left () instance:quorum_servers:settled
           )
           or
           (server:quorum_server_maintenance:recent == 0) + on (cluster, job) group_left () job:quorum_round_timestamp_seconds:newest
@@ -1374,6 +1433,15 @@ groups:
             )
           )
 
+      # --- Targets whose alert must not start: the cluster lets their page wait, or their state has changed and the latest scrape does not
+      # call them down. The next rule looks back 15 s, because the scrape with a recovery can arrive between two rules.
+      - record: server:quorum_server_down:withheld
+        expr: |
+          group by (cluster, job, member) (
+            server:quorum_server_down:newest != server:quorum_server_down:newest offset 15s
+            unless on (cluster, job, member) timestamp(quorum_member_down_info) >= on (cluster, job) group_left () job:quorum_view:scraped
+          )
+
       # --- Targets that have been down outside maintenance for half a minute; flapping ones, for five minutes. Value and labels then stay
       # as they are until the target is up, in maintenance or removed, also when it gets another address. In a mass failure `since` is the
       # start of the incident, for routes that group by it, unless the target has alerted in that incident before.
@@ -1381,10 +1449,7 @@ groups:
         expr: |
           (server:quorum_server_down:held and on (cluster, job, member) server:quorum_server_down:newest)
           or
-          (
-            server:quorum_server_down:held and on (cluster, job, member)
-            (quorum_member_state{state="unknown",role="target"} and on (cluster, job, instance) instance:quorum_servers:view)
-          )
+          (server:quorum_server_down:held and on (cluster, job, member) server:quorum_server_unknown:newest)
           or
           (
             server:quorum_server_down:held and on (cluster, job) job:quorum_job:recent
@@ -1401,9 +1466,11 @@ groups:
             unless on (cluster, job, member)
             (
               server:quorum_server_down:newest > on (cluster, job) group_left () (job:quorum_round_timestamp_seconds:newest - 300)
-              and on (cluster, job, member) quorum_member_flapping{role="target"}
+              and on (cluster, job, member)
+              timestamp(quorum_member_flapping{role="target"}) >= on (cluster, job, instance) group_left () instance:quorum_servers:settled
             )
             unless on (cluster, job, member) server:quorum_server_maintenance:recent
+            unless on (cluster, job, member) last_over_time(server:quorum_server_down:withheld[15s])
           )
           * on (cluster, job, member) group_left (incident, since)
           (
@@ -1430,8 +1497,8 @@ groups:
       - record: server:quorum_server_flapping:held
         expr: |
           group by (cluster, job, member) (
-            quorum_member_flapping{role="target"} and on (cluster, job, instance) instance:quorum_servers:view
-            unless on (cluster, job, instance, member) quorum_member_maintenance_info
+            timestamp(quorum_member_flapping{role="target"}) >= on (cluster, job, instance) group_left () instance:quorum_servers:settled
+            unless on (cluster, job, member) server:quorum_server_maintenance:recent == 0
           )
           or
           (
@@ -1442,7 +1509,9 @@ groups:
       # --- Targets with a warning. Held like those.
       - record: server:quorum_server_warning:held
         expr: |
-          group by (cluster, job, member, kind) (quorum_target_warning and on (cluster, job, instance) instance:quorum_servers:view)
+          group by (cluster, job, member, kind) (
+            timestamp(quorum_target_warning) >= on (cluster, job, instance) group_left () instance:quorum_servers:settled
+          )
           or
           (
             server:quorum_server_warning:held and on (cluster, job) job:quorum_job:recent
@@ -1453,7 +1522,8 @@ groups:
       - record: probers:quorum_targets_without_probers:held
         expr: |
           max by (cluster, job, probers, missing, titles, planned) (
-            quorum_targets_without_probers and on (cluster, job, instance) instance:quorum_servers:view
+            quorum_targets_without_probers and topk by (cluster, job, probers) (1,
+              timestamp(quorum_targets_without_probers) >= on (cluster, job, instance) group_left () instance:quorum_servers:settled)
           )
           or
           (
@@ -1469,6 +1539,20 @@ groups:
             or server:quorum_server_warning:held
           )
 
+      # --- Their latest series with labels. Each selector reads all targets, so the rule below shares these two.
+      - record: server:quorum_member_up:alerting
+        expr: |
+          topk by (cluster, job, member) (1,
+            timestamp(quorum_member_up{role="target"}) and on (cluster, job, member) server:quorum_server:alerting
+            and on (cluster, job, instance) instance:quorum_servers:view
+          )
+      - record: server:quorum_target_labels_checksum:alerting
+        expr: |
+          quorum_target_labels_checksum and topk by (cluster, job, member) (1,
+            timestamp(quorum_target_labels_checksum) and on (cluster, job, member) server:quorum_server:alerting
+            and on (cluster, job, instance) instance:quorum_servers:view
+          )
+
       # --- Their labels. These change only with the target list, whichever node leads. The last operand serves an older leader.
       #
       # Prometheus adds a node's labels to all its series, and renames a target's label of the same name to `exported_…`. PromQL can undo
@@ -1479,7 +1563,7 @@ groups:
       - record: server:quorum_server_labels:checksum
         expr: |
           max without (instance, role) (
-            0 * (quorum_member_up{role="target"} and on (cluster, job, member) server:quorum_server:alerting)
+            0 * server:quorum_member_up:alerting
             + on (cluster, job, instance, member) group_left (
               rack, exported_rack, team, exported_team, severity, exported_severity, zone, exported_zone, region, exported_region,
               datacenter, exported_datacenter, pod, exported_pod, node, exported_node, host, exported_host,
@@ -1487,10 +1571,8 @@ groups:
             )
             label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(
             label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(
-              quorum_target_labels_checksum
-              and on (cluster, job, instance) instance:quorum_servers:view
-              and on (cluster, job, member) server:quorum_server:alerting
-              unless quorum_target_labels_checksum == on (cluster, job, member) group_left ()
+              server:quorum_target_labels_checksum:alerting
+              unless server:quorum_target_labels_checksum:alerting == on (cluster, job, member) group_left ()
                 avg by (cluster, job, member) (server:quorum_server_labels:checksum),
               "rack", "$1", "label_rack", "(.*)"),
               "team", "$1", "label_team", "(.*)"),
@@ -1509,10 +1591,8 @@ groups:
           (server:quorum_server_labels:checksum and on (cluster, job, member) server:quorum_server:alerting)
           or on (cluster, job, member)
           0 * group without (instance, role, address, reason) (
-            quorum_member_up{role="target"}
-            and on (cluster, job, member) server:quorum_server:alerting
-            and on (cluster, job, instance) instance:quorum_servers:view
-            or server:quorum_server_down:newest and on (cluster, job, member) server:quorum_server:alerting
+            server:quorum_member_up:alerting
+            or on (cluster, job, member) server:quorum_server_down:newest and on (cluster, job, member) server:quorum_server:alerting
           )
 
       # --- When each target that stays down went down, with its labels. Its settings stay as they were at the start, because a label that

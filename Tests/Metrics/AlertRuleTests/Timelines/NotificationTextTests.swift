@@ -63,6 +63,13 @@ struct NotificationTextTests {
             $0.kill("b", "d")
             $0.loseLeader()
         },
+        Timeline("pods", "Two dead nodes leave service discovery.", minutes: 8, World(voters: ["a", "b", "c"])) {
+            $0.at(100) {
+                $0.kill("b", "c")
+                $0.change { $0.isTarget = $0.answers }
+                $0.loseLeader()
+            }
+        },
         Timeline("unknown", "A target has never answered.", minutes: 8, World(voters: ["a", "b", "c"])) {
             $0.worlds[0].change({ $0.name == "c" }) { $0.answers = false }
         },
@@ -137,6 +144,9 @@ struct NotificationTextTests {
             alert: "QuorumNoLeader", labels: "cluster: lost-later",
             summary: "Cluster lost-later has lost its quorum: 1 of 3 nodes responds",
             description: "No response: b at b:10310, d at d:10310.\nResponding: a at a:10310.\nStart either of them: " + goesOn),
+        Notification(
+            alert: "QuorumNoLeader", labels: "cluster: pods", summary: "Cluster pods has lost its quorum: 1 of 3 nodes responds",
+            description: "No response: b (not scraped), c (not scraped).\nResponding: a at a:10310.\nStart either of them: " + goesOn),
         Notification(
             alert: "QuorumAllTargetsGone", labels: "cluster: gone", summary: "No node of cluster gone responds to Prometheus",
             description: "Tried: a:10310, b:10310. The error of each is at http://prometheus/targets.\n"

@@ -29,10 +29,16 @@ extension Timeline {
                 worlds[at].advance(to: seconds)
                 for node in worlds[at].nodes.indices {
                     let offset = (node * interval / max(worlds[at].nodes.count, 1)) / Timeline.grid * Timeline.grid
-                    guard seconds >= offset, (seconds - offset) % interval == 0 else { continue }
+                    guard worlds[at].storesSamples, seconds >= offset, (seconds - offset) % interval == 0 else { continue }
                     let scrape = worlds[at].scrape(node, number: seconds / interval) ?? [:]
-                    for name in present[[at, node], default: []] where scrape[name] == nil { all[name, default: []].append((place, .gone)) }
-                    for (name, value) in scrape { all[name, default: []].append((place, .value(value))) }
+                    let delay: Int = worlds[at].decisionDelay / Timeline.grid
+                    func store(_ mark: Mark, in name: String) {
+                        all[name, default: []].append((delay > 0 && name.hasPrefix("quorum_alert_due") ? place + delay : place, mark))
+                    }
+                    for name in present[[at, node], default: []] where scrape[name] == nil && worlds[at].marksStaleness {
+                        store(.gone, in: name)
+                    }
+                    for (name, value) in scrape { store(.value(value), in: name) }
                     present[[at, node]] = Set(scrape.keys)
                 }
             }

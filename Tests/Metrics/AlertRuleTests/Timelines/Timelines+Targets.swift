@@ -116,5 +116,7 @@ extension Timeline {
         },
     ]
 
-    static var all: [Timeline] { ofLeaders + ofQuorums + ofMembers + ofTargets + ofServers + ofProbers + ofDelivery + ofMissingData }
+    static var all: [Timeline] {
+        ofLeaders + ofQuorums + ofMembers + ofTargets + ofServers + ofProbers + ofDelivery + ofMissingData + ofOldSamples
+    }
 }

@@ -10,7 +10,7 @@ extension World {
         let view = View(
             term: 0, states: standings, failureTolerance: failureTolerance, unwatched: unwatched, handovers: handovers,
             unplannedElections: unplannedElections, further: further,
-            servers: servers)
+            servers: servers, clusterTime: seconds, waits: waits)
         change({ $0.follows }) { node in
             node.applied = index
             node.roundAt = wall
@@ -60,7 +60,7 @@ extension World {
             series["quorum_raft_leader_info{\(target),member=\"\(leader.name)\"}"] = 1
         }
         guard node.servesView, let view = node.view else { return series }
-        return series.merging(exposition(of: view, target)) { $1 }
+        return series.merging(exposition(of: view, target)) { $1 }.merging(decisions(of: node, view, target)) { $1 }
     }
 
     private func exposition(of view: View, _ target: String) -> [String: Int] {

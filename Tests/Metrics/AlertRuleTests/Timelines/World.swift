@@ -45,6 +45,8 @@ struct World {
         /// Further series of members: by name, then by member.
         var further: [String: [String: Int]]
         var servers: Servers
+        var clusterTime: Int
+        var waits: [String: String]
     }
 
     struct State: Equatable {
@@ -97,6 +99,14 @@ struct World {
     var nodeLabels: [String] = []
     /// Members that run version 0.2.0.
     var olderMembers: Set<String> = []
+    /// Why the cluster lets a page wait beyond its hold, by member or target.
+    var waits: [String: String] = [:]
+    /// False behind federation, where a series that has ended stays visible for five minutes.
+    var marksStaleness: Bool = true
+    /// False while Prometheus is stopped, or remote write stalls.
+    var storesSamples: Bool = true
+    /// By how many seconds the series of `quorum_alert_due` arrive after the rest of their scrape.
+    var decisionDelay: Int = 0
 
     /// Voters that are nodes and targets, the first of them leading, and members without an endpoint of their own.
     init(voters: [String], others: [String] = [], cluster: String? = "demo", job: String = "quorum", id: String = "1f", term: Int = 1) {
