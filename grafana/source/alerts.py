@@ -1,12 +1,12 @@
 """Panels about alerts."""
 
 from panels import CLUSTER_COLUMN, GREY, TEXT_WIDTH, Column, Panel, link, listing, mappings, properties, thresholds, tile
-from promql import MEMBER, NODE, REPLICAS, VIEW, complete, first, labelled, series, view, when
+from promql import MEMBER, NODE, REPLICAS, VIEW, complete, current_view, first, labelled, series, when
 
 NO_RULES = -4
 _MATCHERS = 'alertname=~"Quorum.+",alertname!="QuorumWatchdog",alertstate="firing"'
 # Prometheus does not know the alerts that a cluster posts itself, so what is down stands in for them.
-_DOWN = view("quorum_member_state", 'state="down"')
+_DOWN = current_view("quorum_member_state", 'state="down"')
 _POSTED = f"group by ({MEMBER}, role) ({_DOWN} == 1 and on ({NODE}) {series('quorum_alerts_delivering')} == 1)"
 # Each has the name of its alert, which is the anchor of its runbook.
 _NAMED = f'label_replace({labelled(_POSTED, "QuorumNodeDown", "alertname")}, "alertname", "QuorumServerDown", "role", "target")'

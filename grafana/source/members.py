@@ -5,8 +5,8 @@ from panels import (
     timeline, with_origin, wording,
 )
 from promql import (
-    CLUSTER, MEMBER, NO_DATA, NODE, RESPONDING, RUNNING, STEPS, VIEW, WITHOUT_VIEW, apart, coded, complete, copied, first, interrupted,
-    labelled, latest, named, of_highest, series, view, when,
+    CLUSTER, MEMBER, NO_DATA, NODE, RESPONDING, RUNNING, STEPS, VIEW, WITHOUT_VIEW, apart, coded, complete, copied, current, current_view,
+    first, interrupted, labelled, latest, named, of_highest, series, view, when,
 )
 
 NOT_TARGET = 'role!="target"'
@@ -38,7 +38,7 @@ _SCRAPED = f"group by ({MEMBER}) ({latest('quorum_node_info')} and on ({NODE}) {
 
 def each(name: str, *matchers: str) -> str:
     """A metric of the view, with one series per member whoever leads."""
-    return f"max by ({MEMBER}) {view(name, *matchers)}"
+    return f"max by ({MEMBER}) {current_view(name, *matchers)}"
 
 
 def in_state(state: str) -> str:
@@ -59,8 +59,9 @@ def worst_state(*matchers: str) -> str:
     """The worst state in each step of a timeline. Only "down" outweighs a time without a view, which leaves the step empty."""
     def worst(states: list[str]) -> str:
         codes = {state: CODES[state] for state in states}
-        scraped = coded("quorum_member_state", "state", codes, *matchers, read="max_over_time({}[$__interval])")
-        return f"min by ({MEMBER}) ({scraped} or {of_highest(coded('quorum_member_state', 'state', codes, *matchers), VIEW)})"
+        scraped = coded("quorum_member_state", "state", codes, *matchers, read="max_over_time({}[$__interval])".format)
+        present = coded("quorum_member_state", "state", codes, *matchers, read=current)
+        return f"min by ({MEMBER}) ({scraped} or {of_highest(present, VIEW)})"
 
     lost, *others = STATES
     return f"{worst([lost])} or {worst(others)} unless on ({CLUSTER}) {interrupted(VIEW, CLUSTER)}"
@@ -117,11 +118,12 @@ def table() -> Panel:
 
 
 def machines() -> Panel:
-    uptime = f"avg_over_time(({each('quorum_member_up', NOT_TARGET)} unless {in_state('maintenance')}){STEPS})"
-    free_disk = f"{view('quorum_member_filesystem_available_bytes')} / {series('quorum_member_filesystem_size_bytes')}"
+    maintained = view("quorum_member_state", 'state="maintenance"', NOT_TARGET)
+    uptime = f"avg_over_time((max by ({MEMBER}) {view('quorum_member_up', NOT_TARGET)} unless on ({MEMBER}) {maintained} == 1){STEPS})"
+    free_disk = f"{current_view('quorum_member_filesystem_available_bytes')} / {series('quorum_member_filesystem_size_bytes')}"
     free_memory = f"{each('quorum_member_memory_available_bytes')} / {each('quorum_member_memory_total_bytes')}"
     ends = f"1000 * {each('quorum_member_maintenance_end_timestamp_seconds', NOT_TARGET)}"
-    notes = f"topk by ({MEMBER}) (1, group by ({MEMBER}, reason) {view('quorum_member_maintenance_info', NOT_TARGET)})"
+    notes = f"topk by ({MEMBER}) (1, group by ({MEMBER}, reason) {current_view('quorum_member_maintenance_info', NOT_TARGET)})"
     return listing(
         "Machines", "Uptime leaves out maintenance and the time without a view.",
         Column("Member", _ROWS, "member"), CLUSTER_COLUMN,
@@ -159,7 +161,7 @@ def _reasons() -> str:
         "no response to Prometheus": _ROWS,
     })
     reasons = f" or on ({MEMBER}) ".join([
-        view("quorum_member_down_info", NOT_TARGET), view("quorum_member_maintenance_info", NOT_TARGET), of_view,
+        current_view("quorum_member_down_info", NOT_TARGET), current_view("quorum_member_maintenance_info", NOT_TARGET), of_view,
         f"({without_view}) unless on ({CLUSTER}) {VIEW}",
     ])
     return f"topk by ({MEMBER}) (1, group by ({MEMBER}, reason) ({reasons}))"

@@ -6,12 +6,12 @@ from board import line
 from members import NOT_TARGET, VOTERS, behind, each, heard
 from panels import NAME_AND_VALUE, TEXT_WIDTH, Column, Panel, graph, mappings, matrix, tile, timeline, with_origin
 from promql import (
-    CLUSTER, MEMBER, NO_DATA, NODE, RUNNING, VIEW, WITHOUT_VIEW, apart, coded, complete, copied, first, interrupted, labelled, latest,
-    missing_seconds, named, of_highest, peak, rate, series, view, view_peak, when,
+    CLUSTER, MEMBER, NO_DATA, NODE, RUNNING, VIEW, WITHOUT_VIEW, apart, coded, complete, copied, current, current_view, first, interrupted,
+    labelled, latest, live, missing_seconds, named, of_highest, peak, rate, series, view, view_peak, when,
 )
 
 TERM = series("quorum_raft_term")
-LEADERLESS = f"(max by ({CLUSTER}) ({series('quorum_raft_has_leader')}) == 0)"
+LEADERLESS = f"(max by ({CLUSTER}) {live(series('quorum_raft_has_leader'))} == 0)"
 # Worst last.
 ROLES = {
     "leader": ("★ leader", "green"), "follower": ("follower", "blue"), "learner": ("learner", "purple"),
@@ -25,7 +25,8 @@ CAUSES = {
 
 
 def leader() -> Panel:
-    terms = f"max by ({MEMBER}) ({latest('quorum_raft_leader_info')} * on ({NODE}) group_left () max by ({NODE}) ({TERM}))"
+    following = f"{TERM} unless {series('quorum_raft_has_leader')} == 0"
+    terms = f"max by ({MEMBER}) ({latest('quorum_raft_leader_info')} * on ({NODE}) group_left () max by ({NODE}) ({following}))"
     return tile(
         "Leader", "The member that the nodes follow, and its term. Without one, check that enough voters run and reach each other.",
         {with_origin("{{member}}"): apart(f"topk by ({CLUSTER}) (1, {terms}) or on ({CLUSTER}) {labelled(LEADERLESS, 'none')}")},
@@ -68,7 +69,7 @@ def last_election() -> Panel:
     codes = {cause: code for code, cause in enumerate(CAUSES)}
     return tile(
         "Last election", "Why the leader last changed, in the worst cluster. Leaders before version 0.5.0 do not say.",
-        complete(f"max({of_highest(coded('quorum_view_election_info', 'cause', codes), VIEW)})"),
+        complete(f"max({of_highest(coded('quorum_view_election_info', 'cause', codes, read=current), VIEW)})"),
         {0: "blue"}, dict(enumerate(CAUSES.values())),
     )
 
@@ -109,7 +110,7 @@ def lag() -> Panel:
 
 
 def consensus() -> list[Panel]:
-    held = coded("quorum_raft_role", "role", {role: code for code, role in enumerate(ROLES)}, read=peak("{0}"))
+    held = coded("quorum_raft_role", "role", {role: code for code, role in enumerate(ROLES)}, read=peak)
     roles = f"max by ({MEMBER}) ({named(held)} unless on ({NODE}) {interrupted(RUNNING, NODE)})"
     return line(
         7,
@@ -126,7 +127,7 @@ def consensus() -> list[Panel]:
 def links() -> Panel:
     members = copied(series("quorum_member_info"), "member", "to")
     own = copied(copied(named(heard()), "member", "from"), "peer", "to")
-    known = f"{view('quorum_cluster_link_up')} or 2 + {own} unless on ({CLUSTER}) {VIEW}"
+    known = f"{current_view('quorum_cluster_link_up')} or 2 + {own} unless on ({CLUSTER}) {VIEW}"
     words = {0: ("✕ lost", "red"), 1: ("✓ reached", "green"), 2: ("no response", "orange"), 3: ("responds", "purple")}
     return matrix(
         "Who reaches whom",

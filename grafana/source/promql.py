@@ -3,7 +3,7 @@
 A store may hold each series once per Prometheus replica. So every `sum` or `count` of the present follows a `max` or `group`.
 """
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 
 CLUSTER = "cluster, job"
 NODE = "cluster, job, instance"
@@ -37,9 +37,29 @@ def view(name: str, *matchers: str) -> str:
     return of_highest(series(name, *matchers), VIEW)
 
 
+def current(selector: str) -> str:
+    """Without the series that a later scrape lacks. They stay visible for five minutes behind federation, and after a restart.
+
+    The offset allows for a scrape that arrives in parts. `timestamp` is slow, so this is for series that come and go.
+    """
+    scraped = f"min by ({NODE}) (timestamp({series('up')} offset {STEP_SECONDS}s))"
+    return f"({selector} unless timestamp({selector}) < on ({NODE}) group_left () {scraped})"
+
+
+def current_view(name: str, *matchers: str) -> str:
+    """`view` for series that come and go."""
+    return of_highest(current(series(name, *matchers)), VIEW)
+
+
+def live(query: str) -> str:
+    """Without the last samples of the nodes that no longer respond, which stay visible behind federation."""
+    return f"({query} unless on ({NODE}) max by ({NODE}) ({series('up')}) == 0)"
+
+
 def latest(info: str) -> str:
     """One series of an info metric per node. After a restart, Prometheus keeps one with former labels for five minutes."""
-    return f"(topk by ({NODE}) (1, timestamp({series(info)})) ^ 0)"
+    # Not `^ 0`, with which VictoriaMetrics revives the series that `topk` has dropped.
+    return live(f"topk by ({NODE}) (1, timestamp({series(info)}) and {series(info)}) * 0 + 1")
 
 
 def named(query: str) -> str:
@@ -97,9 +117,9 @@ def copied(query: str, source: str, label: str, text: str = "$1") -> str:
     return f'label_replace({query}, "{label}", "{text}", "{source}", "(.+)")'
 
 
-def coded(name: str, label: str, codes: Mapping[str, int], *matchers: str, read: str = "{}") -> str:
+def coded(name: str, label: str, codes: Mapping[str, int], *matchers: str, read: Callable[[str], str] = str) -> str:
     """Turns a metric with one series per state into the codes of the states that hold. `read` surrounds each selector."""
-    states = {code: read.format(series(name, f'{label}="{value}"', *matchers)) for value, code in codes.items()}
+    states = {code: read(series(name, f'{label}="{value}"', *matchers)) for value, code in codes.items()}
     return "(" + " or ".join(f"{code} * ({state} == 1)" for code, state in states.items()) + ")"
 
 
@@ -119,7 +139,7 @@ def missing_seconds(coverage: str) -> str:
     return f"{STEP_SECONDS} * (({steps}) - sum_over_time(({coverage} or 0 * {running}){STEPS}))"
 
 
-VIEW = series("quorum_view_term")
+VIEW = live(f"{series('quorum_view_term')} unless {series('quorum_raft_is_leader')} == 0")
 RUNNING = series("quorum_build_info")
 RESPONDING = f"({series('up')} == 1)"
 # The alert remembers a cluster that has been gone for longer than the range.

@@ -6,8 +6,8 @@ from panels import (
     properties, tile, timeline, wording,
 )
 from promql import (
-    MEMBER, NO_TARGETS, NODE, REPLICAS, TARGET, VIEW, WITHOUT_VIEW, complete, copied, first, labelled, latest, of_highest, peak, series,
-    view, when,
+    MEMBER, NO_TARGETS, NODE, REPLICAS, TARGET, VIEW, WITHOUT_VIEW, complete, copied, current_view, first, labelled, latest, of_highest,
+    peak, series, view, when,
 )
 from selection import GRAPHED, MOST_GRAPHED, STEADY, in_state, maybe_unknown, selected
 from targets import NONE_LISTED, SOME_UNKNOWN, none_down
@@ -74,7 +74,7 @@ def uptimes() -> Panel:
 def down_list() -> Panel:
     since = f"max by ({MEMBER}) {view('quorum_member_state_since_timestamp_seconds', TARGET)}"
     latest_down = f"topk(200, 1000 * {since} and {_now('down')})"
-    info = view("quorum_member_down_info", TARGET)
+    info = current_view("quorum_member_down_info", TARGET)
     is_name = copied(f"group by ({MEMBER}) {info}", "member", "address")
     addressed = f"{info} unless on ({MEMBER}, address) {is_name} or on ({MEMBER}) max without (address) {info}"
     causes = f"({addressed}) * on ({MEMBER}) group_left () {latest_down}"
@@ -96,8 +96,8 @@ def down_list() -> Panel:
 
 
 def warnings() -> Panel:
-    probers = copied(view("quorum_prober_warning"), "member", "member", "prober $1")
-    lost = copied(copied(view("quorum_targets_without_probers"), "titles", "member"), "missing", "kind", "no data: $1")
+    probers = copied(current_view("quorum_prober_warning"), "member", "member", "prober $1")
+    lost = copied(copied(current_view("quorum_targets_without_probers"), "titles", "member"), "missing", "kind", "no data: $1")
     # A few, so that they do not push the warnings out of the table.
     unknown = labelled(f"topk(20, {_now('unknown')})", "unknown", "kind")
     warned = f"group by ({MEMBER}, kind) {of_highest(selected('quorum_target_warning', TARGET), VIEW)}"

@@ -1,6 +1,6 @@
 """Which targets the filters of quorum-targets.json select."""
 
-from promql import MEMBER, TARGET, series
+from promql import MEMBER, TARGET, current, series
 
 MOST_GRAPHED = 20
 NAMED = 'member=~".*($search).*"'
@@ -32,7 +32,7 @@ def selected(name: str, *matchers: str, over: str = "") -> str:
     """A metric of the selected targets: its present value, or the function `over` of the time range."""
     def read(switch: str) -> str:
         selector = series(name, NAMED, switch, *matchers)
-        return f"{over}({selector}[$__range])" if over else selector
+        return f"{over}({selector}[$__range])" if over else current(selector)
 
     matching = " or ".join(_labelled('$label_name=~"$value"', 'exported_$label_name=~"$value"', NAMED, _FILTERED))
     return f"({read(_UNFILTERED)} or {read(_FILTERED)} and on ({MEMBER}) ({matching}))"
@@ -44,7 +44,7 @@ def in_state(states: str, over: str = "") -> str:
 
 def maybe_unknown() -> str:
     """Unknown targets that may belong to the selection: one without a verdict in the time range has no labels to filter by."""
-    unknown = series("quorum_member_state", TARGET, NAMED, _FILTERED, 'state="unknown"')
+    unknown = current(series("quorum_member_state", TARGET, NAMED, _FILTERED, 'state="unknown"'))
     known = f"last_over_time({series('quorum_member_up', TARGET, NAMED, _FILTERED)}[$__range])"
     return f"({in_state('unknown')} or {unknown} unless on ({MEMBER}) {known})"
 

@@ -3,7 +3,8 @@
 from members import VOTERS
 from panels import CLUSTER_COLUMN, GREY, Column, Panel, fixed, graph, listing, mappings, properties, thresholds, tile
 from promql import (
-    CLUSTER, MEMBER, NO_TARGETS, NODE, TARGET, VIEW, complete, copied, first, labelled, missing_seconds, series, view, view_peak, when,
+    CLUSTER, MEMBER, NO_TARGETS, NODE, TARGET, VIEW, complete, copied, current_view, first, labelled, live, missing_seconds, series, view,
+    view_peak, when,
 )
 
 SOME_UNKNOWN, ALL_UNKNOWN = -4, -5
@@ -46,7 +47,7 @@ def gap() -> Panel:
 
 
 def probers() -> Panel:
-    ready = f"sum by ({CLUSTER}) (min by ({NODE}) ({series('quorum_place_fit')}))"
+    ready = f"sum by ({CLUSTER}) (min by ({NODE}) {live(series('quorum_place_fit'))})"
     short = labelled(f"min({ready} < count by ({CLUSTER}) ({VOTERS}))", "some", "kind")
     return tile(
         "Probers ready",
@@ -57,7 +58,8 @@ def probers() -> Panel:
 
 
 def down_by_label() -> Panel:
-    lost = f"({view('quorum_member_down_info', TARGET)} unless on ({MEMBER}) {series('quorum_member_maintenance_info', TARGET)})"
+    maintained = current_view("quorum_member_maintenance_info", TARGET)
+    lost = f"({current_view('quorum_member_down_info', TARGET)} unless on ({MEMBER}) {maintained})"
     # Where Prometheus gives the leader a label of this name, it renames the target's own.
     renamed = copied(f"{lost} and on ({NODE}, $label_name) {VIEW}", "exported_$label_name", "quorum_value")
     own = copied(f"{lost} unless on ({NODE}, $label_name) {VIEW}", "$label_name", "quorum_value")

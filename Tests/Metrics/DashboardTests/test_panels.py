@@ -37,6 +37,10 @@ HISTORIES = {
 }
 # Each is for a few panels only.
 SPECIAL = {
+    # Federation marks no series as stale either.
+    "federated recovery": [Phase(6, 2, down=range(1), dead="c"), Phase(1, 2, after_restart=True)],
+    "federated leader lost": [Phase(6, 2), Phase(1, 2, dead="ab", leader="", after_restart=True)],
+    "federated followers lost": [Phase(6, 2), Phase(1, 2, dead="bc", leader="", after_restart=True)],
     "young": [Phase(6, 1)],
     "young with a gap": [Phase(12, 1), Phase(8, dead="abc", leader=""), Phase(6, 1)],
     "gap at the start": [Phase(75, 1), Phase(70, members=""), Phase(50, 1)],
@@ -345,3 +349,18 @@ def test_the_alerts_of_the_bundled_rules_are_shown(show, cluster, tile, rows):
         assert sorted(row["Alert"] for row in screen["Firing alerts"]) == rows
 
     eventually(shown, 60)
+
+
+@pytest.mark.parametrize("history", ["federated leader lost", "federated followers lost"])
+def test_the_last_samples_of_a_leader_are_no_view(show, history):
+    screen = show(history)
+    assert screen["Leader"] == {"none": ("no leader", "red")}
+    assert screen["Failure tolerance"] == ("quorum lost", "red")
+    assert screen["Members down"] == NO_DATA
+
+
+def test_the_last_samples_of_an_outage_do_not_outlast_it(show):
+    targets = show("federated recovery", dashboard=TARGETS)
+    assert targets["Down"] == (0, "green")
+    assert targets["State over time"]["db0"][-1] == ("● up", "green")
+    assert not any(row.get("Why") for row in show("federated recovery")["Members"])
