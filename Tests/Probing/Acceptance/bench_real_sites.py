@@ -231,7 +231,7 @@ def shard(stack, directory, options, network):
     yield f"peak memory with a sixth of 100,000 imported targets: {peak} MiB ({parts})", peak <= 130
 
 
-PARTS = {"ecdsa": (cpu, "ECDSA", 4.5), "rsa": (cpu, "RSA", 2.5), "shard": (shard,), "traffic": (traffic,),
+PARTS = {"ecdsa": (cpu, "ECDSA", 4), "rsa": (cpu, "RSA", 2), "shard": (shard,), "traffic": (traffic,),
          "refusing": (deaths, "http://{}/", False, 65), "hanging": (deaths, "http://{}/", True, None), "port": (deaths, "{}", False, None),
          "rack": (rack,)}
 

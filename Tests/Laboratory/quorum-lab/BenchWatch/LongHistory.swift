@@ -24,7 +24,7 @@ enum LongHistory {
                 Comparison(what: "\(count) targets with 90 days of history: memory", series: memory, target: .init(worst: 150)) {
                     decimal($0, places: 0) + " MiB"
                 },
-                Comparison(what: "  gzip scrape with latencies", series: scrapes, target: .init(p95: 0.06)),
+                Comparison(what: "  gzip scrape with latencies", series: scrapes),
                 Comparison(what: "  status page in Chromium, beyond a static page", series: page, target: .init(median: 1)),
                 Comparison(what: "  elections while taking and installing snapshots", series: elections, target: .init(worst: 0)) {
                     decimal($0, places: 0)
