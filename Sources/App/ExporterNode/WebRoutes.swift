@@ -27,6 +27,7 @@ struct WebRoutes: Sendable {
     /// The values of `--watch.prometheus`.
     var polledSources: [String] = []
     var silences: SilenceBoard?
+    let latencyNames: LatencyNames = LatencyNames()
 
     var inspection: NodeInspection {
         NodeInspection(driver: driver, facts: facts, startedAt: documents.freshness.startedAt.monotonic, polledSources: polledSources)
@@ -60,7 +61,7 @@ struct WebRoutes: Sendable {
         node.targetSources = await driver.sources(polled: polledSources).map(\.facts)
         node.targetListRefused = await driver.errors(of: facts.ownList).map { !$0.isEmpty }
         if facts.ownList.isProtected { node.targetListHeld = await driver.holdsList(of: facts.ownList) }
-        if exportsLatency { node.targetLatencies = facts.watcher.latencies(of: snapshot.view.roster) }
+        if exportsLatency { node.targetLatencies = facts.watcher.latencies(of: snapshot.view.roster, names: latencyNames) }
         return try await scrape(node: node, view: view, request)
     }
 

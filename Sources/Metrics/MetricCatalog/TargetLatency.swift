@@ -3,14 +3,21 @@ import RaftCore
 
 /// How long this node's latest probe of a target took.
 public struct TargetLatency: Equatable, Sendable {
-    let target: String
+    let target: Name
     let duration: Duration
 
-    public init(target: String, duration: Duration) {
+    /// A target's name, rendered as a label.
+    public struct Name: Equatable, Sendable {
+        fileprivate let labels: Labels
+
+        public init(_ name: String) { labels = Labels(("member", name)) }
+    }
+
+    public init(target: Name, duration: Duration) {
         self.target = target
         self.duration = duration
     }
 
     /// In whole microseconds, because further digits are noise that does not compress.
-    var sample: Sample { Sample(Labels(("member", target)), .seconds(nanoseconds: duration.wholeNanoseconds / 1_000 * 1_000)) }
+    var sample: Sample { Sample(target.labels, .seconds(nanoseconds: duration.wholeNanoseconds / 1_000 * 1_000)) }
 }

@@ -70,6 +70,30 @@ public struct ProbeMeasurements: Sendable {
     /// - Complexity: O(log n)
     public func certificateEnd(of target: TargetID) -> Int64? { ids.position(of: target).flatMap { entries[$0].certificate?.expiry } }
 
+    /// Calls `body` with the position among `rows` and the duration of each latest probe that has succeeded and is fresh.
+    /// - Complexity: O(n)
+    public func forEachLatency(of rows: [TargetRow], at now: MonotonicInstant, _ body: (Int, Duration) -> Void) {
+        forEachEntry(of: rows) { row, entry in
+            guard let latest = entries[entry].latest, latest.result.isSuccess else { return }
+            if now - latest.result.ended <= entries[entry].timing.freshness { body(row, latest.result.duration) }
+        }
+    }
+
+    /// The same for each known `certificateEnd(of:)`.
+    public func forEachCertificateEnd(of rows: [TargetRow], _ body: (Int, Int64) -> Void) {
+        forEachEntry(of: rows) { row, entry in if let expiry = entries[entry].certificate?.expiry { body(row, expiry) } }
+    }
+
+    /// Both tables ascend by ID, so one walk finds the positions of each target in both.
+    private func forEachEntry(of rows: [TargetRow], _ body: (Int, Int) -> Void) {
+        var entry: Int = 0
+        for row in rows.indices {
+            let id: TargetID = rows[row].id
+            while entry < ids.count, ids[entry] < id { entry += 1 }
+            if entry < ids.count, ids[entry] == id { body(row, entry) }
+        }
+    }
+
     /// Takes another list. Targets that stay keep their results.
     mutating func keep(_ wanted: [TargetID], timings: [TargetTiming]) {
         entries = zip(wanted, timings).map { id, timing in
@@ -97,4 +121,9 @@ public struct ProbeMeasurements: Sendable {
         }
         return hasChanged
     }
+}
+
+extension TargetTiming {
+    /// A result is stale once the next probe is overdue by an interval.
+    public var freshness: Duration { interval + interval + timeout }
 }

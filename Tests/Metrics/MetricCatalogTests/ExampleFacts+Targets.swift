@@ -27,7 +27,7 @@ extension ExampleFacts {
         facts.targetListDiffers = true
         facts.targetListRefused = true
         facts.targetListHeld = false
-        facts.targetLatencies = [TargetLatency(target: "db1:5432", duration: .nanoseconds(1_234_567))]
+        facts.targetLatencies = [TargetLatency(target: TargetLatency.Name("db1:5432"), duration: .nanoseconds(1_234_567))]
         facts.proberHealth = ProberHealthFacts(isModuleFileRefused: true, modulesDiffer: false, isResolverFailing: true, overloaded: 3)
         (facts.proberHealth.isMaintenanceFileRefused, facts.proberHealth.maintenanceFilesDiffer) = (false, true)
         facts.proberHealth.servesProbeRoute = true

@@ -37,15 +37,15 @@ extension TargetWatcher {
     }
 
     /// Of the targets whose latest probe has succeeded and is fresh.
-    func latencies(of roster: Roster) -> [TargetLatency] {
+    func latencies(of roster: Roster, names: LatencyNames) -> [TargetLatency] {
         guard let measurements else { return [] }
-        return roster.rows.indices.compactMap { position in
-            let id = roster.rows[position].id
-            guard let result = measurements.result(of: id), result.isSuccess, measurements.timing(of: id)?.isFresh(result) == true else {
-                return nil
-            }
-            return TargetLatency(target: roster.targets[position].name, duration: result.duration)
+        let rendered: [TargetLatency.Name] = names.of(roster.targets)
+        var latencies: [TargetLatency] = []
+        latencies.reserveCapacity(rendered.count)
+        measurements.forEachLatency(of: roster.rows, at: SystemClock.moment().monotonic) {
+            latencies.append(TargetLatency(target: rendered[$0], duration: $1))
         }
+        return latencies
     }
 }
 
@@ -54,8 +54,7 @@ extension ProbeResult {
 }
 
 extension TargetTiming {
-    /// A result is stale once the next probe is overdue by an interval.
-    func isFresh(_ result: ProbeResult) -> Bool { result.age <= interval * 2 + timeout }
+    func isFresh(_ result: ProbeResult) -> Bool { result.age <= freshness }
 }
 
 extension TargetMeasurement {

@@ -142,10 +142,11 @@ final class TargetWatcher: Sendable {
     /// The ends of the certificates that this node was shown.
     func certificates(of roster: Roster) -> [ViewFacts.TargetCertificate] {
         guard let measurements else { return [] }
-        return roster.rows.compactMap { row in
-            guard let end = measurements.certificateEnd(of: row.id) else { return nil }
-            return ViewFacts.TargetCertificate(target: row.id, expiry: WallTime(milliseconds: end * 1_000))
+        var certificates: [ViewFacts.TargetCertificate] = []
+        measurements.forEachCertificateEnd(of: roster.rows) {
+            certificates.append(ViewFacts.TargetCertificate(target: roster.rows[$0].id, expiry: WallTime(milliseconds: $1 * 1_000)))
         }
+        return certificates
     }
 
     private static let bounds: HistogramBounds? = {

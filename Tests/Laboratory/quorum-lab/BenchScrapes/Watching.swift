@@ -34,7 +34,9 @@ struct Watching {
         var facts = NodeFacts(
             version: "1", swiftVersion: "6", member: "a", isReady: true, clusterName: "default", status: status, appliedIndex: view.index,
             membership: view.view.membership, roundTime: view.view.wallTime, servesView: true)
-        facts.targetLatencies = targets.map { TargetLatency(target: $0.name, duration: .microseconds(Int.random(in: 200...20_000))) }
+        facts.targetLatencies = targets.map {
+            TargetLatency(target: TargetLatency.Name($0.name), duration: .microseconds(Int.random(in: 200...20_000)))
+        }
         return facts
     }
 
