@@ -15,7 +15,7 @@ extension Exporter {
         var replica: ReplicaConfiguration = ReplicaConfiguration(
             raft: try RaftConfiguration(
                 heartbeatInterval: raft.heartbeatInterval, electionTimeout: raft.electionTimeout, limits: limits),
-            observer: try ObserverConfiguration(downAfter: health.downAfter),
+            observer: try ObserverConfiguration(downAfter: health.downAfter, refusalDelay: min(.seconds(1), raft.electionTimeout)),
             rounds: try RoundPlanner.Configuration(
                 interval: health.interval, reportFreshness: max(.milliseconds(500), min(raft.electionTimeout * 3 / 2, health.downAfter))),
             verdict: VerdictSettings(upAfterMilliseconds: UInt32(clamping: health.upAfter.wholeNanoseconds / 1_000_000)),
