@@ -260,7 +260,7 @@ public enum Exporter {
             driver: driver, facts: facts, renderer: ScrapeRenderer(), documents: documents, telemetry: telemetry,
             telemetryPath: configuration.web.telemetryPath, proofBudget: configuration.raft.electionTimeout,
             exportsLatency: configuration.watch.exportsLatency,
-            polledSources: configuration.prometheus.servers, silences: silences?.board)
+            polledSources: configuration.prometheus.servers, silences: silences?.board, holds: configuration.holds)
         let operations: AdminRoutes = AdminRoutes(
             driver: driver, clusterName: configuration.cluster.name, listensForMembers: listensForMembers,
             provesNames: configuration.cluster.tls != nil, thresholds: try ThresholdCheck(configuration.watch),

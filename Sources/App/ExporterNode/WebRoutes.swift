@@ -27,6 +27,7 @@ struct WebRoutes: Sendable {
     /// The values of `--watch.prometheus`.
     var polledSources: [String] = []
     var silences: SilenceBoard?
+    var holds: PageHolds = PageHolds()
     let latencyNames: LatencyNames = LatencyNames()
 
     var inspection: NodeInspection {
@@ -121,6 +122,10 @@ struct WebRoutes: Sendable {
         view.targetTitles = documents.titleCache.titles(of: snapshot.view.roster).all
         view.targetReports = snapshot.targetReports
         view.targetCertificates = facts.watcher.certificates(of: snapshot.view.roster)
+        (view.decisions.holds, view.decisions.url) = (holds, facts.webURL)
+        let alerting: AlertingFacts? = facts.deliveries?.facts
+        (view.decisions.delivers, view.decisions.sendsWarnings) = (alerting?.delivers ?? false, facts.sendsWarnings ?? false)
+        view.decisions.dueFindings = facts.findings.tracker.due
         return view
     }
 

@@ -24,6 +24,8 @@ public struct AlertingFacts: Equatable, Sendable {
         self.alertmanagers = alertmanagers
         self.settingsDiffer = settingsDiffer
     }
+
+    public var delivers: Bool { alertmanagers.contains(where: \.isUp) }
 }
 
 extension Catalog {
@@ -31,7 +33,7 @@ extension Catalog {
     static let alerting: [Metric<NodeFacts>] = [
         .gauge(
             "quorum_alerts_delivering", help: "Whether any Alertmanager is up for this node; the bundled rules then leave paging to it",
-            .value { $0.alerting?.alertmanagers.contains(where: \.isUp) }),
+            .value { $0.alerting?.delivers }),
         .gauge(
             "quorum_alert_settings_differ", help: "Whether the leader's heartbeat in Alertmanager shows other settings, or is missing",
             .value { $0.alerting?.settingsDiffer }),

@@ -10,7 +10,7 @@ public enum Catalog {
     /// Both begin with the families that people look for.
     public static let all: [MetricDefinition] = (committed + tracked).map(\.definition) + node.map(\.definition)
 
-    private static let committed = states + view + targets + reports
+    private static let committed = states + view + targets + reports + decisions
     private static let node = [cluster, raft, storage, transport, host, prober, proberHealth, alerting, findings, program].flatMap { $0 }
 
     /// The families that every node exports, in the order of `all`. Families without series are among them and leave no trace.

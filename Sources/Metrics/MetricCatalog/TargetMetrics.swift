@@ -80,7 +80,7 @@ extension ScrapedView {
     fileprivate var list: RosterChange.ListMark? { facts.view.roster.list }
     fileprivate var hasTargetSet: Bool { list != nil || !facts.view.roster.sources.isEmpty }
 
-    fileprivate func title(at position: Int) -> String {
+    func title(at position: Int) -> String {
         position < facts.targetTitles.count ? facts.targetTitles[position] : facts.view.roster.targets[position].name
     }
 }

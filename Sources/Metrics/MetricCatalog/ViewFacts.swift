@@ -16,6 +16,7 @@ public struct ViewFacts: Sendable {
     public var targetTitles: [String] = []
     /// Of targets that are probed by HTTPS.
     public var targetCertificates: [TargetCertificate] = []
+    public var decisions: DecisionFacts = DecisionFacts()
 
     /// The most members of a cluster whose link matrix is exported unless a flag says otherwise.
     public static let defaultLinkMatrixMaximumMembers = 32

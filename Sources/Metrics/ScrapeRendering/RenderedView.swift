@@ -19,6 +19,7 @@ struct RenderedView {
         let index: LogIndex
         let lostTargets: [LostByPlace]
         let targetCertificates: [ViewFacts.TargetCertificate]
+        let decisions: DecisionFacts
 
         init(_ view: ViewFacts, _ format: TextFormat) {
             self.format = format
@@ -26,6 +27,7 @@ struct RenderedView {
             index = view.index
             lostTargets = view.targetReports.filter(\.isReady).map(LostByPlace.init)
             targetCertificates = view.targetCertificates
+            decisions = view.decisions
         }
     }
 

@@ -53,5 +53,6 @@ import Testing
             timing.maximumBackoff == .milliseconds(600) && timing.unacknowledged == .milliseconds(600) && timing.ping == .milliseconds(150))
         let limits = try Exporter.replicaConfiguration(configuration).raft.limits
         #expect(limits.compactEntries == 500 && limits.tailEntries == 100)
+        #expect(try Exporter.replicaConfiguration(configuration).observer.refusalDelay == .milliseconds(500))
     }
 }

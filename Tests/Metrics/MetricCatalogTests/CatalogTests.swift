@@ -25,7 +25,10 @@ import Testing
             #expect(family.type == definition.type && family.unit == definition.unit && family.help == definition.help)
             for labels in family.labelSets {
                 guard labels.contains("role"), definition.targetLabels.contains("role") else {
-                    #expect(labels == definition.labels, "\(family.name)")
+                    // An alert's other labels follow.
+                    #expect(
+                        family.name == "quorum_alert_due" ? labels.starts(with: definition.labels) : labels == definition.labels,
+                        "\(family.name)")
                     continue
                 }
                 let ofTarget = definition.labels.prefix(1) + ["role"] + definition.labels.dropFirst() + definition.targetLabels.dropFirst()

@@ -98,7 +98,7 @@ import Testing
                 "quorum_member_up", "quorum_member_state", "quorum_member_state_since_timestamp_seconds",
                 "quorum_member_observers_reaching", "quorum_member_transitions_total", "quorum_member_down_info", "quorum_member_flapping",
                 "quorum_member_last_contact_timestamp_seconds", "quorum_heartbeats_total", "quorum_heartbeat_failures_total",
-                "quorum_member_raft_match_index", "quorum_member_raft_lag_entries", "quorum_member_raft_lag_seconds",
+                "quorum_member_raft_match_index", "quorum_member_raft_lag_entries", "quorum_member_raft_lag_seconds", "quorum_page_waiting",
             ])
     }
 

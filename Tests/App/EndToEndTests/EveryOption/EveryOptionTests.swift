@@ -202,7 +202,7 @@ extension EndToEnd {
             "quorum_member_maintenance_end_timestamp_seconds", "quorum_member_certificate_expiry_timestamp_seconds",
             "quorum_target_incident_timestamp_seconds", "quorum_target_labels_checksum", "quorum_target_warning", "quorum_prober_warning",
             "quorum_targets_with_named_probers", "quorum_targets_without_probers", "quorum_target_list_held",
-            "quorum_alert_findings_enabled", "quorum_finding", "quorum_finding_due",
+            "quorum_alert_findings_enabled", "quorum_finding", "quorum_finding_due", "quorum_page_waiting", "quorum_alert_due",
         ]
 
         /// Every metric of the catalogue is there, on the leader or on a founder that measures its machine.
@@ -215,8 +215,10 @@ extension EndToEnd {
                 return numbers.value("quorum_member_up", ["member": subject.watched, "rack": "r1"]) == 1 ? numbers : nil
             }
             let founders = try await numbers(of: cluster.node("a"))
-            // The founders have findings if the machine of the test is short of disk space.
-            let names = Set((own.all + founders.all).map(\.name)).subtracting(["quorum_finding", "quorum_finding_due"])
+            // The founders have findings if the machine of the test is short of disk space. Decisions depend on the moment.
+            let names = Set((own.all + founders.all).map(\.name)).subtracting([
+                "quorum_finding", "quorum_finding_due", "quorum_page_waiting", "quorum_alert_due",
+            ])
             let missing = Catalog.all.map(\.name).filter { !names.contains($0) && !names.contains($0 + "_count") }
             #expect(Set(missing) == EveryOption.absent, "\(missing)")
             #expect(own.matching("quorum_probe_success").isEmpty, "it was told not to measure its machine")
