@@ -220,12 +220,18 @@ groups:
             unless timestamp(quorum_member_state{role!="target"}) < on (cluster, job, instance) group_left () instance:quorum_servers:settled
           )
 
-      # --- The same, with the last verdict held while no node serves the view. A member that was removed ends.
+      # --- The same, with the last verdict held while no node serves the view. A member that was removed ends, after 15 s,
+      # because its series may only be late.
       - record: member:quorum_member_state:last
         expr: |
           member:quorum_member_state:code
-          or on (cluster, job)
-          (member:quorum_member_state:last and on (cluster, job, member) member:quorum_member_info:newest)
+          or
+          (member:quorum_member_state:last and last_over_time(member:quorum_member_state:code[15s]))
+          or
+          (
+            member:quorum_member_state:last and on (cluster, job, member) last_over_time(member:quorum_member_info:newest[15s])
+            unless on (cluster, job) (member:quorum_member_state:code and member:quorum_member_state:code offset 15s)
+          )
 
       # --- How long a member has been down, as of the last view. Both times are by the leader's clock, so one scrape proves it. Held like
       # the state.
@@ -251,6 +257,17 @@ groups:
           group by (cluster, job, member) (member:quorum_member_state:last == 0)
           or
           group by (cluster, job, member) (member:quorum_member_state:last == 3)
+
+      # --- Members that were shut down, while --alert.stopped-for lasts. Held while no node serves the view.
+      - record: member:quorum_member_stopped:held
+        expr: |
+          group by (cluster, job, member) (
+            quorum_page_waiting{reason="stopped"} and on (cluster, job, instance) instance:quorum_view:newest
+            unless
+            timestamp(quorum_page_waiting{reason="stopped"}) < on (cluster, job, instance) group_left () instance:quorum_servers:settled
+          )
+          or
+          (member:quorum_member_stopped:held and member:quorum_member_down:seconds unless on (cluster, job) member:quorum_member_state:code)
 
       # --- 1 when no node that responds has applied a log entry between two scrapes. A healthy cluster applies one a second. A node that
       # restarts goes back, which is not the same as standing still. While no node responds, it is held. When samples are late, `offset`
@@ -499,6 +516,8 @@ groups:
         expr: |
           job:quorum_voters_up:count <= floor(job:quorum_voters:count / 2) + 1
           and job:quorum_voters:count > 2
+          unless on (cluster, job)
+          (member:quorum_member_stopped:held unless on (cluster, job) ALERTS{alertname="QuorumAtRisk",alertstate="firing"})
           or ignoring (alertname) alert:quorum_alerts:held{alertname="QuorumAtRisk"}
         for: 3m
         labels:
@@ -583,6 +602,7 @@ groups:
           (
             (
               member:quorum_member_down:seconds >= 0 < 30
+              or last_over_time(member:quorum_member_stopped:held[15s])
               or member:quorum_member_down:seconds and on (cluster, job) job:quorum_alerts:delivering == 1
             )
             unless on (cluster, job, member) ALERTS{alertname="QuorumNodeDown"}
@@ -1169,6 +1189,12 @@ groups:
         # A leader of version 0.4 warns only of its own failures. A machine that was shut down may have had the Alertmanager.
         expr: |
           min by (cluster, job, alertmanager) (last_over_time(quorum_alertmanager_up[2m])) == 0
+          unless
+          (
+            group by (cluster, job, alertmanager) (last_over_time(quorum_alertmanager_up[2m]))
+            and on (cluster, job) member:quorum_member_stopped:held
+            unless on (cluster, job, alertmanager) ALERTS{alertname="QuorumAlertmanagerFailing",alertstate="firing"}
+          )
           unless on (cluster, job, alertmanager)
           (
             quorum_alertmanager_up == 0 and on (cluster, job, instance) instance:quorum_servers:view
@@ -1320,6 +1346,17 @@ groups:
             timestamp(quorum_member_maintenance_info) >= on (cluster, job, instance) group_left () instance:quorum_servers:settled
           )
 
+      # --- Present while those are fewer than the view's own count, as when a scrape arrives in parts. No alert then ends for 15 s.
+      - record: job:quorum_servers:incomplete
+        expr: |
+          group by (cluster, job) (
+            instance:quorum_servers:view unless on (cluster, job, instance)
+            (
+              quorum_targets{state="down"} == 0
+              or quorum_targets{state="down"} <= on (cluster, job) group_left () count by (cluster, job) (server:quorum_server_down:newest)
+            )
+          )
+
       # --- Targets that alert, and have no data now.
       - record: server:quorum_server_unknown:newest
         expr: |
@@ -1438,6 +1475,9 @@ groups:
       - record: server:quorum_server_down:withheld
         expr: |
           group by (cluster, job, member) (
+            timestamp(quorum_page_waiting{reason=~"recovering|dependency"})
+            >= on (cluster, job, instance) group_left () instance:quorum_servers:settled
+            or
             server:quorum_server_down:newest != server:quorum_server_down:newest offset 15s
             unless on (cluster, job, member) timestamp(quorum_member_down_info) >= on (cluster, job) group_left () job:quorum_view:scraped
           )
@@ -1450,6 +1490,8 @@ groups:
           (server:quorum_server_down:held and on (cluster, job, member) server:quorum_server_down:newest)
           or
           (server:quorum_server_down:held and on (cluster, job, member) server:quorum_server_unknown:newest)
+          or
+          (server:quorum_server_down:held and on (cluster, job) (job:quorum_servers:incomplete unless job:quorum_servers:incomplete offset 15s))
           or
           (
             server:quorum_server_down:held and on (cluster, job) job:quorum_job:recent
@@ -1602,7 +1644,7 @@ groups:
           (
             0 * server:quorum_server_labels:checksum
             * on (cluster, job, member) group_left (
-              quorum_title, quorum_public, quorum_group, quorum_key, quorum_probers,
+              quorum_title, quorum_public, quorum_group, quorum_key, quorum_probers, quorum_depends_on,
               quorum_unreliable_failures, quorum_slow_above, quorum_partial_after, quorum_certificate_within
             )
             topk by (cluster, job, member) (1, server:quorum_server_down:lasting)
@@ -1803,7 +1845,7 @@ groups:
           (
             0 * server:quorum_server_labels:checksum
             * on (cluster, job, member) group_left (
-              quorum_title, quorum_public, quorum_group, quorum_key, quorum_probers,
+              quorum_title, quorum_public, quorum_group, quorum_key, quorum_probers, quorum_depends_on,
               quorum_unreliable_failures, quorum_slow_above, quorum_partial_after, quorum_certificate_within
             )
             topk by (cluster, job, member) (1, server:quorum_server_warning:labels)

@@ -117,6 +117,6 @@ extension Timeline {
     ]
 
     static var all: [Timeline] {
-        ofLeaders + ofQuorums + ofMembers + ofTargets + ofServers + ofProbers + ofDelivery + ofMissingData + ofOldSamples
+        ofLeaders + ofQuorums + ofMembers + ofTargets + ofServers + ofProbers + ofDelivery + ofMissingData + ofOldSamples + ofWaits
     }
 }
