@@ -1,7 +1,7 @@
 # Measurements for docs/performance.md.
 
 .PHONY: lab bench bench-slow-disks bench-long-list bench-sites bench-watch bench-record bench-real-sites
-.PHONY: bench-page bench-public-page bench-dashboard
+.PHONY: bench-page bench-public-page bench-dashboard bench-prometheus
 
 BENCH_OPTIONS ?=
 BENCH_WATCH_OPTIONS ?=
@@ -64,3 +64,12 @@ bench-public-page: servers $(if $(BINARY),,build) $(PYTHON_READY)
 bench-dashboard: servers
 	@$(call require,python3)
 	python3 -B Tests/Metrics/DashboardTests/bench.py $(BENCH_DASHBOARD_OPTIONS)
+
+# Its goals are ratios to release 0.5.0, whatever FORMER is. FORMER_BINARY is a finished release build of that version.
+## measures the rules, a scrape and the LAN profile, beside 0.5.0
+bench-prometheus: FORMER := 55dd5ec
+bench-prometheus: servers former-source $(if $(BINARY),,build) $(PYTHON_READY)
+	$(if $(FORMER_BINARY),,$(MAKE) -C $(FORMER_FOLDER) build QUORUM_COMMIT=$(FORMER))
+	PYTHONPATH="$$PYTHONPATH:Tests/Metrics/DashboardTests" $(PYTHON) -B Tests/Metrics/Stores/bench_prometheus.py $(PROGRAM) \
+		$(or $(FORMER_BINARY),$(FORMER_FOLDER)/.build-release/release/quorum-exporter) $(FORMER_FOLDER)/rules/quorum.rules.yml \
+		$(BENCH_PROMETHEUS_OPTIONS)

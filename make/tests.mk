@@ -1,6 +1,7 @@
 # Tests that wait for minutes, or need other versions of programs and libraries.
 
 .PHONY: test-plain test-prometheus3 test-receivers test-findings test-conditions test-c-ares test-notifications test-outage test-tokens
+.PHONY: test-stores
 
 # SwiftPM as it is used without this file: no flags, and none of the variables above that change the build.
 ## runs plain `swift build` and `swift test`
@@ -11,6 +12,13 @@ test-plain: test-tools $(PYTHON_READY)
 test-prometheus3: .build-prometheus3/usr/bin/promtool test-bundle
 	@$(call require,python3)
 	PATH="$(abspath $(<D)):$$PATH" $(RUN_TESTS) '^AlertRuleTests\.|/ServerNotifications/'
+
+# A quarter of an hour, because the rules keep their real times.
+## tests rules and dashboards behind remote write, federation and VictoriaMetrics
+test-stores: .build-prometheus3/usr/bin/promtool .build-victoria/usr/bin/vmalert $(PYTHON_READY)
+	@$(if $(BINARY),,$(call build,--product quorum-exporter $(QUICK)))
+	PATH="$(abspath .build-prometheus3/usr/bin):$(abspath .build-victoria/usr/bin):$$PATH" PYTHONPATH=Tests/Metrics/DashboardTests \
+		$(PYTHON) -B -m pytest -q --tb=short --binary=$(or $(BINARY),$(DEBUG)/quorum-exporter) Tests/Metrics/Stores/check_*.py
 
 CHECK_RECEIVERS = $(PYTHON) -B -m pytest -q --binary=$(DEBUG)/quorum-exporter \
 	Tests/App/Acceptance/{test_receivers,test_notify_flag,test_receiver_failures,test_setup_routes,check_peers,check_receiver_faults}.py

@@ -30,6 +30,9 @@ $(PYTHON_READY): requirements.txt
 	for program in prometheus-alertmanager amtool; do Tests/Support/relocate-program.sh .build-prometheus3 usr/bin $$program; done
 	$@ --version | grep 'version 3\.'
 
+.build-victoria/usr/bin/vmalert:
+	Tests/Support/unpack-debian-packages.sh .build-victoria sid victoria-metrics
+
 BLACKBOX_WITH_CEL := .build-blackbox/usr/bin/prometheus-blackbox-exporter
 
 $(BLACKBOX_WITH_CEL):

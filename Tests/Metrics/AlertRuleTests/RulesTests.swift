@@ -21,7 +21,10 @@ struct RulesTests {
             #expect(alert.fields["runbook_url"]?.contains(link) == true, "\(alert.name)")
         }
         let headings = try Repository.text("docs/runbooks.md").matches(of: #/\n## (Quorum[A-Za-z]+)\n/#).map { String($0.1) }
-        #expect(headings.sorted() == Set(alerts.map(\.name) + Alert.Name.allCases.filter { $0 != .test }.map(\.rawValue)).sorted())
+        let essential: [RulesFile.Rule] = RulesFile(try Repository.text("rules/essential.yml")).alerts
+        #expect(
+            headings.sorted() == Set((alerts + essential).map(\.name) + Alert.Name.allCases.filter { $0 != .test }.map(\.rawValue)).sorted()
+        )
     }
 
     @Test func noAlertReadsTheViewOfAnInstance() throws {

@@ -1,0 +1,50 @@
+"""Runs the blocks of docs/node-down.md. A machine is a directory with two loopback ports, and shell functions stand in for its tools."""
+
+import re
+import shutil
+import subprocess
+from contextlib import ExitStack
+from pathlib import Path
+
+from programs import ROOT, Prometheus, bundled, eventually, free_addresses, start
+from screen import Screen
+
+TOOLS: str = """
+scp() { local to=${*: -1}; to=${to#root@}; cp "${@:1:$#-1}" "${to%%.*}"; }
+chown() { test -f "$2"; }
+systemctl() {
+    if [ "$1" = stop ]; then kill "$(cat pid)"; return; fi
+    echo $$ >pid
+    exec quorum-exporter serve --config.file=config.yml --web.listen-address="$web"
+}
+"""
+
+
+def test_the_page_leads_to_the_alert(cleanup: ExitStack, tmp_path: Path, binary: Path) -> None:
+    addresses = {f"{name}.example:{port}": free_addresses(1)[0] for name in "abc" for port in (10310, 10311)}
+    page = bundled("docs/node-down.md", addresses)
+    certificates, node, job, stop = re.findall(r"```\w+\n(.*?)```", page, re.DOTALL)
+
+    def shell(script: str) -> list[str]:
+        return ["bash", "-ec", f'PATH="{binary.parent}:$PATH"\n{TOOLS}{script}']
+
+    for name in "abc":
+        (tmp_path / name).mkdir()
+        (tmp_path / name / "config.yml").write_text(bundled("packaging/config.yml", {"/var/lib/quorum-exporter": "data"}))
+    subprocess.run(shell(certificates), cwd=tmp_path, check=True)
+    for name in "abc":
+        script = node.replace("name=a", f"name={name} web={addresses[f'{name}.example:10310']}").replace("/etc/quorum-exporter", ".")
+        start(cleanup, tmp_path / name, "node", *shell(script.replace(":10311", addresses[f"{name}.example:10311"])))
+    shutil.copy(ROOT / "rules/essential.yml", tmp_path)
+    prometheus = Prometheus(cleanup, tmp_path, job)
+
+    def check(down: str, alerts: set[str]) -> str:
+        screen = Screen(prometheus, seconds=300)
+        assert screen["Members down"].value == down
+        assert set(re.findall(r"^\| ([A-Z][\w ]+) \|", page, re.MULTILINE)) < screen.panels.keys()
+        assert {one["metric"]["alertname"] for one in prometheus.ask("query", query='ALERTS{alertstate="firing"}')} == alerts
+        return min(screen["Leader"])
+
+    leader = eventually(lambda: check("none", {"QuorumWatchdog"}), pause=2)
+    subprocess.run(shell(stop), cwd=tmp_path / leader, check=True)
+    eventually(lambda: check(leader, {"QuorumWatchdog", "QuorumNodeDown"}), pause=2)

@@ -1,0 +1,112 @@
+"""Real nodes fail behind each store. Every outage fires and resolves once, nothing else pages, and the dashboards show the present."""
+
+import functools
+import re
+import time
+from collections import defaultdict
+from contextlib import ExitStack
+from pathlib import Path
+
+from alertmanagers import HURRIED, Alertmanager, Target, Webhook, watch
+from programs import Cluster, Prometheus, eventually, start
+from screen import TARGETS, Screen
+from stores import INTERVAL, start_stores
+
+# Less than the five minutes after which an old sample vanishes by itself.
+PATIENCE: int = 200
+
+
+class Night:
+    def __init__(self, stack: ExitStack, directory: Path, binary: Path) -> None:
+        self.webhook: Webhook = Webhook(stack)
+        routes = HURRIED | {"group_by: [cluster": "group_by: [store, cluster"}
+        alertmanager = Alertmanager(stack, directory / "alertmanager", self.webhook, routes)
+        self.targets: dict[str, Target] = {name: Target(stack) for name in ["db1", "db2", "web1", "web2"]}
+        self.cluster: Cluster = Cluster(stack, directory, binary, watch(directory, self.targets))
+        self.cluster.wait_for(dict.fromkeys(self.targets, "up"))
+        self.stores: dict[str, Prometheus] = start_stores(stack, directory, list(self.cluster.web.values()), alertmanager.address)
+        self.story: dict[str, list[str]] = defaultdict(list)
+
+    def expect(self, firing: tuple[str, ...] = (), resolved: tuple[str, ...] = ()) -> None:
+        """Waits until each store has added exactly this to its story."""
+        for status, alerts in {"firing": firing, "resolved": resolved}.items():
+            for alert in alerts:
+                self.story[alert].append(status)
+        deadline = time.monotonic() + PATIENCE
+        for name in self.stores:
+            eventually(functools.partial(self.check_story, name), deadline - time.monotonic())
+        for name in self.stores:
+            if name.endswith("essential"):
+                eventually(functools.partial(self.check_dashboards, name), deadline - time.monotonic(), pause=3)
+
+    def check_story(self, store: str) -> None:
+        told, last = defaultdict(list), {}
+        for alert in (alert for one in list(self.webhook.notifications) for alert in one["alerts"]):
+            labels = alert["labels"]
+            if labels["store"] == store and last.get(alert["fingerprint"]) != alert["status"]:
+                last[alert["fingerprint"]] = alert["status"]
+                told[f"{labels['alertname']} {labels.get('member', '')}".strip()].append(alert["status"])
+        assert told == self.story, store
+
+    def check_dashboards(self, store: str) -> None:
+        screen = Screen(self.stores[store], seconds=300, scrape_interval=INTERVAL)
+        targets = Screen(self.stores[store], seconds=300, scrape_interval=INTERVAL, dashboard=TARGETS)
+        dead = set("abc") - set(self.cluster.running)
+        if len(dead) > 1:
+            assert screen["Leader"] == {"none": ("no leader", "red")}, store
+            assert screen["Failure tolerance"] == ("quorum lost", "red"), store
+            assert screen.green() == targets.green() == set(), store
+            return
+        leader = self.cluster.leader()
+        down = {name for name, target in self.cluster.targets(leader).items() if target["state"] == "down"}
+        assert list(screen["Leader"]) == [leader], store
+        assert screen["Members down"] == ((*dead, "red") if dead else ("none", "green")), store
+        assert {row["Member"] for row in screen["Members"] if row.get("Why") == "connection refused"} == dead, store
+        assert screen["Probers ready"].value == 3 - len(dead), store
+        assert screen["Targets down"] == targets["Down"] == (len(down), "red" if down else "green"), store
+        assert {row.get("Target") for row in targets["Down now"]} == (down or {None}), store
+        assert {name for name, bar in targets["State over time"].items() if bar[-1] != ("● up", "green")} == down, store
+
+
+def test_each_store_tells_the_same_story(cleanup: ExitStack, tmp_path: Path, binary: Path) -> None:
+    night = Night(cleanup, tmp_path, binary)
+    cluster, rack = night.cluster, ("QuorumServerDown db1", "QuorumServerDown db2")
+    night.expect()
+    for store, count in {"direct-full": 8, "federation-full": 3}.items():
+        assert len(night.stores[store].ask("query", query='{member="web1"}')) == count
+
+    follower = min(set("abc") - {eventually(cluster.leader)})
+    cluster.kill(follower)
+    for name in ["db1", "db2"]:
+        night.targets[name].kill()
+    night.expect(firing=(f"QuorumNodeDown {follower}", *rack))
+    for store in night.stores:
+        labels = {("store", store), ("team", "db")}
+        assert len({one["groupKey"] for one in night.webhook.notifications if one["commonLabels"].items() >= labels}) == 1, store
+
+    cluster.start(follower)
+    night.targets["db2"].start()
+    night.expect(resolved=(f"QuorumNodeDown {follower}", rack[1]))
+
+    for store in night.stores.values():
+        store.process.terminate()
+    time.sleep(60)
+    for name, store in night.stores.items():
+        store.process.wait()
+        store.process = start(cleanup, tmp_path / name, "restarted", *store.process.args)
+    night.expect()
+
+    leader = eventually(cluster.leader)
+    cluster.kill(leader)
+    night.expect(firing=(f"QuorumNodeDown {leader}",))
+
+    successor = eventually(cluster.leader)
+    cluster.kill(successor)
+    night.expect(firing=("QuorumNoLeader",))
+
+    for name in [leader, successor]:
+        cluster.start(name)
+    night.expect(resolved=("QuorumNoLeader", f"QuorumNodeDown {leader}"))
+    night.targets["db1"].start()
+    night.expect(resolved=(rack[0],))
+    assert [line for log in tmp_path.glob("*/*.log") for line in re.findall(".*Evaluating rule failed.*", log.read_text())] == []
