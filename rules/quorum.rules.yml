@@ -271,7 +271,8 @@ groups:
 
       # --- 1 when no node that responds has applied a log entry between two scrapes. A healthy cluster applies one a second. A node that
       # restarts goes back, which is not the same as standing still. While no node responds, it is held. When samples are late, `offset`
-      # finds the latest one again. So the last two must be equal too, and a standstill begins only with samples that are 20 s apart.
+      # finds the latest one again. So the last two must be equal too. Beside a leader, a standstill begins only when the samples that
+      # prove it span more time than has passed since.
       - record: job:quorum_log:standstill
         expr: |
           min by (cluster, job) (
@@ -280,7 +281,10 @@ groups:
           )
           *
           max by (cluster, job) (
-            timestamp(quorum_raft_applied_index) - timestamp(quorum_raft_applied_index offset 35s) >= bool 20 or job:quorum_log:standstill
+            timestamp(quorum_raft_applied_index) - timestamp(quorum_raft_applied_index offset 35s)
+            >= bool time() - timestamp(quorum_raft_applied_index)
+            or (job:quorum_raft_has_leader:max == 0) + 1
+            or job:quorum_log:standstill
           )
           or
           (job:quorum_log:standstill and job:quorum_job:recent unless on (cluster, job) up == 1)
