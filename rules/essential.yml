@@ -127,7 +127,8 @@ groups:
       - alert: QuorumNoView
         # The comparison finds a cluster that was restored from a backup: the rules above take its views for old ones.
         expr: |
-          max by (cluster, job) (quorum_raft_has_leader == 1 and up == 1) unless on (cluster, job) (quorum_view_term and up == 1)
+          max by (cluster, job) (max_over_time(quorum_raft_has_leader[90s]) == 1 and up == 1)
+          unless on (cluster, job) (quorum_view_term and up == 1)
           or max by (cluster, job) (quorum_view_cluster_time_seconds)
             < max by (cluster, job) (max_over_time(quorum_view_cluster_time_seconds[1h]))
         for: 2m
@@ -135,7 +136,9 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: Prometheus gets no new view of cluster {{ or $labels.cluster $labels.job }}
-          description: No new outage is noticed. Check that the leader is scraped, and that the nodes' disks are not full or hanging.
+          description: |-
+            No new outage is noticed. Check that the leader is scraped, and that the nodes' disks are not full or hanging.
+            If you have just restored the cluster from a backup, give its scrape job another label `cluster`.
 
       - alert: QuorumLeaderTooOld
         expr: max by (cluster, job) (quorum_view_term and up == 1) unless on (cluster, job) (quorum_view_cluster_time_seconds and up == 1)
