@@ -163,6 +163,17 @@ import Testing
         #expect(words.suffix(3) == ["t00 is no longer slow", "t01 is in maintenance", "t02 was removed from the targets"])
     }
 
+    @Test func aParentCountsTheTargetsBehindIt() throws {
+        var night: Night = Night()
+        night.fail([0, 6], "refused")
+        try night.wait(30)
+        var items = night.rules.firing.map { ChatMessage.Item($0, isFiring: true) }
+        for (index, count) in ["18", "1"].enumerated() { items[index].annotations["waiting_targets"] = count }
+        let lines = try ChatMessage(items).lines
+        #expect(lines.contains("18 targets are down behind t00, without a page of their own."))
+        #expect(lines.contains("1 target is down behind t06, without a page of its own."))
+    }
+
     @Test func aTargetThatMovesToAnotherDeadAddressHasTheCauseOfThatOne() throws {
         var night: Night = Night()
         night.fail([0, 6, 12, 18, 24], "refused")
