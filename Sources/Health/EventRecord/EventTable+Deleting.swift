@@ -34,14 +34,19 @@ extension EventTable {
     private func evict(excess: Double, now: Int64) throws -> [Doomed] {
         // Quotes in a text are escaped, so these match only a whole value.
         let sql: String = """
-            SELECT rowid, at, bytes, owner, instr(event, '"probe_failed"') OR instr(event, '"probe_succeeded"') OR instr(event, '"flapping"')
+            SELECT rowid, at, bytes, owner, instr(event, '"probe_failed"') OR instr(event, '"probe_succeeded"') OR instr(event, '"flapping"'),
+                instr(event, '"command"') > 0
             FROM events ORDER BY rowid
             """
         func forEachRow(_ body: (Doomed, Eviction.Row) -> Void) throws {
             try database.forEachRow(sql) { values in
                 let row: Doomed = try Self.doomed(values)
                 let (isProbe, isRecent): (Bool, Bool) = (values[4].integer == 1, row.at > now - Eviction.recentMilliseconds)
-                body(row, Eviction.Row(owner: values[3].text ?? "", bytes: row.bytes, isProbe: isProbe, isRecent: isRecent))
+                body(
+                    row,
+                    Eviction.Row(
+                        owner: values[3].text ?? "", bytes: row.bytes, isProbe: isProbe, isCommand: values[5].integer == 1,
+                        isRecent: isRecent))
             }
         }
         var (eviction, rows): (Eviction, [Doomed]) = (Eviction(), [])

@@ -16,13 +16,15 @@ struct Eviction {
     /// Ascending by value.
     enum Tier: CaseIterable {
         case loneProbes, crowdProbes, oldDecisions, recentDecisions
+        /// Recent commands and mass outages. They have few owners, who would lose first among thousands of noisy targets.
+        case landmarks
 
         /// Eighths of the record that no higher tier can take. Without them, noisy targets' verdicts would push out a quiet one's past.
         fileprivate var reserve: Int64 {
             switch self {
             case .loneProbes, .oldDecisions: 2
-            case .crowdProbes: 1
-            case .recentDecisions: 0
+            case .crowdProbes, .recentDecisions: 1
+            case .landmarks: 0
             }
         }
     }
@@ -32,10 +34,13 @@ struct Eviction {
         let bytes: Int64
         let tier: Tier
 
-        init(owner: String, bytes: Int64, isProbe: Bool, isRecent: Bool) {
+        init(owner: String, bytes: Int64, isProbe: Bool, isCommand: Bool, isRecent: Bool) {
             (self.owner, self.bytes) = (owner, bytes)
-            let probes: Tier = owner.hasPrefix(EventRow.sharedPrefix) ? .crowdProbes : .loneProbes
-            tier = isProbe ? probes : isRecent ? .recentDecisions : .oldDecisions
+            let isShared: Bool = owner.hasPrefix(EventRow.sharedPrefix)
+            let (probes, recent): (Tier, Tier) = (
+                isShared ? .crowdProbes : .loneProbes, isShared || isCommand ? .landmarks : .recentDecisions
+            )
+            tier = isProbe ? probes : isRecent ? recent : .oldDecisions
         }
     }
 
