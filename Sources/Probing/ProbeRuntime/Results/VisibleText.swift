@@ -71,7 +71,13 @@ public struct VisibleText: Sendable {
     private mutating func endTag() {
         let name: String = String(decoding: word, as: UTF8.self)
         state = Self.hidden.contains(name) ? .skipping(until: Array("</\(name)".utf8)) : .text
-        if !Self.inline.contains(String(name.drop { $0 == "/" })) { separate(by: Self.cells.contains(name) ? " " : "\n") }
+        guard !Self.inline.contains(String(name.drop { $0 == "/" })) else { return }
+        if bytes.last == UInt8(ascii: " ") { bytes.removeLast() }
+        // Masking knows a value by the sign behind its name, on the same line.
+        let endsName: Bool = bytes.last.map(":=".utf8.contains) ?? false
+        let followsCell: Bool = (name == "td" || name == "dd") && bytes.last.map { $0 != UInt8(ascii: "\n") } == true
+        if followsCell, !endsName, bytes.count + 1 < limit { bytes.append(UInt8(ascii: ":")) }
+        separate(by: endsName || Self.cells.contains(name) ? " " : "\n")
     }
 
     private mutating func separate(by separator: Unicode.Scalar) {
