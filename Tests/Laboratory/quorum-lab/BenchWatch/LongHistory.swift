@@ -20,10 +20,12 @@ enum LongHistory {
             let leader = try await watching.leader()
             let (scrapes, page) = (try await scrapes(of: leader, targets: count), try await pageLoads(of: leader))
             let memory = Series(nodes.compactMap { $0.current?.residentBytes }.map { Double($0) / 1_048_576 })
+            let snapshot: Series = Series([try await value("quorum_storage_snapshot_size_bytes", of: leader) / 1_024])
             return [
                 Comparison(what: "\(count) targets with 90 days of history: memory", series: memory, target: .init(worst: 150)) {
                     decimal($0, places: 0) + " MiB"
                 },
+                Comparison(what: "  snapshot", series: snapshot) { decimal($0, places: 0) + " KiB" },
                 Comparison(what: "  gzip scrape with latencies", series: scrapes),
                 Comparison(what: "  status page in Chromium, beyond a static page", series: page, target: .init(median: 1)),
                 Comparison(what: "  elections while taking and installing snapshots", series: elections, target: .init(worst: 0)) {
