@@ -26,11 +26,12 @@ extension Documents {
         let why: String? =
             switch wait {
             case .maintenance, .noData: nil
+            case .hold where outage?.isUnconfirmed == true: "it is being probed after its maintenance"
             case .hold: "it has not been down for long enough"
             case .flapping: "a flapping target waits five minutes"
             case .recovering: "it responds again"
             case .dependency: "it depends on \(parent ?? "another target")"
-            case .stopped: "it was shut down cleanly"
+            case .stopped: "it may be rebooting"
             case .duplicate: "it alerts under its former name"
             }
         return PageDocument(reason: wait.rawValue, text: why.map { "No alert yet: \($0)." })
