@@ -103,7 +103,9 @@ public struct Routing: Sendable {
         var seen: [String] = []
         return targets.compactMap { target in
             // An alert may have a target's label with the prefix `exported_`.
-            let deciding: [Target.Label] = target.labels.filter { label in tested.contains { $0.hasSuffix(label.name) } }
+            let deciding: [Target.Label] = target.labels.filter { label in
+                tested.contains { $0 == label.name || $0.hasSuffix("exported_" + label.name) }
+            }
             let kind: String = deciding.map { "\($0.name)=\($0.value)" }.joined(separator: "\0")
             let position: Int = seen.firstPosition { $0 < kind }
             guard position == seen.count || seen[position] != kind else { return nil }
