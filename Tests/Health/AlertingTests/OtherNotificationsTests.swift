@@ -55,6 +55,10 @@ struct OtherNotificationsTests {
         }
     }
 
+    @Test func aPageThatIsRetriedAtTheFirstReadIsNotForgiven() throws {
+        #expect(try alarm([Sending(start: 0, failures: [0, 3, 14, 29, 44, 70, 97])], skipsResolves: true) == 70)
+    }
+
     @Test func busyIsNotHungWhereTheCounterHasOneDestination() throws {
         #expect(try alarm(Self.busy) == nil)
         #expect(try alarm(Self.busy, urls: 2) == 45)

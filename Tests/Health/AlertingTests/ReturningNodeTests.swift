@@ -63,6 +63,20 @@ struct ReturningNodeTests {
         #expect(reloaded == expected && world.violations == [])
     }
 
+    @Test func noAlertmanagerIsReloadedWhileThePagerFails() {
+        var world: DeliverySimulation = paged()
+        world.set("pager", isBroken: true)
+        for (condition, seconds) in [(DeliverySimulation.Condition.stopped, 120), (.healthy, 30)] {
+            (world.servers[1].condition, world.servers[1].changedAt) = (condition, world.now)
+            for _ in 0..<seconds {
+                world.wait(1)
+                let now: MonotonicInstant = world.instant
+                let reloaded: [Int] = world.nodes[0].delivery.reloads(at: now)
+                #expect(reloaded == [])
+            }
+        }
+    }
+
     @Test func aNodeThatWakesUpLooksForALeaderBeforeItPages() {
         let world: DeliverySimulation = paged()
         var delivery: Delivery = world.nodes[2].delivery

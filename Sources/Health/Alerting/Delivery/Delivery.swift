@@ -136,6 +136,9 @@ public struct Delivery: Sendable {
         guard isConfirmed(at: now), leader?.hasJudgedAll == true else { return [] }
         return couriers.indices.filter { position in
             guard let absence = couriers[position].takeEndedAbsence(), now - absence.upperBound < Self.staleCopiesLast else { return false }
+            // After a reload, a hanging page may pass for a leftover, which would let the heartbeat go on.
+            let others: [ReceiverSite] = couriers.indices.filter { $0 != position }.map { receivers.sites[$0] }
+            guard !others.flatMap(\.pagers).contains(where: { $0.acute?.isFailing == true }) else { return false }
             return couriers.contains { $0.pulse.worked?.contains(absence.lowerBound) == true }
         }
     }

@@ -31,6 +31,8 @@ struct CounterHistory: Sendable {
         var former: (acute: Streak?, lasting: Streak?)?
         /// A scrape is not atomic, so the next read has to confirm this by showing no failure.
         var seemOver: Bool = false
+        /// A retry that was unfinished at the first read is in the baseline, so only a success shows its end.
+        var haveSucceeded: Bool = false
     }
 
     private static let maximumRecent: Int = 16
@@ -67,7 +69,8 @@ struct CounterHistory: Sendable {
         if hasFailed { failed(from: now, until: formerRead, at: now) }
         if case .hangs(let since) = state { failed(from: since, until: now, at: now) }
         if change.abandoned > 0 || acute?.isFailing == true { retries?.former = nil }
-        if let ended = retries, ended.seemOver, !hasFailed {
+        if change.successes > 0 { retries?.haveSucceeded = true }
+        if let ended = retries, ended.seemOver, ended.haveSucceeded || ended.former == nil, !hasFailed {
             (acute, lasting) = ended.former ?? (acute, lasting)
             retries = nil
         }
