@@ -87,7 +87,7 @@ def test_one_machine(start_site):
 
 def test_the_readme(start_site):
     site = start_site("a")
-    site.follow("README.md", "Install")
+    site.follow("README.md", "Monitoring with init")
     wait_for_targets(site.hosts["a"].address, {"https://shop.example/": "up", "db1.example:5432": "down"})
     (alert,) = site.webhook.notifications[0]["alerts"]
     assert alert["annotations"]["summary"] in (ROOT / "README.md").read_text()

@@ -1,7 +1,7 @@
 import Alerting
 import ClusterHealth
 
-/// The promises of docs/alerting.md, judged by what the Alertmanagers have and by the simulated world.
+/// The promises of docs/delivery.md, judged by what the Alertmanagers have and by the simulated world.
 struct DeliveryChecks {
     /// What a batch of runs has to reach.
     enum Premise: CaseIterable {

@@ -27,7 +27,7 @@ import Testing
         let counts = runs.map(\.count).sorted()
         let late = runs.count { $0.contains { $0 > 4 } }
         #expect(counts[places / 2] <= 6 && counts[places * 9 / 10] <= 8)
-        #expect(counts[places - 1] <= 10, "the worst run, as docs/watching.md has it")
+        #expect(counts[places - 1] <= 10, "the worst run, as docs/verdicts.md has it")
         #expect(late <= places / 10, "so that two of three hardly ever change together")
     }
 

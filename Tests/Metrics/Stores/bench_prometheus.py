@@ -131,7 +131,7 @@ def scrapes(options: argparse.Namespace) -> Iterator[Figure]:
 
 
 def failure_seconds(binary: Path, freezes_leader: bool) -> float:
-    profile = re.search(r"# A LAN profile.*?```yaml\n(.*?)```", (ROOT / "docs/operating.md").read_text(), re.DOTALL)[1]
+    profile = re.search(r"# A LAN profile.*?```yaml\n(.*?)```", (ROOT / "docs/tuning.md").read_text(), re.DOTALL)[1]
     with ExitStack() as stack:
         cluster = Cluster(stack, directory(stack), binary, *("--" + line.replace(": ", "=") for line in profile.splitlines()))
         eventually(cluster.leader)
