@@ -25,7 +25,7 @@ jobs:
       # buildah mounts file systems.
       options: --privileged --init
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - name: Prepare the container
@@ -33,7 +33,7 @@ jobs:
           apt-get update && apt-get install --yes make
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: make release-files TAG="$GITHUB_REF_NAME"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: ${{ matrix.architecture }}
           path: .build-files
@@ -49,14 +49,14 @@ jobs:
     container:
       image: swift:6.3-bookworm
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - name: Prepare the container
         run: |
           apt-get update && apt-get install --yes make
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           path: .build-files
           merge-multiple: true

@@ -18,7 +18,7 @@ jobs:
       # The tests make network namespaces and mounts, and some wait until an orphaned process is reaped.
       options: --privileged --init
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - name: Prepare the container
