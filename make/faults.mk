@@ -1,6 +1,6 @@
 # Long searches for faults.
 
-.PHONY: simulate mutants fuzz soak test-leaks
+.PHONY: simulate mutants fuzz test-fuzzers soak test-leaks
 
 EVENTS ?= 1e7
 STATE ?=
@@ -22,11 +22,17 @@ mutants:
 
 FUZZ ?=
 FUZZ_SECONDS ?= 600
+FUZZ_OPTIONS ?=
 
 ## runs each fuzzer, or FUZZ=NAME
 fuzz: $(PYTHON_READY)
 	@$(call require,$(BUILD_PACKAGES) protobuf-compiler openssl)
-	nice $(PYTHON) -B Tests/Laboratory/Fuzzing/run --seconds $(FUZZ_SECONDS) $(FUZZ)
+	nice $(PYTHON) -B Tests/Laboratory/Fuzzing/run --seconds $(FUZZ_SECONDS) $(FUZZ_OPTIONS) $(FUZZ)
+
+# SwiftPM does not build the fuzzers, so no other target notices when a change breaks one.
+## builds each fuzzer without optimisation, and runs it for five seconds
+test-fuzzers:
+	$(MAKE) fuzz FUZZ_SECONDS=5 FUZZ_OPTIONS=--unoptimised
 
 SOAK_MINUTES ?= 10
 SOAK_SEED ?= 1

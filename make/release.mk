@@ -8,7 +8,7 @@ check-release test-package test-deploy test-findings test-arm64: QUORUM_STRICT :
 # Each runs even if an earlier one has failed.
 ## runs what must pass before a release (root)
 check-release:
-	$(MAKE) --keep-going lint-workflows test-upgrade test-package test-openssl test-deploy simulate test-plain
+	$(MAKE) --keep-going lint-workflows test-fuzzers test-upgrade test-package test-openssl test-deploy simulate test-plain
 
 # The last commit that users may run. Before you change a format, name the commit before your change.
 FORMER ?= 55dd5ec

@@ -25,9 +25,10 @@ class Module:
     interface: Path
 
 
-def program(name, files, instrumented):
-    """Links a fuzzer. `files`, all C, and the Swift modules in `instrumented` are optimised and sanitized."""
-    modules = compile_swift(f"Fuzz_{name}", files, {f"Fuzz_{name}", *instrumented}, {})
+def program(name: str, files: list[Path], instrumented: tuple[str, ...], optimise: bool) -> Path:
+    """Links a fuzzer. `files`, all C, and the Swift modules in `instrumented` are sanitized."""
+    flags = ["-O" if optimise else "-Onone", "-gline-tables-only", SANITIZERS]
+    modules = compile_swift(f"Fuzz_{name}", files, dict.fromkeys([f"Fuzz_{name}", *instrumented], flags), {})
     objects = [path for module in sorted(modules) for path in sorted(module.output.glob("*.o"))]
     libraries = [f"-l{library}" for library in LIBRARIES]
     return cached(name, objects, [["swiftc", SANITIZERS, "-use-ld=lld", *objects, *libraries, "-o", name]]) / name
@@ -44,14 +45,14 @@ def compile_all(names, instrumented, known):
 
 def compile_swift(name, files, instrumented, known):
     needed = compile_all(matches(r"^(?:\w+ )?import (\w+)$", files) & MODULES.keys(), instrumented, known)
-    flags = ["-O", "-gline-tables-only", SANITIZERS] if name in instrumented else ["-Onone"]
+    flags = instrumented.get(name, ["-Onone"])
     output = cached(name, files, [[*SWIFTC, *flags, *includes(needed), "-module-name", name, "-emit-module", "-c", "-o", "all.o", *files]])
     return needed | {Module(output, output)}
 
 
 def compile_c(name, known):
     files = sorted(path for path in MODULES[name].rglob("*") if path.is_file())
-    needed = compile_all({HEADERS[header] for header in matches(r'^#include [<"](.+)[>"]', files) & HEADERS.keys()} - {name}, (), known)
+    needed = compile_all({HEADERS[header] for header in matches(r'^#include [<"](.+)[>"]', files) & HEADERS.keys()} - {name}, {}, known)
     interface = MODULES[name] if (MODULES[name] / "module.modulemap").exists() else MODULES[name] / "include"
     sources = [path for path in files if path.suffix in (".c", ".cpp")]
     output = cached(name, files, [[*CLANG, "-I", interface, *includes(needed), "-c", source] for source in sources])
