@@ -1,0 +1,52 @@
+import TestSupport
+import Testing
+
+/// The manifest hands SwiftPM the indirect dependencies too, so the compiler accepts an import that a module has not declared.
+struct DeclaredImportsTests {
+    @Test func eachModuleDeclaresWhatItImports() throws {
+        let manifest: Manifest = Manifest(try Repository.text("Package.swift"))
+        try expectClean(manifest.undeclaredImports)
+        let unchecked: [String] = try Repository.swiftFiles().filter { $0.isProgram && manifest.module(of: $0) == nil }.map(\.path)
+        #expect(unchecked == [])
+    }
+
+    @Test func anIndirectDependencyIsNotDeclared() {
+        let rule: Rule = Manifest(
+            """
+            .target(name: "A", path: "Sources/G/A"), .target(name: "AB", dependencies: ["A"], path: "Sources/G/AB"),
+            .testTarget(
+                name: "C", dependencies: ["AB"],
+                path: "Tests/G/Other", exclude: ["A"]),
+            """
+        ).undeclaredImports
+        expectFound(rule, "Tests/G/Other/Deep/X.swift", "@testable import A")
+        expectFound(rule, "Sources/G/A/X.swift", "package import AB")
+        expectQuiet(rule, "Sources/G/AB/X.swift", "import A\nimport Foundation")
+    }
+}
+
+/// The targets as `Package.swift` lists them.
+private struct Manifest {
+    private let modules: [Module]
+
+    struct Module {
+        let name: String
+        let dependencies: [String]
+        let path: String
+    }
+
+    init(_ text: String) {
+        modules = text.matches(of: #/name: "([^"]+)",\s*(?:dependencies: \[([^\]]*)\],\s*)?path: "([^"]+)"/#).map { match in
+            let names: [Substring] = (match.2 ?? "").split { $0.isWhitespace || $0 == "," || $0 == "\"" }
+            return Module(name: String(match.1), dependencies: names.map { String($0) }, path: "\(match.3)/")
+        }
+    }
+
+    func module(of file: SourceFile) -> Module? { modules.first { file.path.hasPrefix($0.path) } }
+
+    func undeclaredImports(_ file: SourceFile) -> [Finding] {
+        guard let own = module(of: file) else { return [] }
+        return file.imports.filter { name in !own.dependencies.contains(name) && modules.contains { $0.name == name } }
+            .map { Finding(file, "add \($0) to the dependencies of \(own.name) in Package.swift") }
+    }
+}
