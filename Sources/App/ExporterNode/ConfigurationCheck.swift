@@ -1,3 +1,4 @@
+import AlertmanagerAPI
 import ClusterHealth
 import ClusterTransport
 import EventLoops

@@ -1,3 +1,4 @@
+import AlertmanagerAPI
 import Certificates
 import ExporterConfiguration
 import ProbeOptions

@@ -1,4 +1,5 @@
 import Alerting
+import AlertmanagerAPI
 import ClusterHealth
 import Synchronization
 import ViewDocuments

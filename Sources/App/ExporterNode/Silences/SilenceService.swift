@@ -1,4 +1,5 @@
 import Alerting
+import AlertmanagerAPI
 import ExporterConfiguration
 import Lifecycle
 import Logging

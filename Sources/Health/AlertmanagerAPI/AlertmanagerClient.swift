@@ -1,6 +1,6 @@
-import Alerting
-import ClusterHealth
-import ExporterConfiguration
+package import Alerting
+package import ClusterHealth
+package import ExporterConfiguration
 import Foundation
 import ProbeHTTP
 import ProbeOptions
@@ -8,14 +8,14 @@ import RaftCore
 import StatusDocuments
 
 /// Requests to one Alertmanager's API. Copies may be used at the same time.
-struct AlertmanagerClient {
-    typealias Failure = DeliveryFailure
+package struct AlertmanagerClient: Sendable {
+    package typealias Failure = DeliveryFailure
 
-    let url: String
+    package let url: String
     private let options: AlertmanagerOptions
     private let timeout: Duration
     /// The `Date` of the last response, if it had a valid one.
-    private(set) var date: WallTime?
+    package private(set) var date: WallTime?
 
     private struct Document: Codable {
         let labels: [String: String]
@@ -36,11 +36,11 @@ struct AlertmanagerClient {
     private static let path: String = "/api/v2/alerts"
     private static let maximumResponseBytes: Int = 128 << 20
 
-    init(url: String, settings: NodeConfiguration.Alerts, timeout: Duration) {
+    package init(url: String, settings: NodeConfiguration.Alerts, timeout: Duration) {
         (self.url, options, self.timeout) = (url, AlertmanagerOptions(settings), timeout)
     }
 
-    mutating func perform(_ action: DeliveryRequest.Action) async -> DeliveryOutcome {
+    package mutating func perform(_ action: DeliveryRequest.Action) async -> DeliveryOutcome {
         do {
             switch action {
             case .read(let sender, let names): return .listed(try await alerts(of: sender, named: names))
@@ -55,7 +55,7 @@ struct AlertmanagerClient {
     }
 
     /// The cluster's alerts that are not resolved, silenced ones included.
-    mutating func alerts(of sender: AlertSender, named names: [Alert.Name]? = nil) async throws(Failure) -> [ListedAlert] {
+    package mutating func alerts(of sender: AlertSender, named names: [Alert.Name]? = nil) async throws(Failure) -> [ListedAlert] {
         let matchers: [String] = sender.matchers + (names.map { [#"alertname=~"\#($0.map(\.rawValue).joined(separator: "|"))""#] } ?? [])
         let query: String = matchers.map { "filter=" + Words.percentEncoded($0) }.joined(separator: "&")
         let body: [UInt8] = try await request(Self.path + "?" + query)
@@ -78,7 +78,7 @@ struct AlertmanagerClient {
         }
     }
 
-    mutating func post(_ postings: [Posting]) async throws(Failure) {
+    package mutating func post(_ postings: [Posting]) async throws(Failure) {
         func text(_ time: WallTime) -> String { Timestamp(milliseconds: time.milliseconds).description }
         func values(_ labels: [Target.Label]) -> [String: String] { Dictionary(labels.map { ($0.name, $0.value) }) { first, _ in first } }
         let documents: [Document] = postings.map {
@@ -98,7 +98,7 @@ struct AlertmanagerClient {
         }
     }
 
-    mutating func request(_ path: String, method: String? = nil, posting body: [UInt8]? = nil) async throws(Failure) -> [UInt8] {
+    package mutating func request(_ path: String, method: String? = nil, posting body: [UInt8]? = nil) async throws(Failure) -> [UInt8] {
         let client: HTTPClientOptions = try await options.current()
         let response: FetchedResponse
         do {
@@ -127,7 +127,7 @@ struct AlertmanagerClient {
 
 extension [AlertmanagerClient] {
     /// Uses all of them at once.
-    func each<Value: Sendable>(_ use: @escaping @Sendable (inout AlertmanagerClient) async -> Value) async -> [Value] {
+    package func each<Value: Sendable>(_ use: @escaping @Sendable (inout AlertmanagerClient) async -> Value) async -> [Value] {
         await withTaskGroup(of: (Int, Value).self) { group in
             for (position, client) in enumerated() {
                 group.addTask {

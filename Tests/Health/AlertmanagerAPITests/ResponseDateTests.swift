@@ -3,7 +3,7 @@ import RaftCore
 import StatusDocuments
 import Testing
 
-@testable import ExporterNode
+@testable import AlertmanagerAPI
 
 struct ResponseDateTests {
     @Test func aDateHeaderReadsAsFoundationWroteItAndNoPartOfItDoes() {

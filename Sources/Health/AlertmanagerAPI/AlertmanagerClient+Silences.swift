@@ -1,4 +1,4 @@
-import Alerting
+package import Alerting
 import ClusterHealth
 import Foundation
 import StatusDocuments
@@ -19,7 +19,7 @@ extension AlertmanagerClient {
     }
 
     /// Those that are active.
-    mutating func silences() async throws(Failure) -> [Silence] {
+    package mutating func silences() async throws(Failure) -> [Silence] {
         // Older versions ignore the parameters.
         try await read([Stored].self, "/api/v2/silences?expired=false&pending=false").compactMap { one in
             guard one.status?.state == "active", let id = one.id, let start = Timestamp(withOffset: one.startsAt),
@@ -30,13 +30,13 @@ extension AlertmanagerClient {
     }
 
     /// The labels of the alerts of all clusters and of their rules, silenced ones included.
-    mutating func quorumAlerts() async throws(Failure) -> [Alert] {
+    package mutating func quorumAlerts() async throws(Failure) -> [Alert] {
         try await read([Labelled].self, "/api/v2/alerts?filter=" + Words.percentEncoded(#"alertname=~"Quorum.+""#)).map { one in
             Alert(labels: one.labels.map { Target.Label(name: $0, value: $1) }, annotations: [])
         }
     }
 
-    mutating func create(_ silence: Silence) async throws(Failure) {
+    package mutating func create(_ silence: Silence) async throws(Failure) {
         // Alertmanager moves a start in the past to its present. One in its future would leave a gap.
         let stored: Stored = Stored(
             matchers: silence.matchers, startsAt: "2000-01-01T00:00:00.000Z", endsAt: silence.end.description, createdBy: silence.author,
@@ -51,7 +51,7 @@ extension AlertmanagerClient {
     }
 
     /// Posting it again cannot end it at once, because Alertmanager refuses an end in its past.
-    mutating func expire(_ id: String) async throws(Failure) {
+    package mutating func expire(_ id: String) async throws(Failure) {
         _ = try await request("/api/v2/silence/" + Words.percentEncoded(id), method: "DELETE")
     }
 

@@ -1,4 +1,4 @@
-import Alerting
+package import Alerting
 import DocumentFiles
 import RegularExpressions
 
@@ -74,7 +74,7 @@ extension Silence.Matcher {
 }
 
 extension LabelFilter {
-    static let re2: Compiler = { pattern in
+    package static let re2: Compiler = { pattern in
         do {
             let expression: RegularExpression = try RegularExpression(pattern)
             return { expression.matches($0) }

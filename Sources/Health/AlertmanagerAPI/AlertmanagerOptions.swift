@@ -1,7 +1,7 @@
 import Alerting
-import ExporterConfiguration
+package import ExporterConfiguration
 import HealthProbes
-import ProbeOptions
+package import ProbeOptions
 import Synchronization
 
 /// The content of `--alert.alertmanager-config-file`. It is read every minute and after a failure, so that tokens and certificates can
@@ -38,7 +38,7 @@ final class AlertmanagerOptions: Sendable {
 
 extension NodeConfiguration.Alerts {
     /// Waits for the disk.
-    func client() throws(OptionError) -> HTTPClientOptions {
+    package func client() throws(OptionError) -> HTTPClientOptions {
         guard let clientFile else { return HTTPClientOptions() }
         return try HTTPClientOptions(file: clientFile)
     }

@@ -3,7 +3,7 @@ import StatusDocuments
 import Testing
 
 @testable import Alerting
-@testable import ExporterNode
+@testable import AlertmanagerAPI
 
 struct RoutingTests {
     private let sender: AlertSender = AlertSender(clusterName: "c", clusterID: "c1", member: "a", url: "")

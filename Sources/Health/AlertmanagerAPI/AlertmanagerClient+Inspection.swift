@@ -1,5 +1,5 @@
-import Alerting
-import ClusterHealth
+package import Alerting
+package import ClusterHealth
 import DocumentFiles
 
 extension AlertmanagerClient {
@@ -15,13 +15,13 @@ extension AlertmanagerClient {
         struct Configuration: Decodable { let original: String }
     }
 
-    mutating func inspect(_ sender: AlertSender, targets: [Target]) async -> Inspection {
+    package mutating func inspect(_ sender: AlertSender, targets: [Target]) async -> Inspection {
         let counters: Result<NotificationCounters, Failure> = await counters()
         let (gossip, routing): (Gossip?, Routing?) = await status()
         return Inspection(counters: counters, roles: routing?.roles(for: sender, targets: targets), gossip: gossip)
     }
 
-    mutating func counters() async -> Result<NotificationCounters, Failure> {
+    package mutating func counters() async -> Result<NotificationCounters, Failure> {
         do {
             return NotificationCounters(metrics: try await request("/metrics")).map { .success($0) }
                 ?? .failure(Failure(text: "its response has no counters of notifications"))
@@ -31,7 +31,7 @@ extension AlertmanagerClient {
     }
 
     /// Each part is nil if it cannot be read.
-    mutating func status() async -> (gossip: Gossip?, routing: Routing?) {
+    package mutating func status() async -> (gossip: Gossip?, routing: Routing?) {
         let status: Status
         do {
             status = try await read(Status.self, "/api/v2/status")
