@@ -7,6 +7,7 @@ import ProbeKinds
 import RaftCore
 import Redaction
 import StatusDocuments
+import TargetAudits
 import ViewDocuments
 import WatchList
 import WireFormat

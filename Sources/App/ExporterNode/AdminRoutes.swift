@@ -5,6 +5,7 @@ import NodeReplica
 import RaftCore
 import Redaction
 import StatusDocuments
+import TargetAudits
 import WireFormat
 
 /// Administration over HTTP; only ever given to the server on the admin socket.

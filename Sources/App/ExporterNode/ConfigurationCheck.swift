@@ -13,6 +13,7 @@ import ProbeKinds
 import RaftCore
 import StatusDocuments
 import Streams
+import TargetAudits
 import ViewDocuments
 public import WatchList
 import WebSecurity

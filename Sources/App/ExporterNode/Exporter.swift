@@ -14,6 +14,7 @@ import NodeReplica
 import ProbeRuntime
 import RaftCore
 import ScrapeRendering
+import TargetAudits
 import TargetProbes
 import ViewDocuments
 import WatchList

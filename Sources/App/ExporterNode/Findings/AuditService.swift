@@ -6,6 +6,7 @@ import NodeReplica
 import ProbeKinds
 import ProbeRuntime
 import RaftCore
+import TargetAudits
 import TargetProbes
 import ViewDocuments
 

@@ -3,6 +3,7 @@ import ExporterConfiguration
 import Findings
 import MaintenanceCalendar
 import ProbeKinds
+import TargetAudits
 import WatchList
 
 /// The part of `check-config` about the target, module and maintenance files. It needs nothing else of the machine.

@@ -1,15 +1,19 @@
-import ClusterHealth
+package import ClusterHealth
 import DocumentFiles
-import ExporterConfiguration
+package import ExporterConfiguration
 import ProbeKinds
 import WatchList
 
 /// Finds targets whose probes time out before they count as slow, so that a response which their user accepts is an outage.
-struct ThresholdCheck: Sendable {
-    var timing: RosterTiming = .standard
-    var thresholds: WarningThresholds = WarningThresholds()
+package struct ThresholdCheck: Sendable {
+    let timing: RosterTiming
+    let thresholds: WarningThresholds
 
     private static let maximumLines: Int = 20
+
+    package init(timing: RosterTiming = .standard, thresholds: WarningThresholds = WarningThresholds()) {
+        (self.timing, self.thresholds) = (timing, thresholds)
+    }
 
     /// One line for each pair of threshold and timeout, with its first target.
     func warnings(about targets: [Target], _ modules: ModuleSet) -> [String] {
@@ -42,7 +46,7 @@ struct ThresholdCheck: Sendable {
 }
 
 extension ThresholdCheck {
-    init(_ watch: NodeConfiguration.Watch) throws(HealthConfigurationError) {
+    package init(_ watch: NodeConfiguration.Watch) throws(HealthConfigurationError) {
         self.init(timing: try RosterTiming(interval: watch.interval, timeout: watch.timeout), thresholds: watch.thresholds)
     }
 }

@@ -1,22 +1,26 @@
 import CheckLabels
-import ClusterHealth
+package import ClusterHealth
 import DocumentFiles
-import Findings
-import ProbeKinds
+package import Findings
+package import ProbeKinds
 import ViewDocuments
 import WatchList
 
 /// Finds what does not fit together between a list of targets and a node's modules and flags. The running node, `watch apply` and
 /// `check-config` all ask it.
-struct TargetAudit {
+package struct TargetAudit {
     let targets: [Target]
     let modules: ModuleSet
     let thresholds: ThresholdCheck
 
     private static let maximumLines: Int = 20
 
+    package init(targets: [Target], modules: ModuleSet, thresholds: ThresholdCheck) {
+        (self.targets, self.modules, self.thresholds) = (targets, modules, thresholds)
+    }
+
     /// - Parameter unread: the targets whose labels no reader of a file or an import has checked on this node.
-    func findings(unread: [Target] = []) -> [Finding?] {
+    package func findings(unread: [Target] = []) -> [Finding?] {
         var checked: TargetModules = TargetModules(modules)
         var causes: [(name: String, text: String)] = targets.filter(\.hasChecks).flatMap { target in
             checked.ignoredChecks(of: target).map { (target.name, $0) }
@@ -35,7 +39,7 @@ struct TargetAudit {
     /// The labels `quorum_depends_on` that withhold nothing.
     ///
     /// - Parameter all: the imported targets too, because a parent may be among them.
-    static func brokenDependencies(among all: [Target]) -> Finding? {
+    package static func brokenDependencies(among all: [Target]) -> Finding? {
         let dependencies: Dependencies = Dependencies(all)
         let start: String = "the label \(Dependencies.label) is ignored, because"
         let causes: [(name: String, text: String)] =
@@ -45,7 +49,7 @@ struct TargetAudit {
     }
 
     /// What would become of the targets if the list were active.
-    var forecast: [Finding?] {
+    package var forecast: [Finding?] {
         let (own, local): ([String], [String]) = (
             modules.obstacles(for: targets, local: false), modules.obstacles(for: targets, local: true)
         )
