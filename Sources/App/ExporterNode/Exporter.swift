@@ -11,6 +11,7 @@ import LogStorage
 import Logging
 import MetricsServer
 import NodeReplica
+import ProbeEndpoint
 import ProbeRuntime
 import RaftCore
 import ScrapeRendering

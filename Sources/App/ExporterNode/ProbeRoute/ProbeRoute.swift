@@ -2,6 +2,7 @@ import ClusterHealth
 import Lifecycle
 import MetricsServer
 import NodeReplica
+import ProbeEndpoint
 import ProbeKinds
 import ProbeRuntime
 import RaftCore

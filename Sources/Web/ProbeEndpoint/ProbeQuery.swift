@@ -1,22 +1,24 @@
-import Addresses
-import ClusterHealth
+package import Addresses
+package import ClusterHealth
 import DocumentFiles
-import MetricsServer
-import ProbeKinds
+package import MetricsServer
+package import ProbeKinds
 import WatchList
 
 /// The parameters of a request to `/probe`, with blackbox_exporter's defaults.
-struct ProbeQuery {
+package struct ProbeQuery: Sendable {
     let address: String
     let module: String
-    let hostname: String
+    package let hostname: String
     /// Before the module's own timeout is applied.
-    let timeoutMilliseconds: UInt32
+    package let timeoutMilliseconds: UInt32
 
     /// A response without metrics.
-    struct Refusal: Error {
-        let status: Int
-        let text: String
+    package struct Refusal: Error {
+        package let status: Int
+        package let text: String
+
+        package init(status: Int, text: String) { (self.status, self.text) = (status, text) }
     }
 
     private static let timeoutHeader = "X-Prometheus-Scrape-Timeout-Seconds"
@@ -25,7 +27,7 @@ struct ProbeQuery {
     /// For the response's way back.
     private static let marginSeconds = 0.5
 
-    init(_ request: WebRequest) throws(Refusal) {
+    package init(_ request: WebRequest) throws(Refusal) {
         let header = request.header(Self.timeoutHeader) ?? ""
         guard let given = header.isEmpty ? 0 : Double(header), !given.isNaN else {
             throw Refusal(status: 500, text: "\(Self.timeoutHeader) is not a number")
@@ -40,10 +42,10 @@ struct ProbeQuery {
         guard !module.hasPrefix(Target.builtInPrefix) else { throw unknownModule }
     }
 
-    var unknownModule: Refusal { Refusal(status: 400, text: "Unknown module \(module.quoted)") }
+    package var unknownModule: Refusal { Refusal(status: 400, text: "Unknown module \(module.quoted)") }
 
     /// The target as the set would have it, if a module file defines the module.
-    var fileTarget: Target {
+    package var fileTarget: Target {
         do {
             return try Target(address: address, module: module, hostname: hostname)
         } catch {
@@ -55,7 +57,7 @@ struct ProbeQuery {
     }
 
     /// The target that this node would probe. A built-in module needs its exact name, because a guess could be a weaker probe.
-    func target(among modules: ModuleSet) throws(AddressError) -> Target {
+    package func target(among modules: ModuleSet) throws(AddressError) -> Target {
         guard modules.digest == nil, let builtIn = BuiltInModule(named: module), builtIn.isExact else { return fileTarget }
         var target = try builtIn.target(address)
         target.hostname = hostname

@@ -1,10 +1,10 @@
 import ClusterHealth
 import Exposition
-import MetricsServer
-import ProbeRuntime
+package import MetricsServer
+package import ProbeRuntime
 
 /// What `/probe` says about a target.
-struct ProbeResponse {
+package struct ProbeResponse: Sendable {
     let isUp: Bool
     let isVerdict: Bool
     /// This node's own, which may contradict a verdict.
@@ -12,7 +12,11 @@ struct ProbeResponse {
     /// Of this node's probe.
     var timeout: Duration?
 
-    func rendered(for request: WebRequest) -> WebResponse {
+    package init(isUp: Bool, isVerdict: Bool, result: ProbeResult?, timeout: Duration? = nil) {
+        (self.isUp, self.isVerdict, self.result, self.timeout) = (isUp, isVerdict, result, timeout)
+    }
+
+    package func rendered(for request: WebRequest) -> WebResponse {
         guard request.queryValue("debug") == "true" else {
             return WebResponse(contentType: request.textFormat.contentType, body: request.textFormat.render(families))
         }

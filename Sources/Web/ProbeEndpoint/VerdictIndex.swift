@@ -1,15 +1,17 @@
-import ClusterHealth
+package import ClusterHealth
 import Synchronization
 
 /// Finds a target's verdict by what is probed and how, because `/probe` is not given the target's name.
-final class VerdictIndex: Sendable {
+package final class VerdictIndex: Sendable {
     private let state = Mutex<(targets: [Target], byAddress: [String: [Int]])>(([], [:]))
+
+    package init() {}
 
     /// Sites can use the same private address. Then the target that this node probes is meant. A listed target with checks answers
     /// another question than its module, but an imported one has them from the job that asks.
     ///
     /// - Returns: nil when no such target has a verdict that is kept current.
-    func verdict(on wanted: Target, in roster: Roster, at member: String) -> (id: TargetID, isUp: Bool, isProbedHere: Bool)? {
+    package func verdict(on wanted: Target, in roster: Roster, at member: String) -> (id: TargetID, isUp: Bool, isProbedHere: Bool)? {
         guard !roster.isBlind else { return nil }
         let same: [Int] = positions(of: wanted.address, in: roster).filter {
             roster.targets[$0].isProbed(like: wanted) && (roster.rows[$0].isImported || !roster.targets[$0].hasChecks)
@@ -22,7 +24,7 @@ final class VerdictIndex: Sendable {
     }
 
     /// With the checks that an import has given to this probe, so that its result is the same with and without a verdict.
-    func addingImportedChecks(to wanted: Target, in roster: Roster) -> Target {
+    package func addingImportedChecks(to wanted: Target, in roster: Roster) -> Target {
         let same: [Target] = positions(of: wanted.address, in: roster).map { roster.targets[$0] }
         guard !roster.hasWaitingChecks, let imported = same.first(where: { $0.isProbed(like: wanted) && !$0.source.isEmpty }) else {
             return wanted
@@ -33,7 +35,7 @@ final class VerdictIndex: Sendable {
     }
 
     /// Whether the label `quorum_probers` keeps a node from this probe. One that is not listed goes by the targets with its address.
-    func excludes(_ member: String, from wanted: Target, in roster: Roster) -> Bool {
+    package func excludes(_ member: String, from wanted: Target, in roster: Roster) -> Bool {
         guard roster.hasNamedProbers else { return false }
         let all: [Int] = positions(of: wanted.address, in: roster)
         let same: [Int] = all.filter { roster.targets[$0].isProbed(like: wanted) }

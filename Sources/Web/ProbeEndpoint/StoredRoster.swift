@@ -1,11 +1,11 @@
-import ClusterHealth
+package import ClusterHealth
 import ClusterRecovery
-import NodeReplica
-import RaftCore
+package import NodeReplica
+package import RaftCore
 
 /// The targets that a node's store ends with. A restarted node applies its log only once it has a leader, and until then `/probe` would
 /// not know which targets name other probers.
-struct StoredRoster: Sendable {
+package struct StoredRoster: Sendable {
     private let roster: Roster
     private let lastIndex: LogIndex
     private let index: VerdictIndex = VerdictIndex()
@@ -13,7 +13,7 @@ struct StoredRoster: Sendable {
     /// Nil unless a target has named probers.
     ///
     /// - Complexity: O(entries)
-    init?(_ stored: RecoveredState) {
+    package init?(_ stored: RecoveredState) {
         do {
             let saved: SavedState = try SavedState(clusterName: "", memberName: "", stored: stored)
             guard saved.view.roster.hasNamedProbers else { return nil }
@@ -25,7 +25,7 @@ struct StoredRoster: Sendable {
     }
 
     /// As `VerdictIndex.excludes`; nil once the node has applied as much.
-    func excludes(_ member: String, from target: Target, unlessIn snapshot: ReplicaSnapshot) -> Bool? {
+    package func excludes(_ member: String, from target: Target, unlessIn snapshot: ReplicaSnapshot) -> Bool? {
         snapshot.appliedIndex < lastIndex ? index.excludes(member, from: target, in: roster) : nil
     }
 }
