@@ -8,6 +8,7 @@ import MetricCatalog
 import NodeReplica
 import RaftCore
 import StatusDocuments
+import StatusPage
 import TestSupport
 import Testing
 import WireFormat

@@ -1,6 +1,7 @@
 import Alerting
 import AlertmanagerAPI
 import ClusterHealth
+import EventRecord
 import ExporterConfiguration
 import Logging
 import Synchronization

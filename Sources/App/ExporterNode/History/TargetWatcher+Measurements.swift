@@ -4,6 +4,7 @@ import MetricCatalog
 import NodeReplica
 package import ProbeRuntime
 import RaftCore
+import ScrapeRendering
 import StatusDocuments
 import TargetProbes
 package import WireFormat

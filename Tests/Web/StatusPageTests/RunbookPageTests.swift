@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-@testable import ExporterNode
+@testable import StatusPage
 
 struct RunbookPageTests {
     @Test func everyHeadingIsAnAddress() {

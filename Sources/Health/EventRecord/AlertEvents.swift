@@ -1,10 +1,9 @@
-import Alerting
+package import Alerting
 import ClusterHealth
-import EventRecord
 import StatusDocuments
 
 /// Tells once that an alert or its resolve was accepted, however often it is renewed, and at however many Alertmanagers.
-struct AlertEvents {
+package struct AlertEvents: Sendable {
     /// By the hash of an alert's labels.
     private var known: [Int: (isFiring: Bool, postedAt: Int64)] = [:]
     /// Accepted alerts whose event waits for the next read, which names their receivers.
@@ -23,7 +22,9 @@ struct AlertEvents {
     /// Longer than the time between two renewals, and than a resolve is repeated.
     private static let memoryMilliseconds: Int64 = 900_000
 
-    mutating func events(after request: DeliveryRequest, _ outcome: DeliveryOutcome, at now: Int64) -> [RecordedEvent] {
+    package init() {}
+
+    package mutating func events(after request: DeliveryRequest, _ outcome: DeliveryOutcome, at now: Int64) -> [RecordedEvent] {
         var events: [RecordedEvent] = []
         if case .post(let postings) = request.action, case .accepted = outcome {
             for posting in postings where posting.alert.name != .heartbeat {
@@ -40,7 +41,7 @@ struct AlertEvents {
     }
 
     /// Stops waiting for the receivers of these alerts.
-    mutating func release(acceptedBefore time: Int64) -> [RecordedEvent] {
+    package mutating func release(acceptedBefore time: Int64) -> [RecordedEvent] {
         unread.filter { $0.value.at < time }.flatMap { told($0.key, listed: nil) }
     }
 

@@ -3,8 +3,8 @@ import EmbeddedFiles
 /// The page at `/runbooks`, to which every alert links: `docs/runbooks.md` as HTML.
 ///
 ///     RunbookPage.html  // … <h2 id="quorumnodedown">…
-enum RunbookPage {
-    static let html = page(EmbeddedFile("runbooks.md").text)
+package enum RunbookPage {
+    package static let html = page(EmbeddedFile("runbooks.md").text)
 
     /// A whole document from the part of Markdown that the runbooks use: headings, paragraphs, lists of one level, code, and bold text.
     static func page(_ markdown: String) -> String {

@@ -1,11 +1,10 @@
-import ClusterTransport
 import NodeReplica
 import RaftCore
 import StatusDocuments
 import Testing
 import WireFormat
 
-@testable import ExporterNode
+@testable import ClusterTransport
 
 /// Whom a node waits for, and how often it says so.
 @Suite struct WaitingTests {

@@ -1,13 +1,15 @@
-import ClusterHealth
-import MetricCatalog
+package import ClusterHealth
+package import MetricCatalog
 import Synchronization
 
 /// The targets' names as labels. They are kept between scrapes, because only the latencies change.
-final class LatencyNames: Sendable {
+package final class LatencyNames: Sendable {
     private let latest: Mutex<(targets: [Target], names: [TargetLatency.Name])> = Mutex(([], []))
 
+    package init() {}
+
     /// - Complexity: O(1) for the same array as before, because arrays that share their storage are equal at once.
-    func of(_ targets: [Target]) -> [TargetLatency.Name] {
+    package func of(_ targets: [Target]) -> [TargetLatency.Name] {
         latest.withLock { latest in
             latest = (targets, latest.targets == targets ? latest.names : targets.map { TargetLatency.Name($0.name) })
             return latest.names

@@ -1,10 +1,9 @@
-import ClusterTransport
-import NodeReplica
-import RaftCore
-import StatusDocuments
+package import NodeReplica
+package import RaftCore
+package import StatusDocuments
 
 /// Names the nodes that this one waits for while it knows of no leader, and says why each of them is not there.
-struct WaitingList {
+package struct WaitingList {
     let own: Membership.Member
     /// The nodes that this one dials, as its transport sees them.
     let peers: [TransportStatistics.Peer]
@@ -16,10 +15,12 @@ struct WaitingList {
     private static let elsewhere =
         "it belongs to a cluster without this node: --cluster.initial-members is not the same everywhere, or --cluster.join is missing here"
 
+    package init(own: Membership.Member, peers: [TransportStatistics.Peer]) { (self.own, self.peers) = (own, peers) }
+
     /// Before the cluster is founded: the initial members that have not answered. When all have, the one that founds the cluster.
     ///
     /// - Parameter others: the initial members without this node.
-    func founding(_ bootstrap: Bootstrap, others: [PeerEndpoint]) -> [WaitingDocument] {
+    package func founding(_ bootstrap: Bootstrap, others: [PeerEndpoint]) -> [WaitingDocument] {
         let missing = bootstrap.missing
         let absent = others.filter { other in
             missing.contains { $0 == other.name } || peer(at: other.address).map { $0.outboundOpen && !$0.inboundOpen } == true
@@ -35,7 +36,7 @@ struct WaitingList {
     /// Before a cluster has taken this node in: those that it asks, or tries to reach.
     ///
     /// - Parameter refusal: why this node was not taken in when it last asked.
-    func joining(through others: [PeerEndpoint], refusal: String?) -> [WaitingDocument] {
+    package func joining(through others: [PeerEndpoint], refusal: String?) -> [WaitingDocument] {
         let reached = others.filter { peer(at: $0.address)?.outboundOpen == true }
         return (reached.isEmpty ? others : reached).map { other in
             document(other) { peer in refusal.map { "not added yet: \($0)" } ?? (peer.inboundOpen ? "asked to add this node" : oneWay) }
@@ -45,7 +46,7 @@ struct WaitingList {
     /// Of a member: the voters that it has no working connection with, when the others are too few to elect a leader.
     ///
     /// - Parameter emptied: the members in whose place a node with another store answers.
-    func quorum(of membership: Membership, emptied: [NodeID] = []) -> [WaitingDocument] {
+    package func quorum(of membership: Membership, emptied: [NodeID] = []) -> [WaitingDocument] {
         let voters = membership.members.filter { $0.role == .voter }
         let absent = voters.filter { voter in
             guard voter.id != own.id else { return false }
@@ -77,11 +78,11 @@ struct WaitingList {
 
 extension TransportStatistics.Peer {
     /// Why a peer cannot be dialled that this node hears from; nil for any other.
-    var oneWayProblem: String? { isHeard && !outboundOpen ? problem : nil }
+    package var oneWayProblem: String? { isHeard && !outboundOpen ? problem : nil }
 }
 
 /// Decides when the log says that the node waits: once, and again when something has changed.
-struct WaitingLog {
+package struct WaitingLog {
     /// The lines of the last minutes, oldest first.
     private var said: [(line: String, at: MonotonicInstant)] = []
 
@@ -91,8 +92,10 @@ struct WaitingLog {
     static let memory = Duration.seconds(600)
     private static let maximumLines = 64
 
+    package init() {}
+
     /// The next line for the log; nil when there is nothing new to say.
-    mutating func line(_ nodes: [WaitingDocument], at now: MonotonicInstant) -> String? {
+    package mutating func line(_ nodes: [WaitingDocument], at now: MonotonicInstant) -> String? {
         guard !nodes.isEmpty else { return nil }
         let line = "waiting for " + nodes.map { "\($0.member) (\($0.reason))" }.joined(separator: ", ")
         if let last = said.last, now - last.at < WaitingLog.pause { return nil }
@@ -103,5 +106,5 @@ struct WaitingLog {
     }
 
     /// The wait is over. The next one is told from its beginning.
-    mutating func ended() { said = [] }
+    package mutating func ended() { said = [] }
 }
