@@ -3,14 +3,13 @@ import RaftCore
 import StatusDocuments
 import Testing
 
-@testable import ExporterNode
 @testable import ViewDocuments
 
 /// "Up for" counts no time without data.
 @Suite struct UpSinceTests {
     private let documents = Documents(
-        own: testedNode, clusterName: "test", version: BuildInfo.version,
-        freshness: ViewFreshness(startedAt: SystemClock.moment(), staleAfter: .seconds(3), startPatience: .seconds(10)))
+        own: testedNode, clusterName: "test", version: testedVersion,
+        freshness: ViewFreshness(startedAt: testedMoment, staleAfter: .seconds(3), startPatience: .seconds(10)))
 
     /// A view at 100 ms with three targets: down since 10, up since 10, and up since 90.
     private func view(gapEnds: [Int64], probersReadyAt: [Int64] = []) throws -> ClusterHealthView {

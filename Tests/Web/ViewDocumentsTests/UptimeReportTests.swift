@@ -3,14 +3,13 @@ import RaftCore
 import StatusDocuments
 import Testing
 
-@testable import ExporterNode
 @testable import ViewDocuments
 
 /// `/api/v1/uptime` for whole days.
 @Suite struct UptimeReportTests {
     private let documents = Documents(
-        own: testedNode, clusterName: "test", version: BuildInfo.version,
-        freshness: ViewFreshness(startedAt: SystemClock.moment(), staleAfter: .seconds(3), startPatience: .seconds(10)))
+        own: testedNode, clusterName: "test", version: testedVersion,
+        freshness: ViewFreshness(startedAt: testedMoment, staleAfter: .seconds(3), startPatience: .seconds(10)))
     private var history: AutumnHistory
     private let day = 86_400.0
 

@@ -4,14 +4,13 @@ import RaftCore
 import StatusDocuments
 import Testing
 
-@testable import ExporterNode
 @testable import ViewDocuments
 
 /// Watched servers in the API.
 @Suite struct TargetDocumentsTests {
     private let documents = Documents(
-        own: testedNode, clusterName: "test", version: BuildInfo.version,
-        freshness: ViewFreshness(startedAt: SystemClock.moment(), staleAfter: .seconds(3), startPatience: .seconds(10)))
+        own: testedNode, clusterName: "test", version: testedVersion,
+        freshness: ViewFreshness(startedAt: testedMoment, staleAfter: .seconds(3), startPatience: .seconds(10)))
 
     /// Forty servers in four racks. Those of rack r1 are down.
     ///

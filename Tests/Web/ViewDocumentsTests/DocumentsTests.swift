@@ -4,13 +4,12 @@ import RaftCore
 import StatusDocuments
 import Testing
 
-@testable import ExporterNode
 @testable import ViewDocuments
 
 /// The cluster in the API, as the leader `a` has it. `b` is down and in maintenance, and `c` is a learner.
 @Suite struct DocumentsTests {
     private let documents = Documents(
-        own: testedNode, clusterName: "test", version: BuildInfo.version,
+        own: testedNode, clusterName: "test", version: testedVersion,
         freshness: ViewFreshness(
             startedAt: Moment(monotonic: MonotonicInstant(nanoseconds: 0), wall: WallTime(milliseconds: 1_000)), staleAfter: .seconds(3),
             startPatience: .seconds(10)))
@@ -151,7 +150,7 @@ import Testing
         #expect(documents.leader(snapshot.status) == .init(member: nil, id: "ff", webURL: nil))
         snapshot.status.leader = nil
         #expect(documents.error(.notLeader, snapshot).leader == nil)
-        #expect(documents.replicatedView(snapshot, at: SystemClock.moment()).leader == nil)
+        #expect(documents.replicatedView(snapshot, at: testedMoment).leader == nil)
     }
 
     /// After ten seconds without a leader, there is more to say than that the node has just started.
@@ -171,7 +170,7 @@ import Testing
         #expect(status.term == 12 && status.commitIndex == 51 && status.appliedIndex == 50 && status.lastLogIndex == 52)
         #expect(status.isReady && !status.isServing && status.startedAt == Timestamp(milliseconds: 1_000))
         #expect(status.role == "leader" && status.leader?.member == "a" && status.failureTolerance == 0)
-        #expect(status.version == BuildInfo.version)
+        #expect(status.version == testedVersion)
         #expect(status.roundAt == Timestamp(milliseconds: 5_000) && status.cluster.name == "test" && status.targets == nil)
         #expect(status.members.map(\.member) == ["a", "b", "c"] && status.members.map(\.role) == ["voter", "voter", "learner"])
         #expect(status.members.map { $0.maintenance?.reason } == [nil, "new disk", nil])

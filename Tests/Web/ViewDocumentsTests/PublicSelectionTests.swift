@@ -4,7 +4,6 @@ import RaftCore
 import StatusDocuments
 import Testing
 
-@testable import ExporterNode
 @testable import ViewDocuments
 
 @Suite struct PublicSelectionTests {

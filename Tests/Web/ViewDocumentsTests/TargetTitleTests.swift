@@ -1,7 +1,6 @@
 import ClusterHealth
 import Testing
 
-@testable import ExporterNode
 @testable import ViewDocuments
 
 @Suite struct TargetTitleTests {
