@@ -33,6 +33,10 @@ enum Bundled {
     static var installer: String { EmbeddedFile("install-machine.sh").text }
     /// Those of version 0.3, to tell what a user has edited.
     static var formerRoutes: String { EmbeddedFile("routes-0.3.yml").text }
+    static var formerRuleLines: [String] {
+        let lines: [Substring] = EmbeddedFile("rules-0.3.txt").text.split(separator: "\n").filter { !$0.hasPrefix("#") }
+        return lines.flatMap { $0.split(separator: " ") }.map { String($0) }
+    }
     static var formerTemplate: String { EmbeddedFile("template-0.3.tmpl").text }
 }
 

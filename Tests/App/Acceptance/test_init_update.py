@@ -192,7 +192,6 @@ def test_an_edit_that_cannot_be_carried_over_is_shown(former, pattern, old, text
 
 
 def test_only_the_edited_lines_of_the_former_rules_are_shown(former):
-    """After a change of the rules, `Takeover.droppedRuleLines` needs the fingerprints of the lines that this shows too."""
     former.edit("prometheus/quorum.rules.yml", "groups:\n", "groups:\n  - {name: ours, rules: []}\n")
     assert re.findall(r"rules.yml:\d* ?:? (.*)", former.refusal()) == ["- {name: ours, rules: []}"]
     former.edit("prometheus/quorum.rules.yml", "- {name: ours", "# - {name: ours")

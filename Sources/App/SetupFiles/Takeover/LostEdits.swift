@@ -21,7 +21,7 @@ struct LostEdits {
 
     /// Adds the lines that only one of the two has, apart from comments.
     ///
-    /// - Parameter former: the fingerprints of an earlier original: of all its lines, and of each that `original` lacks.
+    /// - Parameter former: the fingerprints of an earlier original: of all its lines, and of each one.
     mutating func compare(_ path: String, with original: String, former: (whole: String, lines: [String])? = nil) throws(SetupError) {
         guard directory.has(path) else { return }
         let (actual, expected): ([String], [String]) = (try lines(of: path), LostEdits.split(original))

@@ -15,18 +15,8 @@ struct Takeover {
     private var added: [String] = []
 
     private static let configuration: String = SetupPlan.nodeDirectory + "/config.yml"
-    /// `quorum.rules.yml` is too large to keep. These are the fingerprints of all its lines, and of each that today's rules lack.
+    /// `quorum.rules.yml` is too large to keep. This is the fingerprint of the whole, and `Bundled` has that of each line.
     private static let formerRules: String = "5c250ba49b997574"
-    private static let droppedRuleLines: [String] = [
-        "b0b9f7a39ee6c79e", "66f4e9f36736590e", "f81bfbaeb7d2da45", "c8ce341e1485625b", "a473f821e3593317", "b4678456fbe833a9",
-        "9fda0e0e4ff0293b", "a11aaefa93d0306f", "bb4655649ab364bf", "f19399ddc4378bda", "d8497e767dd651a0", "3f4b5f04a5b5ea8b",
-        "9c9c71dd4f6ffca", "77ba56381f9aca7b", "f643d50b01ce149f", "498c21ee46657d36", "348a90f3ec8bb44", "302f11b9b0659a07",
-        "ade07115b6d7760b", "1b02d0ccd1ce9e59", "dc1f06fac357487b", "b87391efcc61a9f3", "80028065822d9873", "7420813ab23678d1",
-        "43cf71b7daad2417", "57c34e1b613b12f0", "ae21f5045bbcc8c8", "32c5e2eb6726d545", "e2952d549c3fd6d5", "355b5f85dc450130",
-        "303defd538a0aa54", "a6d2064e67f4bcaf", "b5e923b8329501d7", "a87ab92d3fa16c35", "1eda347bb96936bf", "4d96e17f28f99a35",
-        "f1b54cf98d96478", "3637de8729573e2c", "a95181898cee73e9", "b89c30c4a7dae5fe", "ec000a0c73a9a418", "85147290aac3f6f4",
-        "eff83bd0526a41fb",
-    ]
 
     init(of directory: SetupDirectory) throws(SetupError) {
         (self.directory, edits) = (directory, LostEdits(directory: directory))
@@ -89,7 +79,7 @@ struct Takeover {
         if try scraping != YAMLValue.read(Array(generator.prometheusConfiguration.utf8), path: "prometheus.yml") {
             try edits.compare("prometheus/prometheus.yml", with: unsecured.prometheusConfiguration)
         }
-        try edits.compare("prometheus/quorum.rules.yml", with: Bundled.rules, former: (Takeover.formerRules, Takeover.droppedRuleLines))
+        try edits.compare("prometheus/quorum.rules.yml", with: Bundled.rules, former: (Takeover.formerRules, Bundled.formerRuleLines))
         try edits.refuse()
     }
 
