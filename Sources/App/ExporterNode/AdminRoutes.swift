@@ -58,10 +58,7 @@ struct AdminRoutes: Sendable {
         case .failure(let refusal): return try refused(refusal)
         case .success(let newcomer):
             let outcome = await driver.request(.changeMembership(.add(newcomer)), within: budget(of: request))
-            // The node may join by itself as soon as the lookup has dialled it. Then it has the address that it advertises.
-            let stored: String? = driver.snapshot.status.membership?.member(newcomer.id)?.address
-            let hasJoined: Bool = outcome == .alreadyMember(name) && stored == address
-            return try answer(hasJoined ? .done(nil) : outcome, done: "\(name) is a learner")
+            return try answer(outcome, done: "\(name) is a learner")
         }
     }
 
@@ -90,7 +87,7 @@ struct AdminRoutes: Sendable {
         let outcome: OperatorOutcome = await driver.request(
             .changeMembership(.replace(old.id, with: successor)), within: budget(of: request))
         // Clients know this refusal by its own code.
-        if case .refused(let reason) = outcome, successor.id == old.id { return try refused(refusal(409, "no_such_node", reason)) }
+        if case .refused(let reason, _) = outcome, successor.id == old.id { return try refused(refusal(409, "no_such_node", reason)) }
         let next: String =
             provesNames
             ? "If it was started with --cluster.join, it gets a vote by itself when it has caught up"
@@ -214,8 +211,8 @@ struct AdminRoutes: Sendable {
     func answer(_ outcome: OperatorOutcome, done: String) throws -> WebResponse {
         switch outcome {
         case .done(let index), .ended(let index, _): try json(OutcomeDocument(message: done, index: index?.rawValue))
-        case .refused(let reason): try refused(refusal(409, "refused", reason))
-        case .unavailable(let reason): try refused(refusal(503, "unavailable", reason))
+        case .refused(let reason, _): try refused(refusal(409, "refused", reason))
+        case .unavailable(let reason, _): try refused(refusal(503, "unavailable", reason))
         case .unknown(let reason): try refused(refusal(504, "outcome_unknown", reason))
         }
     }

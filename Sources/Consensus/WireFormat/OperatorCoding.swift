@@ -72,7 +72,8 @@ func wireOperatorReply(_ reply: OperatorReply) -> WireOperatorReply {
     wire.refusal = reply.refusal ?? ""
     wire.logIndex = reply.index.rawValue
     wire.unavailable = reply.isUnavailable
-    wire.listNeeded = reply.needsList
+    wire.listNeeded = reply.code == .listNeeded
+    wire.refusalCode = reply.code?.rawValue ?? 0
     switch reply.ended {
     case .released(let count, let wasPlanned, let next):
         (wire.released.count, wire.released.wasPlanned) = (count, wasPlanned)
@@ -99,7 +100,8 @@ func readOperatorReply(_ wire: WireOperatorReply) throws(WireFormatError) -> Ope
     var reply: OperatorReply = OperatorReply(
         sequence: wire.sequence, refusal: refusal.isEmpty ? nil : refusal,
         index: try checkedIndex(wire.logIndex, "operator_reply.log_index"), isUnavailable: wire.unavailable, ended: ended)
-    reply.needsList = wire.listNeeded
+    if wire.refusalCode != 0 { reply.code = RefusalCode(rawValue: wire.refusalCode) ?? .other }
+    if wire.listNeeded { reply.code = .listNeeded }
     return reply
 }
 

@@ -71,8 +71,8 @@ public struct OperatorReply: Equatable, Sendable {
     public var isUnavailable: Bool
     /// What a `RosterCommand.end` has done.
     public var ended: MaintenanceEnding.Summary?
-    /// Whether the leader lacks the list of a `RosterCommand.offer`.
-    public var needsList: Bool = false
+    /// Nil without a refusal. A leader up to 0.5.0 tells only `listNeeded`.
+    public var code: RefusalCode?
 
     public init(sequence: UInt64, refusal: String?, index: LogIndex, isUnavailable: Bool = false, ended: MaintenanceEnding.Summary? = nil) {
         self.sequence = sequence

@@ -1,3 +1,4 @@
+import ClusterHealth
 import RaftCore
 import Testing
 import WireFormat
@@ -92,5 +93,42 @@ import WireFormat
         _ = try follower.forward(.transferLeadership(target))
         follower.hear(term: 3, on: follower.c)
         #expect(follower.pass(.milliseconds(600)) == [target == NodeID(7) ? .unknown(OperatorWords.leaderLost) : .done(nil)])
+    }
+
+    /// Without a code, the words are those of version 0.5.0.
+    @Test(arguments: [
+        ("reworded", .alreadyMember, "c:1", true), ("c is a member already", nil, "c:1", true),
+        ("reworded", .alreadyMember, "alias:1", false), ("c is a member already", .other, "c:1", false),
+        ("c is a voter already", nil, "c:1", false),
+    ] as [(String, RefusalCode?, String, Bool)])
+    func aNodeThatHasJoinedMeanwhileCountsAsAdded(words: String, code: RefusalCode?, address: String, isAdded: Bool) throws {
+        var follower = try Follower()
+        let wanted = Membership.Member(id: NodeID(3), name: "c", role: .learner, address: address, webURL: "")
+        var reply = OperatorReply(sequence: try follower.forward(.changeMembership(.add(wanted))).sequence, refusal: words, index: .zero)
+        reply.code = code
+        let expected: OperatorOutcome = isAdded ? .done(nil) : .refused(words, code: code ?? .other)
+        let effects = follower.node.take(.network(.frame(.operatorReply(reply), on: follower.b)))
+        #expect(effects.contains(.answerCommand(ticket: 1, expected)))
+    }
+
+    @Test(arguments: RefusalCode.allCases) func aCodeTravelsBesideItsWords(code: RefusalCode) throws {
+        for outcome in [OperatorOutcome.refused("words", code: code), .unavailable("words", code: code)] {
+            let reply: OperatorReply = try #require(outcome.reply(to: OperatorRequest(sequence: 1, command: remove)))
+            #expect(try FrameCoding.decode(FrameCoding.encode(.operatorReply(reply))) == .operatorReply(reply))
+            #expect(OperatorOutcome(reply) == outcome)
+        }
+    }
+
+    /// A follower of version 0.5.0 compares these words, and a leader of that version sends nothing else.
+    @Test func theReleasedWordsStayAndMeanTheirCodes() {
+        let add: OperatorRequest.Command = .changeMembership(.add(TestedNode.own))
+        let released: [(RequestOutcome, String, RefusalCode)] = [
+            (.membershipRefused(.alreadyMember), "a is a member already", .alreadyMember),
+            (.rosterRefused(.noPlanWaiting), "no plan from --at is waiting", .noPlanWaiting),
+        ]
+        for (refusal, words, code) in released {
+            #expect(OperatorWords(membership: nil).outcome(refusal, of: add) == .refused(words, code: code))
+            #expect(OperatorOutcome(OperatorReply(sequence: 1, refusal: words, index: .zero)) == .refused(words, code: code))
+        }
     }
 }

@@ -66,7 +66,7 @@ import WireFormat
         follower.node.take(.ownList(list))
         let first: [OperatorRequest] = follower.requests()
         #expect(first.map(\.command) == [offer(list)])
-        try follower.answer(first.first, .listNeeded)
+        try follower.answer(first.first, OperatorOutcome(.listNeeded))
         #expect(follower.requests().map(\.command) == [upload(list)])
         #expect(follower.node.node.ownListRefusal == nil)
     }
@@ -76,11 +76,11 @@ import WireFormat
         let list: TargetList = Self.list(2_000)
         follower.node.take(.ownList(list))
         let first: [OperatorRequest] = follower.requests()
-        try follower.answer(first.first, .listNeeded)
+        try follower.answer(first.first, OperatorOutcome(.listNeeded))
         #expect(follower.requests(within: 2).isEmpty)
         let second: [OperatorRequest] = follower.requests(within: 2)
         #expect(second.map(\.command) == [offer(list)])
-        try follower.answer(second.first, leaderGetsIt ? .done(nil) : .listNeeded)
+        try follower.answer(second.first, leaderGetsIt ? .done(nil) : OperatorOutcome(.listNeeded))
         #expect(follower.requests(within: 4).map(\.command) == (leaderGetsIt ? [] : [upload(list)]))
     }
 
@@ -92,7 +92,7 @@ import WireFormat
         for uploader in [nil, NodeID(3), nil, TestedNode.own.id] {
             #expect(sent.map(\.command) == [offer(list)])
             try follower.hear(uploader: uploader)
-            try follower.answer(sent.first, .listNeeded)
+            try follower.answer(sent.first, OperatorOutcome(.listNeeded))
             sent = follower.requests(within: 4)
         }
         #expect(sent.map(\.command) == [upload(list)])
@@ -103,7 +103,7 @@ import WireFormat
         follower.node.take(.ownList(Self.list(2)))
         follower.node.take(.ownList(Self.list(3)))
         let first: [OperatorRequest] = follower.requests()
-        try follower.answer(first.first, .listNeeded)
+        try follower.answer(first.first, OperatorOutcome(.listNeeded))
         #expect(follower.requests().map(\.command) == [offer(Self.list(3))])
     }
 

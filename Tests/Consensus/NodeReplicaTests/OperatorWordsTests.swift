@@ -19,7 +19,7 @@ import WireFormat
 
     @Test func aNodeIsCalledByItsNameWhileItHasOne() {
         let remove = OperatorRequest.Command.changeMembership(.remove(NodeID(3)))
-        guard case .refused(let line) = words.outcome(.membershipRefused(.lastVoter), of: remove) else {
+        guard case .refused(let line, _) = words.outcome(.membershipRefused(.lastVoter), of: remove) else {
             return #expect(Bool(false), "not refused")
         }
         #expect(line.hasPrefix("c is the only voter"))
@@ -30,7 +30,7 @@ import WireFormat
     @Test func whoeverHasTheAddressIsNamed() {
         let newcomer = Membership.Member(id: NodeID(9), name: "d", role: .learner, address: "c:1", webURL: "")
         let add = OperatorRequest.Command.changeMembership(.add(newcomer))
-        guard case .refused(let line) = words.outcome(.membershipRefused(.addressTaken), of: add) else {
+        guard case .refused(let line, _) = words.outcome(.membershipRefused(.addressTaken), of: add) else {
             return #expect(Bool(false), "not refused")
         }
         #expect(line.hasPrefix("c:1 is where c is dialled: give d an address of its own"))
@@ -50,7 +50,7 @@ import WireFormat
             .add(newcomer), .replace(NodeID(4), with: newcomer), .relocate(NodeID(4), address: "c:1", webURL: ""),
         ]
         for change in changes {
-            guard case .refused(let line) = words.outcome(.membershipRefused(.addressTaken), of: .changeMembership(change)) else {
+            guard case .refused(let line, _) = words.outcome(.membershipRefused(.addressTaken), of: .changeMembership(change)) else {
                 Issue.record("\(change) is not refused")
                 continue
             }

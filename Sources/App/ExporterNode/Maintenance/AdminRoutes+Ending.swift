@@ -26,9 +26,9 @@ extension AdminRoutes {
             return try answer(outcome, done: Self.words(summary, chosen.name))
         case (.ended(_, let summary), _): return try answer(outcome, done: Self.words(summary, "1 target"))
         case (.refused, .failure(let refusal)): return try refused(refusal)
-        case (.refused(let reason), .success(let chosen)):
+        case (.refused(let reason, let code), .success(let chosen)):
             let meant: String = labels(of: request).map { "the " + Documents.title(of: $0) } ?? chosen.name
-            let whose: String = reason == OperatorWords.reason(.noPlanWaiting) ? " for \(meant)" : ""
+            let whose: String = code == .noPlanWaiting ? " for \(meant)" : ""
             return try answer(.refused(reason + whose + hint(about: chosen)), done: "")
         case (.done, _), (.unavailable, _), (.unknown, _): return try answer(outcome, done: "")
         }
@@ -51,7 +51,7 @@ extension AdminRoutes {
                 of: subject, onlyPlans: onlyPlans, in: snapshot.view.roster, members: snapshot.status.membership,
                 at: snapshot.view.clusterTime ?? ClusterTime(milliseconds: 0))
         } catch {
-            return .refused(OperatorWords.reason(error))
+            return OperatorOutcome(error)
         }
         var steps: [OperatorRequest.Command] = ending.targets.isEmpty ? [] : [.changeRoster(.maintain(ending.targets, nil))]
         if !ending.cancelled.isEmpty { steps.append(.changeRoster(.cancel(ending.cancelled))) }

@@ -55,7 +55,7 @@ struct WindowService: Service {
     /// - Returns: why the cluster refuses them.
     private func send(_ plans: [MaintenancePlan], to schedule: MaintenanceSchedule, at now: WallTime) async -> String? {
         guard schedule.replacingWindows(by: plans, at: now) != schedule,
-            case .refused(let reason) = await driver.request(.changeRoster(.windows(plans)), within: .seconds(5))
+            case .refused(let reason, _) = await driver.request(.changeRoster(.windows(plans)), within: .seconds(5))
         else { return nil }
         return reason
     }

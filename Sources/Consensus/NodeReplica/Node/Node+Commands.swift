@@ -58,7 +58,7 @@ extension Node {
         guard let request = commands.takeRequest(ticket) else { return }
         timers.cancel(.request(ticket))
         if case .newcomer(let join, let sender) = request.asker { return answer(join, of: sender, outcome) }
-        if let command = request.command { answer(request.asker, request.words.outcome(outcome, of: command)) }
+        if let command = request.command { conclude(command, for: request.asker, request.words.outcome(outcome, of: command)) }
     }
 
     /// Whether a command waits for an obstacle that soon goes away by itself: another change, such as that of a node that joins, or a
@@ -79,6 +79,15 @@ extension Node {
     func replacementByMember(in command: OperatorRequest.Command) -> (old: NodeID, successor: NodeID)? {
         guard case .changeMembership(.replace(let old, let successor)) = command else { return nil }
         return replica.membership?.member(successor.id).map { (old, $0.id) }
+    }
+
+    /// A new node may join by itself as soon as the lookup has dialled it. If it has the wanted address, the operator's wish has come true.
+    private mutating func conclude(_ command: OperatorRequest.Command, for asker: Commands.Asker, _ outcome: OperatorOutcome) {
+        guard outcome.code == .alreadyMember, case .operator = asker, case .changeMembership(.add(let wanted)) = command else {
+            return answer(asker, outcome)
+        }
+        let hasJoined: Bool = replica.membership?.member(wanted.id)?.address == wanted.address
+        answer(asker, hasJoined ? .done(nil) : outcome)
     }
 
     private mutating func answer(_ asker: Commands.Asker, _ outcome: OperatorOutcome) {
@@ -141,7 +150,7 @@ extension Node {
         if reply.refusal != nil, followsFormerVersion, replacementByMember(in: waiting.command) != nil {
             return begin(waiting.command, for: waiting.asker, within: waiting.deadline - now)
         }
-        answer(waiting.asker, OperatorOutcome(reply))
+        conclude(waiting.command, for: waiting.asker, OperatorOutcome(reply))
     }
 
     /// Shortens the wait for a leader that leads no more, or whose connection has ended.

@@ -135,9 +135,9 @@ extension Node {
 
     mutating func ownListAnswered(_ outcome: OperatorOutcome) {
         ownList.isBeingSent = false
-        if outcome == .listNeeded { return ownListNeeded() }
+        if outcome.code == .listNeeded { return ownListNeeded() }
         ownList.awaitsLeadersFiles = false
-        if case .refused(let reason) = outcome {
+        if case .refused(let reason, _) = outcome {
             if ownList.refused(reason) { emit(.tell(.error, "this node's target list does not take effect: \(reason)")) }
         } else {
             ownList.answered()

@@ -64,7 +64,7 @@ extension Node {
         ownSources[position].inFlight = nil
         switch outcome {
         case .done, .ended: ownSources[position].refusal = nil
-        case .refused(let reason):
+        case .refused(let reason, _):
             ownSources[position].refusal = reason
             if reason != source.refusal { tellRefusal(reason, of: source.name) }
         case .unavailable:

@@ -26,7 +26,7 @@ extension Node {
 
     /// A member gets the turn when the leader asks for its files, and keeps it until the leader has decided about them.
     mutating func passTurn(after command: OperatorRequest.Command, of member: NodeID, _ outcome: OperatorOutcome) {
-        if outcome == .listNeeded { return giveTurn(to: member, for: OwnList.budget) }
+        if outcome.code == .listNeeded { return giveTurn(to: member, for: OwnList.budget) }
         switch command {
         case .changeRoster(.offer), .changeRoster(.file): if uploader == member { uploadTurn = nil }
         case .changeRoster, .changeMembership, .transferLeadership: break

@@ -1,6 +1,6 @@
 public import ClusterHealth
 public import RaftCore
-import WireFormat
+public import WireFormat
 
 /// The outcome of an operator's command, as the operator is told.
 public enum OperatorOutcome: Equatable, Sendable {
@@ -9,36 +9,46 @@ public enum OperatorOutcome: Equatable, Sendable {
     /// The same for `RosterCommand.end`.
     case ended(LogIndex?, MaintenanceEnding.Summary)
     /// Nothing has changed, and here is why.
-    case refused(String)
+    case refused(String, code: RefusalCode = .other)
     /// Nothing has changed, because no node could decide. Asking again makes sense.
-    case unavailable(String)
+    case unavailable(String, code: RefusalCode = .other)
     /// The change may have happened or not.
     case unknown(String)
 
-    /// The leader lacks the list of a `RosterCommand.offer`. No operator is told this.
-    static let listNeeded: OperatorOutcome = .unavailable(OperatorWords.reason(.listNeeded))
-
-    /// The refusal to add a node that a committed configuration has. Refusals travel between nodes as text.
-    public static func alreadyMember(_ name: String) -> OperatorOutcome {
-        .refused(OperatorWords(membership: nil).reason(.alreadyMember, name))
+    /// Nil unless it is certain that nothing has changed.
+    var code: RefusalCode? {
+        switch self {
+        case .refused(_, let code), .unavailable(_, let code): code
+        case .done, .ended, .unknown: nil
+        }
     }
 }
 
 extension OperatorOutcome {
+    public init(_ refusal: RosterRefusal) {
+        let reason: String = OperatorWords.reason(refusal)
+        switch refusal {
+        case .notLeader, .tooMany: self = .unavailable(reason)
+        case .listNeeded: self = .unavailable(reason, code: .listNeeded)
+        case .noPlanWaiting: self = .refused(reason, code: .noPlanWaiting)
+        default: self = .refused(reason)
+        }
+    }
+
     /// What a leader answered that the command was forwarded to.
     init(_ reply: OperatorReply) {
-        switch reply.refusal {
-        case _ where reply.needsList: self = .listNeeded
-        case let reason? where reply.isUnavailable: self = .unavailable(reason)
-        case let reason?: self = .refused(reason)
-        case nil: self = reply.ended.map { .ended(reply.index, $0) } ?? .done(reply.index > .zero ? reply.index : nil)
+        guard let reason = reply.refusal else {
+            self = reply.ended.map { .ended(reply.index, $0) } ?? .done(reply.index > .zero ? reply.index : nil)
+            return
         }
+        let code: RefusalCode = reply.code ?? RefusalCode(formerWords: reason)
+        self = reply.isUnavailable ? .unavailable(reason, code: code) : .refused(reason, code: code)
     }
 
     /// The reply to the node that forwarded a command. Nil for an unknown outcome: the sender's own timeout reports that.
     func reply(to request: OperatorRequest) -> OperatorReply? {
         var reply: OperatorReply? = plainReply(to: request)
-        reply?.needsList = self == .listNeeded
+        reply?.code = code
         return reply
     }
 
@@ -46,8 +56,8 @@ extension OperatorOutcome {
         switch self {
         case .done(let index): OperatorReply(sequence: request.sequence, refusal: nil, index: index ?? .zero)
         case .ended(let index, let summary): OperatorReply(sequence: request.sequence, refusal: nil, index: index ?? .zero, ended: summary)
-        case .refused(let reason): OperatorReply(sequence: request.sequence, refusal: reason, index: .zero)
-        case .unavailable(let reason): OperatorReply(sequence: request.sequence, refusal: reason, index: .zero, isUnavailable: true)
+        case .refused(let reason, _): OperatorReply(sequence: request.sequence, refusal: reason, index: .zero)
+        case .unavailable(let reason, _): OperatorReply(sequence: request.sequence, refusal: reason, index: .zero, isUnavailable: true)
         case .unknown: nil
         }
     }
@@ -69,14 +79,12 @@ public struct OperatorWords: Equatable, Sendable {
         case .committed(let index): return .done(index)
         case .ended(let index, let summary): return .ended(index, summary)
         case .transferred, .joined, .unchanged: return .done(nil)
-        case .rosterRefused(.notLeader): return .unavailable(OperatorWords.noLeader)
-        case .rosterRefused(.tooMany): return .unavailable(OperatorWords.tooMany)
-        case .rosterRefused(.listNeeded): return .listNeeded
-        case .rosterRefused(let refusal): return .refused(OperatorWords.reason(refusal))
+        case .rosterRefused(let refusal): return OperatorOutcome(refusal)
         case .membershipRefused(.notLeader), .transferRefused(.notLeader): return .unavailable(OperatorWords.noLeader)
         case .membershipRefused(let refusal):
             if case .changeMembership(.replace(let old, let new)) = command { return .refused(reason(refusal, replacing: old, by: new)) }
-            return .refused(reason(refusal, name(of: command), at: address(in: command)))
+            let code: RefusalCode = refusal == .alreadyMember ? .alreadyMember : .other
+            return .refused(reason(refusal, name(of: command), at: address(in: command)), code: code)
         case .transferRefused(.noSuchVoter) where command == .transferLeadership(nil):
             return .refused("no other voter is in contact with the leader")
         case .transferRefused(let refusal): return .refused(reason(refusal, name(of: command)))

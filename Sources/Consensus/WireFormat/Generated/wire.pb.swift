@@ -1387,6 +1387,7 @@ struct WireOperatorReply: ProtobufMessage {
     var released: WireOperatorReply.Released { get { if case .released(let value)? = ended { value } else { WireOperatorReply.Released() } } set { ended = .released(newValue) } }
     var cancelled: WireOperatorReply.Cancelled { get { if case .cancelled(let value)? = ended { value } else { WireOperatorReply.Cancelled() } } set { ended = .cancelled(newValue) } }
     var withdrawnStartWallMilliseconds: Int64 { get { if case .withdrawnStartWallMilliseconds(let value)? = ended { value } else { 0 } } set { ended = .withdrawnStartWallMilliseconds(newValue) } }
+    var refusalCode: UInt32 = 0
     var listNeeded: Bool = false
     var unknownFields: [UInt8] = []
     var ended: OneOfEnded?
@@ -1448,6 +1449,7 @@ struct WireOperatorReply: ProtobufMessage {
             case 42: let earlier = released; ended = nil; released = try reader.message(consume earlier)
             case 50: let earlier = cancelled; ended = nil; cancelled = try reader.message(consume earlier)
             case 56: withdrawnStartWallMilliseconds = try reader.sint64()
+            case 64: refusalCode = try reader.uint32()
             case 160: listNeeded = try reader.bool()
             default: return false
         }
@@ -1461,6 +1463,7 @@ struct WireOperatorReply: ProtobufMessage {
         if case .released(let value)? = ended { writer.tag(42); writer.message(value) }
         if case .cancelled(let value)? = ended { writer.tag(50); writer.message(value) }
         if case .withdrawnStartWallMilliseconds(let value)? = ended { writer.tag(56); writer.sint64(value) }
+        if refusalCode != 0 { writer.tag(64); writer.uint32(refusalCode) }
         if listNeeded != false { writer.tag(160); writer.bool(listNeeded) }
     }
 }

@@ -49,7 +49,7 @@ struct RequestOracle {
 
     /// An operator who is refused does not ask again. So nobody may say that when it could not decide.
     static func check(_ outcome: OperatorOutcome, of id: NodeID) throws(Violation) {
-        guard case .refused(let reason) = outcome, [OperatorWords.noLeader, OperatorWords.tooMany].contains(reason) else { return }
+        guard case .refused(let reason, _) = outcome, [OperatorWords.noLeader, OperatorWords.tooMany].contains(reason) else { return }
         throw Violation("request", "\(id) refuses a command that nobody has decided about: \(reason)")
     }
 

@@ -154,7 +154,7 @@ struct TargetLists {
     ) throws(Violation) {
         guard let command = commands.removeValue(forKey: ticket) else { throw fail("answers ticket \(ticket), which nobody holds") }
         try RequestOracle.check(outcome, of: node)
-        if case .refused(let reason) = outcome, reason.hasSuffix("is not in maintenance"), case .maintain(_, nil, let held) = command,
+        if case .refused(let reason, _) = outcome, reason.hasSuffix("is not in maintenance"), case .maintain(_, nil, let held) = command,
             let server = stillHeld(held.map(\.name)).first(where: held.contains)
         {
             throw Violation("request", "\(node) refuses to take back servers, though \(server.name) is aside: \(reason)")

@@ -45,6 +45,8 @@ struct StoryNews {
         case .divergenceSuspected(let reason): "suspects that views differ: \(reason)"
         case .connect(let endpoints): "holds connections with \(endpoints.map { $0.name ?? $0.address }.joined(separator: " "))"
         case .refuse(_, let refusal): "refuses a connection: \(refusal.text)"
+        case .answerCommand(_, .refused(let words, _)): "answers: refused(\(words.debugDescription))"
+        case .answerCommand(_, .unavailable(let words, _)): "answers: unavailable(\(words.debugDescription))"
         case .answerCommand(_, let outcome): "answers: \(outcome)"
         case .answerProof(_, .proven(let state)): "serves the view of entry \(state.appliedIndex)"
         case .answerProof(_, .failed(let reason)): "serves no view: \(reason)"
