@@ -139,7 +139,8 @@ def test_former_members_are_refused_and_their_quorum_raises_an_alert(start_clust
     prometheus = Prometheus(cleanup, tmp_path, cluster.prometheus_configuration({}))
 
     def is_refused():
-        assert "was recovered or bootstrapped again. Stop the former members" in cluster.log("b")
+        advice = 'bootstrapped again. Keep "a", unless it was recovered by mistake. Stop the former members, such as "b"'
+        assert all(advice in cluster.log(name).replace("\\", "") for name in "ab")
         identity = json.loads(cluster.get("/api/v1/status", "b"))["cluster"]["id"]
         assert f'{identity} on "b"' in cluster.log("b").replace("\\", "")
         assert "has not caught up" in cluster.run("backup", "partial", name="b").stderr

@@ -92,7 +92,7 @@ extension EndToEnd {
                         greeting("x") { $0.clusterID = ClusterID(high: 7, low: 7) }, "cluster_id", .otherCluster,
                         "cluster \"test\" has the identity \(ClusterID(high: 7, low: 7)) on \"x\", and \(own) on \"\(leader.name)\". "
                             + "One of them was recovered or bootstrapped again. "
-                            + "Stop the former members, and start them with --cluster.join and an empty --storage.path"
+                            + "After 'recover', keep the recovered node and those that have joined it. "
                     ),
                     (greeting("x") { $0.kind = .agent }, "member_name", .unknownMember, #""x" is an agent, and only nodes may connect"#),
                     (

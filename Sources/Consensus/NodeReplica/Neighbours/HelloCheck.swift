@@ -50,10 +50,26 @@ struct HelloCheck {
             return Refusal(
                 cause: .clusterID,
                 text: "cluster \"\(own.clusterName)\" has the identity \(theirs) on \"\(hello.memberName)\", and \(ours) on "
-                    + "\"\(own.memberName)\". One of them was recovered or "
-                    + "bootstrapped again. Stop the former members, and start them with --cluster.join and an empty --storage.path")
+                    + "\"\(own.memberName)\". One of them was recovered or bootstrapped again. \(sideToWipe(hello)) with --cluster.join "
+                    + "and an empty --storage.path")
         }
         return nil
+    }
+
+    /// Both nodes log the text, so it names them, and is the same whichever of them refuses.
+    private func sideToWipe(_ hello: Hello) -> String {
+        let sides: [(one: Hello, other: Hello)] = [(own, hello), (hello, own)]
+        // Only `recover` takes an incarnation into another cluster. The former members still count it as a voter.
+        for (one, other) in sides where other.voters.contains(one.incarnation) && !one.voters.contains(other.incarnation) {
+            return "Keep \"\(one.memberName)\", unless it was recovered by mistake. Stop the former members, such as "
+                + "\"\(other.memberName)\", and start them"
+        }
+        for (one, other) in sides where one.voters == [one.incarnation] && other.voters.count > 1 {
+            return "\"\(one.memberName)\" is its cluster's only voter. Unless you have recovered it, keep \"\(other.memberName)\", stop "
+                + "\"\(one.memberName)\", and start it"
+        }
+        return "After 'recover', keep the recovered node and those that have joined it. Otherwise keep the side that has your history. "
+            + "Stop the nodes of the other side, and start them"
     }
 
     private func levelRefusal(_ hello: Hello) -> Refusal? {
@@ -89,7 +105,7 @@ struct HelloCheck {
                 text:
                     "\"\(hello.memberName)\" is known as incarnation \(known), this one is \(hello.incarnation): its store was wiped or is "
                     + "another one. To add it again: 'quorum-exporter members remove \(hello.memberName)' at a node of the cluster, "
-                    + "then start this one with --cluster.join and an empty --storage.path")
+                    + "then start \"\(hello.memberName)\" with --cluster.join and an empty --storage.path")
         }
         if known == nil, let other = members.first(where: { $0.id == hello.incarnation })?.name {
             return Refusal(cause: .memberName, text: "\"\(hello.memberName)\" shows the incarnation of member \"\(other)\"")
