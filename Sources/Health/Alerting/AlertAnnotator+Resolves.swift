@@ -47,7 +47,7 @@ extension AlertAnnotator {
     /// The same labels, with the annotations of the alert's end. It has none where the view says nothing about it.
     func resolved(_ alert: Alert) -> Alert {
         let end: Ending? = view.clusterTime == nil ? nil : ending(of: alert)
-        return Self.withPastCause(withLastCause(alert)).setting([
+        return withLastCause(alert).setting([
             "waiting_targets": nil,
             "page_url": Self.timelineURL(of: alert), "outcome": end?.outcome.rawValue, "resolution": end?.text,
             "up_since": end?.upSince?.alertLabel,
@@ -59,17 +59,13 @@ extension AlertAnnotator {
     private func withLastCause(_ alert: Alert) -> Alert {
         guard alert.name == .serverDown, let outage = closedPage(of: alert)?.details, let page = outage.page, let last = outage.lastReason,
             outage.respondsAgain || last != outage.reason
-        else { return alert }
-        return withCause(alert, of: page.subject, first: alert.labels["reason"], PresentCause(reason: last))
+        else { return withPastCause(alert) }
+        return withCause(alert, of: page.subject, first: alert.labels["reason"], PresentCause(reason: last), isOver: true)
     }
 
-    /// A target's summary ends with its cause.
-    private static func withPastCause(_ alert: Alert) -> Alert {
-        guard let cause = alert.annotations.value(of: "cause"), let summary = alert.annotations.value(of: "summary"),
-            summary.hasSuffix(cause)
-        else { return alert }
-        let past: String = PresentCause.inRetrospect(cause)
-        return alert.setting(["cause": past, "summary": String(summary.dropLast(cause.count)) + past])
+    private func withPastCause(_ alert: Alert) -> Alert {
+        guard let past = alert.annotations.value(of: "past_cause") else { return alert }
+        return alert.setting(["cause": past, "summary": summary(of: alert, cause: past), "past_cause": nil])
     }
 
     /// The target's page, with the timeline of this outage open.

@@ -76,21 +76,31 @@ struct AlertAnnotator: Sendable {
 
     /// The label `reason` stays, so that nothing pages twice, and the texts follow what most probers report now. Only the leader's own
     /// probes see a redirect, and when a certificate expired.
-    func withCause(_ alert: Alert, of target: Target, first: String, _ present: PresentCause?, certificateExpiry: WallTime? = nil) -> Alert
-    {
+    func withCause(
+        _ alert: Alert, of target: Target, first: String, _ present: PresentCause?, certificateExpiry: WallTime? = nil, isOver: Bool = false
+    ) -> Alert {
         guard present != nil || first == "certificate" || first != alert.labels["reason"] else { return alert }
         var (cause, advice): (String, String) = AlertSender.words(for: present?.reason ?? first, of: target)
         if let host = present?.host { advice = "The target redirects to \(host.plain), so check that server." }
         if present == .responding { advice = "It has failed repeatedly, so it is up only after more probes in a row have succeeded." }
-        if let text = present?.text(first: first) {
+        if let text = present?.text(first: first, isOver: isOver) {
             cause = text.plain
         } else if first == "certificate", let expiry = certificateExpiry, let now = view.wallTime, expiry < now {
             cause = "its certificate expired \(OwnProbes.text(seconds: now.milliseconds / 1_000 - expiry.milliseconds / 1_000)) ago"
             advice = "Renew it."
         }
-        guard let former = alert.annotations.value(of: "cause"), former != cause, let summary = alert.annotations.value(of: "summary")
-        else { return alert }
-        return alert.setting(["cause": cause, "summary": String(summary.dropLast(former.count)) + cause, "description": advice])
+        guard let former = alert.annotations.value(of: "cause"), former != cause else { return alert }
+        // The alert carries the words for its resolve, because the view may know no last cause by then.
+        let past: String? = present?.text(first: first, isOver: true)?.plain
+        return alert.setting([
+            "cause": cause, "summary": summary(of: alert, cause: cause), "description": advice, "past_cause": past == cause ? nil : past,
+        ])
+    }
+
+    /// Of a target's alert. A target that has left keeps the address of its label.
+    func summary(of alert: Alert, cause: String) -> String {
+        let address: String = position(of: alert).map { view.roster.targets[$0].address } ?? alert.labels["address"]
+        return AlertSender.summary(alert.annotations.value(of: "title") ?? title(of: alert), at: address, cause: cause)
     }
 
     /// A target that has left keeps the title of its alert.

@@ -10,9 +10,6 @@ extension AlertSender {
     func serverDown(_ target: Target, _ title: String, _ outage: Outage.Details, _ page: Outage.Page, held: Alert? = nil) -> Alert {
         func label(_ name: String, _ own: String) -> String { held?.labels[name] ?? own }
         let reason: String = label("reason", outage.reason)
-        // The label keeps the address that the outage began at.
-        let address: String = Redaction.text(target.address)
-        let isAddress: Bool = title.contains("://") || title == address || title.hasPrefix(address + " (")
         let (cause, advice): (String, String) = Self.words(for: reason, of: target)
         let severity: String = page.subject.labels.value(of: "severity") ?? ""
         return alert(
@@ -23,10 +20,17 @@ extension AlertSender {
                 "severity": severity.isEmpty ? "critical" : severity,
             ], listed: page.subject.labels(continuing: held),
             texts: [
-                "title": title.plain, "summary": "\(isAddress ? title : "\(title) at \(address)") is down: \(cause)".plain,
+                "title": title.plain, "summary": Self.summary(title, at: target.address, cause: cause),
                 "cause": cause, "description": advice, "page_url": "\(url)/?target=\(Words.percentEncoded(target.name))",
                 "down_since": held?.start ?? outage.since.alertLabel, "due_since": outage.dueLabel,
             ])
+    }
+
+    /// - Parameter written: the target's present address. The label keeps the one that the outage began at.
+    static func summary(_ title: String, at written: String, cause: String) -> String {
+        let address: String = Redaction.text(written)
+        let isAddress: Bool = title.contains("://") || title == address || title.hasPrefix(address + " (")
+        return "\(isAddress ? title : "\(title) at \(address)") is down: \(cause)".plain
     }
 
     /// - Parameter alerts: of the single targets, the newest first.

@@ -35,16 +35,13 @@ public struct PresentCause: Equatable, Sendable {
     }
 
     /// Such as `first status 503, now times out`. Nil when the first cause says it all.
-    public func text(first: String) -> String? {
+    ///
+    /// - Parameter isOver: for an alert that has ended: `first status 503, then timed out`.
+    public func text(first: String, isOver: Bool = false) -> String? {
         let place: String? = host.map { " at \($0), after a redirect" }
         guard reason != first else { return place.map { Words.failure(reason) + $0 } }
-        return "first \(Words.failure(first)), now \(reason == "silent" ? "times out" : Words.failure(reason))\(place ?? "")"
-    }
-
-    /// What `text` has returned, for an alert that has ended: `first status 503, then timed out`. Other texts stay as they are.
-    public static func inRetrospect(_ text: String) -> String {
-        guard text.hasPrefix("first ") else { return text }
-        return text.replacing(", now times out", with: ", then timed out").replacing(", now ", with: ", then ")
+        let last: String = isOver ? "then \(Words.failure(reason))" : "now \(reason == "silent" ? "times out" : Words.failure(reason))"
+        return "first \(Words.failure(first)), \(last)\(place ?? "")"
     }
 }
 
