@@ -5,11 +5,28 @@ extension StatusDocument {
     public mutating func conclude(_ tracker: FindingTracker, view: ViewDocument, isStarting: Bool) {
         let shown: [Finding] = view.isStale == true ? tracker.shownWithoutView : tracker.shown
         findings = shown.isEmpty ? nil : shown.map(\.document)
-        headline = HeadlineDocument(self, view, isStarting: isStarting, findings: shown.headlineRows)
+        let behind: [String] = shown.filter { $0.kind == .memberBehind }.map(\.subject)
+        let states: Headline = Headline(self, view, isStarting: isStarting, reportedBehind: behind)
+        let told: [HeadlineTopic?] = states.topics
+        headline = states.document(adding: shown.filter { !told.contains($0.topic) }.headlineRows)
     }
 }
 
 extension Finding {
+    /// Nil for a kind that the members' states and connections never show.
+    fileprivate var topic: HeadlineTopic? {
+        switch kind {
+        case .memberUnknown: .unknown(subject)
+        case .memberFlapping: .flapping(subject)
+        case .proberImpaired: .impaired(subject)
+        case .memberDegraded: .degraded(subject)
+        case .memberBehind: .behind(subject)
+        case .linkBroken: .brokenLink(names)
+        case .noTolerance: .noTolerance
+        default: nil
+        }
+    }
+
     fileprivate var document: FindingDocument {
         var document: FindingDocument = FindingDocument(
             level: row.level == .notice ? "notice" : "warning", title: row.title, detail: detail.isEmpty ? nil : detail,

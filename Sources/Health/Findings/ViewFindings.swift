@@ -7,14 +7,19 @@ public import StatusDocuments
 extension ClusterHealthView {
     var evidentFindings: [Finding] { brokenLinks + memberFindings + setupFindings + waitingLabels }
 
+    /// Those that cost failure tolerance, and that no outage or maintenance explains.
     private var brokenLinks: [Finding] {
-        let voters: [(id: NodeID, value: MemberRow)] = rows.filter { $0.value.role == .voter && !$0.value.isExcused }
-        func hasLost(_ one: NodeID, _ other: NodeID) -> Bool { links[one]?.observations[other]?.isLost == true }
-        return voters.flatMap { one in
-            voters.filter { one.value.name < $0.value.name && (hasLost(one.id, $0.id) || hasLost($0.id, one.id)) }.map { other in
-                Finding(.linkBroken, of: "\(one.value.name),\(other.value.name)", names: [one.value.name, other.value.name])
+        let voters: [String] = rows.values.filter { $0.role == .voter && !$0.isExcused }.map(\.name)
+        var observed: [LinkDocument] = []
+        for (observer, report) in links {
+            for (member, observation) in report.observations where observation != .noOpinion {
+                guard let from = rows[observer]?.name, let to = rows[member]?.name else { continue }
+                observed.append(LinkDocument(from: from, to: to, isUp: !observation.isLost))
             }
         }
+        // Both directions of a link have one subject, so they become one finding.
+        return BrokenLink.all(among: observed).map(\.ends).filter { $0.allSatisfy(voters.contains) }
+            .map { Finding(.linkBroken, of: $0.joined(separator: ","), names: $0) }
     }
 
     private var memberFindings: [Finding] {

@@ -1,22 +1,39 @@
 extension HeadlineDocument {
-    /// - Parameters:
-    ///   - status: of the node that is asked.
-    ///   - view: the same node's view, proven or not.
-    ///   - isStarting: whether the node has started so recently that it need not know a leader yet.
-    ///   - findings: the rows of the cluster's findings. Those that the members' states and connections show already are left out.
+    /// As `Headline` makes it.
     public init(_ status: StatusDocument, _ view: ViewDocument, isStarting: Bool = false, findings: [FindingDocument] = []) {
-        let headline: Headline = Headline(status: status, view: view, isStarting: isStarting)
-        let states: HeadlineDocument = headline.document.with(receiversOf: status.alerting)
-        let covered: [String?] = [states.runbook] + (states.others ?? []).map(\.runbook)
-        self = states.adding(findings.filter { !covered.contains($0.runbook) }).withWholeDetail(targets: headline.targets)
+        self = Headline(status, view, isStarting: isStarting).document(adding: findings)
     }
 }
 
 /// Finds the headline. It never calls a cluster well while this node cannot know that.
-private struct Headline {
-    let status: StatusDocument
-    let view: ViewDocument
-    let isStarting: Bool
+public struct Headline {
+    private let status: StatusDocument
+    private let view: ViewDocument
+    private let isStarting: Bool
+    private let reportedBehind: [String]
+
+    /// - Parameters:
+    ///   - status: of the node that is asked.
+    ///   - view: the same node's view, proven or not.
+    ///   - isStarting: whether the node has started so recently that it need not know a leader yet.
+    ///   - reportedBehind: the members that are behind by the leader's `LogLag`.
+    public init(_ status: StatusDocument, _ view: ViewDocument, isStarting: Bool, reportedBehind: [String] = []) {
+        (self.status, self.view, self.isStarting, self.reportedBehind) = (status, view, isStarting, reportedBehind)
+    }
+
+    /// What the members' states and connections show, so that no finding needs to repeat it.
+    public var topics: [HeadlineTopic] {
+        guard !status.members.isEmpty, view.isStale != true else { return [] }
+        let isConfirmed: Bool = status.leader != nil && (!isLeader || status.isServing)
+        let warnsOfTolerance: Bool = isConfirmed && troubles.isEmpty && allUp(view.members.count).level != "ok"
+        let ofMembers: [HeadlineTopic] = troubles.compactMap { $0.trouble.topic(of: $0.member.member) }
+        return ofMembers + missingConnections.topics + (warnsOfTolerance ? [.noTolerance] : [])
+    }
+
+    /// - Parameter findings: the rows of the cluster's findings, without those among `topics`.
+    public func document(adding findings: [FindingDocument]) -> HeadlineDocument {
+        states.with(receiversOf: status.alerting).adding(findings).withWholeDetail(targets: targets)
+    }
 
     private var own: String { status.node.member }
     private var isLeader: Bool { status.leader?.id == status.node.id }
@@ -25,7 +42,7 @@ private struct Headline {
     private var connections: [FindingDocument] { [missingConnections.finding].compactMap { $0 } }
 
     /// The first situation that applies.
-    var document: HeadlineDocument {
+    private var states: HeadlineDocument {
         if status.members.isEmpty { return waiting }
         if view.isStale ?? false, isStarting, status.leader == nil || isLeader { return starting }
         if view.isStale ?? false { return status.leader == nil ? noLeader : (isLeader ? leaderCutOff : behind).adding(connections) }
@@ -38,7 +55,7 @@ private struct Headline {
         return HeadlineDocument(all[0], concerns: concerns).adding(Array(all.dropFirst()))
     }
 
-    var targets: [FindingDocument] { status.targets.map { TargetsHeadline(targets: $0).findings } ?? [] }
+    private var targets: [FindingDocument] { status.targets.map { TargetsHeadline(targets: $0).findings } ?? [] }
 
     /// The view is still recent, so its problems stay. Nothing is called well.
     private func unconfirmed(_ title: String) -> HeadlineDocument {
@@ -138,9 +155,14 @@ private struct Headline {
 
     private var troubles: [(trouble: Trouble, member: MemberStateDocument)] {
         let found = view.members.compactMap { member in
-            Trouble(of: member, viewIndex: view.index).map { (trouble: $0, member: member) }
+            Trouble(of: member, isBehind: isBehind(member)).map { (trouble: $0, member: member) }
         }
         return Trouble.allCases.flatMap { trouble in found.filter { $0.trouble == trouble } }
+    }
+
+    private func isBehind(_ member: MemberStateDocument) -> Bool {
+        let lag: LogLag = LogLag(held: member.sample?.raft?.appliedIndex, of: view.index)
+        return member.state == "up" && (lag.isBehind || reportedBehind.contains(member.member))
     }
 
     private var concerns: [ConcernDocument] {
@@ -222,7 +244,7 @@ private struct Headline {
 
     /// How many voters may still fail, as voters and as probers. Only the leader knows which of them keep up.
     private var spare: Int {
-        let able = voters.count { $0.isUp ?? true && !Trouble.isBehind($0, viewIndex: view.index) }
+        let able = voters.count { $0.isUp ?? true && !isBehind($0) }
         let probing: Int = voters.count { $0.isUp ?? true && $0.proberTrouble == nil }
         let counted = max(0, min(able - (voters.count / 2 + 1), probing - 2))
         return min(counted, status.tolerance?.quorum ?? status.failureTolerance ?? counted)

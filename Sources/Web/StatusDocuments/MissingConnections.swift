@@ -16,13 +16,13 @@ struct MissingConnections {
             return
         }
         let voters: [String] = view.members.filter { $0.role == "voter" }.map(\.member)
+        let broken: [BrokenLink] = BrokenLink.all(among: view.links)
         // Maintenance hides since when a member is up or down.
         for member in view.members where member.state != "maintenance" && member.downReason != "stopped" {
-            let links: [LinkDocument] = view.links.filter { $0.to == member.member }
-            guard links.contains(where: \.isUp), let since = member.since, let now = view.roundAt,
+            guard let since = member.since, let now = view.roundAt,
                 now.milliseconds - since.milliseconds >= MissingConnections.settlingMilliseconds
             else { continue }
-            let lost: [String] = links.filter { !$0.isUp }.map(\.from)
+            let lost: [String] = broken.filter { $0.unheard == member.member }.map(\.observer)
             let isReturning: Bool = member.state == "down" && lost.count(where: voters.contains) <= voters.count / 2
             if !isReturning { pairs += lost.map { (from: member.member, to: $0) } }
         }
@@ -36,6 +36,8 @@ struct MissingConnections {
             level: "warning", title: first, detail: (all.dropFirst() + [Words.connectionAdvice]).joined(separator: " "),
             runbook: "link_broken")
     }
+
+    var topics: [HeadlineTopic] { pairs.map { .brokenLink([$0.from, $0.to].sorted()) } }
 
     /// The members that one cannot dial.
     func unreached(from member: String) -> [String] {

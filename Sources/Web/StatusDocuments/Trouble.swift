@@ -11,12 +11,8 @@ enum Trouble: Int, CaseIterable {
     case behind
     case maintenance
 
-    /// A member this many entries behind is not just slow: a cluster at rest writes one or two entries a second.
-    static let entriesBehind: UInt64 = 200
-
-    /// - Parameter index: of the last entry applied to the view.
     /// - Returns: nil for a member that is simply up.
-    init?(of member: MemberStateDocument, viewIndex index: UInt64) {
+    init?(of member: MemberStateDocument, isBehind: Bool) {
         switch member.state {
         case "down": self = .down
         case "suspect": self = .suspect
@@ -27,7 +23,7 @@ enum Trouble: Int, CaseIterable {
         case "up":
             if member.isFlapping {
                 self = .flapping
-            } else if Trouble.isBehind(member, viewIndex: index) {
+            } else if isBehind {
                 self = .behind
             } else {
                 return nil
@@ -36,9 +32,16 @@ enum Trouble: Int, CaseIterable {
         }
     }
 
-    static func isBehind(_ member: MemberStateDocument, viewIndex index: UInt64) -> Bool {
-        guard member.state == "up", let raft = member.sample?.raft else { return false }
-        return index > raft.appliedIndex && index - raft.appliedIndex > entriesBehind
+    /// Nil for those that no finding tells.
+    func topic(of member: String) -> HeadlineTopic? {
+        switch self {
+        case .unknown: .unknown(member)
+        case .flapping: .flapping(member)
+        case .isolated, .overloaded, .notReady: .impaired(member)
+        case .degraded: .degraded(member)
+        case .behind: .behind(member)
+        case .down, .suspect, .maintenance: nil
+        }
     }
 
     var level: String {

@@ -121,9 +121,10 @@ import WireFormat
             func isExported(_ name: String) -> Bool {
                 families.contains { if $0.name == name, case .gauge(let samples) = $0.points { !samples.isEmpty } else { false } }
             }
+            let title: String = finding.kind == .memberBehind ? "1 of 3 members lacks recent data: b." : finding.row.title
             let seen: KeyValuePairs<String, Bool> = [
                 "log": log.all.last.map { $0.contains(finding.phrase) && !$0.contains("resolved") } ?? false,
-                "headline": status.headline?.title == finding.row.title, "API": status.findings?.map(\.kind) == [finding.kind.rawValue],
+                "headline": status.headline?.title == title, "API": status.findings?.map(\.kind) == [finding.kind.rawValue],
                 "gauge": isExported("quorum_finding"), "alert": rules.firing.map { $0.labels["alertname"] } == [finding.row.alert],
                 "rule": isExported("quorum_finding_due"),
             ]

@@ -8,7 +8,7 @@ import Testing
     private mutating func alert(then reason: String) throws -> Alert {
         world.decide(.refused, ["host"])
         world.wait(until: 35)
-        world.see("host", .fails(reason))
+        world.see("host", .fails(reason: reason))
         return try #require(world.rules.firing.first)
     }
 

@@ -173,7 +173,6 @@ import Testing
     }
 
     private let findings = [
-        FindingDocument(level: "warning", title: "The state of c is flapping.", runbook: "QuorumMemberFlapping"),
         FindingDocument(
             level: "warning", title: "The target source http://b:9090 is stale.", detail: "Cause: connection refused.",
             runbook: "QuorumTargetSourceStale"),
@@ -200,7 +199,7 @@ import Testing
         #expect(electing.title == "2 of 23 targets are down: api, db1.")
         #expect(electing.others?.prefix(2).map(\.line) == ["1 of 3 members is down: b.", "The members are electing a new leader."])
         view.isStale = true
-        let lost: HeadlineDocument = HeadlineDocument(status, view, findings: Array(findings.dropFirst()))
+        let lost: HeadlineDocument = HeadlineDocument(status, view, findings: findings)
         #expect(lost.runbook == "QuorumNoLeader")
         #expect(lost.others?.map(\.runbook) == ["QuorumTargetSourceStale", "QuorumModuleFileRefused"])
     }

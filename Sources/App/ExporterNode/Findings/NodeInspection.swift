@@ -16,8 +16,7 @@ struct NodeInspection: Sendable {
 
     /// After a start, the slowest detectors need this long to find again what the former process knew.
     private static let startMilliseconds: UInt64 = 30_000
-    /// These two are as in `rules/quorum.rules.yml`.
-    private static let toleratedLag: Duration = .seconds(60)
+    /// As in `rules/quorum.rules.yml`.
     private static let divergenceMilliseconds: Int64 = 86_400_000
 
     private var member: String { facts.member }
@@ -53,8 +52,13 @@ struct NodeInspection: Sendable {
     }
 
     private func consensus(_ snapshot: ReplicaSnapshot) -> [Finding?] {
-        var found: [Finding?] = snapshot.status.progress.filter { $0.value.lag > Self.toleratedLag }.map { id, _ in
-            snapshot.view.rows[id].map { Finding(.memberBehind, of: $0.name) }
+        var found: [Finding?] = []
+        for (id, progress) in snapshot.status.progress {
+            guard let row = snapshot.view.rows[id] else { continue }
+            // A sample can be old, and a new leader knows no match yet.
+            let held: UInt64? = row.sample?.raft.map { max($0.appliedIndex, progress.matchIndex.rawValue) }
+            let lag: LogLag = LogLag(held: held, of: snapshot.appliedIndex.rawValue, waited: progress.lag)
+            if lag.isBehind { found.append(Finding(.memberBehind, of: row.name)) }
         }
         let voters: Int = snapshot.view.rows.values.count { $0.role == .voter }
         if snapshot.tolerance?.ofQuorum == 0, voters > 2 { found.append(Finding(.noTolerance)) }

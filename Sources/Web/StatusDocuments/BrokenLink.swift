@@ -1,0 +1,14 @@
+/// One member does not hear another, although a third does. The headline and the finding `link_broken` both ask it.
+public struct BrokenLink: Equatable, Sendable {
+    public let observer: String
+    public let unheard: String
+
+    /// A member that nobody hears is gone, and its links are not to blame.
+    public static func all(among links: [LinkDocument]) -> [BrokenLink] {
+        links.filter { lost in !lost.isUp && links.contains { $0.to == lost.to && $0.isUp } }
+            .map { BrokenLink(observer: $0.from, unheard: $0.to) }
+    }
+
+    /// The names of both members, ascending.
+    public var ends: [String] { [observer, unheard].sorted() }
+}
