@@ -36,6 +36,9 @@ struct RequestOracle {
         try RequestOracle.check(outcome, of: id)
         switch (request, outcome) {
         case (.change(let change), .done(let index?)): return try changed(id, change, index, ledger)
+        case (.change(.add(let member)), .done(nil))
+        where ledger.configurations.history.contains(where: { $0.membership.member(member.id) != nil }):
+            return .nothing
         case (.change(let change), .done(nil)): throw Violation("request", "\(id) calls \(change) done without an entry")
         case (.transfer, .done(nil)): return .transferred
         case (.transfer, .done): throw Violation("request", "\(id) handed over by an entry")
