@@ -4,6 +4,8 @@
 #include <fcntl.h>
 #include <malloc.h>
 #include <stdlib.h>
+#include <sys/resource.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 static int argument_count;
@@ -34,6 +36,13 @@ __attribute__((constructor(101))) static void process_started(int count, char **
     return_large_buffers();
     argument_count = count;
     arguments = values;
+}
+
+/// Takes the place of the C library's function, whose only caller is Dispatch. Dispatch tries to raise the priority of its threads, and
+/// reports in the system's log that a process without privileges may not. LIBDISPATCH_LOG=NO would hide its real errors too.
+int setpriority(__priority_which_t which, id_t who, int priority) {
+    syscall(SYS_setpriority, which, who, priority);
+    return 0;
 }
 
 int process_argument_count(void) { return argument_count; }

@@ -8,7 +8,7 @@ import RaftCore
 import ViewDocuments
 import WireFormat
 
-/// Posts the cluster's alerts to Alertmanager. docs/alerting.md describes the protocol.
+/// Posts the cluster's alerts to Alertmanager. docs/delivery.md describes the protocol.
 struct AlertService: Service {
     let settings: NodeConfiguration.Alerts
     let board: DeliveryBoard
