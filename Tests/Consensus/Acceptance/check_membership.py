@@ -122,6 +122,18 @@ def test_a_member_whose_disk_hangs_can_stop_and_gets_no_vote(start_led_by_a, for
     cluster.succeed("members", "promote", "c", name="b")
 
 
+@pytest.mark.parametrize("former", ["", "a", "b"])
+def test_a_follower_understands_the_refusals_of_the_leader(start_led_by_a, former: str) -> None:
+    cluster = start_led_by_a(former)
+    assert "no plan from --at is waiting for c" in cluster.run("maintenance", "off", "--planned", "c", name="b").stderr
+    assert "c is a voter already" in refusal(cluster, "promote", "c")
+    # d reaches no member, and so joins at the moment when the command dials it.
+    address, join = free_addresses(2)
+    start_empty(cluster, "d", address, join)
+    result = cluster.run("members", "add", "d", address, name="b")
+    assert "d is a learner" in result.stdout, result.stderr
+
+
 def test_the_installer_takes_no_silence_for_permission(start_led_by_a):
     def check(name, before=""):
         return installer(cluster, name, f'{before} check_quorum; echo "passed $had_quorum"').strip()

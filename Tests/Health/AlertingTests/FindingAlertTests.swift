@@ -72,6 +72,9 @@ import Testing
             func id(_ name: String) -> NodeID { NodeID(UInt64(name.utf8.first ?? 0)) }
             var (all, links) = (NodeMap<MemberRow>(), NodeMap<ObserverReport>())
             for (name, row) in rows { all[id(name)] = row }
+            var heardByLeader = NodeMap<Observation>()
+            for (_, to) in lost { heardByLeader[id(to)] = .reaching }
+            if !lost.isEmpty { links[id("a")] = ObserverReport(observer: id("a"), observations: heardByLeader) }
             for (from, to) in lost {
                 var observations = NodeMap<Observation>()
                 observations[id(to)] = Observation(rawValue: 2)
