@@ -4,7 +4,6 @@ import Lifecycle
 import MaintenanceCalendar
 import NodeReplica
 import ProbeKinds
-import ProbeRuntime
 import RaftCore
 import TargetAudits
 import TargetProbes
@@ -36,7 +35,7 @@ struct AuditService: Service {
                     // Arrays that share their storage compare in constant time.
                     if now != inputs { found = audit(view) }
                     inputs = now
-                    let unknown: [Finding?] = Self.unknownTargets(view, measurements: watcher.measurements)
+                    let unknown: [Finding?] = TargetAudit.unknownTargets(view, measurements: watcher.measurements)
                     findings.report(found.filter { new in former.contains { $0?.kind == new?.kind } } + unknown, from: "targets")
                 }
                 do { try await Task.sleep(for: Self.interval) } catch { return }
@@ -52,41 +51,5 @@ struct AuditService: Service {
             Finding(.windowIgnored, lines: windows.content?.unmatched(among: targets) ?? [], names: [findings.member]),
             Finding(.advice, lines: targets.strangeProbers(besides: view.membership?.voterNames ?? [])),
         ]
-    }
-
-    /// One finding for each cause. Too few probers have alerts of their own.
-    static func unknownTargets(_ view: ClusterHealthView, measurements: ProbeMeasurements?) -> [Finding?] {
-        let roster: Roster = view.roster
-        guard let time = view.clusterTime, !roster.isBlind, case let overview = RosterOverview(roster, at: time),
-            overview.count(.unknown) > 0, let measurements
-        else { return [] }
-        let withoutProbers: Set<Int> = Set(view.proberLosses.flatMap(\.positions))
-        var found: [UnknownCause: Finding] = [:]
-        for (position, row) in roster.rows.enumerated()
-        where overview.states[position] == .unknown && !row.isMissing && !withoutProbers.contains(position) {
-            guard let result = measurements.result(of: row.id), let timing = measurements.timing(of: row.id) else { continue }
-            let haveAllProbed: Bool = .milliseconds(time.millisecondsSince(row.since)) > timing.interval * 2 + timing.timeout
-            guard let cause = result.obstacle.map(UnknownCause.init) ?? (haveAllProbed ? .votes : nil) else { continue }
-            var finding: Finding =
-                found[cause] ?? Finding(.targetsUnknown, of: cause.rawValue, count: 0, cause: result.obstacle?.description)
-            finding.count += 1
-            if finding.names.count < 3 { finding.names.append(roster.targets[position].name) }
-            found[cause] = finding
-        }
-        return UnknownCause.allCases.map { found[$0] }
-    }
-}
-
-extension UnknownCause {
-    fileprivate init(_ obstacle: ProbeObstacle) {
-        switch obstacle {
-        case .overloaded, .shortage: self = .overload
-        case .resolver: self = .resolver
-        case .icmpNotPermitted: self = .ping
-        case .noCertificateAuthorities: self = .certificates
-        case .module: self = .module
-        case .token: self = .token
-        case .stopped, .other: self = .other
-        }
     }
 }

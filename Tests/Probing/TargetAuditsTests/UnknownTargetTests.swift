@@ -1,9 +1,9 @@
 import ClusterHealth
 import ProbeRuntime
 import RaftCore
+import TargetAudits
 import Testing
 
-@testable import ExporterNode
 @testable import Findings
 @testable import TargetProbes
 
@@ -27,7 +27,7 @@ import Testing
         var measurements = ProbeMeasurements()
         measurements.keep([id], timings: [TargetTiming(of: target, defaults: .standard)])
         if let outcome { measurements.record(ProbeMeasurements.Latest(ProbeResult(outcome: outcome)), recent: RecentProbes(), of: id) }
-        return AuditService.unknownTargets(view, measurements: measurements).compactMap { $0?.key }
+        return TargetAudit.unknownTargets(view, measurements: measurements).compactMap { $0?.key }
     }
 
     @Test func aTargetWithoutAResultIsAFindingUnlessItIsInMaintenance() throws {
