@@ -64,8 +64,15 @@ extension AlertAnnotator {
     }
 
     private func withPastCause(_ alert: Alert) -> Alert {
-        guard let past = alert.annotations.value(of: "past_cause") else { return alert }
+        let told: String? = alert.annotations.value(of: "past_cause")
+        guard let past = told ?? Self.pastCause(formerWords: alert.annotations["cause"]) else { return alert }
         return alert.setting(["cause": past, "summary": summary(of: alert, cause: past), "past_cause": nil])
+    }
+
+    /// An alert of version 0.5.0 has only words. These are the released ones, so they do not follow `PresentCause`.
+    private static func pastCause(formerWords words: String) -> String? {
+        guard let parts = words.hasPrefix("first ") ? words.firstRange(of: ", now ") : nil else { return nil }
+        return "\(words[..<parts.lowerBound]), then \(words[parts.upperBound...].replacing("times out", with: "timed out"))"
     }
 
     /// The target's page, with the timeline of this outage open.

@@ -36,7 +36,9 @@ struct ReturningNodeTests {
         let original: [String] = firing(.serverDown, in: world).map { $0.annotations["description"] }
         world.loseLeader(for: 70_000)
         world.wait(60)
-        #expect(firing(.serverDown, in: world).map { $0.annotations["description"].hasPrefix("This may be over") } == [true])
+        // Other nodes remove exactly these words, so they never change.
+        let doubt: String = "This may be over: the node that repeats it has lost contact with the leader.\n"
+        #expect(firing(.serverDown, in: world).map { $0.annotations["description"].hasPrefix(doubt) } == [true])
         world.wait(30)
         #expect(firing(.serverDown, in: world).map { $0.annotations["description"] } == original && world.violations == [])
     }

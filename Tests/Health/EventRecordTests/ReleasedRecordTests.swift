@@ -30,4 +30,10 @@ struct ReleasedRecordTests {
         #expect(events.contains { $0.subjects == ["bad", "dead", "good"] })
         #expect(events.count { $0.response?.last == "frozen" } == 2)
     }
+
+    /// Stored events have no other sign of their meaning.
+    @Test func `the words by which a timeline knows an event stay`() {
+        let words: [String] = [RecordedEvent.noLeader, RecordedEvent.resolvedPrefix, RecordedEvent.alertResolved]
+        #expect(words == ["no leader is known", "resolved: ", "resolved at Alertmanager"])
+    }
 }
