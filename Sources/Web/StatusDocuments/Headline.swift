@@ -1,10 +1,3 @@
-extension HeadlineDocument {
-    /// As `Headline` makes it.
-    public init(_ status: StatusDocument, _ view: ViewDocument, isStarting: Bool = false, findings: [FindingDocument] = []) {
-        self = Headline(status, view, isStarting: isStarting).document(adding: findings)
-    }
-}
-
 /// Finds the headline. It never calls a cluster well while this node cannot know that.
 public struct Headline {
     private let status: StatusDocument
@@ -161,7 +154,7 @@ public struct Headline {
     }
 
     private func isBehind(_ member: MemberStateDocument) -> Bool {
-        let lag: LogLag = LogLag(held: member.sample?.raft?.appliedIndex, of: view.index)
+        let lag: LogLag = .estimated(applied: member.sample?.raft?.appliedIndex ?? view.index, of: view.index)
         return member.state == "up" && (lag.isBehind || reportedBehind.contains(member.member))
     }
 

@@ -1,6 +1,6 @@
 /// The cluster's state in one sentence. The page at `/` and `quorum-exporter status` begin with it.
 ///
-///     let headline = HeadlineDocument(status, view)
+///     let headline = Headline(status, view, isStarting: false).document(adding: [])
 ///     headline.title    // "1 of 3 members is down: c."
 ///     headline.detail   // "No spare left."
 public struct HeadlineDocument: Codable, Equatable, Sendable {

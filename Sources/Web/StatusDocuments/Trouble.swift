@@ -94,7 +94,7 @@ enum Trouble: Int, CaseIterable {
         case .overloaded: "It lacks the CPU or the file descriptors for its probes."
         case .notReady: "It reports no results of its probes. Its log says why."
         case .degraded: Trouble.explanation(ofDegradation: member.sample?.degradedReasons ?? [])
-        case .behind: "It is still fetching older log entries, or it has stopped doing so."
+        case .behind: "It is still fetching older log entries, or it has stopped doing so. Check its disk and its link to the leader."
         case .maintenance: member.isUp == false ? "It is down. \(Trouble.explanation(ofReason: member.downReason))" : ""
         }
     }

@@ -20,7 +20,7 @@ import Testing
             leader: "b", [member("a", since: 0), member("b", since: 0), member("c", state: "down", reason: "refused", since: 60_000)])
         seen.ageSeconds = 0.4
         seen.isStale = false
-        shown.headline = HeadlineDocument(shown, seen)
+        shown.headline = Headline(shown, seen, isStarting: false).document(adding: [])
         return text(shown, view: seen)
     }
 
@@ -83,7 +83,7 @@ import Testing
         shown.members[0].maintenance = MaintenanceDocument(until: Timestamp(milliseconds: 0), reason: "new disk")
         (seen.members[0].state, seen.members[0].isUp, seen.members[0].downReason) = ("maintenance", false, "stopped")
         (seen.members[1].state, seen.members[1].since) = ("suspect", nil)
-        shown.headline = HeadlineDocument(shown, seen)
+        shown.headline = Headline(shown, seen, isStarting: false).document(adding: [])
         let lines = ClusterText(status: shown, view: seen, colour: TextColour(isOn: true), nowMilliseconds: 65_000).summary
         #expect(lines[1].contains("1 of 3 members may be down: b.") && lines[2].contains("1 of 3 members is in maintenance: a."))
         #expect(

@@ -86,7 +86,7 @@ struct ExampleCluster {
         try Data(StatusPage(nonce: "example").html).write(to: URL(filePath: folder + "/index.html"))
         if answersQuestions {
             var status = status
-            status.headline = HeadlineDocument(status, view)
+            status.headline = Headline(status, view, isStarting: false).document(adding: [])
             try JSONEncoder().encode(status).write(to: URL(filePath: folder + "/api/v1/status"))
             try JSONEncoder().encode(view).write(to: URL(filePath: folder + "/api/v1/view"))
             try JSONEncoder().encode(record).write(to: URL(filePath: folder + "/api/v1/events"))

@@ -50,8 +50,8 @@ import ViewDocuments
     }
 
     @Test func aMemberIsBehindByEntriesOrByTime() {
-        #expect(LogLag(held: 799, of: 1_000).isBehind && LogLag(held: nil, of: 1_000, waited: .seconds(61)).isBehind)
-        for held: UInt64? in [800, 1_001, nil] { #expect(!LogLag(held: held, of: 1_000, waited: .seconds(60)).isBehind) }
+        #expect([799, 800, 1_001].map { LogLag.estimated(applied: $0, of: 1_000).isBehind } == [true, false, false])
+        #expect(LogLag.measured(.seconds(61)).isBehind && !LogLag.measured(.seconds(60)).isBehind)
     }
 
     /// The titles of the headline's problems, and the subjects of the findings.

@@ -52,13 +52,8 @@ struct NodeInspection: Sendable {
     }
 
     private func consensus(_ snapshot: ReplicaSnapshot) -> [Finding?] {
-        var found: [Finding?] = []
-        for (id, progress) in snapshot.status.progress {
-            guard let row = snapshot.view.rows[id] else { continue }
-            // A sample can be old, and a new leader knows no match yet.
-            let held: UInt64? = row.sample?.raft.map { max($0.appliedIndex, progress.matchIndex.rawValue) }
-            let lag: LogLag = LogLag(held: held, of: snapshot.appliedIndex.rawValue, waited: progress.lag)
-            if lag.isBehind { found.append(Finding(.memberBehind, of: row.name)) }
+        var found: [Finding?] = snapshot.status.progress.filter { LogLag.measured($0.value.lag).isBehind }.map { id, _ in
+            snapshot.view.rows[id].map { Finding(.memberBehind, of: $0.name) }
         }
         let voters: Int = snapshot.view.rows.values.count { $0.role == .voter }
         if snapshot.tolerance?.ofQuorum == 0, voters > 2 { found.append(Finding(.noTolerance)) }
