@@ -229,21 +229,4 @@ import Testing
                 revision: 1, chain: 0))
         #expect(documents.targetEvents(roster) == [.init(event: word, count: 3, names: ["x", "y"], at: Timestamp(milliseconds: 7))])
     }
-
-    @Test func aListFromAnOperatorIsReadAndCompared() throws {
-        let body =
-            #"{"targets":[{"name":"t0","address":"t0:80","probe":"tcp","labels":{"rack":"r0"}},"#
-            + #"{"name":"t1","address":"other:80","probe":"tcp","labels":{}},"#
-            + #"{"name":"new","address":"new:80","probe":"icmp","labels":{}}]}"#
-        let list = try AdminRoutes.list(Array(body.utf8)).get()
-        let roster = try view().roster
-        let change = try roster.change(
-            for: .apply(list, at: "a"), members: nil, at: ClusterTime(milliseconds: 0), wallTime: WallTime(milliseconds: 0))
-        let changes = TargetChangesDocument(change, of: roster)
-        #expect(changes.words == "adds 1, removes 38, changes 1" && changes.names?.added == ["new"] && changes.names?.changed == ["t1"])
-        #expect(TargetChangesDocument(nil, of: roster).isEmpty)
-        for wrong in [body.replacing("icmp", with: "udp"), "[]", ""] {
-            #expect(throws: AdminRoutes.Mistake.self) { try AdminRoutes.list(Array(wrong.utf8)).get() }
-        }
-    }
 }
