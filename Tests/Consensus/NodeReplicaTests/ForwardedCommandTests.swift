@@ -96,11 +96,12 @@ import WireFormat
     }
 
     /// Without a code, the words are those of version 0.5.0.
-    @Test(arguments: [
-        ("reworded", .alreadyMember, "c:1", true), ("c is a member already", nil, "c:1", true),
-        ("reworded", .alreadyMember, "alias:1", false), ("c is a member already", .other, "c:1", false),
-        ("c is a voter already", nil, "c:1", false),
-    ] as [(String, RefusalCode?, String, Bool)])
+    @Test(
+        arguments: [
+            ("reworded", .alreadyMember, "c:1", true), ("c is a member already", nil, "c:1", true),
+            ("reworded", .alreadyMember, "alias:1", false), ("c is a member already", .other, "c:1", false),
+            ("c is a voter already", nil, "c:1", false),
+        ] as [(String, RefusalCode?, String, Bool)])
     func aNodeThatHasJoinedMeanwhileCountsAsAdded(words: String, code: RefusalCode?, address: String, isAdded: Bool) throws {
         var follower = try Follower()
         let wanted = Membership.Member(id: NodeID(3), name: "c", role: .learner, address: address, webURL: "")

@@ -123,11 +123,12 @@ struct HelloCheckTests {
     }
 
     /// Node a has the incarnation 1, and b has 2.
-    @Test(arguments: [
-        ([1], [1, 2, 3], #"Stop the former members, such as "b""#), ([1, 4, 5], [1, 2, 3], #"Keep "a""#),
-        ([1], [2, 3, 9], #"keep "b", stop "a""#), ([1], [2], "the other side"), ([1, 3, 4], [2, 3, 9], "the other side"),
-        ([], [], "the other side"),
-    ] as [([UInt64], [UInt64], String)])
+    @Test(
+        arguments: [
+            ([1], [1, 2, 3], #"Stop the former members, such as "b""#), ([1, 4, 5], [1, 2, 3], #"Keep "a""#),
+            ([1], [2, 3, 9], #"keep "b", stop "a""#), ([1], [2], "the other side"), ([1, 3, 4], [2, 3, 9], "the other side"),
+            ([], [], "the other side"),
+        ] as [([UInt64], [UInt64], String)])
     func bothSidesNameTheSameOneToWipe(votersOfA: [UInt64], votersOfB: [UInt64], advice: String) {
         var a: Hello = Guests.hello("a", incarnation: 1, clusterID: ClusterID(high: 1, low: 1))
         var b: Hello = Guests.hello("b", incarnation: 2, clusterID: ClusterID(high: 2, low: 2))
