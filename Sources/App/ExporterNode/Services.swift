@@ -91,12 +91,14 @@ struct SamplingService: Service {
         sample.windowsDigest = windows.content?.sharedDigest
         deliveries?.describe(in: &sample)
         if let setup { sample.setup = await setup.report() }
+        var shortages: [Finding] = []
         if measuresResources {
             let round = await runner.measure()
             board.post(round)
             sample.resources = round.resources
+            shortages = limits.findings(in: round.resources, round.headroom, of: inspection?.member ?? "")
         }
-        await inspection?.describe(in: &sample, limits: limits)
+        await inspection?.describe(in: &sample, shortages: shortages)
         return sample
     }
 }

@@ -95,11 +95,11 @@ extension Finding {
         // Machines
         case .diskLow:
             FindingRow(
-                scope: .member, title: "The disk with the store of \(subject) is almost full.",
+                scope: .member, title: "The disk with the store of \(subject) is almost \(names.isEmpty ? "full" : "out of inodes").",
                 advice: "Make room, because a node that cannot write exits.", holdSeconds: 60, lingeringSeconds: 60, outlastsMember: true)
         case .memoryLow:
             FindingRow(
-                scope: .member, title: "The machine of \(subject) has been short of memory for ten minutes.",
+                scope: .member, title: "The \(names.first ?? "machine") of \(subject) has been short of memory for ten minutes.",
                 advice: "Free some memory, because the kernel may kill the node.", settlingSeconds: 600, lingeringSeconds: 60)
         case .recordFailing:
             FindingRow(

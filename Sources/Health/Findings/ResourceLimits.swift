@@ -8,22 +8,38 @@ public struct ResourceLimits: Equatable, Sendable {
     public var diskMebibytes: Int = 0
     public var memoryPercent: Int = 0
 
+    /// With more, a node has room for its few files, however small a share that is.
+    private static let ampleInodes: UInt64 = 10_000
+
     public init() {}
 
-    public func findings(in resources: HealthSample.Resources, of member: String) -> [Finding] {
-        var found: [Finding] = []
-        for disk in resources.filesystems
-        where Self.isUnder(diskPercent, disk.availableBytes, of: disk.sizeBytes) && disk.availableBytes >> 20 < diskMebibytes {
-            let cause: String = "\(disk.mountpoint) has less than \(diskPercent) % and \(Words.number(diskMebibytes)) MiB free"
-            found.append(Finding(.diskLow, of: member, cause: cause))
-        }
-        if let free = resources.memoryAvailableBytes, let all = resources.memoryTotalBytes, Self.isUnder(memoryPercent, free, of: all) {
-            found.append(Finding(.memoryLow, of: member))
-        }
-        return found
+    public func findings(in resources: HealthSample.Resources, _ headroom: Headroom = Headroom(), of member: String) -> [Finding] {
+        (resources.filesystems.map { finding(about: $0, headroom, of: member) } + [memoryFinding(resources, headroom, of: member)])
+            .compactMap(\.self)
     }
 
-    private static func isUnder(_ percent: Int, _ part: UInt64, of whole: UInt64) -> Bool {
-        Double(part) * 100 < Double(whole) * Double(percent)
+    private func finding(about disk: HealthSample.Filesystem, _ headroom: Headroom, of member: String) -> Finding? {
+        // A small dataset shrinks with its pool, and so looks almost empty to the end. The limit in MiB cannot apply alone, because a
+        // dataset with a small quota would always be under it.
+        let size: UInt64 = max(disk.sizeBytes, headroom.isPooled ? UInt64(diskMebibytes) << 20 : 0)
+        let space: Headroom.Supply = Headroom.Supply(available: disk.availableBytes, total: size)
+        if space.isUnder(percent: diskPercent), disk.availableBytes >> 20 < diskMebibytes {
+            let limit: String = "\(diskPercent) % \(size > disk.sizeBytes ? "of" : "and") \(Words.number(diskMebibytes)) MiB"
+            return Finding(.diskLow, of: member, cause: "\(disk.mountpoint) has less than \(limit) free")
+        }
+        guard diskMebibytes > 0, headroom.inodes.isUnder(percent: diskPercent), headroom.inodes.available < Self.ampleInodes else {
+            return nil
+        }
+        return Finding(.diskLow, of: member, names: ["inodes"], cause: "\(disk.mountpoint) has less than \(diskPercent) % of its inodes free")
+    }
+
+    private func memoryFinding(_ resources: HealthSample.Resources, _ headroom: Headroom, of member: String) -> Finding? {
+        if let tight = headroom.cgroups.first(where: { $0.isUnder(percent: memoryPercent) }) {
+            let cause: String = "Less than \(memoryPercent) % of the memory limit of \(Words.number(Int(tight.total >> 20))) MiB is available"
+            return Finding(.memoryLow, of: member, names: ["container or cgroup"], cause: cause)
+        }
+        guard let free = resources.memoryAvailableBytes, let all = resources.memoryTotalBytes else { return nil }
+        let memory: Headroom.Supply = Headroom.Supply(available: free + headroom.droppableBytes, total: all)
+        return memory.isUnder(percent: memoryPercent) ? Finding(.memoryLow, of: member) : nil
     }
 }

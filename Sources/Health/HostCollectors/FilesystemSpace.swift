@@ -1,20 +1,29 @@
 import ClusterHealth
+import Findings
 import Glibc
 
 /// A folder's filesystem: its size, what is left for a plain user, and where it is mounted.
-enum FilesystemSpace {
+struct FilesystemSpace {
+    let filesystem: HealthSample.Filesystem
+    let inodes: Headroom.Supply
+    let isPooled: Bool
+
     /// May block for as long as a dead mount likes: never called outside a lane.
     ///
     /// - Throws: `ProbeError` naming the folder or the mount table.
-    static func measure(folder: String, procRoot: String) throws(ProbeError) -> HealthSample.Filesystem {
+    static func measure(folder: String, procRoot: String) throws(ProbeError) -> FilesystemSpace {
         let path = try realPath(folder)
         var space = statvfs()
         if unsafe statvfs(path, &space) != 0 { throw .callFailed(call: "statvfs", path: path, reason: systemMessage(errno)) }
-        let mountpoint = try MountTable(procRoot: procRoot).mountpoint(holding: path)
-        return HealthSample.Filesystem(
+        let table: MountTable = try MountTable(procRoot: procRoot)
+        let mountpoint: String = try table.mountpoint(holding: path)
+        let filesystem: HealthSample.Filesystem = HealthSample.Filesystem(
             mountpoint: mountpoint,
             sizeBytes: try bytes(UInt64(space.f_blocks), of: UInt64(space.f_frsize), path),
             availableBytes: try bytes(UInt64(space.f_bavail), of: UInt64(space.f_frsize), path))
+        return FilesystemSpace(
+            filesystem: filesystem, inodes: Headroom.Supply(available: UInt64(space.f_favail), total: UInt64(space.f_files)),
+            isPooled: table.mounts.last { $0.path == mountpoint }?.type == "zfs")
     }
 
     private static func bytes(_ blocks: UInt64, of blockSize: UInt64, _ path: String) throws(ProbeError) -> UInt64 {
@@ -36,20 +45,34 @@ enum FilesystemSpace {
 /// The mount points of `/proc/self/mountinfo`.
 struct MountTable {
     let file: ProcFile
-    let mountpoints: [[UInt8]]
+    let mounts: [Mount]
+
+    struct Mount {
+        /// The fields of its line, at least six.
+        fileprivate let words: [ArraySlice<UInt8>]
+
+        var path: String { String(decoding: MountTable.unescaped(words[4]), as: UTF8.self) }
+        /// The directory of the filesystem that appears at `path`.
+        var root: String { String(decoding: MountTable.unescaped(words[3]), as: UTF8.self) }
+        var type: String { String(decoding: words.drop { !$0.elementsEqual("-".utf8) }.dropFirst().first ?? [], as: UTF8.self) }
+        /// Those of the filesystem.
+        var options: [Substring] { String(decoding: words.last ?? [], as: UTF8.self).split(separator: ",") }
+    }
+
+    var mountpoints: [[UInt8]] { mounts.map { MountTable.unescaped($0.words[4]) } }
 
     /// - Throws: `ProbeError` naming the file.
     init(procRoot: String) throws(ProbeError) {
         file = try ProcFile(procRoot + "/self/mountinfo")
-        var mountpoints: [[UInt8]] = []
+        var mounts: [Mount] = []
         for line in file.lines {
             let words = fields(line)
             guard words.count >= 6, let first = words[4].first, first == UInt8(ascii: "/") else {
                 throw .malformed(file.path, expected: "a mount point as fifth field", found: line)
             }
-            mountpoints.append(MountTable.unescaped(words[4]))
+            mounts.append(Mount(words: words))
         }
-        self.mountpoints = mountpoints
+        self.mounts = mounts
     }
 
     /// The mount point that a path without links lies under: the longest that is a prefix of whole names.

@@ -1,4 +1,5 @@
 public import ClusterHealth
+public import Findings
 import Synchronization
 
 /// Measures this machine: processors, load, memory, boot time, and the filesystem of one folder.
@@ -8,9 +9,9 @@ import Synchronization
 public final class ProbeRunner: Sendable {
     private let cpu: ProbeLane<UInt32?>
     private let load: ProbeLane<UInt64>
-    private let memory: ProbeLane<ProcMemory>
+    private let memory: ProbeLane<(machine: ProcMemory, headroom: Headroom)>
     private let bootTime: ProbeLane<WallTime>
-    private let filesystem: ProbeLane<HealthSample.Filesystem>
+    private let filesystem: ProbeLane<FilesystemSpace>
 
     /// The probes' names, in the order of `ProbeRound.results`: the values of the metric label `probe`.
     public static let probeNames = ["cpu", "load", "memory", "boot_time", "filesystem"]
@@ -27,7 +28,9 @@ public final class ProbeRunner: Sendable {
         load = ProbeLane(name: "load", timeout: timeout) { () throws(ProbeError) in
             try ProcLoad.oneMinuteThousandths(procRoot: procRoot)
         }
-        memory = ProbeLane(name: "memory", timeout: timeout) { () throws(ProbeError) in try ProcMemory(procRoot: procRoot) }
+        memory = ProbeLane(name: "memory", timeout: timeout) { () throws(ProbeError) in
+            (machine: try ProcMemory(procRoot: procRoot), headroom: MemoryHeadroom.measure(procRoot: procRoot))
+        }
         bootTime = ProbeLane(name: "boot_time", timeout: timeout) { () throws(ProbeError) in
             try ProcStat.bootTime(try ProcFile(procRoot + "/stat"))
         }
@@ -49,12 +52,14 @@ public final class ProbeRunner: Sendable {
         var resources = HealthSample.Resources()
         resources.cpuUsageMillionths = await cpu.value.flatMap { $0 }
         resources.load1Thousandths = await load.value
-        resources.memoryTotalBytes = await memory.value?.totalBytes
-        resources.memoryAvailableBytes = await memory.value?.availableBytes
+        resources.memoryTotalBytes = await memory.value?.machine.totalBytes
+        resources.memoryAvailableBytes = await memory.value?.machine.availableBytes
         resources.bootTime = await bootTime.value
-        resources.filesystems = await filesystem.value.map { [$0] } ?? []
+        resources.filesystems = await filesystem.value.map { [$0.filesystem] } ?? []
+        var headroom: Headroom = await memory.value?.headroom ?? Headroom()
+        if let space = await filesystem.value { (headroom.inodes, headroom.isPooled) = (space.inodes, space.isPooled) }
         let results = await [cpu.result, load.result, memory.result, bootTime.result, filesystem.result]
-        return ProbeRound(resources: resources, results: results)
+        return ProbeRound(resources: resources, results: results, headroom: headroom)
     }
 }
 
@@ -64,6 +69,7 @@ public struct ProbeRound: Equatable, Sendable {
     public let resources: HealthSample.Resources
     /// One for each of `ProbeRunner.probeNames`, in that order.
     public let results: [ProbeResult]
+    public var headroom: Headroom = Headroom()
 }
 
 /// How one probe went.

@@ -19,7 +19,7 @@ struct NodeInspection: Sendable {
     /// As in `rules/quorum.rules.yml`.
     private static let divergenceMilliseconds: Int64 = 86_400_000
 
-    private var member: String { facts.member }
+    var member: String { facts.member }
     private var runningMilliseconds: UInt64 { UInt64(clamping: (SystemClock.moment().monotonic - startedAt).wholeNanoseconds / 1_000_000) }
 
     func run() async {
@@ -35,8 +35,8 @@ struct NodeInspection: Sendable {
         facts.findings.follow(snapshot, atMilliseconds: runningMilliseconds)
     }
 
-    func describe(in sample: inout HealthSample, limits: ResourceLimits) async {
-        facts.findings.report(limits.findings(in: sample.resources, of: member), from: "resources")
+    func describe(in sample: inout HealthSample, shortages: [Finding]) async {
+        facts.findings.report(shortages, from: "resources")
         await run()
         (sample.findings, sample.areFindingsPending) = (facts.findings.reported, runningMilliseconds < Self.startMilliseconds)
     }

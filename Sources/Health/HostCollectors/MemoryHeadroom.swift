@@ -1,0 +1,82 @@
+import Findings
+
+/// What `/proc/meminfo` leaves out. Most machines lack some of these files, so one that cannot be read only says nothing.
+enum MemoryHeadroom {
+    /// Sources: the kernel's admin-guide/cgroup-v2 and admin-guide/cgroup-v1/memory.
+    private struct Version {
+        let limit: String
+        let usage: String
+        /// The keys of `memory.stat` with what the kernel can drop. `file` and `cache` would include tmpfs, which it cannot.
+        let caches: [String]
+        /// Version 1 does not say which part of the kernel's memory is cache. Where there is much, it is cached directory entries.
+        var kernelUsage: String?
+
+        static let one: Version = Version(
+            limit: "memory.limit_in_bytes", usage: "memory.usage_in_bytes", caches: ["total_active_file", "total_inactive_file"],
+            kernelUsage: "memory.kmem.usage_in_bytes")
+        static let two: Version = Version(
+            limit: "memory.max", usage: "memory.current", caches: ["active_file", "inactive_file", "slab_reclaimable"])
+    }
+
+    /// A larger number is how version 1 says that there is no limit. Sums of smaller ones cannot overflow.
+    private static let maximumBytes: UInt64 = 1 << 60
+    private static let maximumDepth: Int = 32
+
+    static func measure(procRoot: String) -> Headroom {
+        var headroom: Headroom = Headroom()
+        let (cache, groups): (ProcFile?, ProcFile?) = (file(procRoot + "/spl/kstat/zfs/arcstats"), file(procRoot + "/self/cgroup"))
+        guard cache != nil || groups != nil, case .success(let table) = Result(catching: { try MountTable(procRoot: procRoot) }) else {
+            return headroom
+        }
+        // With lxcfs, meminfo is the container's, which gains nothing from the host's cache.
+        let isContainers: Bool = table.mounts.contains { $0.type == "fuse.lxcfs" && $0.path.hasSuffix("/meminfo") }
+        if !isContainers, let size = number("size", in: cache), let least = number("c_min", in: cache) {
+            headroom.droppableBytes = size - min(size, least)
+        }
+        headroom.cgroups = (groups?.lines ?? []).flatMap { supplies(of: String(decoding: $0, as: UTF8.self), table) }
+        return headroom
+    }
+
+    /// Of a cgroup and of those above it, as far as they are mounted.
+    ///
+    /// - Parameter line: `ID:CONTROLLERS:PATH`, without controllers in version 2.
+    private static func supplies(of line: String, _ table: MountTable) -> [Headroom.Supply] {
+        let parts: [Substring] = line.split(separator: ":", maxSplits: 2, omittingEmptySubsequences: false)
+        guard parts.count == 3, parts[1].isEmpty || parts[1].split(separator: ",").contains("memory") else { return [] }
+        let (isUnified, names): (Bool, [Substring]) = (parts[1].isEmpty, parts[2].split(separator: "/"))
+        let mount: MountTable.Mount? = table.mounts.last { mount in
+            let hasMemory: Bool = isUnified ? mount.type == "cgroup2" : mount.type == "cgroup" && mount.options.contains("memory")
+            return hasMemory && names.starts(with: mount.root.split(separator: "/"))
+        }
+        guard let mount, !names.contains("..") else { return [] }
+        let below: ArraySlice<Substring> = names.dropFirst(mount.root.split(separator: "/").count).prefix(maximumDepth)
+        return (0...below.count).reversed().compactMap { depth in
+            supply(in: mount.path + "/" + below.prefix(depth).joined(separator: "/") + "/", isUnified ? .two : .one)
+        }
+    }
+
+    private static func supply(in directory: String, _ version: Version) -> Headroom.Supply? {
+        func value(_ name: String) -> UInt64? { bytes(file(directory + name)?.lines.first) }
+        guard let limit = value(version.limit), let usage = value(version.usage), let stat = file(directory + "memory.stat") else {
+            return nil
+        }
+        let caches: [UInt64] = version.caches.compactMap { number($0, in: stat) }
+        guard !caches.isEmpty else { return nil }
+        let droppable: UInt64 = caches.reduce(version.kernelUsage.flatMap(value) ?? 0, +)
+        let held: UInt64 = usage - min(usage, droppable)
+        return Headroom.Supply(available: limit - min(limit, held), total: limit)
+    }
+
+    private static func file(_ path: String) -> ProcFile? {
+        guard case .success(let file) = Result(catching: { try ProcFile(path) }) else { return nil }
+        return file
+    }
+
+    /// The last field of the line with this key.
+    private static func number(_ key: String, in file: ProcFile?) -> UInt64? {
+        guard let file, case .success(let rest) = Result(catching: { try file.line(startingWith: key) }) else { return nil }
+        return bytes(fields(rest).last)
+    }
+
+    private static func bytes(_ field: ArraySlice<UInt8>?) -> UInt64? { field.flatMap(decimal).flatMap { $0 < maximumBytes ? $0 : nil } }
+}
