@@ -314,7 +314,10 @@ check_quorum() {
 	needs restart-node && is_active quorum-exporter || return 0
 	looks=0
 	# A member that was restarted just now takes a moment to keep up.
-	if within 20 may_restart || [ -n "$force" ]; then return 0; fi
+	if within 20 may_restart || [ -n "$force" ]; then
+		value warning <"$staged/verdict" | sed 's/.*/Warning: &./' >&2
+		return 0
+	fi
 	case $verdict in
 	needed | no_quorum)
 		refuse "Restarting $member would end the quorum." "$(value message <"$staged/verdict")." \

@@ -10,7 +10,7 @@ extension MembersCommand {
             commandName: "can-stop", abstract: "Says whether the cluster keeps its quorum if a member stops.",
             discussion: """
                 Exits with 0 if it does. Otherwise it says why not, and exits with 1, also when the node does not respond. It reserves \
-                nothing, so stop one member at a time.
+                nothing, so stop one member at a time. If the stop would leave targets without a verdict, it warns, and still exits with 0.
                 """)
 
         @Argument(help: "The member's name.") var member: String
@@ -31,6 +31,7 @@ extension MembersCommand {
             }
             guard verdict.canStop || output.isJSON else { throw CommandFailure(description: verdict.message.printable) }
             try output.write(verdict, or: [verdict.message.printable])
+            if let warning = verdict.warning, !output.isJSON { WatchCommand.warn(warning) }
             if !verdict.canStop { throw ExitCode.failure }
         }
 

@@ -8,6 +8,8 @@ struct StopVerdict: Encodable, Equatable {
     let canStop: Bool
     let reason: Reason
     let message: String
+    /// Which verdicts the stop would cost, although the quorum holds.
+    var warning: String?
 
     enum Reason: String, Encodable {
         case quorumHolds = "quorum_holds"
@@ -20,7 +22,7 @@ struct StopVerdict: Encodable, Equatable {
 
     /// The keys as written.
     enum CodingKeys: String, CodingKey {
-        case member, reason, message
+        case member, reason, message, warning
         case canStop = "can_stop"
     }
 
@@ -52,7 +54,9 @@ struct StopCheck {
         let links: [VoterLink] = brokenLinks.map(ids).filter { $0.count == 2 }.map { VoterLink($0[0], $0[1]) }
         let reach: QuorumReach = QuorumReach(voters: ids(voters), faults: VoterFaults(lagging: ids(lagging), brokenLinks: links))
         if reach.survives(losing: ids([member]), andAny: unnamed(beside: lagging)) {
-            return StopVerdict(member, .quorumHolds, "\(member) can stop: the cluster keeps its quorum")
+            var verdict: StopVerdict = StopVerdict(member, .quorumHolds, "\(member) can stop: the cluster keeps its quorum")
+            verdict.warning = ProberTolerance(status, view).warning(stopping: member)
+            return verdict
         }
         let faults: String = Words.faults(lagging: lagging, brokenLinks: brokenLinks) ?? "too few voters keep up"
         if isStale, !reach.survives(losing: []) { return refusal(.noQuorum, "the quorum is lost already, because \(faults)") }

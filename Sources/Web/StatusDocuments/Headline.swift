@@ -238,8 +238,7 @@ public struct Headline {
     /// How many voters may still fail, as voters and as probers. Only the leader knows which of them keep up.
     private var spare: Int {
         let able = voters.count { $0.isUp ?? true && !isBehind($0) }
-        let probing: Int = voters.count { $0.isUp ?? true && $0.proberTrouble == nil }
-        let counted = max(0, min(able - (voters.count / 2 + 1), probing - 2))
+        let counted = max(0, min(able - (voters.count / 2 + 1), ProberTolerance(status, view).spare()))
         return min(counted, status.tolerance?.quorum ?? status.failureTolerance ?? counted)
     }
 }

@@ -35,15 +35,19 @@ extension Words {
 }
 
 extension StatusDocument {
+    /// The nodes whose loss makes some targets unknown, ascending.
+    var indispensable: [String] {
+        let all: [String] = ((targets?.namedProbers?.indispensable ?? []) + (tolerance?.indispensable ?? [])).sorted()
+        return all.indices.filter { $0 == 0 || all[$0] != all[$0 - 1] }.map { all[$0] }
+    }
+
     /// Such as `3 targets depend on one node: a or b`; nil when none does. Both causes may concern the same targets.
     var dependence: String? {
         let counts: [Int] = [targets?.namedProbers?.dependent ?? 0, tolerance?.dependent ?? 0].filter { $0 > 0 }
         guard let most = counts.max() else { return nil }
-        let all: [String] = ((targets?.namedProbers?.indispensable ?? []) + (tolerance?.indispensable ?? [])).sorted()
-        let nodes: [String] = all.indices.filter { $0 == 0 || all[$0] != all[$0 - 1] }.map { all[$0] }
         let subject: String =
             (counts.count > 1 ? "at least " : "") + (most == 1 ? "1 target depends" : "\(Words.number(most)) targets depend")
         let cause: String = tolerance?.dependent ?? 0 > 0 ? ", because another prober has no results" : ""
-        return "\(subject) on one node: \(Words.list(nodes, joinedBy: "or"))\(cause)"
+        return "\(subject) on one node: \(Words.list(indispensable, joinedBy: "or"))\(cause)"
     }
 }

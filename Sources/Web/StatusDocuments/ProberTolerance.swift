@@ -1,0 +1,30 @@
+/// Which losses of probers the targets' verdicts survive. The headline and `members can-stop` both ask it.
+public struct ProberTolerance {
+    private let status: StatusDocument
+    private let voters: [MemberStateDocument]
+
+    /// For a verdict.
+    private static let fewest: Int = 2
+
+    public init(_ status: StatusDocument, _ view: ViewDocument) { (self.status, voters) = (status, view.members.filter { $0.role == "voter" }) }
+
+    /// What stopping a member would cost; nil if every target keeps its verdict.
+    public func warning(stopping member: String) -> String? {
+        let isProbing: Bool = voters.contains { $0.member == member && $0.isUp != false }
+        guard isProbing, let targets = status.targets, targets.counts.total > 0 else { return nil }
+        let causes: [String] = voters.filter { $0.member != member }.compactMap(Self.absence)
+        if spare(without: member) < 0, !causes.isEmpty {
+            return "without \(member), the targets may be unknown, because \(Words.list(causes))"
+        }
+        guard status.indispensable.contains(member) else { return nil }
+        return status.dependence.map { "without \(member), some targets will be unknown: \($0)" }
+    }
+
+    /// How many more probers may fail. Negative when too few are left.
+    func spare(without member: String? = nil) -> Int { voters.count { $0.member != member && Self.absence(of: $0) == nil } - Self.fewest }
+
+    private static func absence(of voter: MemberStateDocument) -> String? {
+        let state: String? = voter.isUp == false ? "down" : voter.proberTrouble
+        return state.map { "prober \(voter.member) is \($0.split(separator: "_").joined(separator: " "))" }
+    }
+}
