@@ -351,9 +351,10 @@ public enum Exporter {
         let thresholds: ThresholdCheck = try ThresholdCheck(configuration.watch)
         all.append(
             AuditService(driver: driver, modules: modules, windows: windows, watcher: watcher, thresholds: thresholds, findings: findings))
+        let pools: PoolBoard = PoolBoard()
         all += try configuration.prometheus.servers.map {
             try PrometheusService(
-                server: $0, options: configuration.prometheus, driver: driver, modules: modules, findings: findings, logger: logger)
+                server: $0, options: configuration.prometheus, driver: driver, modules: modules, findings: findings, pools: pools, logger: logger)
         }
         all += followed.map { FileFollower(files: $0, findings: findings, logger: logger) }
         all += probe

@@ -19,6 +19,8 @@ struct TargetCollector {
     private var remarks: [String: Int] = [:]
     /// Those words that are about something that the user has asked for, and does not get.
     private var losses: Set<String> = []
+    /// The pools with a target that is imported, or that another pool has too.
+    private(set) var importedPools: Set<String> = []
 
     /// Addresses that differ only in a secret may have the same name at first.
     private struct Key: Hashable {
@@ -82,6 +84,7 @@ struct TargetCollector {
             if settings.knownAddresses[target.name] == nil, !ownEndpoints.contains(active.endpoint.canonical) {
                 othersHaveNew = (true, othersHaveNew.job || !settings.knownJobs.contains(active.pool))
             }
+            importedPools.insert(active.pool)
             keep(target, written: active.parameters["target"] ?? target.address)
             if active.hasProbePath, active.intervalMilliseconds == 0 {
                 remark("in job \(active.pool.quoted), --watch.interval applies, because the server does not tell the scrape interval")

@@ -15,6 +15,8 @@ public struct TargetImport: Sendable {
     public private(set) var warnings: [String] = []
     /// Those of them that are about targets and labels that the user has asked for, and the number of these targets.
     public private(set) var ignored: (lines: [String], count: Int) = ([], 0)
+    /// Of each pool that was asked for by name. Empty if the server has not told.
+    public private(set) var pools: [String: PoolYield] = [:]
 
     public static let maximumResponseBytes = 256 << 20
 
@@ -31,9 +33,7 @@ public struct TargetImport: Sendable {
         result = reader.failure.map { .failed($0) } ?? reader.collector.result
         guard reader.failure == nil else { return }
         isPartial = reader.isPartial
-        let empty: [String] = reader.emptyPools.map { "the scrape pool \($0.quoted) has no targets, or does not exist" }
-        warnings = reader.collector.warnings + empty
-        ignored = (reader.collector.ignored.lines + empty, reader.collector.ignored.count + empty.count)
+        (warnings, ignored, pools) = (reader.collector.warnings, reader.collector.ignored, reader.pools)
         if isPartial { warnings.append("no target is removed, because the response has warnings and may be partial") }
     }
 
@@ -51,7 +51,7 @@ public struct TargetImport: Sendable {
         public private(set) var failure: String?
         fileprivate var collector: TargetCollector
         fileprivate var isPartial: Bool = false
-        fileprivate var emptyPools: [String] = []
+        fileprivate var pools: [String: PoolYield] = [:]
 
         public init(_ settings: ImportSettings) { collector = TargetCollector(settings) }
 
@@ -69,7 +69,7 @@ public struct TargetImport: Sendable {
                 }
                 guard root["status"]?.text == "success", root["data"]?["activeTargets"] != nil else { throw malformed }
                 if root["warnings"]?.elements.isEmpty == false { isPartial = true }
-                if let pool, isEmpty { emptyPools.append(pool) }
+                if let pool { pools[pool] = isEmpty ? .empty : collector.importedPools.contains(pool) ? .imported : .skipped }
                 self.collector = collector
             } catch {
                 // A syntax error has a place, and may quote the response.

@@ -21,6 +21,7 @@ struct PrometheusService: Service {
     private let driver: NodeDriver
     private let modules: ActiveModules
     private let findings: FindingBoard
+    private let pools: PoolBoard
     private let logger: Logger
     private let lane = BlockingLane(name: "prometheus", timeout: .seconds(60))
 
@@ -31,10 +32,10 @@ struct PrometheusService: Service {
 
     init(
         server: String, options: NodeConfiguration.Prometheus, driver: NodeDriver, modules: ActiveModules, findings: FindingBoard,
-        logger: Logger
+        pools: PoolBoard, logger: Logger
     ) throws {
         (self.server, self.options, self.driver, self.modules, self.logger) = (server, options, driver, modules, logger)
-        self.findings = findings
+        (self.findings, self.pools) = (findings, pools)
         jobs = try options.jobPattern()
     }
 
@@ -52,6 +53,7 @@ struct PrometheusService: Service {
                     guard !Task.isCancelled else { return }
                     if case .failed = found.result, found.ignored.lines.isEmpty { failures += 1 } else { failures = 0 }
                     if failures == 0 || failures > Self.toleratedFailures { report(found) }
+                    pools.post(found, of: server, options: options, roster: driver.snapshot.view.roster, to: findings)
                     logged = log(found, after: logged)
                     await driver.perform(
                         .polled(SourcePoll(source: server, interval: options.interval, result: found.result, isPartial: found.isPartial)))

@@ -1,0 +1,22 @@
+import DocumentFiles
+
+/// What one server gives for a pool of `--watch.prometheus-pool`, from least to most.
+public enum PoolYield: Comparable, Sendable {
+    case empty
+    /// It has targets, and none is imported.
+    case skipped
+    case imported
+
+    /// Why no server imports from a pool. Nil if one does, or may do.
+    ///
+    /// - Parameter yields: of all servers, with nil for one that has not responded yet.
+    public static func complaint(about pool: String, yields: [PoolYield?]) -> String? {
+        switch yields.map({ $0 ?? .imported }).max() ?? .imported {
+        case .empty: "the scrape pool \(pool.quoted) has no targets, or does not exist"
+        case .skipped:
+            "no target of the scrape pool \(pool.quoted) is imported. If it is no blackbox job, or if you set --watch.prometheus-job, "
+                + "that flag must match it"
+        case .imported: nil
+        }
+    }
+}
