@@ -1,4 +1,5 @@
 public import ClusterHealth
+import Redaction
 import StatusDocuments
 
 /// A lasting problem of the monitoring itself. Its `row` in the table decides how people hear of it.
@@ -12,8 +13,9 @@ public struct Finding: Equatable, Sendable {
     public var count: Int
     /// `file:line:column` of the first one, or empty.
     public var position: String = ""
-    /// Of targets or members. They are replicated, so they must be names that the view has already.
-    public var names: [String]
+    /// Of targets or members. They are replicated, so they must be names that the view has already. They are masked here,
+    /// because a secret cannot be recognised any more in a name that was shortened.
+    public var names: [String] { didSet { names = names.map(Redaction.text) } }
     /// Phrases with the cause. They can quote secrets, so those of a detector never leave its node.
     public var lines: [String] = []
     /// Whether another alert tells people of it.
@@ -29,7 +31,7 @@ public struct Finding: Equatable, Sendable {
     private static let maximumScalars: Int = 200
 
     public init(_ kind: FindingKind, of subject: String = "", count: Int = 1, names: [String] = [], cause: String? = nil) {
-        (self.kind, self.subject, self.count, self.names) = (kind, subject, count, Array(names.prefix(Self.maximumNames)))
+        (self.kind, self.subject, self.count, self.names) = (kind, subject, count, names.prefix(Self.maximumNames).map(Redaction.text))
         lines = cause.map { [$0] } ?? []
     }
 
