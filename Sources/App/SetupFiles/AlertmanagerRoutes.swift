@@ -11,6 +11,8 @@ struct AlertmanagerRoutes: Sendable {
     let notes: [String]
     /// Those of the notes that are about an owner who will not get the pages that were meant.
     let ineffective: [String]
+    /// Whether a receiver is written in Alertmanager's own syntax.
+    let hasOwnSyntax: Bool
     private var route: [String]
     private let owners: [OwnerRoute]
     /// Each with the indented lines below its name.
@@ -50,6 +52,7 @@ struct AlertmanagerRoutes: Sendable {
         if let heartbeat, people.contains(where: { $0.posts(to: heartbeat) }) {
             throw SetupError("--heartbeat is the same as --notify; it gets a request every minute, so give it a dead man's switch")
         }
+        hasOwnSyntax = people.contains { $0.text == nil && $0.existingName == nil }
         requirement = people.map(\.requirement).max() ?? .base
         var receivers: [(name: String, lines: [String])] = [
             ("pager", try Self.lines(pages, isUrgent: true, defaults)),

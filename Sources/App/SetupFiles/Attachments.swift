@@ -17,15 +17,19 @@ struct Attachments {
     private(set) var absent: [String] = []
     /// The files that a check does without, relative to `destination`.
     private(set) var skipped: [String] = []
+    /// The paths of the `files` that are a secret as a whole, such as a `password_file`.
+    private(set) var credentials: [String] = []
 
     init(in directory: SetupDirectory, to destination: String, generated: [String], machines: [Machine]) {
         (self.directory, self.destination, self.generated) = (directory, destination, generated)
         forbidden = Machine.reservedNames + machines.map(\.name)
     }
 
-    /// - Parameter place: where the path is written, for errors.
+    /// - Parameters:
+    ///   - place: where the path is written, for errors.
+    ///   - isCredential: whether the key that names the file says that it is a secret.
     /// - Returns: the path on the machine.
-    mutating func add(_ path: String, at place: String) throws(SetupError) -> String {
+    mutating func add(_ path: String, at place: String, isCredential: Bool = false) throws(SetupError) -> String {
         let isRelative: Bool = !path.hasPrefix("/")
         guard isRelative || path.hasPrefix(destination + "/") else {
             absent.append(path)
@@ -42,6 +46,7 @@ struct Attachments {
             guard !directory.has(name) else { throw SetupError("\(place): init writes a file \(name) itself; give yours another name") }
         } else if let bytes = try directory.read(name) {
             if !files.contains(where: { $0.path == name }) { files.append(SetupFile(name, bytes: bytes)) }
+            if isCredential { credentials.append(name) }
         } else if isRelative {
             try skip(name, at: place)
         } else {
@@ -57,21 +62,32 @@ struct Attachments {
         guard let file = file(at: path) else { return }
         let base: String = file.path.lastIndex(of: "/").map { String(file.path[...$0]) } ?? ""
         let shown: String = directory.shown(file.path)
-        for value in Attachments.paths(in: try YAMLValue.read(file.bytes, path: shown)) {
+        let document: YAMLValue = try YAMLValue.read(file.bytes, path: shown)
+        let secret: [YAMLValue] = Attachments.paths(in: document, besides: SecretSearch.publicFileKeys)
+        for value in Attachments.paths(in: document) {
             guard let named = value.text, !named.isEmpty else { continue }
             guard named.hasPrefix("/") || allowsRelative else {
                 throw SetupError("\(shown):\(value.line): the path is relative; for a file beside setup.yml, write \(destination)/NAME")
             }
-            _ = try add(named.hasPrefix("/") ? named : base + named, at: "\(shown):\(value.line)")
+            _ = try add(named.hasPrefix("/") ? named : base + named, at: "\(shown):\(value.line)", isCredential: secret.contains(value))
+        }
+    }
+
+    /// By the paths of the `files` with a secret: its lines, or none if the whole file is one.
+    var secrets: [String: [Int]] {
+        files.reduce(into: [:]) { found, file in
+            found[file.path] = credentials.contains(file.path) ? [] : SecretSearch.lines(in: file.bytes, readsKeys: true)
         }
     }
 
     func file(at path: String) -> SetupFile? { files.first { destination + "/" + $0.path == path } }
 
     /// The values of the keys with which Prometheus's formats name files.
-    static func paths(in value: YAMLValue) -> [YAMLValue] {
-        guard value.isMap else { return value.isList ? value.items.flatMap(paths) : [] }
-        return value.entries.flatMap { $0.key.hasSuffix("_file") || $0.key == "files" ? $0.value.items : paths(in: $0.value) }
+    static func paths(in value: YAMLValue, besides keys: [String] = []) -> [YAMLValue] {
+        guard value.isMap else { return value.isList ? value.items.flatMap { paths(in: $0, besides: keys) } : [] }
+        return value.entries.filter { !keys.contains($0.key) }.flatMap {
+            $0.key.hasSuffix("_file") || $0.key == "files" ? $0.value.items : paths(in: $0.value, besides: keys)
+        }
     }
 
     /// Whether a path stays below its directory, and is no pattern.
@@ -82,10 +98,10 @@ struct Attachments {
 
     /// A checkout lacks the files that git ignores. A file that git should have, or a typing error, is still an error.
     private mutating func skip(_ name: String, at place: String) throws(SetupError) {
-        let committed: [String] = try GitIgnore(in: directory)?.taken ?? []
+        let ignore: GitIgnore = try GitIgnore(in: directory)
         // A certificate may be committed, while its key has nearly the same name.
-        let meant: String? = committed.first { NearestName.edits(from: name, to: $0) <= 2 && !name.hasSuffix(".key") }
-        let isCommitted: Bool = committed.contains { (name + "/").hasPrefix($0.hasSuffix("/") ? $0 : $0 + "/") }
+        let meant: String? = ignore.taken.first { NearestName.edits(from: name, to: $0) <= 2 && !name.hasSuffix(".key") }
+        let isCommitted: Bool = ignore.lists(name) && directory.askGit([name]) != []
         guard directory.isOnlyChecked, meant == nil, !isCommitted else {
             let guess: String = meant.flatMap { directory.has($0) ? "; did you mean \($0)?" : nil } ?? ""
             throw SetupError("\(place): \(directory.shown(name)) does not exist" + guess)

@@ -9,7 +9,7 @@ struct AuthorityFingerprints {
 
     init() {}
 
-    /// Nil if the directory has no such file.
+    /// Nil if the directory has no such file, or the file names no CA.
     init?(in directory: SetupDirectory) throws(SetupError) {
         guard let text = try directory.decodedText(Self.fileName) else { return nil }
         for (number, line) in text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).enumerated() {
@@ -21,6 +21,7 @@ struct AuthorityFingerprints {
             }
             byDirectory[String(first), default: []].append(words[1].uppercased())
         }
+        if byDirectory.isEmpty { return nil }
     }
 
     /// Of each certificate in a PEM text, as `openssl x509 -fingerprint -sha256` prints it.

@@ -4,12 +4,19 @@ struct GitIgnore {
     let taken: [String]
 
     static let fileName: String = ".gitignore"
+    /// Where CI services look for their jobs.
+    static let jobPaths: [String] = [
+        ".circleci", ".drone.yml", ".forgejo", ".gitea", ".github", ".gitlab-ci.yml", ".woodpecker", ".woodpecker.yaml", ".woodpecker.yml",
+        "Jenkinsfile", "azure-pipelines.yml", "bitbucket-pipelines.yml",
+    ]
 
-    /// Nil if the directory has no such file.
-    init?(in directory: SetupDirectory) throws(SetupError) {
-        guard let text = try directory.decodedText(Self.fileName) else { return nil }
+    init(in directory: SetupDirectory) throws(SetupError) {
+        let text: String = try directory.decodedText(Self.fileName) ?? ""
         taken = text.split(whereSeparator: \.isNewline).filter { $0.hasPrefix("!") }.map { String($0.dropFirst().trimmingPrefix("/")) }
     }
+
+    /// Whether it names this file, or a directory above it.
+    func lists(_ path: String) -> Bool { taken.contains { (path + "/").hasPrefix($0.hasSuffix("/") ? $0 : $0 + "/") } }
 
     /// - Parameter hasSecretsInSetup: whether setup.yml itself has a receiver's URL or a password.
     static func file(hasSecretsInSetup: Bool) -> SetupFile {
@@ -22,6 +29,7 @@ struct GitIgnore {
             # Git takes only the files below, because the others have keys or receivers' URLs. `init --update` never changes this file.
             # Add a line for each further file that has no secret, such as !/modules.yml.
             /*
+            \(jobPaths.map { "!/" + $0 }.joined(separator: "\n"))
             !/\(fileName)
             !/\(AuthorityFingerprints.fileName)
             !/\(SetupPlan.listName)

@@ -162,6 +162,7 @@ extension Receiver.Format {
         if url.isIn("hooks.slack.com"), ["triggers", "workflows"].contains(url.path.first) {
             return "That is a workflow of Slack. Use the URL of an incoming webhook."
         }
+        if url.isPageForPeople { return "That is a link for a browser. Use the URL that docs/receivers.md shows for this service." }
         if url.isIn("chat.googleapis.com", "api.pushover.net", "opsgenie.com", "webexapis.com", "victorops.com") {
             return "Write its receiver in Alertmanager's own syntax, or use a bridge."
         }

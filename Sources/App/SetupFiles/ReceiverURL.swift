@@ -29,6 +29,14 @@ struct ReceiverURL: Equatable, Sendable {
 
     func isIn(_ domains: String...) -> Bool { domains.contains { host == $0 || host.hasSuffix("." + $0) } }
 
+    /// Whether it is the link of a channel, an invitation or a service's settings, which takes no notifications.
+    var isPageForPeople: Bool {
+        if isIn("discord.com", "discordapp.com") { return !path.contains("webhooks") }
+        if isIn("slack.com") { return !isIn("hooks.slack.com") && path.first != "api" }
+        if isIn("pagerduty.com") { return !host.hasPrefix("events.") }
+        return isIn("discord.gg", "t.me", "web.telegram.org", "teams.microsoft.com", "teams.live.com")
+    }
+
     /// Without the query and the fragment.
     var withoutQuery: String { String(text.prefix { $0 != "?" && $0 != "#" }) }
 

@@ -6,7 +6,7 @@ struct SecretFiles: Sendable {
     private(set) var skipped: [String] = []
     /// The lines of setup.yml that have a secret themselves.
     private(set) var linesWithSecrets: [Int] = []
-    private var directory: SetupDirectory = SetupDirectory(path: ".")
+    private(set) var directory: SetupDirectory = SetupDirectory(path: ".")
 
     /// The last words of the keys with which Alertmanager takes a secret.
     private static let secretWords: [Substring] = ["url", "key", "token", "password", "secret", "secrets", "credentials"]

@@ -19,7 +19,12 @@ extension SetupChange {
     /// The advice, the files that were skipped, and which machines an update would change.
     public var checkNotes: [String] {
         let (plan, directory): (SetupPlan, SetupDirectory) = (generator.plan, generator.directory)
-        let advice: [String] = plan.routes.notes + plan.overrideWarnings + generator.authorities.warnings
+        var advice: [String] = plan.routes.notes + plan.overrideWarnings + generator.authorities.warnings
+        advice += plan.doubts + nobodyIsNotified.map { "Warning: " + $0 }
+        if !lostModes.isEmpty { advice.append("An update would restore the modes of private files.") }
+        if generator.authorities.recorded == nil {
+            advice.append("Warning: \(directory.shown(AuthorityFingerprints.fileName)) is missing or empty, so a checkout without ca makes new CAs.")
+        }
         let own: [String] = generator.absent.sorted().map { "Not checked, because each machine has its own copy: \($0)" }
         guard generator.allSkipped.isEmpty else {
             return advice + own + [

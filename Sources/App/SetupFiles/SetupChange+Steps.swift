@@ -5,10 +5,10 @@ extension SetupChange {
         let numbered: [String] = steps.enumerated().map { "\($0.offset + 1). \($0.element)" }
         let paragraphs: [[String]] =
             occasion == .creation
-            ? [[heading], numbered, requirement, [plan.ports], secretNotes, firstNotes, plan.routes.notes]
+            ? [[heading], numbered, requirement, [plan.ports], secretNotes, firstNotes, plan.routes.notes, plan.doubts]
             : [
                 [heading], numbered, requirement, written.isEmpty ? [] : secretNotes, notes,
-                plan.routes.notes + plan.overrideWarnings + (listProblem.map { ["Warning: " + $0] } ?? []),
+                plan.routes.notes + plan.overrideWarnings + (listProblem.map { ["Warning: " + $0] } ?? []), plan.doubts,
             ]
         return paragraphs.filter { !$0.isEmpty }.map { $0.joined(separator: "\n") }.joined(separator: "\n\n")
     }
@@ -50,7 +50,7 @@ extension SetupChange {
     private var packages: String { "apt install ./quorum-exporter_*.deb" + (plan.runsAlertmanager ? " prometheus-alertmanager" : "") }
 
     /// In an Alertmanager of the user's, that one's routes can decide.
-    private var nobodyIsNotified: [String] {
+    var nobodyIsNotified: [String] {
         guard !plan.notifiesSomebody, plan.runsAlertmanager else { return [] }
         return ["Nobody is notified yet. Fill in notify in \(plan.path), and run: " + updateCommand]
     }

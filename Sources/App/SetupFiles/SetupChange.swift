@@ -9,14 +9,17 @@ public struct SetupChange {
     public let removed: [String]
     /// The fingerprint of each generated file, so that the next update notices an edit.
     public let record: SetupFile
+    /// The right modes of the private files that stay, and that have lost theirs, as in a copy from an archive.
+    public let lostModes: [String: UInt32]
+    /// Nil if the user has written nothing in Alertmanager's own syntax.
+    public let amtoolCheck: AmtoolCheck?
     let occasion: Occasion
     let generator: SetupGenerator
     /// The names of the machines that had a directory.
     let formerMachines: [String]
     /// The paths of the files that are not what the last update wrote, whether or not the directory has those.
     let differing: [String]
-    /// The files that the directory's `.gitignore` leaves to git.
-    let committed: [String]
+    let ignore: GitIgnore
 
     enum Occasion { case creation, takeover, update }
 
@@ -48,7 +51,7 @@ public struct SetupChange {
         let ignoring: [SetupFile] =
             directory.has(GitIgnore.fileName) ? [] : [GitIgnore.file(hasSecretsInSetup: !plan.secrets.linesWithSecrets.isEmpty)]
         directory.pending += ignoring
-        committed = try GitIgnore(in: directory)?.taken ?? []
+        ignore = try GitIgnore(in: directory)
         let recorded: [String: String] = try SetupChange.recorded(in: directory)
         // A fresh checkout may have got back only the certificates, and one that is only checked has nothing.
         let signs: [String] = directory.matches("*/install") + directory.matches("*\(SetupPlan.nodeDirectory)/member.pem")
@@ -85,6 +88,12 @@ public struct SetupChange {
         removed = dropped.filter(directory.has) + formerLists
         differing = rewritten.filter { recorded[$0.path] != fingerprint($0.bytes) }.map(\.path) + dropped
         record = SetupFile(SetupChange.recordName, files.map { "\(fingerprint($0.bytes)) \($0.path)" }.joined(separator: "\n"))
+        var modes: [String: UInt32] = [:]
+        for path in directory.matches("ca/*/*.key") + Array(plan.secrets.contents.keys) { modes[path] = 0o600 }
+        for file in files where file.mode & 0o077 == 0 && !rewritten.contains(file) { modes[file.path] = file.mode }
+        // A file may be read-only on purpose.
+        lostModes = modes.filter { path, mode in stored.mode(path).map { $0 | 0o200 != mode } ?? false }
+        amtoolCheck = try AmtoolCheck(of: files, plan: plan)
         (self.occasion, self.generator) = (occasion, generator)
     }
 

@@ -1,4 +1,5 @@
 import DocumentFiles
+import Glibc
 
 /// Reads the directory of a set-up. All paths are relative to it.
 public struct SetupDirectory: Sendable {
@@ -7,11 +8,15 @@ public struct SetupDirectory: Sendable {
     var pending: [SetupFile] = []
     /// Whether nothing will be written, so that secret files may be absent.
     let isOnlyChecked: Bool
+    /// Those of some paths that git has or would take. Nil outside a repository.
+    let askGit: @Sendable ([String]) -> [String]?
 
     private static let maximumBytes: Int = 32 << 20
     private static let maximumDepth: Int = 8
 
-    public init(path: String, isOnlyChecked: Bool = false) { (self.path, self.isOnlyChecked) = (path, isOnlyChecked) }
+    public init(path: String, isOnlyChecked: Bool = false, askGit: @escaping @Sendable ([String]) -> [String]? = { _ in nil }) {
+        (self.path, self.isOnlyChecked, self.askGit) = (path, isOnlyChecked, askGit)
+    }
 
     /// What messages call a file.
     func shown(_ file: String) -> String { path == "." ? file : path + "/" + file }
@@ -27,6 +32,13 @@ public struct SetupDirectory: Sendable {
         } catch {
             throw SetupError("\(shown(file)) \(error.text.prefix { $0 != ";" })")
         }
+    }
+
+    /// The permission bits. Nil for anything but a regular file, also for a link to one.
+    func mode(_ file: String) -> UInt32? {
+        var status: stat = stat()
+        guard unsafe lstat(path + "/" + file, &status) == 0, status.st_mode & S_IFMT == S_IFREG else { return nil }
+        return status.st_mode & 0o777
     }
 
     func text(_ file: String) throws(SetupError) -> String? { try read(file).map { String(decoding: $0, as: UTF8.self) } }

@@ -10,6 +10,8 @@ struct SetupGenerator {
     /// The files beside setup.yml that are copied to the machines, and those that a check does without.
     var attached: Set<String> = []
     var skipped: Set<String> = []
+    /// As `Attachments.secrets`.
+    var attachedSecrets: [String: [Int]] = [:]
     /// Each machine's `--web.config.file`, for Prometheus.
     var webFiles: [String: YAMLValue] = [:]
 
@@ -42,6 +44,7 @@ struct SetupGenerator {
         absent.formUnion(attachments.absent)
         attached.formUnion(attachments.files.map(\.path))
         skipped.formUnion(attachments.skipped)
+        attachedSecrets.merge(attachments.secrets) { first, _ in first }
     }
 
     private func installer(_ machine: Machine, of files: [SetupFile]) -> SetupFile {

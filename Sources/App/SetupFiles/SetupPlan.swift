@@ -18,6 +18,8 @@ struct SetupPlan: Sendable {
     let existingAlertmanagers: [WebURL]
     /// By the machine's name, with those of all nodes.
     let settings: [String: NodeSettings]
+    /// As `SetupReader.doubts`.
+    let doubts: [String]
 
     private static let keys: [String] = [
         "cluster", "machines", "initial-members", "notify", "warnings", "owners", "heartbeat", "settings", "machine-settings",
@@ -46,7 +48,7 @@ struct SetupPlan: Sendable {
             document, defaults: ReceiverDefaults(global: global, hosts: machines.map(\.host)),
             fixedLabels: SetupPlan.alertLabels(cluster: cluster) + settings.values.flatMap { $0.elements("alert.label") })
         routes.lengthenTargetWait(bySeconds: settings.values.map(\.urlDelaySeconds).max() ?? 0)
-        self.routes = routes
+        (self.routes, doubts) = (routes, reader.doubts(about: document))
         var additions: YAMLValue = document["alertmanager"] ?? .nothing
         try reader.check(additions, hasOnly: RouteChanges.keys + ["flags"])
         guard additions.isEmpty || existingAlertmanagers.isEmpty else {

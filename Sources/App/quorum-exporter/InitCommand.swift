@@ -82,7 +82,7 @@ struct InitCommand: ParsableCommand {
     func run() throws {
         let now: Int64 = SystemCalls.wallMilliseconds() / 1_000
         guard !check else { return try SetupCheck(path: path, now: now).report() }
-        let directory: SetupDirectory = SetupDirectory(path: path)
+        let directory: SetupDirectory = SetupDirectory(path: path, askGit: Git(directory: path).taken)
         let change: SetupChange =
             update ? try SetupChange(updating: directory, version: BuildInfo.release, now: now) : try firstChange(directory, now: now)
         // The record comes last, so that an interrupted run can be repeated.
@@ -90,7 +90,7 @@ struct InitCommand: ParsableCommand {
         for file in change.removed { try remove(file) }
         try write(change.record)
         let lines: [String] = change.nextSteps.split(separator: "\n", omittingEmptySubsequences: false).map { String($0) }
-        print((lines + Git(directory: path).warnings(about: change)).map(\.printable).joined(separator: "\n"))
+        print((lines + restore(change.lostModes) + change.outsideWarnings).map(\.printable).joined(separator: "\n"))
     }
 
     /// `--output` without a final slash. An update also works from inside the directory.
@@ -120,6 +120,14 @@ struct InitCommand: ParsableCommand {
     }
 
     private func write(_ file: SetupFile) throws { try PrivateFiles.write(file.bytes, to: path + "/" + file.path, mode: file.mode) }
+
+    /// - Returns: what to tell the user. A filesystem without modes is no reason to stop.
+    private func restore(_ modes: [String: UInt32]) -> [String] {
+        guard !modes.isEmpty else { return [] }
+        let failed: [String] = modes.filter { unsafe chmod(path + "/" + $0.key, $0.value) != 0 }.keys.sorted()
+        guard let first = failed.first else { return ["Restored the \(modes.count == 1 ? "mode of 1 private file" : "modes of \(modes.count) private files")."] }
+        return ["Warning: files such as \(path)/\(first) have wrong modes, which cannot be changed. Start each installer with sh."]
+    }
 
     /// With the directories that become empty.
     private func remove(_ file: String) throws {

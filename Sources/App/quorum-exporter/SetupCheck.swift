@@ -16,10 +16,10 @@ struct SetupCheck {
         self.path = path
         do {
             let change: SetupChange = try SetupChange(
-                updating: SetupDirectory(path: path, isOnlyChecked: true), version: BuildInfo.release, now: now)
+                updating: SetupDirectory(path: path, isOnlyChecked: true, askGit: Git(directory: path).taken), version: BuildInfo.release, now: now)
             errors = change.ineffective
             for files in try change.nodeFiles() { add(files, voters: change.machineNames) }
-            notes += Git(directory: path).warnings(about: change) + change.checkNotes
+            notes += change.outsideWarnings + change.checkNotes
         } catch let mistakes as ConfigurationMistakes {
             errors += mistakes.lines
         } catch {
@@ -49,5 +49,15 @@ struct SetupCheck {
         var seen: Set<Substring> = []
         return lines.flatMap { $0.split(separator: "\n") }.filter { seen.insert($0).inserted }.map { String($0).printable }
             .joined(separator: "\n")
+    }
+}
+
+extension SetupChange {
+    /// What git and amtool say, where they are installed.
+    var outsideWarnings: [String] {
+        guard let amtoolCheck, let run = ProgramRun(["amtool", "check-config", "/dev/stdin"], input: amtoolCheck.configuration),
+            let verdict = amtoolCheck.warning(from: run.output)
+        else { return gitWarnings }
+        return gitWarnings + [verdict]
     }
 }

@@ -7,6 +7,7 @@
 #include <spawn.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 
 /// No signal is blocked or ignored because the starter does so.
 static void prepare(posix_spawnattr_t *attributes) {
@@ -48,3 +49,5 @@ int quorum_spawn(const char *texts, size_t count, size_t word_count, int input, 
     free(lists);
     return error == 0 ? pid : -error;
 }
+
+int quorum_memory_file(void) { return memfd_create("quorum", MFD_CLOEXEC); }

@@ -9,4 +9,7 @@
 /// are its variables as NAME=value. `input` becomes its standard input, or -1 for an empty one. Its output and errors are appended to `log`.
 int quorum_spawn(const char *texts, size_t count, size_t word_count, int input, const char *log);
 
+/// Opens an empty file that is only in memory, for a process's input or output. Returns its descriptor, or -1.
+int quorum_memory_file(void);
+
 #endif

@@ -1,0 +1,41 @@
+/// What `amtool check-config` gets to judge, and how its verdict is told.
+public struct AmtoolCheck {
+    /// It has the receivers' secrets.
+    public let configuration: [UInt8]
+    private let plan: SetupPlan
+
+    init?(of files: [SetupFile], plan: SetupPlan) throws(SetupError) {
+        let path: String = plan.runsAlertmanager ? plan.machines[0].name + "/etc/prometheus/alertmanager.yml" : "alertmanager/routes.yml"
+        guard plan.routes.hasOwnSyntax || !plan.routeChanges.document.isEmpty, let file = files.first(where: { $0.path == path }) else {
+            return nil
+        }
+        var whole: YAMLValue = try YAMLValue.read(file.bytes, path: path)
+        // They are not at their paths on this machine.
+        whole["templates"] = nil
+        // Routes to merge can name receivers that only the user's own configuration has.
+        if !plan.runsAlertmanager { whole["route"] = .map([YAMLValue.Entry(key: "receiver", value: .text("quorum-nobody"))]) }
+        (configuration, self.plan) = (Array(whole.lines.joined(separator: "\n").utf8), plan)
+    }
+
+    /// Only a warning, because the machines may have a later Alertmanager. Nil unless amtool has refused the configuration.
+    public func warning(from output: String) -> String? {
+        guard let start = output.firstRange(of: "FAILED: ") else { return nil }
+        let lines: [Substring] = output[start.upperBound...].split(separator: "\n").prefix { !$0.hasPrefix("amtool:") }
+        var seen: Set<String> = []
+        let verdict: String = lines.map(readable).filter { seen.insert($0).inserted }.joined(separator: " ")
+        // The user's own Alertmanager may have the global setting that a receiver lacks.
+        guard plan.runsAlertmanager || !verdict.contains("no global") else { return nil }
+        return "Warning: amtool refuses what \(plan.path) gives Alertmanager, so an Alertmanager of its version will too: \(verdict)"
+    }
+
+    /// With a key in place of a line's number, and without the values that amtool quotes.
+    private func readable(_ line: Substring) -> String {
+        let masked: String = String(line.drop { $0 == " " }).replacing(/`.*`/, with: "xxxxx")
+            .replacing(/(receiver |interval )?"(?:[^"\\]|\\.)*"/) { $0.output.1 == nil ? "xxxxx" : String($0.output.0) }
+        let written: [Substring] = String(decoding: configuration, as: UTF8.self).split(separator: "\n")
+        guard let match = masked.prefixMatch(of: /line (\d+)/), let number = Int(match.1), written.indices.contains(number - 1),
+            let key = written[number - 1].prefixMatch(of: /[ \-]*([a-z_0-9]+):/)
+        else { return masked }
+        return "\(key.1)\(masked[match.range.upperBound...])"
+    }
+}

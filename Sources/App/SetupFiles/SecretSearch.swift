@@ -1,0 +1,47 @@
+import DocumentFiles
+import Redaction
+
+/// Finds secrets in the user's own files, such as the module file.
+enum SecretSearch {
+    /// Any other key that names a file names a credential.
+    static let publicFileKeys: [String] = ["ca_file", "cert_file", "client_ca_file", "username_file", "body_file", "chat_id_file"]
+
+    /// Mappings whose keys the user chooses.
+    private static let headerKeys: [String] = ["headers", "http_headers", "metadata", "proxy_connect_header", "endpoint_params"]
+
+    /// The lines with a private key or a URL's credentials, ascending. Nil if there are none.
+    ///
+    /// - Parameter readsKeys: whether the values of YAML keys such as `password` count too.
+    static func lines(in bytes: [UInt8], readsKeys: Bool) -> [Int]? {
+        var text: [UInt8] = bytes
+        if case .success(let decoded) = Result(catching: { try ListFile.decoded(bytes) }) { text = decoded }
+        var found: Set<Int> = []
+        for (index, part) in text.split(separator: 0x0A, omittingEmptySubsequences: false).enumerated() {
+            let line: String = String(decoding: part, as: UTF8.self)
+            let isKey: Bool = part.contains(UInt8(ascii: "-")) && line.contains("PRIVATE KEY-----")
+            if isKey || Redaction.text(line) != line { found.insert(index + 1) }
+        }
+        if readsKeys, case .success(let document) = Result(catching: { try YAMLValue.read(text, path: "") }) {
+            found.formUnion(lines(in: document, under: ""))
+        }
+        return found.isEmpty ? nil : found.sorted()
+    }
+
+    private static func lines(in value: YAMLValue, under parent: String) -> [Int] {
+        guard value.isMap else { return value.isList ? value.items.flatMap { lines(in: $0, under: parent) } : [] }
+        return value.entries.filter { $0.key != "labels" }.flatMap { entry -> [Int] in
+            isSecret(entry, under: parent) ? [entry.value.line] : lines(in: entry.value, under: entry.key)
+        }
+    }
+
+    private static func isSecret(_ entry: YAMLValue.Entry, under parent: String) -> Bool {
+        guard let text = (entry.value["values"] ?? entry.value).items.first?.text, !text.isEmpty else { return false }
+        if headerKeys.contains(parent) { return Redaction.suggestsSecret(name: entry.key) }
+        if ["body", "send"].contains(entry.key) {
+            // As in `{"password": "…"}` and Redis's `AUTH …`. FTP's `AUTH TLS` only starts TLS.
+            let words: [String] = text.split { !$0.isLetter && !$0.isNumber && $0 != "_" }.map { String($0) }
+            return zip(words, words.dropFirst()).contains { Redaction.isSecret(name: $0) && $1 != "TLS" }
+        }
+        return parent == "basic_auth_users" || ["credentials", "secrets"].contains(entry.key) || Redaction.isSecret(name: entry.key)
+    }
+}

@@ -1,0 +1,38 @@
+import CSpawn
+import Foundation
+import OperatorCommands
+
+/// One run of a program on the `PATH`, such as git.
+struct ProgramRun {
+    /// 127 if the program is not installed.
+    let exitStatus: Int32
+    /// With its errors.
+    let output: String
+
+    private static let timeoutSeconds: Double = 10
+    private static let maximumOutputBytes: Int = 1 << 20
+
+    /// Nil if the program cannot be started, or does not exit in time.
+    init?(_ arguments: [String], input: [UInt8] = []) {
+        let (source, sink): (Int32, Int32) = (quorum_memory_file(), quorum_memory_file())
+        defer { for descriptor in [source, sink] where descriptor >= 0 { close(descriptor) } }
+        guard source >= 0, sink >= 0, unsafe pwrite(source, input, input.count, 0) == input.count else { return nil }
+        let words: [String] = ["/usr/bin/env"] + arguments
+        let texts: [String] = words + ProcessInfo.processInfo.environment.map { "\($0.key)=\($0.value)" }
+        let pid: pid_t = unsafe quorum_spawn(texts.joined(separator: "\0"), texts.count, words.count, source, "/proc/self/fd/\(sink)")
+        guard pid > 0 else { return nil }
+        let deadline: Double = SystemCalls.monotonicSeconds() + Self.timeoutSeconds
+        var status: Int32 = -1
+        while unsafe waitpid(pid, &status, WNOHANG) == 0 {
+            guard SystemCalls.monotonicSeconds() < deadline else {
+                kill(pid, SIGKILL)
+                return nil
+            }
+            usleep(1_000)
+        }
+        var bytes: [UInt8] = [UInt8](repeating: 0, count: Self.maximumOutputBytes)
+        let count: Int = unsafe pread(sink, &bytes, Self.maximumOutputBytes, 0)
+        guard status & 0x7F == 0, count >= 0 else { return nil }
+        (exitStatus, output) = (status >> 8, String(decoding: bytes.prefix(count), as: UTF8.self))
+    }
+}
