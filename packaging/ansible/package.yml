@@ -5,11 +5,22 @@
   changed_when: false
 - name: Compare the versions
   ansible.builtin.shell: |
-    [ "$(dpkg-query --show --showformat='${db:Status-Status} ${Version}' quorum-exporter)" = "installed $(dpkg-deb --field new.deb Version)" ] ||
-      { systemctl --quiet is-active quorum-exporter && echo restart || echo install; }
+    new=$(dpkg-deb --field new.deb Version) || exit
+    set -- $(dpkg-query --show --showformat='${db:Status-Status} ${Version}' quorum-exporter)
+    if [ "$1" = installed ] && dpkg --compare-versions "$new" lt "$2"; then
+      echo downgrade
+    elif [ "$*" != "installed $new" ]; then
+      systemctl --quiet is-active quorum-exporter && echo restart || echo install
+    fi
   args: {chdir: "{{ work.path }}"}
   register: step
   changed_when: false
+- name: Refuse a downgrade
+  ansible.builtin.fail:
+    msg: >-
+      {{ member }} has a later version than quorum_package, and was not changed. The playbook does not downgrade, because the former
+      version may refuse the settings or the store of this one. Follow docs/downgrading.md.
+  when: step.stdout == 'downgrade'
 
 # The package restarts its node. The new program asks, because an installed 0.4 lacks can-stop.
 - name: Unpack the new program
@@ -27,6 +38,9 @@
   failed_when: (verdict.stdout | default('{}', true) | from_json).reason | default('') not in ['quorum_holds', 'too_few_voters']
   when: step.stdout == 'restart'
   changed_when: false
+- name: Show what the restart costs
+  ansible.builtin.debug: {msg: "Warning: {{ (verdict.stdout | from_json).warning }}."}
+  when: step.stdout == 'restart' and 'warning' in (verdict.stdout | from_json)
 
 - name: Update the lists of packages
   ansible.builtin.command: apt-get update

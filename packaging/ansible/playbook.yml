@@ -3,25 +3,43 @@
 #
 #   ansible-playbook playbook.yml -e quorum_package=/path/to/quorum-exporter.deb
 #   ansible-playbook playbook.yml --tags targets
+#   ansible-playbook playbook.yml --limit localhost,b.example
 - name: Prepare the files
   hosts: localhost
   gather_facts: false
   vars: &common
-    setup: "{{ quorum_setup | default(lookup('env', 'PWD')) }}"
+    # Not PWD, which `make -C` and `env --chdir` leave as it was.
+    setup: "{{ quorum_setup | default('.') | expanduser | realpath }}"
   tasks:
+    - name: Refuse the check mode
+      ansible.builtin.fail:
+        msg: >-
+          The playbook has no --check, because a machine can compare its files only after they are copied to it.
+          'quorum-exporter init --update --check' says which machines would change.
+      when: ansible_check_mode
+      tags: always
     - name: Check the set-up and the target list
       ansible.builtin.command: {argv: [quorum-exporter, init, --update, --check, --output, "{{ setup }}"]}
       register: check
       changed_when: false
       tags: always
-    - name: Show the warnings
-      ansible.builtin.debug: {msg: "{{ check.stdout_lines | select('match', 'Warning:') | list }}"}
-      when: check.stdout is search('(?m)^Warning:')
+    - name: Show what was checked
+      ansible.builtin.debug: {var: check.stdout_lines}
       tags: always
     - name: Read the machines from setup.yml
       ansible.builtin.add_host: {name: "{{ item.value }}", groups: quorum_machines, member: "{{ item.key }}"}
       loop: "{{ (lookup('file', setup + '/setup.yml') | from_yaml).machines | dict2items }}"
       changed_when: false
+      tags: always
+    - name: Refuse a limit with an unknown name, or without a machine
+      ansible.builtin.fail:
+        msg: "--limit must name localhost and some of these hosts: {{ groups.quorum_machines | join(', ') }}"
+      when:
+        - ansible_limit is defined and '@' not in ansible_limit
+        - >-
+          query('inventory_hostnames', ansible_limit) | intersect(groups.quorum_machines) | length == 0
+          or ansible_limit.split(',') | map('trim') | select('match', '[A-Za-z0-9_.-]+$')
+          | difference(groups.all + groups | list + ['localhost']) | length > 0
       tags: always
     - name: Generate the machines' directories
       ansible.builtin.command: {argv: [quorum-exporter, init, --update, --output, "{{ setup }}"]}
@@ -32,7 +50,8 @@
       when: update is changed
 
 - name: Install one machine at a time
-  hosts: quorum_machines
+  # A limit without localhost skips the play above. No task could then fail, because no play would have a host.
+  hosts: "{{ groups.quorum_machines | mandatory('The playbook reads setup.yml on localhost. Write --limit localhost,HOST') }}"
   serial: 1
   any_errors_fatal: true
   gather_facts: false
