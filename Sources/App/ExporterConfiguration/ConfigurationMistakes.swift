@@ -1,15 +1,20 @@
 import Redaction
+public import Remarks
 
 /// Everything that is wrong with a start: all mistakes at once, so that nobody mends them one start at a time.
 public struct ConfigurationMistakes: Error, Equatable, Sendable, CustomStringConvertible {
     /// One line a mistake, never empty: `file:line:column: key`, `--flag` or `VARIABLE`, then the value found and what is allowed.
     /// First what could not be read, then values by section: cluster, web, storage, raft, health, watch, log.
-    public let lines: [String]
+    public let remarks: [Remark]
 
     /// Mistakes that show only beside what the node has stored.
     ///
     /// - Parameter lines: one a mistake, at least one.
-    public init(lines: [String]) { self.lines = lines.map(Redaction.text) }
+    public init(lines: [String]) { self.init(lines.map { Remark(.finding, $0) }) }
+
+    public init(_ remarks: [Remark]) { self.remarks = remarks.map { Remark($0.level, at: $0.place, Redaction.text($0.text)) } }
+
+    public var lines: [String] { remarks.map { Redaction.text($0.description) } }
 
     /// The exit status of a process whose configuration is mistaken.
     public static let exitStatus: Int32 = 2
@@ -28,6 +33,11 @@ enum SettingPlace: Equatable, Sendable, CustomStringConvertible {
     case file(path: String, line: Int, column: Int, key: String)
     /// Nowhere: the default counts.
     case defaultValue(flag: String)
+
+    func remark(_ text: String, as level: Remark.Level = .finding) -> Remark {
+        guard case .file(let path, let line, let column, let key) = self else { return Remark(level, at: Remark.Place(description), text) }
+        return Remark(level, at: Remark.Place(path, line: UInt32(clamping: line), column: UInt32(clamping: column)), "\(key): \(text)")
+    }
 
     var description: String {
         switch self {
@@ -58,8 +68,8 @@ enum MistakeText {
     /// As many characters of a value as are repeated.
     static let maximumShownCharacters = 120
 
-    static func line(_ place: SettingPlace, _ value: String, _ problem: ValueProblem) -> String {
-        "\(place): \(quoted(value)) \(problem.found); allowed: \(problem.allowed)"
+    static func line(_ place: SettingPlace, _ value: String, _ problem: ValueProblem) -> Remark {
+        place.remark("\(quoted(value)) \(problem.found); allowed: \(problem.allowed)")
     }
 
     /// The value in double quotes, on one line whatever it contains, and cut when it is long.

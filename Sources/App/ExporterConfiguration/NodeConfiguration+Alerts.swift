@@ -1,6 +1,7 @@
 import Alerting
 public import ClusterHealth
 import DocumentFiles
+import Remarks
 
 extension NodeConfiguration {
     public var holds: PageHolds {
@@ -44,8 +45,8 @@ extension NodeConfiguration {
                 }
                 if given.value.value.contains(/[\s;][a-zA-Z_]\w*=/) {
                     reader.warnings.append(
-                        "\(given.place): the value of \(given.value.name) is \(MistakeText.quoted(given.value.value)); "
-                            + "separate several labels with commas, as in job=quorum,cluster=east")
+                        given.place.remark("the value of \(given.value.name) is \(MistakeText.quoted(given.value.value)); "
+                            + "separate several labels with commas, as in job=quorum,cluster=east", as: .advice))
                 }
                 labels.append(given.value)
             }

@@ -2,6 +2,7 @@ import ClusterHealth
 import DocumentFiles
 import Findings
 import Glibc
+import Remarks
 
 extension NodeConfiguration {
     /// The options that protect a node, and what follows without each.
@@ -75,7 +76,7 @@ extension NodeConfiguration {
     private static func gather(_ arguments: [String], _ environment: [String: String], _ files: ConfigurationFiles) -> SettingsReader {
         let commandLine = CommandLineSource(arguments, options: OptionTable.all)
         let outer = EnvironmentSource.settings(environment, options: OptionTable.all).merging(commandLine.settings) { $1 }
-        var reader = SettingsReader(settings: outer, mistakes: commandLine.mistakes)
+        var reader = SettingsReader(settings: outer, mistakes: commandLine.mistakes.map { Remark(.finding, $0) })
         guard let path = reader.value(of: OptionTable.configFile) else { return reader }
         do throws(FileProblem) {
             let bytes: [UInt8] = try files.read(path.value)
@@ -115,7 +116,7 @@ extension NodeConfiguration {
         guard reader.mistakes.isEmpty, let web, let cluster, let storagePath, let socketPath, let raft, let health, let watch, let log,
             let prometheus, let alerts
         else {
-            throw ConfigurationMistakes(lines: reader.mistakes.isEmpty ? ["the configuration is incomplete"] : reader.mistakes)
+            throw ConfigurationMistakes(reader.mistakes.isEmpty ? [Remark(.finding, "the configuration is incomplete")] : reader.mistakes)
         }
         self.web = web
         self.cluster = cluster
@@ -128,7 +129,7 @@ extension NodeConfiguration {
         self.alerts = alerts
         self.log = log
         self.recordingPath = recordingPath
-        warnings = reader.warnings + (web.file?.warnings ?? []) + [web.file?.clientWarning].compactMap(\.self)
+        remarks = reader.warnings + (web.file?.warnings ?? []) + [web.file?.clientWarning].compactMap(\.self)
         given = reader.texts
     }
 

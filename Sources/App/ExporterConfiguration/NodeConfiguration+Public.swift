@@ -1,3 +1,5 @@
+import Remarks
+
 extension NodeConfiguration {
     /// How the public status page looks.
     public struct PublicLook: Equatable, Sendable {
@@ -11,7 +13,7 @@ extension NodeConfiguration {
             if !reader.isGiven(OptionTable.webPublicListenAddress),
                 let option = OptionTable.publicLook.first(where: { reader.texts[$0.key] != nil })
             {
-                reader.warnings.append("\(option.flag) has no effect without --web.public-listen-address")
+                reader.warnings.append(Remark(.ineffective, "\(option.flag) has no effect without --web.public-listen-address"))
             }
             return PublicLook(
                 name: reader.value(of: OptionTable.webPublicName)?.value, link: reader.value(of: OptionTable.webPublicLink)?.value,
@@ -35,8 +37,8 @@ extension NodeConfiguration {
                 guard let type = type(of: bytes) else { throw FileProblem("is no such image") }
                 if type == "svg+xml", let root = rootElement(of: bytes), !declaresNamespace(root) {
                     reader.warnings.append(
-                        "\(path.place): browsers will not show \(MistakeText.quoted(path.value)), because its <svg> element lacks "
-                            + #"xmlns="http://www.w3.org/2000/svg""#)
+                        path.place.remark("browsers will not show \(MistakeText.quoted(path.value)), because its <svg> element lacks "
+                            + #"xmlns="http://www.w3.org/2000/svg""#, as: .advice))
                 }
                 return Logo(contentType: "image/" + type, bytes: bytes)
             } catch {

@@ -33,7 +33,7 @@ extension NodeConfiguration.Web {
         do throws(ConfigurationMistakes) {
             return try WebFile.load(path.value, files: files)
         } catch {
-            for line in error.lines { reader.note(line) }
+            for mistake in error.remarks { reader.note(mistake) }
             return nil
         }
     }

@@ -1,5 +1,6 @@
 public import ClusterHealth
 public import Findings
+public import Remarks
 
 /// How one node runs: complete, checked, and never changed.
 ///
@@ -26,7 +27,8 @@ public struct NodeConfiguration: Equatable, Sendable {
     /// Where to record what the replica takes in; nil for nowhere.
     public let recordingPath: String?
     /// About empty values that leave a protection off.
-    public let warnings: [String]
+    public let remarks: [Remark]
+    public var warnings: [String] { remarks.map(\.description) }
     /// The values given for each option, as text by its key; defaults are not among them.
     let given: [String: [String]]
 

@@ -1,7 +1,9 @@
+import Remarks
+
 /// The settings of all sources, the strongest source's for each option, and the mistakes found so far.
 struct SettingsReader {
-    private(set) var mistakes: [String]
-    var warnings: [String] = []
+    private(set) var mistakes: [Remark]
+    var warnings: [Remark] = []
     /// Whether `init` has written the configuration file.
     var isFileGenerated: Bool = false
     private let settings: [String: [Located<String>]]
@@ -9,7 +11,7 @@ struct SettingsReader {
     /// - Parameters:
     ///   - settings: by key, from one source each.
     ///   - mistakes: found while gathering them.
-    init(settings: [String: [Located<String>]], mistakes: [String]) {
+    init(settings: [String: [Located<String>]], mistakes: [Remark]) {
         self.settings = settings
         self.mistakes = mistakes
     }
@@ -49,7 +51,9 @@ struct SettingsReader {
     }
 
     /// Notes a mistake in words.
-    mutating func note(_ line: String) { mistakes.append(line) }
+    mutating func note(_ line: String) { note(Remark(.finding, line)) }
+
+    mutating func note(_ mistake: Remark) { mistakes.append(mistake) }
 
     /// Notes a mistake of a value.
     mutating func note<Value>(_ place: SettingPlace, _ value: Value, _ found: String, allowed: String) {
@@ -79,7 +83,7 @@ extension SettingsReader {
             let endpoint: String = endpoints.first { WebURL(given.value)?.path.hasSuffix($0) == true } ?? ""
             let server: Located<String> = Located(value: String(given.value.dropLast(endpoint.count)), place: given.place)
             if !endpoint.isEmpty {
-                warnings.append("\(given.place): \(endpoint) is left out, because the node adds the API's path; write \(server.value)")
+                warnings.append(given.place.remark("\(endpoint) is left out, because the node adds the API's path; write \(server.value)", as: .advice))
             }
             guard !servers.contains(server.value) else { continue }
             guard servers.count < Self.maximumServers, server.value.utf8.count <= Self.maximumURLBytes else {

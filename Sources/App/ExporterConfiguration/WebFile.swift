@@ -1,3 +1,5 @@
+public import Remarks
+
 /// TLS, passwords and headers of the web port: the file of `--web.config.file`, in the format that Prometheus's exporters share.
 ///
 /// Holds the certificates as well as their names, so that two values differ when anything has changed on the disk.
@@ -11,9 +13,9 @@ public struct WebFile: Equatable, Sendable {
     /// Further headers of every answer.
     public let headers: [Header]
     /// About empty values that leave TLS or passwords off.
-    var warnings: [String] = []
+    var warnings: [Remark] = []
     /// About an empty value that leaves a check of client certificates off.
-    public internal(set) var clientWarning: String?
+    public internal(set) var clientWarning: Remark?
 
     /// A header of every answer.
     public struct Header: Equatable, Sendable {

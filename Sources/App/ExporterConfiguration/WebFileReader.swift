@@ -1,3 +1,5 @@
+import Remarks
+
 /// Makes a web file of its settings, and collects all mistakes.
 struct WebFileReader {
     private typealias Options = WebFileOptions
@@ -32,22 +34,22 @@ struct WebFileReader {
         // Asked for their mistakes only.
         _ = settings.value(of: Options.http2)
         for option in Options.unsupported { _ = settings.value(of: option) }
-        guard settings.mistakes.isEmpty else { throw ConfigurationMistakes(lines: settings.mistakes) }
+        guard settings.mistakes.isEmpty else { throw ConfigurationMistakes(settings.mistakes) }
         var file = WebFile(path: path, tls: tls, users: users, headers: headers)
         if users.isEmpty { file.warnings = source.warning(ifEmpty: [Options.users.description.key], so: "the web port has no password") }
         if let tls { file.clientWarning = clientWarning(tls) } else { file.warnings += plainTextWarnings }
         return file
     }
 
-    private var plainTextWarnings: [String] {
+    private var plainTextWarnings: [Remark] {
         guard source.settings.keys.contains(where: { $0.hasPrefix("tls_server_config.") }) else {
             let keys = [Options.certificateFile, Options.certificate].map(\.description.key)
             return source.warning(ifEmpty: keys + ["tls_server_config"], so: "the web port has no TLS")
         }
-        return ["\(path): tls_server_config has no certificate, so the web port has no TLS"]
+        return [Remark(.ineffective, at: Remark.Place(path), "tls_server_config has no certificate, so the web port has no TLS")]
     }
 
-    private func clientWarning(_ tls: WebFile.TLS) -> String? {
+    private func clientWarning(_ tls: WebFile.TLS) -> Remark? {
         tls.clientCertificates == .none
             ? source.warning(ifEmpty: [Options.clientCertificates.description.key], so: "clients need no certificate").first
             : source.warning(ifEmpty: [Options.allowedClientNames.description.key], so: "clients may have any name").first

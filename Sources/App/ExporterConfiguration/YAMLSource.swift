@@ -1,11 +1,12 @@
 import DocumentFiles
+import Remarks
 
 /// Reads settings from a YAML file: dotted keys as nested maps, as they are, or mixed.
 ///
 /// An empty value, text or list is as good as none, because templates write those for what is not set.
 struct YAMLSource {
     private(set) var settings: [String: [Located<String>]] = [:]
-    private(set) var mistakes: [String] = []
+    private(set) var mistakes: [Remark] = []
     /// The options that are written as `[]`.
     private(set) var emptyLists: [String: SettingPlace] = [:]
     /// The options and sections that are written without a value, in any way.
@@ -26,16 +27,16 @@ struct YAMLSource {
             let document = try YAMLList.read(try ListFile.decoded(bytes), maximumBytes: 2 * ConfigurationFiles.maximumBytes)
             if let second = document.second { throw ListProblem(place: second, text: "a second document begins here; allowed: one") }
             read(document.root, "")
-            if isFull { mistakes.append("\(path): is not checked further, because it has too many errors") }
+            if isFull { mistakes.append(Remark(.finding, at: Remark.Place(path), "is not checked further, because it has too many errors")) }
         } catch {
             let place = error.place ?? .start
-            mistakes.append("\(path):\(place.line):\(place.column): \(error.text)")
+            mistakes.append(Remark(.finding, at: Remark.Place(path, line: place.line, column: place.column), error.text))
         }
     }
 
     /// For a protection that is off: a warning if one of its keys is empty, because a template may have lacked a variable.
-    func warning(ifEmpty keys: [String], so consequence: String) -> [String] {
-        keys.compactMap { emptyKeys[$0] }.prefix(1).map { "\($0): is empty, so \(consequence)" }
+    func warning(ifEmpty keys: [String], so consequence: String) -> [Remark] {
+        keys.compactMap { emptyKeys[$0] }.prefix(1).map { $0.remark("is empty, so \(consequence)", as: .advice) }
     }
 
     private var isFull: Bool { mistakes.count >= Self.maximumMistakes }
@@ -47,10 +48,10 @@ struct YAMLSource {
         case .nothing, .text(""): break
         case .list(let elements) where elements.isEmpty: break
         case .text(let text) where text.contains(":"):
-            mistakes.append("\(path):\(node.place.line):\(node.place.column): a space is missing after the colon")
+            mistakes.append(Remark(.finding, at: Remark.Place(path, line: node.place.line, column: node.place.column), "a space is missing after the colon"))
         case .text, .list:
             let key = prefix.isEmpty ? "the file" : prefix
-            mistakes.append("\(place(node.place, key)): holds a value; allowed: keys with values, such as cluster.name: default")
+            mistakes.append(place(node.place, key).remark("holds a value; allowed: keys with values, such as cluster.name: default"))
         }
     }
 
@@ -70,7 +71,7 @@ struct YAMLSource {
 
     private mutating func add(_ option: OptionDescription, _ entry: ListEntry) {
         guard settings[option.key] == nil else {
-            mistakes.append("\(place(entry.place, option.key)): is given more than once; allowed: once")
+            mistakes.append(place(entry.place, option.key).remark("is given more than once; allowed: once"))
             return
         }
         let (valuePlace, formerMistakes) = (place(entry.value.place, option.key), mistakes.count)
@@ -87,11 +88,11 @@ struct YAMLSource {
         case .text(let text) where option.shape != .map:
             let texts = option.isList ? ListText.split(text) : [text]
             values = texts.prefix(Self.maximumListElements + 1).map { Located(value: $0, place: valuePlace) }
-        case .text: mistakes.append("\(place(entry.place, option.key)): has no value; allowed: \(Self.form(of: option))")
-        case .map, .list: mistakes.append("\(valuePlace): is not one value; allowed: \(Self.form(of: option))")
+        case .text: mistakes.append(place(entry.place, option.key).remark("has no value; allowed: \(Self.form(of: option))"))
+        case .map, .list: mistakes.append(valuePlace.remark("is not one value; allowed: \(Self.form(of: option))"))
         }
         if option.isList, values.count > Self.maximumListElements {
-            mistakes.append("\(valuePlace): has too many values; allowed: at most \(Self.maximumListElements)")
+            mistakes.append(valuePlace.remark("has too many values; allowed: at most \(Self.maximumListElements)"))
             values = []
         }
         if values.isEmpty { emptyKeys[option.key] = place(entry.place, option.key) }
@@ -105,18 +106,18 @@ struct YAMLSource {
         if case .text(let text) = element.content { return Located(value: name.map { "\($0):\(text)" } ?? text, place: place) }
         mistakes.append(
             name == nil
-                ? "\(place): an element of the list is not one value; allowed: \(option.placeholder)"
-                : "\(place): is not a name with one value; allowed: \(Self.form(of: option))")
+                ? place.remark("an element of the list is not one value; allowed: \(option.placeholder)")
+                : place.remark("is not a name with one value; allowed: \(Self.form(of: option))"))
         return nil
     }
 
-    private func unknownKey(_ key: String, _ position: TextPlace) -> String {
+    private func unknownKey(_ key: String, _ position: TextPlace) -> Remark {
         if let option = options.first(where: { $0.key == key }) {
-            return "\(place(position, key)): cannot stand in the file; allowed: \(option.flag), \(option.variable)"
+            return place(position, key).remark("cannot stand in the file; allowed: \(option.flag), \(option.variable)")
         }
         let known = options.filter { $0.shape != .notInFile }.map(\.key)
-        return "\(place(position, key)): is not a known key"
-            + (BlackboxEquivalents.keys[key].map { "; \($0)" } ?? NearestName.suggestion(key, among: known))
+        return place(position, key).remark("is not a known key"
+            + (BlackboxEquivalents.keys[key].map { "; \($0)" } ?? NearestName.suggestion(key, among: known)))
     }
 
     private func place(_ position: TextPlace, _ key: String) -> SettingPlace {

@@ -11,6 +11,7 @@ import MaintenanceCalendar
 import MetricsServer
 import ProbeKinds
 import RaftCore
+import Remarks
 import StatusDocuments
 import Streams
 import TargetAudits
@@ -31,8 +32,11 @@ public struct CheckReport: Sendable {
 
     public init() {}
 
-    /// The errors, and what has no effect in the files.
-    public var strictErrors: [String] { errors + findings.filter { $0.row.isAboutFiles && $0.row.level != .error }.flatMap(\.lines) }
+    /// For `--strict`: also the entries without effect that are only advice.
+    public var strictErrors: [String] { fileErrors + findings.flatMap(\.remarks).filter { $0.level == .ineffective }.map(\.description) }
+
+    /// The errors, and the findings about the files.
+    public var fileErrors: [String] { errors + findings.filter { $0.row.isAboutFiles && $0.row.level != .error }.flatMap(\.lines) }
 }
 
 extension Exporter {
@@ -71,7 +75,7 @@ extension Exporter {
         }
         let others: [Finding?] = [
             strangeProbers(of: files.targets ?? [], configuration.cluster, store),
-            Finding(.advice, lines: configuration.warnings + [configuration.web.certificateWarning].compactMap(\.self)),
+            Finding(.advice, remarks: configuration.remarks), Finding(.advice, lines: [configuration.web.certificateWarning].compactMap(\.self)),
             Finding(.certificateUnwatched, lines: WatchedCertificates(configuration).errors),
         ]
         report.findings = files.findings + others.compactMap(\.self)
@@ -90,7 +94,8 @@ extension Exporter {
         do {
             let files: FileCheck = FileCheck(configuration, thresholds: try ThresholdCheck(configuration.watch))
             let strangers: Finding? = Finding(.proberUnknown, lines: voters.flatMap { files.targets?.strangeProbers(besides: $0) } ?? [])
-            (report.errors, report.findings) = (files.errors, files.findings + [strangers].compactMap(\.self))
+            let unused: Finding? = Finding(.advice, remarks: configuration.remarks.filter { $0.level == .ineffective })
+            (report.errors, report.findings) = (files.errors, files.findings + [strangers, unused].compactMap(\.self))
             report.targetCount = files.targets?.count
             let warnings: [String] = files.findings.flatMap(\.lines).map { "warning: \($0)" }
             report.summary = (["a node accepts these files" + files.summary] + files.planned + warnings).joined(separator: "\n")

@@ -7,6 +7,7 @@ import Lifecycle
 import Logging
 import ProbeOptions
 import RaftCore
+import Remarks
 import Synchronization
 
 /// What a node reads from a file that should be the same on all nodes.
@@ -15,7 +16,7 @@ protocol SharedContent: Sendable {
     static var fileName: String { get }
     static var findingKinds: (refused: FindingKind, differing: FindingKind) { get }
     /// For the log.
-    var warnings: [String] { get }
+    var remarks: [Remark] { get }
     var counts: Logger.Metadata { get }
     var sharedDigest: UInt64? { get }
 
@@ -36,7 +37,7 @@ final class SharedFile<Content: SharedContent>: Sendable {
     private let path: String?
     private let changed: @Sendable (Content) -> Void
     private let logger: Logger
-    private let state: Mutex<(content: Content?, errors: [String], readings: Int)> = Mutex((nil, [], 0))
+    private let state: Mutex<(content: Content?, errors: [Remark], readings: Int)> = Mutex((nil, [], 0))
     /// Of the file and those that it names, at the last reading and at the last poll. Locked while the disk is used, unlike `state`.
     private let stamps: Mutex<(read: [FileStamp], polled: [FileStamp])> = Mutex(([], []))
 
@@ -52,7 +53,7 @@ final class SharedFile<Content: SharedContent>: Sendable {
     var readings: Int { state.withLock { $0.readings } }
 
     /// Why the file is refused; empty when it is not.
-    var errors: [String] { state.withLock { $0.errors } }
+    var errors: [String] { state.withLock { $0.errors }.map(\.description) }
 
     /// The other voters that are up and have another content, ascending.
     func differingVoters(in view: ClusterHealthView, own: String) -> [String] {
@@ -66,7 +67,7 @@ final class SharedFile<Content: SharedContent>: Sendable {
     func findings(in view: ClusterHealthView, own: String) -> [Finding?] {
         let others: [String] = differingVoters(in: view, own: own)
         return [
-            Finding(Content.findingKinds.refused, of: own, lines: errors), Finding(.advice, lines: content?.warnings ?? []),
+            Finding(Content.findingKinds.refused, of: own, remarks: state.withLock { $0.errors }), Finding(.advice, remarks: content?.remarks ?? []),
             others.isEmpty ? nil : Finding(Content.findingKinds.differing, count: others.count, names: [own] + others),
         ]
     }
@@ -96,7 +97,7 @@ final class SharedFile<Content: SharedContent>: Sendable {
             logger.info("read \(Content.fileName)", metadata: content.counts)
             return nil
         } catch {
-            state.withLock { $0.errors = error.lines }
+            state.withLock { $0.errors = error.remarks }
             return error
         }
     }

@@ -8,6 +8,7 @@ import MetricCatalog
 import MetricsServer
 import NodeReplica
 import RaftCore
+import Remarks
 import ScrapeRendering
 import StatusDocuments
 import StatusPage
@@ -177,7 +178,7 @@ struct WebRoutes: Sendable {
         document.targets?.obstacle = facts.watcher.obstacle(in: snapshot.view.roster, of: facts.member)
         let sources = await driver.sources(polled: polledSources)
         if !sources.isEmpty { document.targetSources = sources }
-        if let errors = await driver.errors(of: facts.ownList), !errors.isEmpty { document.targetListErrors = errors }
+        if let errors = await driver.errors(of: facts.ownList), !errors.isEmpty { document.targetListErrors = errors.map(\.description) }
         document.targetListHeld = await driver.heldDocument(of: facts.ownList)
         document.setup = facts.setup?.document(snapshot, deliveries: facts.deliveries)
         facts.modules.describe(in: &document, view: snapshot.view)

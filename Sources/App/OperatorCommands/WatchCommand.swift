@@ -3,6 +3,7 @@ public import CommandParsing
 import DocumentFiles
 import FoundationEssentials
 import Glibc
+import Remarks
 import StatusDocuments
 import WatchList
 
@@ -140,7 +141,7 @@ extension WatchCommand {
             throw CommandFailure(
                 description: "\(files.joined(separator: ", ")): the list is empty. --empty removes all targets")
         }
-        return (TargetListDocument(servers.list), servers.warnings + servers.guesses)
+        return (TargetListDocument(servers.list), servers.warnings + servers.guesses.map(\.description))
     }
 
     static func warn(_ line: String) {

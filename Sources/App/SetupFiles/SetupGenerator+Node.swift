@@ -1,4 +1,5 @@
 import ExporterConfiguration
+import Remarks
 
 extension SetupGenerator {
     /// The options that name a YAML file, which can name further files.
@@ -75,8 +76,9 @@ extension SetupGenerator {
         do throws(ConfigurationMistakes) {
             _ = try NodeConfiguration.load(arguments: arguments, environment: [:], files: system, hostName: machine.name)
         } catch {
-            let lines: [String] = error.lines.filter { !$0.contains(elsewhere) }.map { line in
-                line.replacing(/\/etc\/quorum-exporter\/config\.yml:\d+:\d+:/, with: "\(plan.path): the settings of \(machine.name):")
+            let lines: [String] = error.remarks.filter { !$0.text.contains(elsewhere) }.map { remark in
+                let isGenerated: Bool = remark.place?.source == SetupPlan.nodeDirectory + "/config.yml"
+                return (isGenerated ? "\(plan.path): the settings of \(machine.name): \(remark.text)" : remark.description)
                     .replacing(SetupPlan.nodeDirectory + "/", with: directory.shown(""))
             }
             guard lines.isEmpty else { throw SetupError(lines.joined(separator: "\n")) }

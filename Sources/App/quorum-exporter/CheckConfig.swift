@@ -4,6 +4,7 @@ import ExporterNode
 import Findings
 import Foundation
 import OperatorCommands
+import Remarks
 
 /// `quorum-exporter check-config`: finds the mistakes that `serve` would end with.
 struct CheckConfig: ParsableCommand {
@@ -26,7 +27,7 @@ struct CheckConfig: ParsableCommand {
     @Argument(
         passingThrough: [
             OptionSummary(flag: "--json", help: "Prints JSON."),
-            OptionSummary(flag: "--strict", help: "Also fails for a finding about the files."),
+            OptionSummary(flag: "--strict", help: "Also fails for an entry that has no effect."),
         ] + OptionTable.summaries)
     var flags: [String]
 
@@ -54,8 +55,8 @@ struct CheckConfig: ParsableCommand {
         let summary: String? = errors.isEmpty ? ([report.summary] + notes).joined(separator: "\n") : nil
         if isJSON {
             let items: [Item] = report.findings.flatMap { finding in
-                finding.lines.map {
-                    Item(kind: finding.kind.rawValue, level: finding.row.level.rawValue, position: Finding.position(in: $0), text: $0)
+                finding.remarks.map {
+                    Item(kind: finding.kind.rawValue, level: finding.row.level.rawValue, position: $0.place?.position, text: $0.description)
                 }
             }
             print(try OutputOptions.json(Outcome(ok: errors.isEmpty, summary: summary, errors: errors, findings: items)))

@@ -36,7 +36,7 @@ struct SetupCheck {
     private mutating func add(_ files: SetupChange.NodeFiles, voters: [String]) {
         let report: CheckReport = Exporter.reportOnFiles(of: files.configuration, voters: voters)
         let unread: [String] = report.findings.filter { files.lacksModuleFile && $0.kind == .moduleFileRefused }.flatMap(\.lines)
-        errors += report.strictErrors.filter { !unread.contains($0) }
+        errors += report.fileErrors.filter { !unread.contains($0) }
         notes += report.findings.flatMap(\.lines).filter { !unread.contains($0) }.map { "Warning: " + $0 }
         guard let list = files.configuration.watch.files.first, let count = report.targetCount else { return }
         if files.lacksModuleFile { notes.append("Warning: without the module file, a mistyped module in \(list) is not noticed.") }

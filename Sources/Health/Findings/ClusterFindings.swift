@@ -1,5 +1,6 @@
 public import ClusterHealth
 import RaftCore
+import Remarks
 
 // Joins the findings of all members, and decides which of them another alert explains.
 
@@ -150,7 +151,7 @@ extension ProberLoss {
 extension Finding {
     /// Takes another detector's or member's word about the same kind and subject.
     fileprivate mutating func add(_ other: Finding) {
-        lines += other.lines.filter { !lines.contains($0) }
+        remarks += other.remarks.filter { !remarks.contains($0) }
         if position.isEmpty { position = other.position }
         // Each member compares the others with itself, so only one member's list makes sense.
         guard kind != .modulesDiffer, kind != .maintenanceFilesDiffer else { return }

@@ -1,3 +1,4 @@
+import Remarks
 public import StatusDocuments
 
 extension StatusDocument {
@@ -56,7 +57,7 @@ extension [Finding] {
         return groups.map { group in
             var joined: Finding = group[0]
             joined.subject = Words.list(group.map(\.subject))
-            for line in group.flatMap(\.lines) where !joined.lines.contains(line) { joined.lines.append(line) }
+            for remark in group.flatMap(\.remarks) where !joined.remarks.contains(remark) { joined.remarks.append(remark) }
             return joined.document
         }
     }

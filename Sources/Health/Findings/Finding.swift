@@ -1,10 +1,11 @@
 public import ClusterHealth
 import Redaction
+public import Remarks
 import StatusDocuments
 
 /// A lasting problem of the monitoring itself. Its `row` in the table decides how people hear of it.
 ///
-///     board.report([Finding(.listRefused, of: member, lines: errors)], from: "target list")
+///     board.report([Finding(.listRefused, of: member, remarks: errors)], from: "target list")
 public struct Finding: Equatable, Sendable {
     public let kind: FindingKind
     /// What the row's `scope` says. A cluster has one finding for each kind and subject.
@@ -17,7 +18,7 @@ public struct Finding: Equatable, Sendable {
     /// because a secret cannot be recognised any more in a name that was shortened.
     public var names: [String] { didSet { names = names.map(Redaction.text) } }
     /// Phrases with the cause. They can quote secrets, so those of a detector never leave its node.
-    public var lines: [String] = []
+    public internal(set) var remarks: [Remark] = []
     /// Whether another alert tells people of it.
     var isExplained: Bool = false
     /// Whether it is only the last word of a member that is down or cut off.
@@ -32,15 +33,21 @@ public struct Finding: Equatable, Sendable {
 
     public init(_ kind: FindingKind, of subject: String = "", count: Int = 1, names: [String] = [], cause: String? = nil) {
         (self.kind, self.subject, self.count, self.names) = (kind, subject, count, names.prefix(Self.maximumNames).map(Redaction.text))
-        lines = cause.map { [$0] } ?? []
+        remarks = cause.map { [Remark(kind == .advice ? .advice : .finding, $0)] } ?? []
     }
 
-    /// Nil without lines. The position is that of the first line that begins with one.
+    /// Nil without lines.
     public init?(_ kind: FindingKind, of subject: String = "", lines: [String], count: Int? = nil, names: [String] = []) {
-        guard !lines.isEmpty else { return nil }
-        self.init(kind, of: subject, count: count ?? lines.count, names: names)
-        self.lines = lines
-        if row.isAboutFiles { position = lines.lazy.compactMap(Self.position).first ?? "" }
+        self.init(kind, of: subject, remarks: lines.map { Remark(kind == .advice ? .advice : .finding, $0) }, count: count, names: names)
+    }
+
+    /// Takes a parser's advice for the kind `advice`, and its findings for any other. Nil if there are none.
+    public init?(_ kind: FindingKind, of subject: String = "", remarks: [Remark], count: Int? = nil, names: [String] = []) {
+        let own: [Remark] = remarks.filter { ($0.level == .finding) == (kind != .advice) }
+        guard !own.isEmpty else { return nil }
+        self.init(kind, of: subject, count: count ?? own.count, names: names)
+        self.remarks = own
+        if row.isAboutFiles { position = own.compactMap { $0.place?.position }.first ?? "" }
     }
 
     init?(_ reported: ReportedFinding) {
@@ -48,6 +55,8 @@ public struct Finding: Equatable, Sendable {
         self.init(kind, of: reported.subject, count: Int(reported.count), names: reported.names)
         position = reported.position
     }
+
+    public var lines: [String] { remarks.map(\.description) }
 
     /// Tells it from the cluster's other findings, such as `disk_low:b`.
     public var key: String { subject.isEmpty ? kind.rawValue : "\(kind.rawValue):\(subject)" }
@@ -83,14 +92,5 @@ public struct Finding: Equatable, Sendable {
             room -= reported.size
             return reported
         }
-    }
-
-    /// The `file:line:column` with which a line about a file begins. A line that begins with quoted text has none.
-    public static func position(in line: String) -> String? {
-        let parts: [Substring] = line.split(separator: ":", omittingEmptySubsequences: false)
-        guard let end = parts.firstIndex(where: { $0.hasPrefix(" ") }), end >= 3, !parts[0].contains("\""),
-            parts[(end - 2)..<end].allSatisfy({ UInt32($0) != nil })
-        else { return nil }
-        return parts[..<end].joined(separator: ":")
     }
 }

@@ -2,6 +2,7 @@ public import ClusterHealth
 public import ProbeOptions
 import RaftCore
 import Redaction
+public import Remarks
 import StatusDocuments
 
 /// The content of `--maintenance.file`.
@@ -15,8 +16,7 @@ import StatusDocuments
 ///             location: Europe/Berlin
 public struct WindowFile: Sendable {
     public let windows: [MaintenanceWindow]
-    /// Each begins with `file:line:column: `.
-    public let warnings: [String]
+    public let remarks: [Remark]
     /// The same for files that differ only in comments, layout and the order of keys.
     public let digest: UInt64
 
@@ -55,12 +55,12 @@ public struct WindowFile: Sendable {
         digest = checksum.value
         for (section, window) in zip(sections, windows) {
             let next: [Range<Int64>] = window.occurrences(3, at: wall.milliseconds / 1_000)
-            if next.isEmpty { section.warn("time_intervals", "has no occurrence in the next four years") }
+            if next.isEmpty { section.ignore("time_intervals", "has no occurrence in the next four years") }
             if next.contains(where: { $0.count > 30 * 86_400 }) {
                 section.warn("time_intervals", "hides outages for more than 30 days on end")
             }
         }
-        warnings = file.warnings
+        remarks = file.remarks
     }
 
     private static func window(

@@ -29,7 +29,10 @@ public struct HTTPProbe: ProbeKind {
         rules.compression = try Self.compression(options, accepted: headers["Accept-Encoding"] ?? "")
         rules.bodyLimit = try options.size("body_size_limit").flatMap { $0 > 0 ? $0 : nil }
         rules.head = try HTTPHeadRules(options)
-        rules.content = try HTTPContentRules(options)
+        let asksForCompression: Bool = ["gzip", "deflate", "br", "zstd"].contains { [headers] in
+            Self.accepts($0, by: headers["Accept-Encoding"] ?? "")
+        }
+        rules.content = try HTTPContentRules(options, readsCompressedBody: asksForCompression && rules.compression == nil)
         if try options.bool("enable_http3") == true { options.unsupported("HTTP/3", key: "enable_http3") }
     }
 
@@ -77,14 +80,17 @@ public struct HTTPProbe: ProbeKind {
         return client
     }
 
-    private static func compression(_ options: OptionSection, accepted: String) throws(OptionError) -> Inflater.Format? {
-        guard let name = try options.string("compression")?.lowercased() else { return nil }
-        let isAccepted = accepted.lowercased().filter { !$0.isWhitespace }.split(separator: ",").contains { item in
+    private static func accepts(_ name: String, by header: String) -> Bool {
+        header.lowercased().filter { !$0.isWhitespace }.split(separator: ",").contains { item in
             let parts = item.split(separator: ";")
             let quality = parts.count < 2 ? 1 : Double(parts[1].drop { "q=".contains($0) }) ?? 0
             return (parts.first == name[...] || parts.first == "*") && quality > 0
         }
-        guard accepted.isEmpty || isAccepted else { throw options.error("compression", "is not allowed by the Accept-Encoding header") }
+    }
+
+    private static func compression(_ options: OptionSection, accepted: String) throws(OptionError) -> Inflater.Format? {
+        guard let name = try options.string("compression")?.lowercased() else { return nil }
+        guard accepted.isEmpty || accepts(name, by: accepted) else { throw options.error("compression", "is not allowed by the Accept-Encoding header") }
         switch name {
         case "gzip": return .gzip
         case "deflate": return .deflate

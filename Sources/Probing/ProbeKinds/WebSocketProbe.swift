@@ -30,7 +30,7 @@ public struct WebSocketProbe: ProbeKind {
             let ignored: [(String, Bool)] = [
                 ("expect_bytes", step.expectBytes != nil), ("labels", !step.labels.isEmpty), ("starttls", step.startsTLS),
             ]
-            for (key, isSet) in ignored where isSet { section.warn(key, "is ignored by the websocket prober, as in blackbox_exporter") }
+            for (key, isSet) in ignored where isSet { section.ignore(key, "is ignored by the websocket prober, as in blackbox_exporter") }
         }
     }
 

@@ -33,7 +33,7 @@ public final class OAuth2Options: Hashable, Sendable {
         if grant == Self.jwtGrant { section.unsupported("OAuth2's JWT grant", key: "grant_type") }
         if grant != Self.grant { section.unusable("grant_type", "has an invalid value; allowed: \(Self.grant)") }
         for key in Self.jwtKeys where section.has(key) && grant == Self.grant {
-            section.warn(key, "is ignored, because it belongs to the JWT grant; endpoint_params adds to a token request")
+            section.ignore(key, "is ignored, because it belongs to the JWT grant; endpoint_params adds to a token request")
         }
         guard let id, let url else {
             // A misspelt key explains more.

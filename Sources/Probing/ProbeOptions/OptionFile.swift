@@ -1,6 +1,7 @@
 public import DocumentFiles
 import Redaction
 import RegularExpressions
+public import Remarks
 
 /// One reading of a YAML file of options, and of the files that it names. Reading waits for the disk.
 ///
@@ -10,8 +11,7 @@ import RegularExpressions
 ///     if let error = root.obstacle { throw error }
 public final class OptionFile {
     public let path: String
-    /// Each begins with `file:line:column: `.
-    public private(set) var warnings: [String] = []
+    public private(set) var remarks: [Remark] = []
     /// The state of each file just before it was read, also of missing ones.
     public private(set) var stamps: [FileStamp] = []
     let environment: [String: String]
@@ -47,7 +47,7 @@ public final class OptionFile {
         do throws(ListProblem) {
             let bytes = if let text { Array(text.utf8) } else { try ListFile.decoded(read(path, limit: Self.maximumBytes)) }
             let document = try YAMLList.read(bytes, maximumBytes: Self.maximumBytes)
-            if let second = document.second { warn(error(second, "a second document begins here, and only the first one counts")) }
+            if let second = document.second { warn(error(second, "a second document begins here, and only the first one counts"), as: .ineffective) }
             node = document.root
         } catch {
             throw self.error(error.place, error.text)
@@ -65,11 +65,12 @@ public final class OptionFile {
     }
 
     func error(_ place: TextPlace?, _ reason: String) -> OptionError {
-        OptionError(location: Redaction.invalidValue(path) + (place.map { ":\($0.line):\($0.column)" } ?? ""), reason: reason)
+        OptionError(location: Remark.Place(Redaction.invalidValue(path), line: place?.line ?? 0, column: place?.column ?? 0), reason: reason)
     }
 
-    public func warn(_ warning: OptionError) {
-        if warnings.count < Self.maximumWarnings, !warnings.contains(warning.description) { warnings.append(warning.description) }
+    public func warn(_ warning: OptionError, as level: Remark.Level = .advice) {
+        let remark: Remark = Remark(level, at: warning.location, warning.reason)
+        if remarks.count(where: { $0.level == level }) < Self.maximumWarnings, !remarks.contains(remark) { remarks.append(remark) }
     }
 
     /// Adds a file to `stamps` that the caller is about to read.
@@ -88,16 +89,16 @@ public final class OptionFile {
 
 /// A finding in a file of options. It never repeats a value, because any value may be a misplaced secret.
 public struct OptionError: Error, Equatable, Sendable, CustomStringConvertible {
-    /// `file:line:column`, or only the file.
-    public let location: String
+    public let location: Remark.Place
     public let reason: String
     /// Whether it is only that this machine cannot read a file which the options name.
     public internal(set) var isLocal: Bool = false
 
-    public init(location: String, reason: String) {
+    public init(location: Remark.Place, reason: String) {
         self.location = location
         self.reason = reason
     }
 
-    public var description: String { "\(location): \(reason)" }
+    public var remark: Remark { Remark(.finding, at: location, reason) }
+    public var description: String { remark.description }
 }

@@ -1,4 +1,5 @@
 import DocumentFiles
+import Remarks
 
 /// Reads one YAML mapping by key and type.
 ///
@@ -64,7 +65,11 @@ public final class OptionSection {
         file.error(entries[key]?.place ?? place, "\(shown(key)) \(text)")
     }
 
+    /// Advice about an entry that works, but perhaps not as its writer expects.
     public func warn(_ key: String, _ text: String) { file.warn(error(key, text)) }
+
+    /// Says that an entry has no effect.
+    public func ignore(_ key: String, _ text: String) { file.warn(error(key, text), as: .ineffective) }
 
     /// Marks the options as needing a feature that this program lacks, such as `HTTP/3`. The file stays valid.
     public func unsupported(_ feature: String, key: String = "") {

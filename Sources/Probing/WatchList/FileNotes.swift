@@ -1,59 +1,57 @@
 import DocumentFiles
+import Remarks
 
 /// The mistakes and warnings about one file.
 struct FileNotes {
     private let path: String
     private(set) var mistakes = NoteLines()
     private(set) var warnings = NoteLines()
-    /// The warnings about what has no effect.
-    private(set) var ignored: NoteLines = NoteLines()
 
     /// - Parameter path: as the user would write it.
     init(path: String) { self.path = path }
 
     /// The list cannot be used.
-    mutating func refuse(_ place: TextPlace, _ text: @autoclosure () -> String) { mistakes.add(at(place), text()) }
+    mutating func refuse(_ place: TextPlace, _ text: @autoclosure () -> String) { mistakes.add(.finding, at(place), text()) }
 
     /// The list can be used, but differs from what its writer may expect.
-    mutating func warn(_ place: TextPlace, _ text: @autoclosure () -> String) { warnings.add(at(place), text()) }
+    mutating func warn(_ place: TextPlace, _ text: @autoclosure () -> String) { warnings.add(.advice, at(place), text()) }
 
     /// The list can be used, but its writer has asked for something that has no effect.
-    mutating func ignore(_ place: TextPlace, _ text: @autoclosure () -> String) {
-        warn(place, text())
-        ignored.add(at(place), text())
+    mutating func ignore(_ place: TextPlace, as level: Remark.Level = .finding, _ text: @autoclosure () -> String) {
+        warnings.add(level, at(place), text())
     }
 
-    /// `path:line:column`, or the path alone.
-    func at(_ place: TextPlace?) -> String { place.map { "\(path):\($0.line):\($0.column)" } ?? path }
+    func at(_ place: TextPlace?) -> Remark.Place { Remark.Place(path, line: place?.line ?? 0, column: place?.column ?? 0) }
 }
 
-/// Lines for an operator: the first ones, and the number of the others.
+/// Remarks for an operator: the first ones of each level, so that advice hides no finding, and the number of the others.
 struct NoteLines {
     static let maximumLines = 20
 
-    private var first: [String] = []
+    private var first: [Remark] = []
     private var texts: Set<String> = []
-    private var more = 0
+    private var counts: [Remark.Level: Int] = [:]
 
     var isEmpty: Bool { first.isEmpty }
-    var count: Int { first.count + more }
+
+    func count(_ level: Remark.Level) -> Int { counts[level] ?? 0 }
 
     /// The same text about several places is one line.
-    mutating func add(_ place: String, _ makeText: @autoclosure () -> String) {
-        guard first.count < Self.maximumLines else {
-            more += 1
-            return
+    mutating func add(_ level: Remark.Level, _ place: Remark.Place, _ makeText: @autoclosure () -> String) {
+        if count(level) < Self.maximumLines {
+            let text = makeText()
+            guard texts.insert("\(level) \(text)").inserted else { return }
+            first.append(Remark(level, at: place, text))
         }
-        let text = makeText()
-        guard texts.insert(text).inserted else { return }
-        first.append("\(place): \(text)")
+        counts[level, default: 0] += 1
     }
 
     mutating func add(_ other: NoteLines) {
-        let room = Self.maximumLines - first.count
-        first += other.first.prefix(room)
-        more += other.more + max(0, other.first.count - room)
+        for remark in other.first where first.count(where: { $0.level == remark.level }) < Self.maximumLines { first.append(remark) }
+        counts.merge(other.counts, uniquingKeysWith: +)
     }
 
-    var lines: [String] { more == 0 ? first : first + ["and \(more) more"] }
+    var remarks: [Remark] {
+        first + Remark.Level.allCases.filter { count($0) > Self.maximumLines }.map { Remark($0, "and \(count($0) - Self.maximumLines) more") }
+    }
 }

@@ -1,6 +1,7 @@
 import Addresses
 import ClusterHealth
 import DocumentFiles
+import Remarks
 
 /// What a list means depends on these too.
 struct ListContext {
@@ -96,7 +97,7 @@ struct GroupProbe {
         hostname = texts["__param_hostname"]?.text ?? ""
         for (name, usual) in [("__scheme__", "http"), ("__metrics_path__", "/probe")] {
             guard let label = texts[name], label.text != usual else { continue }
-            notes.warn(label.place, "\(name) has no effect, because a module of the module file gets the target as written")
+            notes.ignore(label.place, as: .ineffective, "\(name) has no effect, because a module of the module file gets the target as written")
         }
     }
 

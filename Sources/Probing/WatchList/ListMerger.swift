@@ -1,11 +1,11 @@
 import ClusterHealth
 import DocumentFiles
 import Redaction
+import Remarks
 
 /// Joins the lists of several files.
 struct ListMerger {
     private var warnings = NoteLines()
-    private var ignored: NoteLines = NoteLines()
     private var guesses = NoteLines()
     private var mistakes = NoteLines()
     private var known: [String: ListedTarget] = [:]
@@ -21,11 +21,11 @@ struct ListMerger {
     ///
     /// - Parameter isOnlyHope: whether the other patterns have no file either.
     mutating func isMissing(_ pattern: String, isOnlyHope: Bool) {
-        let shown = Redaction.invalidValue(pattern)
+        let shown: Remark.Place = Remark.Place(Redaction.invalidValue(pattern))
         if isOnlyHope || !pattern.contains(where: "*?[".contains) {
-            mistakes.add(shown, "no file has this name; allowed: a file with groups of targets, or with [] for an empty list")
+            mistakes.add(.finding, shown, "no file has this name; allowed: a file with groups of targets, or with [] for an empty list")
         } else {
-            warnings.add(shown, "no file has this name")
+            warnings.add(.advice, shown, "no file has this name")
         }
     }
 
@@ -43,10 +43,9 @@ struct ListMerger {
             moduleNames.formUnion(reader.targets.lazy.map(\.module))
             mistakes.add(reader.notes.mistakes)
             warnings.add(reader.notes.warnings)
-            ignored.add(reader.notes.ignored)
-            for guess in reader.guesses { guesses.add(guess.first.place, guess.text) }
+            for guess in reader.guesses { guesses.add(.advice, guess.first.place, guess.text) }
         } catch {
-            mistakes.add(notes.at(error.place), error.text)
+            mistakes.add(.finding, notes.at(error.place), error.text)
         }
     }
 
@@ -75,12 +74,11 @@ struct ListMerger {
 
                 "\(name.quoted) is also at \(former.place) with other labels or another probe. The first one counts"
                 + (former.target.checkLabels == listed.target.checkLabels ? "" : "; for both checks, name one with the label member")
-            warnings.add(listed.place, text)
             // Lists often have one machine in several groups, and then only labels are lost.
             var relabelled: Target = listed.target
             relabelled.labels = former.target.labels
             let losesACheck: Bool = !listed.target.checkLabels.allSatisfy(former.target.labels.contains)
-            if relabelled != former.target || losesACheck { ignored.add(listed.place, text) }
+            warnings.add(relabelled != former.target || losesACheck ? .finding : .advice, listed.place, text)
         }
     }
 
@@ -91,15 +89,15 @@ struct ListMerger {
         }
         let size = known.values.reduce(0) { $0 + $1.target.size }
         if known.count > TargetList.maximumTargets {
-            mistakes.add("the lists", "have \(known.count) targets; allowed: at most \(TargetList.maximumTargets)")
+            mistakes.add(.finding, Remark.Place("the lists"), "have \(known.count) targets; allowed: at most \(TargetList.maximumTargets)")
         } else if size > TargetList.maximumBytes {
-            mistakes.add("the lists", "have \(size) bytes of names, addresses and labels; allowed: at most \(TargetList.maximumBytes)")
+            mistakes.add(.finding, Remark.Place("the lists"), "have \(size) bytes of names, addresses and labels; allowed: at most \(TargetList.maximumBytes)")
         }
-        guard mistakes.isEmpty else { throw WatchMistakes(lines: mistakes.lines) }
+        guard mistakes.isEmpty else { throw WatchMistakes(remarks: mistakes.remarks) }
         let locations = known.filter { !$0.key.utf8.contains(UInt8(ascii: ":")) }.mapValues(\.place)
         return WatchedServers(
-            list: TargetList(known.values.map(\.target)), warnings: warnings.lines, ignored: ignored.lines, ignoredCount: ignored.count,
-            guesses: guesses.lines, locations: locations,
+            list: TargetList(known.values.map(\.target)), remarks: warnings.remarks, findingCount: warnings.count(.finding),
+            guesses: guesses.remarks, locations: locations,
             moduleNames: moduleNames, content: content.value, files: files)
     }
 }

@@ -1,5 +1,6 @@
 import ClusterHealth
 import DocumentFiles
+import Remarks
 
 /// A target, and how and where a file lists it.
 struct ListedTarget {
@@ -7,8 +8,7 @@ struct ListedTarget {
     let written: String
     /// As written, or the one that was guessed.
     let module: String
-    /// `file:line:column`.
-    let place: String
+    let place: Remark.Place
 
     /// Whether both have one address, and modules that probe it differently.
     func isAnotherProbe(of other: ListedTarget) -> Bool {

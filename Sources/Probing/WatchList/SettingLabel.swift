@@ -28,8 +28,18 @@ public enum SettingLabel {
         guard [.body, .forbiddenBody].contains(label.check) else { return nil }
         let isPattern: Bool = label.value.hasPrefix("pat(") || (label.value.hasPrefix("*") && label.value.hasSuffix("*"))
         if isPattern { return "the label \(label.name) is plain text, so * is no wildcard in it" }
+        if looksLikeRegularExpression(label.value) {
+            return "the label \(label.name) is plain text, and no regular expression. For one, use a module's "
+                + (label.check == .body ? "fail_if_body_not_matches_regexp" : "fail_if_body_matches_regexp")
+        }
         guard label.value.last?.isNewline == true else { return nil }
         return "the label \(label.name) ends with a line feed, so it matches only at the end of a line; write >- or |- instead of > or |"
+    }
+
+    /// Titles such as `Home | Shop` have spaces around their bar.
+    private static func looksLikeRegularExpression(_ text: String) -> Bool {
+        let signs: [String] = ["(?", ".*", ".+", #"\d"#, #"\s"#, #"\w"#, #"\b"#, #"\."#, "[0-9", "[a-z", "[A-Z"]
+        return text.hasPrefix("^") || (text.contains("|") && !text.contains(" |")) || signs.contains { text.contains($0) }
     }
 
     private static func allowedInstead(of label: Target.Label) -> String? {

@@ -1,4 +1,5 @@
 public import ClusterHealth
+public import Remarks
 
 /// The files that list the watched servers, in the format of Prometheus's `file_sd_configs`.
 ///
@@ -39,20 +40,21 @@ public struct WatchFiles: Equatable, Sendable {
 /// A list that can be used.
 public struct WatchedServers: Equatable, Sendable {
     public let list: TargetList
-    /// One line each: place, finding, consequence.
-    public let warnings: [String]
-    /// The first warnings about what has no effect, and how many there are. The other warnings may be about something deliberate.
-    public let ignored: [String]
-    public let ignoredCount: Int
-    /// In the same form: how the targets without a module or a port are probed.
-    public let guesses: [String]
-    /// `file:line:column` by name, for the targets whose name a member could have too.
-    public let locations: [String: String]
+    /// The first ones of each level.
+    public let remarks: [Remark]
+    /// Also those that `remarks` leaves out.
+    public let findingCount: Int
+    /// How the targets without a module or a port are probed.
+    public let guesses: [Remark]
+    /// By name, for the targets whose name a member could have too.
+    public let locations: [String: Remark.Place]
     /// As the files write them.
     let moduleNames: Set<String>
     /// As `ContentDigest.value`.
     let content: [UInt8]
     let files: WatchFiles
+
+    public var warnings: [String] { remarks.map(\.description) }
 
     /// Reads the files again as an earlier version has most likely read them: version 0.3 took every module from the module file. If that
     /// makes no difference, the module file may have been missing then. Nil if the files have changed meanwhile, or have an error that way.
@@ -65,8 +67,9 @@ public struct WatchedServers: Equatable, Sendable {
 
 /// The reasons why a list cannot be used.
 public struct WatchMistakes: Error, Equatable, Sendable, CustomStringConvertible {
-    /// One line a mistake, never empty: `file:line:column: `, then the finding and what is allowed.
-    public let lines: [String]
+    /// Never empty. Each says what was found, and what is allowed.
+    public let remarks: [Remark]
 
+    public var lines: [String] { remarks.map(\.description) }
     public var description: String { lines.joined(separator: "\n") }
 }

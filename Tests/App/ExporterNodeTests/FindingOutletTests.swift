@@ -7,6 +7,7 @@ import Logging
 import MetricCatalog
 import NodeReplica
 import RaftCore
+import Remarks
 import StatusDocuments
 import StatusPage
 import TestSupport
@@ -29,7 +30,8 @@ import WireFormat
             case .source, .alertmanager: "http://server:9090"
             case .cause: "module"
             }
-        return try #require(Finding(kind, of: subject, lines: ["targets.yml:3:7: \(Self.secret)"], names: ["b", "c"]))
+        let remark: Remark = Remark(kind == .advice ? .advice : .finding, at: Remark.Place("targets.yml", line: 3, column: 7), Self.secret)
+        return try #require(Finding(kind, of: subject, remarks: [remark], names: ["b", "c"]))
     }
 
     /// The view once b's sample has gone over the wire.

@@ -2,6 +2,7 @@ import Alerting
 import ClusterHealth
 import Findings
 import RaftCore
+import Remarks
 import Testing
 
 @Suite struct FindingAlertTests {
@@ -239,8 +240,17 @@ import Testing
                 state = state &* 6_364_136_223_846_793_005 &+ 1
                 return pieces[Int(state >> 33) % pieces.count]
             }.joined()
-            #expect(Finding.position(in: "a b.yml:10:2: " + text) == "a b.yml:10:2")
-            #expect(Finding.position(in: "a.yml: " + text) == nil && Finding.position(in: "\"" + text) == nil)
+            let places: [Remark.Place?] = [Remark.Place("a: b.yml", line: 10, column: 2), Remark.Place("a.yml"), nil]
+            #expect(places.map { Finding(.listRefused, remarks: [Remark(.finding, at: $0, text)])?.position } == ["a: b.yml:10:2", "", ""])
+        }
+    }
+
+    @Test(arguments: [FindingKind.targetsUnknown, .labelIgnored, .proberUnknown]) func noLengthOfANameShowsItsSecret(kind: FindingKind) {
+        for padding in (0..<220).map({ String(repeating: "a", count: $0) }) {
+            var finding: Finding = Finding(kind, names: ["https://shop.example/\(padding)?token=ZZZZZZZZZZZZ"])
+            #expect(!finding.row.title.contains("Z"))
+            finding.names.append("https://\(padding):ZZZZZZZZZZZZ@shop.example/health")
+            #expect(!"\(finding.row.title) \(finding.detail) \(Finding.report([finding]))".contains("Z"))
         }
     }
 }

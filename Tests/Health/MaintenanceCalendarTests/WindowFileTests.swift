@@ -2,6 +2,7 @@ import ClusterHealth
 import Foundation
 import ProbeOptions
 import RaftCore
+import Remarks
 import Testing
 
 @testable import MaintenanceCalendar
@@ -130,9 +131,9 @@ import Testing
     }
 
     @Test func aWindowThatNeverComesOrNeverEndsGetsAWarning() throws {
-        #expect(try read(file("{years: [2020]}")).warnings.map { $0.hasSuffix("no occurrence in the next four years") } == [true])
-        #expect(try read(file("{location: UTC}")).warnings.map { $0.contains("more than 30 days") } == [true])
-        #expect(try read(file(sundays("02:00", "03:00"))).warnings == [])
+        #expect(try read(file("{years: [2020]}")).remarks.map(\.description).map { $0.hasSuffix("no occurrence in the next four years") } == [true])
+        #expect(try read(file("{location: UTC}")).remarks.map(\.description).map { $0.contains("more than 30 days") } == [true])
+        #expect(try read(file(sundays("02:00", "03:00"))).remarks.map(\.description) == [])
         #expect(try next("{}", at: "2027-01-01T00:00") == ["now to over four years from now"])
     }
 
@@ -148,7 +149,7 @@ import Testing
             ("{weekdays: [sunday], times: [{start_time: '00:00', end_time: '24:00'}]}", nil),
         ] as [(String, String?)])
     func anIntervalThatMeansSomethingElseGetsAWarning(intervals: String, words: String?) throws {
-        let warnings: [String] = try read(file(intervals)).warnings
+        let warnings: [String] = try read(file(intervals)).remarks.map(\.description)
         #expect(warnings.map { $0.contains(words ?? "") } == (words == nil ? [] : [true]), "\(warnings)")
     }
 
@@ -159,7 +160,7 @@ import Testing
         try Data(contentsOf: URL(filePath: "/usr/share/zoneinfo/Europe/Berlin")).write(to: folder.appending(path: "localtime"))
         let text: String = file("{weekdays: [sunday], location: localtime}")
         let read = try WindowFile(OptionFile(path: "w.yml"), text: text, environment: ["TZDIR": folder.path], at: wall("2027-01-01T00:00"))
-        #expect(read.warnings.map { $0.contains("may differ between nodes") } == [true])
+        #expect(read.remarks.map(\.description).map { $0.contains("may differ between nodes") } == [true])
     }
 
     @Test(arguments: [">", "|", ">+"]) func aReasonInABlockIsOneLine(style: String) throws {

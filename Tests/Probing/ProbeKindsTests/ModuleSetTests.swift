@@ -2,6 +2,7 @@ import ClusterHealth
 import ProbeKinds
 import ProbeOptions
 import RaftCore
+import Remarks
 import Testing
 
 struct ModuleSetTests {
@@ -59,19 +60,19 @@ struct ModuleSetTests {
         let modules = try read(module)
         let reason = #expect(throws: ModuleUnavailable.self) { try modules.module(for: target("m")).get() }
         #expect(reason?.description.contains(words) == true)
-        #expect(modules.warnings.contains { $0.hasPrefix("b.yml:3:") && $0.contains(words) })
+        #expect(modules.remarks.map(\.description).contains { $0.hasPrefix("b.yml:3:") && $0.contains(words) })
         #expect(try modules.module(for: target("good")).get().timeout == .milliseconds(1_500))
     }
 
     @Test func `a CA that is not PEM gets a warning`() throws {
-        #expect(try read("prober: tcp, tcp: {tls_config: {ca: ca.pem}}").warnings.first?.contains("ca is not PEM") == true)
+        #expect(try read("prober: tcp, tcp: {tls_config: {ca: ca.pem}}").remarks.map(\.description).first?.contains("ca is not PEM") == true)
     }
 
     @Test(arguments: ["http", "tcp", "grpc"]) func `check_revoked loads, and warns when it is on`(prober: String) throws {
         for isOn in [false, true] {
             let modules = try read("prober: \(prober), \(prober): {check_revoked: \(isOn)}")
             #expect(try modules.module(for: target("m")).get().prober == prober)
-            #expect(modules.warnings.map { $0.hasPrefix("b.yml:3:") && $0.contains("check_revoked is ignored") } == (isOn ? [true] : []))
+            #expect(modules.remarks.map(\.description).map { $0.hasPrefix("b.yml:3:") && $0.contains("check_revoked is ignored") } == (isOn ? [true] : []))
         }
     }
 
@@ -115,7 +116,7 @@ struct ModuleSetTests {
             }
             let text = String(decoding: bytes, as: UTF8.self)
             let lines: [String]
-            do { lines = try read(text).warnings } catch { lines = error.lines }
+            do { lines = try read(text).remarks.map(\.description) } catch { lines = error.lines }
             #expect(lines.allSatisfy { $0.hasPrefix("b.yml:") && !$0.contains("hunter") }, "\(text): \(lines)")
         }
     }

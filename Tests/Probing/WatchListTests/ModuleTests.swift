@@ -1,5 +1,6 @@
 import Addresses
 import ClusterHealth
+import Remarks
 import Testing
 
 @testable import WatchList
@@ -59,7 +60,7 @@ import Testing
         let guessed = try WatchFiles(patterns: [path]).read()
         #expect(guessed.list.countsByModule == "3 tcp_connect, 2 http_2xx")
         #expect(guessed.guesses.count == 3)
-        #expect(guessed.guesses.first?.contains("\"a\" and 1 more have no module, so the probe is tcp_connect on port 80") == true)
+        #expect(guessed.guesses.first?.text.contains("\"a\" and 1 more have no module, so the probe is tcp_connect on port 80") == true)
         let given = try WatchFiles(patterns: ["icmp=" + path, "ssh_banner=" + path]).read()
         #expect(given.list.countsByModule == "4 icmp, 4 ssh_banner, 1 http_2xx" && given.guesses.isEmpty)
         #expect(throws: WatchMistakes.self) { try WatchFiles(patterns: ["dns=" + path]).read() }

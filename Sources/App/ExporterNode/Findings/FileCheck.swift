@@ -29,16 +29,16 @@ struct FileCheck {
                 try WindowFile(path: path), configuration.prometheus.servers.isEmpty ? targets : nil
             )
             planned = windows.summary(targets: all)
-            found += [Finding(.windowIgnored, lines: all.map(windows.unmatched) ?? []), Finding(.advice, lines: windows.warnings)]
+            found += [Finding(.windowIgnored, lines: all.map(windows.unmatched) ?? []), Finding(.advice, remarks: windows.remarks)]
         } catch {
-            found.append(Finding(.maintenanceFileRefused, lines: error.lines))
+            found.append(Finding(.maintenanceFileRefused, remarks: error.remarks))
         }
     }
 
     init(_ files: [String], moduleFile: String?, thresholds: ThresholdCheck = ThresholdCheck(), imports: Bool = false) {
         var modules: ModuleSet?
-        do { modules = try ModuleSet(checking: moduleFile) } catch { found.append(Finding(.moduleFileRefused, lines: error.lines)) }
-        found.append(Finding(.advice, lines: modules?.warnings ?? []))
+        do { modules = try ModuleSet(checking: moduleFile) } catch { found.append(Finding(.moduleFileRefused, remarks: error.remarks)) }
+        found.append(Finding(.advice, remarks: modules?.remarks ?? []))
         guard !files.isEmpty else { return }
         do throws(WatchMistakes) {
             let names: ListModules = modules.map { ListModules(definedInFile: $0.definedNames) } ?? .allInFile
@@ -52,7 +52,7 @@ struct FileCheck {
             let audit: TargetAudit = TargetAudit(targets: servers.list.targets, modules: modules, thresholds: thresholds)
             found += audit.forecast + audit.findings()
         } catch {
-            found.append(Finding(.listRefused, lines: error.lines))
+            found.append(Finding(.listRefused, remarks: error.remarks))
         }
     }
 }
@@ -60,8 +60,8 @@ struct FileCheck {
 extension WatchedServers {
     func findings(of member: String) -> [Finding?] {
         [
-            Finding(.entryIgnored, of: member, lines: ignored, count: ignoredCount),
-            Finding(.advice, lines: warnings.filter { !ignored.contains($0) } + guesses),
+            Finding(.entryIgnored, of: member, remarks: remarks, count: findingCount),
+            Finding(.advice, remarks: remarks + guesses),
         ]
     }
 }

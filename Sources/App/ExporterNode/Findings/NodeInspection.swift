@@ -42,7 +42,7 @@ struct NodeInspection: Sendable {
     }
 
     private func ownList() async -> Finding? {
-        if let refused = Finding(.listRefused, of: member, lines: await driver.errors(of: facts.ownList) ?? []) { return refused }
+        if let refused = Finding(.listRefused, of: member, remarks: await driver.errors(of: facts.ownList) ?? []) { return refused }
         if let held = await driver.heldDocument(of: facts.ownList) { return Finding(.listHeld, of: member, cause: held.explanation) }
         let snapshot: ReplicaSnapshot = driver.snapshot
         guard snapshot.caughtUp, let active = snapshot.view.roster.list, facts.ownList.differ(from: active.digest) == true else {

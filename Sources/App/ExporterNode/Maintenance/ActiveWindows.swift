@@ -31,7 +31,7 @@ extension WindowFile: SharedContent {
         do throws(OptionError) {
             self = try WindowFile(file, environment: ProcessInfo.processInfo.environment, at: SystemClock.wall())
         } catch {
-            throw ConfigurationMistakes(lines: [error.description])
+            throw ConfigurationMistakes([error.remark])
         }
     }
 

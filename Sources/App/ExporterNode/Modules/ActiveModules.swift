@@ -36,7 +36,7 @@ extension ModuleSet: SharedContent {
     var sharedDigest: UInt64? { digest }
 
     init(reading file: OptionFile) throws(ConfigurationMistakes) {
-        do throws(ModuleFileErrors) { self = try ModuleSet(file) } catch { throw ConfigurationMistakes(lines: error.lines) }
+        do throws(ModuleFileErrors) { self = try ModuleSet(file) } catch { throw ConfigurationMistakes(error.remarks) }
     }
 
     static func digest(in sample: HealthSample) -> UInt64? { sample.modulesDigest }

@@ -6,6 +6,7 @@ import Logging
 import NodeReplica
 import ProbeKinds
 import RaftCore
+import Remarks
 import StatusDocuments
 import Synchronization
 import WatchList
@@ -55,7 +56,7 @@ struct OwnListService: Service {
 
 extension NodeDriver {
     /// As `OwnListFiles.errors`, with what the cluster has said.
-    func errors(of files: OwnListFiles) -> [String]? {
+    func errors(of files: OwnListFiles) -> [Remark]? {
         files.errors(refusal: node.ownListRefusal, members: snapshot.status.membership?.members.map(\.name) ?? [])
     }
 
@@ -90,11 +91,11 @@ final class OwnListFiles: Sendable {
         /// Of the last good list; nil before the first.
         var digest: ListDigest?
         /// Of the last good list, as in `WatchedServers`.
-        var locations: [String: String] = [:]
+        var locations: [String: Remark.Place] = [:]
         /// Absolute, as of the last reading.
         var paths: [String] = []
         /// What the last reading has found.
-        var errors: [String] = []
+        var errors: [Remark] = []
         /// The result of the last reading, until somebody takes it.
         var newest: Result<WatchedServers, WatchMistakes>?
         /// The last good reading until `settle`, and what that has made of it until somebody takes it.
@@ -125,13 +126,13 @@ final class OwnListFiles: Sendable {
     /// - Parameters:
     ///   - refusal: the cluster's reason, which names no file.
     ///   - members: their names, which no target may have.
-    func errors(refusal: String?, members: [String]) -> [String]? {
+    func errors(refusal: String?, members: [String]) -> [Remark]? {
         let known = state.withLock { $0 }
         guard known.errors.isEmpty else { return known.errors }
         guard known.digest != nil else { return nil }
         guard let refusal else { return [] }
-        let clashes = members.compactMap { name in known.locations[name].map { "\($0): \(OperatorWords.reason(.nameOfMember(name)))" } }
-        return clashes.isEmpty ? ["\(patterns.joined(separator: ", ")): \(refusal)"] : clashes
+        let clashes = members.compactMap { name in known.locations[name].map { Remark(.finding, at: $0, OperatorWords.reason(.nameOfMember(name))) } }
+        return clashes.isEmpty ? [Remark(.finding, at: Remark.Place(patterns.joined(separator: ", ")), refusal)] : clashes
     }
 
     /// Reads the files when they have changed. Waits for the disk.
@@ -143,7 +144,7 @@ final class OwnListFiles: Sendable {
             switch result {
             case .success(let servers):
                 (state.digest, state.locations, state.errors, state.unsettled) = (servers.list.digest, servers.locations, [], servers)
-            case .failure(let mistakes): state.errors = mistakes.lines
+            case .failure(let mistakes): state.errors = mistakes.remarks
             }
         }
     }

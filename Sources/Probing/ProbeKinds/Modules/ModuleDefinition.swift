@@ -17,7 +17,7 @@ struct ModuleDefinition {
         var module = Result<ProbeModule, OptionError>.failure(section.error("prober", "is none of \(names.joined(separator: ", "))"))
         var settings = [prober, timeout.map { "\($0.components)" } ?? ""]
         for name in names + KindTable.unsupported where section.has(name) && name != prober && names.contains(prober) {
-            section.warn(name, "is ignored, because the module has another prober")
+            section.ignore(name, "is ignored, because the module has another prober")
         }
         for (name, type) in KindTable.kinds where name == prober || section.has(name) {
             let options = try section.section(name)

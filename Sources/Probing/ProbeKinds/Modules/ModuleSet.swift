@@ -2,6 +2,7 @@ public import ClusterHealth
 import DocumentFiles
 public import ProbeOptions
 import RaftCore
+public import Remarks
 
 /// The modules of a `blackbox.yml`, and the built-in ones.
 ///
@@ -10,8 +11,7 @@ import RaftCore
 public struct ModuleSet: Sendable {
     /// The prober of each module in the file, also of those that cannot be used.
     public private(set) var probers: [String: String] = [:]
-    /// Each begins with `file:line:column: `.
-    public private(set) var warnings: [String] = []
+    public private(set) var remarks: [Remark] = []
     /// The same for files that differ only in layout, order and secrets. Nil without a file.
     public private(set) var digest: UInt64?
     private var modules: [String: Result<ProbeModule, ModuleUnavailable>] = [:]
@@ -30,7 +30,7 @@ public struct ModuleSet: Sendable {
     /// - Throws: the first error of each module.
     public init(_ file: OptionFile, text: String? = nil) throws(ModuleFileErrors) {
         let all = try Self.definitions(in: file, text: text)
-        var errors: [String] = []
+        var errors: [Remark] = []
         var checksum = WordChecksum(purpose: 0x6d6f_6475_6c65)
         for name in all.keys where errors.count < Self.maximumErrors {
             do throws(OptionError) {
@@ -43,11 +43,11 @@ public struct ModuleSet: Sendable {
                     return ModuleUnavailable(isDefined: true, description: reason, isLocal: obstacle.isLocal)
                 }
             } catch {
-                if !errors.contains(error.description) { errors.append(error.description) }
+                if !errors.contains(error.remark) { errors.append(error.remark) }
             }
         }
-        guard errors.isEmpty else { throw ModuleFileErrors(lines: errors) }
-        warnings = file.warnings
+        guard errors.isEmpty else { throw ModuleFileErrors(remarks: errors) }
+        remarks = file.remarks
         digest = checksum.value
     }
 
@@ -78,7 +78,7 @@ public struct ModuleSet: Sendable {
             try root.rejectUnknownKeys()
             return try root.section("modules")
         } catch {
-            throw ModuleFileErrors(lines: [error.description])
+            throw ModuleFileErrors(remarks: [error.remark])
         }
     }
 }
@@ -86,8 +86,9 @@ public struct ModuleSet: Sendable {
 /// Why a module file is refused.
 public struct ModuleFileErrors: Error, Equatable, Sendable, CustomStringConvertible {
     /// Never empty. Each names the file, and the line if there is one.
-    public let lines: [String]
+    public let remarks: [Remark]
 
+    public var lines: [String] { remarks.map(\.description) }
     public var description: String { lines.joined(separator: "; ") }
 }
 

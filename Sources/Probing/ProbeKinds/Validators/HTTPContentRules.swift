@@ -40,7 +40,7 @@ struct HTTPContentRules: Sendable {
 
     init() {}
 
-    init(_ options: OptionSection) throws(OptionError) {
+    init(_ options: OptionSection, readsCompressedBody: Bool = false) throws(OptionError) {
         jsonRules = try JSONRule.all(in: options)
         for (key, mustMatch) in [("fail_if_header_matches", false), ("fail_if_header_not_matches", true)] {
             for (index, item) in try options.sections(key).enumerated() {
@@ -60,6 +60,11 @@ struct HTTPContentRules: Sendable {
             bodyRules += try options.regularExpressions(key).enumerated().map {
                 Rule(name: "\(key)[\($0)]", expression: $1, mustMatch: mustMatch)
             }
+            guard readsCompressedBody, options.has(key) else { continue }
+            options.warn(
+                key,
+                "searches a body that Accept-Encoding lets the server compress, and then \(mustMatch ? "always" : "never") fails. "
+                    + "Set compression, or remove the header")
         }
     }
 

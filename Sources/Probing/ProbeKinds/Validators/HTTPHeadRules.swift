@@ -17,7 +17,7 @@ struct HTTPHeadRules: Sendable {
         if !codes.isEmpty { statuses = StatusCodes(codes) }
         versions = try options.strings("valid_http_versions")
         if versions.contains("HTTP/2"), !versions.contains("HTTP/2.0") {
-            options.warn("valid_http_versions", "has HTTP/2, which no response matches, as in blackbox_exporter; write HTTP/2.0")
+            options.ignore("valid_http_versions", "has HTTP/2, which no response matches, as in blackbox_exporter; write HTTP/2.0")
         }
         forbidsTLS = try options.bool("fail_if_ssl") ?? false
         requiresTLS = try options.bool("fail_if_not_ssl") ?? false
