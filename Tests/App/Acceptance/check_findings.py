@@ -108,6 +108,19 @@ def test_a_disk_with_2_mb_left(cluster, webhook):
     live_through(cluster, webhook, "QuorumFinding", "disk_low", "the store of c is almost full", ballast.unlink)
 
 
+def test_a_disk_without_inodes(cluster: Cluster, webhook: Webhook) -> None:
+    """A few are left, because each write of the store needs a journal."""
+    disk = cluster.directory / "c"
+    for number in range(200):
+        (disk / f"empty-{number}").touch()
+
+    def leave(count: int) -> None:
+        space = os.statvfs(disk)
+        subprocess.run(["mount", "-o", f"remount,nr_inodes={space.f_files - space.f_ffree + count}", disk], check=True)
+    leave(10)
+    live_through(cluster, webhook, "QuorumFinding", "disk_low", "the store of c is almost out of inodes", lambda: leave(1000))
+
+
 def test_two_followers_that_cannot_reach_each_other(cluster, webhook):
     lead(cluster)
     drops = "".join(f"meta skgid {GROUPS[one]} tcp dport {cluster.peers[other].split(':')[1]} drop;" for one, other in ["bc", "cb"])

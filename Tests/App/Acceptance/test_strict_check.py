@@ -2,6 +2,8 @@
 
 import json
 import subprocess
+from collections.abc import Callable
+from pathlib import Path
 
 import pytest
 
@@ -50,12 +52,36 @@ def test_what_has_no_effect_fails_only_with_the_flag(check, targets, flags, kind
     (group("quorum_status: 200-399, quorum_body_not: error"), "quorum_follow_redirects"),
     ("- targets: ['http://shop.example/']\n  labels:\n    quorum_body_not: >\n      error\n", "ends with a line feed"),
     (group("quorum_body_not: '*** ERROR ***'"), "no wildcard"),
+    (group("quorum_body_not: '(?i)error|fatal'"), "no regular expression"),
     (group("team: db") + group("team: web"), "The first one counts"),
     (group("quorum_probers: 'a,b'"), "no initial voter"),
 ])
 def test_advice_is_listed_and_passes(check, targets, words):
     status, output = check(targets, "--strict")
     assert status == 0 and [one for one in output["findings"] if one["kind"] == "advice" and words in one["text"]]
+
+
+@pytest.mark.parametrize(("options", "status", "words"), [
+    ("http: {valid_http_versions: [HTTP/2]}", 2, "no response matches"),
+    ("tcp: {tls: true}", 2, "another prober"),
+    ("http: {check_revoked: true}", 2, "is ignored"),
+    ("http: {headers: {Accept-Encoding: gzip}, fail_if_body_matches_regexp: [error]}", 0, "never fails"),
+    ("http: {headers: {Accept-Encoding: gzip}, compression: gzip, fail_if_body_matches_regexp: [error]}", 0, ""),
+    ("http: {headers: {Accept-Encoding: 'gzip;q=0'}, fail_if_body_matches_regexp: [error]}", 0, ""),
+])
+def test_a_module_fails_only_for_an_entry_without_effect(check: Callable, tmp_path: Path, options: str, status: int, words: str) -> None:
+    (tmp_path / "own: 1.yml").write_text(f"modules:\n  own: {{prober: http, {options}}}")
+    arguments = [group("module: own, quorum_body: 'Home | Shop'"), "--probe.config-file=own: 1.yml"]
+    found, output = check(*arguments, "--strict")
+    assert (check(*arguments)[0], found) == (0, status)
+    remarks = [(one["level"], one["position"].rsplit(":", 1)[0], words in one["text"]) for one in output["findings"]]
+    assert remarks == ([("advice", "own: 1.yml:2", True)] if words else [])
+
+
+def test_much_advice_hides_no_entry_without_effect(check: Callable) -> None:
+    advice = "".join(group("module: private", f"http://shop.example/{number}?token=a") for number in range(30))
+    flags = ["--strict", "--probe.config-file=modules.yml"]
+    assert [check(advice + more, *flags)[0] for more in ["", group("module: private, __scheme__: https")]] == [0, 2]
 
 
 def test_an_error_has_its_kind_and_position(check):

@@ -71,6 +71,14 @@ def test_a_team_commits_deploys_fixes_and_reverts(start_site):
     before = processes(site)
     assert changes(run(admin, "Deploying", with_secrets)) == 0 and processes(site) == before
 
+    # The shell's directory has another list.
+    admin.sh(check_out("other") + "; echo '- targets: [shop.example:1]' >setup/targets.yml")
+    playbook = "env --chdir ~/setup LC_ALL=C.UTF-8 ansible-playbook /usr/share/quorum-exporter/ansible/playbook.yml </dev/null 2>&1"
+    said = admin.sh(f"cd ~/other/setup; export PWD; {playbook} --tags targets --limit localhost,b.example")
+    assert changes(said) == 0 and "ok: [b.example]" in said and "ok: [a.example]" not in said
+    for flag, reason in [("--limit b.example", "localhost,HOST"), ("--limit localhost,b", "must name"), ("--check", "has no --check")]:
+        assert reason in admin.sh(f"! {playbook} {flag}")
+
     commit(["- {targets: ['https://shop.example/api'], labels: {quorum_jsn: body.ok}}\n"])
     assert "quorum_jsn" in run(admin, "The CI step", check_out("ci"), fails=True)
     assert "quorum_jsn" in run(admin, "Deploying only the targets", check_out("ci"), fails=True)
@@ -133,3 +141,6 @@ def test_an_upgrade_from_the_former_release_keeps_the_quorum(start_site):
     expect_voters(a, "abc")
     wait_for_targets(site.hosts["a"].address, {SHOP: "up"})
     assert changes(run(admin, "Deploying")) == 0
+    before = processes(site)
+    assert "does not downgrade" in run(admin, "Deploying", "cd; cp /tmp/former.deb quorum-exporter_*.deb", fails=True)
+    assert processes(site) == before

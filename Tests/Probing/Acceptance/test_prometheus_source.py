@@ -2,8 +2,11 @@
 
 import http.server
 import json
+import re
 import ssl
 import subprocess
+from collections.abc import Callable
+from contextlib import ExitStack
 
 import pytest
 from programs import eventually, serve
@@ -18,8 +21,9 @@ class Source(http.server.BaseHTTPRequestHandler):
             status = 200
         else:
             status = self.server.status if self.headers["Authorization"] == self.server.authorization else 401
-        targets = [{"scrapePool": "web", "labels": {"job": "web"}, "scrapeInterval": "1s", "scrapeTimeout": "60s",
+        targets = [{"scrapePool": self.server.pool, "labels": {"job": "web"}, "scrapeInterval": "1s", "scrapeTimeout": "60s",
                     "scrapeUrl": f"http://127.0.0.1:9115/probe?module=http_2xx&target={url}"} for url in self.server.targets]
+        targets.append({"scrapePool": "node", "labels": {"job": "node"}, "scrapeUrl": "http://127.0.0.1:9100/metrics"})
         body = json.dumps({"status": "success", "data": {"activeTargets": targets, "yaml": "scrape_configs: [{job_name: web}]"},
                            "warnings": self.server.warnings}).encode()
         self.send_response(status)
@@ -37,7 +41,7 @@ def source(stack, targets, tls=None):
         server.socket = tls.wrap_socket(server.socket, server_side=True)
     server.url = f"{'https' if tls else 'http'}://127.0.0.1:{server.server_port}"
     server.status, server.authorization, server.targets, server.warnings = 200, None, targets, []
-    server.paths = set()
+    server.paths, server.pool = set(), "web"
     return serve(stack, server)
 
 
@@ -62,6 +66,20 @@ def test_only_the_named_pool_is_fetched_and_a_server_that_sends_others_adds_none
     cluster = start_cluster(*FAST, "--watch.prometheus", server.url, "--watch.prometheus-pool=db", names="a")
     wait_for_source(cluster, server, "no targets")
     assert {path for path in server.paths if "targets" in path} == {"/api/v1/targets?state=active&scrapePool=db"}
+
+
+def test_a_pool_is_a_finding_exactly_when_no_server_imports_from_it(cleanup: ExitStack, start_cluster: Callable) -> None:
+    site = source(cleanup, []).url
+    first, second = source(cleanup, [f"{site}/web"]), source(cleanup, [f"{site}/db"])
+    second.pool = "db"
+    pools = [f"--watch.prometheus-pool={pool}" for pool in ["web", "db", "node", "typo"]]
+    cluster = start_cluster(*FAST, "--watch.prometheus", first.url, "--watch.prometheus", second.url, *pools, names="a")
+
+    def check() -> None:
+        findings = json.loads(cluster.get("/api/v1/status")).get("findings", [])
+        assert [re.findall(r'pool "(\w+)"', one["detail"]) for one in findings if one["kind"] == "import_incomplete"] == [["node", "typo"]]
+    eventually(check, pause=0.1)
+    assert not re.search(r"pool \W+(web|db)", cluster.log())
 
 
 def test_a_pair_is_joined_and_a_stale_server_keeps_its_targets_until_it_is_dropped(cleanup, start_cluster):
