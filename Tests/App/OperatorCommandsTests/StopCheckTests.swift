@@ -18,6 +18,8 @@ import Testing
         /// Nil under a leader before 0.5.0, which tells no broken links either.
         var lagging: [String]? = []
         var brokenLinks: [[String]] = []
+        var isolated: [String] = []
+        var targets: Int = 1
 
         var reasons: [StopVerdict.Reason] { voters.map { verdict(on: $0).reason } }
 
@@ -31,6 +33,9 @@ import Testing
             shown.tolerance = told
             var seen: ViewDocument = view(leader: "a", names.map { member($0, state: down.contains($0) ? "down" : "up") })
             seen.isStale = isStale
+            seen.members[voters.count].role = "learner"
+            for position in names.indices where isolated.contains(names[position]) { seen.members[position].proberTrouble = "isolated" }
+            shown.targets = TargetsSummaryDocument(counts: TargetCountsDocument(up: targets))
             for from in voters where !down.contains(from) {
                 for to in voters where to != from {
                     let isUp: Bool = !down.contains(to) && !brokenLinks.contains([from, to].sorted())
@@ -43,6 +48,16 @@ import Testing
 
     private let all: [StopVerdict.Reason] = [.quorumHolds, .quorumHolds, .quorumHolds]
     private let onlyC: [StopVerdict.Reason] = [.needed, .needed, .quorumHolds]
+
+    @Test func `a stop that leaves too few probers is allowed with a warning`() {
+        func warned(_ cluster: Cluster) -> [String] { (cluster.voters + ["l"]).filter { cluster.verdict(on: $0).warning != nil } }
+        let cluster: Cluster = Cluster(isolated: ["c"])
+        #expect(cluster.reasons == all && warned(cluster) == ["a", "b"])
+        #expect(cluster.verdict(on: "b").warning?.hasSuffix("prober c is isolated") == true)
+        for quiet in [Cluster(), Cluster(isolated: ["c"], targets: 0), Cluster(voters: ["a", "b", "c", "d", "e"], isolated: ["c", "d"])] {
+            #expect(warned(quiet) == [])
+        }
+    }
 
     @Test(arguments: [false, true]) func `only a voter that does not keep up can stop`(isFormerLeader: Bool) {
         #expect(Cluster(lagging: isFormerLeader ? nil : []).reasons == all)
