@@ -51,7 +51,9 @@
 
 - name: Install one machine at a time
   # A limit without localhost skips the play above. No task could then fail, because no play would have a host.
-  hosts: "{{ groups.quorum_machines | mandatory('The playbook reads setup.yml on localhost. Write --limit localhost,HOST') }}"
+  hosts: >-
+    {{ 'quorum_machines' if ansible_limit is not defined
+       else groups.quorum_machines | mandatory('The playbook reads setup.yml on localhost. Write --limit localhost,HOST') }}
   serial: 1
   any_errors_fatal: true
   gather_facts: false

@@ -1,3 +1,5 @@
+import Redaction
+
 /// The files that setup.yml names in place of a receiver or the heartbeat's URL, as in `notify: [{file: secrets/pager.url}]`.
 struct SecretFiles: Sendable {
     /// By path: a URL, or receivers in Alertmanager's syntax.
@@ -23,6 +25,14 @@ struct SecretFiles: Sendable {
             } else {
                 linesWithSecrets += item.text == nil ? Self.secrets(in: item) : [item.line]
             }
+        }
+        linesWithSecrets += (lists + [document["alertmanager"]]).flatMap { SecretSearch.lines(in: $0 ?? .nothing, under: "") }
+        // A URL that has moved to a file may have stayed in a comment.
+        let urls: [String] = contents.values.compactMap(\.text)
+        let text: String = try directory.decodedText(SetupDescription.fileName) ?? ""
+        for (index, line) in text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).enumerated() {
+            let isSecret: Bool = urls.contains { url in line.split { " \"',[]#".contains($0) }.contains(url[...]) }
+            if isSecret || Redaction.text(String(line)) != line { linesWithSecrets.append(index + 1) }
         }
         linesWithSecrets = Set(linesWithSecrets + Self.secrets(in: document["alertmanager"] ?? .nothing)).sorted()
     }

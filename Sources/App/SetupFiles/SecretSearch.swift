@@ -27,7 +27,7 @@ enum SecretSearch {
         return found.isEmpty ? nil : found.sorted()
     }
 
-    private static func lines(in value: YAMLValue, under parent: String) -> [Int] {
+    static func lines(in value: YAMLValue, under parent: String) -> [Int] {
         guard value.isMap else { return value.isList ? value.items.flatMap { lines(in: $0, under: parent) } : [] }
         return value.entries.filter { $0.key != "labels" }.flatMap { entry -> [Int] in
             isSecret(entry, under: parent) ? [entry.value.line] : lines(in: entry.value, under: entry.key)

@@ -91,8 +91,8 @@ public struct SetupChange {
         var modes: [String: UInt32] = [:]
         for path in directory.matches("ca/*/*.key") + Array(plan.secrets.contents.keys) { modes[path] = 0o600 }
         for file in files where file.mode & 0o077 == 0 && !rewritten.contains(file) { modes[file.path] = file.mode }
-        // A file may be read-only on purpose.
-        lostModes = modes.filter { path, mode in stored.mode(path).map { $0 | 0o200 != mode } ?? false }
+        // A file may be read-only, or shared with a group, on purpose.
+        lostModes = modes.filter { path, mode in stored.mode(path).map { $0 & 0o507 != mode & 0o507 } ?? false }
         amtoolCheck = try AmtoolCheck(of: files, plan: plan)
         (self.occasion, self.generator) = (occasion, generator)
     }

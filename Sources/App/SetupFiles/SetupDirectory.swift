@@ -34,10 +34,14 @@ public struct SetupDirectory: Sendable {
         }
     }
 
-    /// The permission bits. Nil for anything but a regular file, also for a link to one.
+    /// The permission bits. Nil for anything but a regular file, also for one behind a link.
     func mode(_ file: String) -> UInt32? {
         var status: stat = stat()
-        guard unsafe lstat(path + "/" + file, &status) == 0, status.st_mode & S_IFMT == S_IFREG else { return nil }
+        let names: [Substring] = file.split(separator: "/")
+        for last in names.indices {
+            let (part, type): (String, mode_t) = (names[...last].joined(separator: "/"), last == names.count - 1 ? S_IFREG : S_IFDIR)
+            guard unsafe lstat(path + "/" + part, &status) == 0, status.st_mode & S_IFMT == type else { return nil }
+        }
         return status.st_mode & 0o777
     }
 

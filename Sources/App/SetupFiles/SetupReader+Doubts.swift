@@ -15,11 +15,11 @@ extension SetupReader {
         return (blanks + variables).map { "Warning: " + $0 }
     }
 
-    /// The lines with `${NAME}`, `$(NAME)`, `${{ NAME }}` or `$NAME`.
+    /// The lines with `${NAME}`, `$(NAME)`, `${{ secrets.NAME }}` or `$NAME`.
     private static func variables(in value: YAMLValue) -> [Int] {
         guard let text = value.text else { return (value.isMap ? value.entries.map(\.value) : value.items).flatMap(variables) }
         // Alertmanager's templates have variables of their own.
-        guard text.contains("$"), !text.contains("{{") || text.contains("${{ secrets.") else { return [] }
+        guard text.contains("$"), !text.contains("{{") || text.contains(/\$\{\{\s*(?:secrets|env|vars)\./) else { return [] }
         return text.contains(/\$[{(][{A-Za-z_]|(?:^|[\/=: ])\$[A-Z][A-Z0-9_]+(?:$|[\/&@])/) ? [value.line] : []
     }
 }

@@ -1,6 +1,16 @@
+import Foundation
+
 /// Asks git what it would take from a directory. Only git knows its index, and the rules of the directories above.
 struct Git: Sendable {
     let directory: String
+
+    /// Git does not respond in a repository of another user, for example under sudo.
+    var refusal: String? {
+        let names: [String] = URL(filePath: directory).absoluteURL.resolvingSymlinksInPath().pathComponents
+        let isRepository: Bool = names.indices.contains { FileManager.default.fileExists(atPath: names[...$0].joined(separator: "/") + "/.git") }
+        guard isRepository, ask([".gitignore"]) == nil else { return nil }
+        return "Warning: git does not say what it would take from \(directory), so a secret may go unnoticed. 'git status' there says why."
+    }
 
     /// Nil without git or a repository.
     func taken(_ paths: [String]) -> [String]? {

@@ -90,7 +90,7 @@ struct InitCommand: ParsableCommand {
         for file in change.removed { try remove(file) }
         try write(change.record)
         let lines: [String] = change.nextSteps.split(separator: "\n", omittingEmptySubsequences: false).map { String($0) }
-        print((lines + restore(change.lostModes) + change.outsideWarnings).map(\.printable).joined(separator: "\n"))
+        print((lines + restore(change.lostModes) + change.outsideWarnings(in: path)).map(\.printable).joined(separator: "\n"))
     }
 
     /// `--output` without a final slash. An update also works from inside the directory.
@@ -126,7 +126,7 @@ struct InitCommand: ParsableCommand {
         guard !modes.isEmpty else { return [] }
         let failed: [String] = modes.filter { unsafe chmod(path + "/" + $0.key, $0.value) != 0 }.keys.sorted()
         guard let first = failed.first else { return ["Restored the \(modes.count == 1 ? "mode of 1 private file" : "modes of \(modes.count) private files")."] }
-        return ["Warning: files such as \(path)/\(first) have wrong modes, which cannot be changed. Start each installer with sh."]
+        return ["Warning: files such as \(path)/\(first) have wrong modes, which cannot be changed."]
     }
 
     /// With the directories that become empty.

@@ -19,7 +19,7 @@ struct SetupCheck {
                 updating: SetupDirectory(path: path, isOnlyChecked: true, askGit: Git(directory: path).taken), version: BuildInfo.release, now: now)
             errors = change.ineffective
             for files in try change.nodeFiles() { add(files, voters: change.machineNames) }
-            notes += change.outsideWarnings + change.checkNotes
+            notes += change.outsideWarnings(in: path) + change.checkNotes
         } catch let mistakes as ConfigurationMistakes {
             errors += mistakes.lines
         } catch {
@@ -54,10 +54,10 @@ struct SetupCheck {
 
 extension SetupChange {
     /// What git and amtool say, where they are installed.
-    var outsideWarnings: [String] {
-        guard let amtoolCheck, let run = ProgramRun(["amtool", "check-config", "/dev/stdin"], input: amtoolCheck.configuration),
-            let verdict = amtoolCheck.warning(from: run.output)
-        else { return gitWarnings }
-        return gitWarnings + [verdict]
+    func outsideWarnings(in path: String) -> [String] {
+        let verdict: String? = amtoolCheck.flatMap { check in
+            ProgramRun(["amtool", "check-config", "/dev/stdin"], input: check.configuration).flatMap { check.warning(from: $0.output) }
+        }
+        return gitWarnings + [Git(directory: path).refusal, verdict].compactMap(\.self)
     }
 }

@@ -10,6 +10,7 @@ public struct ResourceLimits: Equatable, Sendable {
 
     /// With more, a node has room for its few files, however small a share that is.
     private static let ampleInodes: UInt64 = 10_000
+    private static let smallestPoolBytes: UInt64 = 1 << 30
 
     public init() {}
 
@@ -21,10 +22,10 @@ public struct ResourceLimits: Equatable, Sendable {
     private func finding(about disk: HealthSample.Filesystem, _ headroom: Headroom, of member: String) -> Finding? {
         // A small dataset shrinks with its pool, and so looks almost empty to the end. The limit in MiB cannot apply alone, because a
         // dataset with a small quota would always be under it.
-        let size: UInt64 = max(disk.sizeBytes, headroom.isPooled ? UInt64(diskMebibytes) << 20 : 0)
+        let size: UInt64 = max(disk.sizeBytes, headroom.isPooled ? Self.smallestPoolBytes : 0)
         let space: Headroom.Supply = Headroom.Supply(available: disk.availableBytes, total: size)
         if space.isUnder(percent: diskPercent), disk.availableBytes >> 20 < diskMebibytes {
-            let limit: String = "\(diskPercent) % \(size > disk.sizeBytes ? "of" : "and") \(Words.number(diskMebibytes)) MiB"
+            let limit: String = "\(diskPercent) % " + (size > disk.sizeBytes ? "of 1 GiB" : "and \(Words.number(diskMebibytes)) MiB")
             return Finding(.diskLow, of: member, cause: "\(disk.mountpoint) has less than \(limit) free")
         }
         guard diskMebibytes > 0, headroom.inodes.isUnder(percent: diskPercent), headroom.inodes.available < Self.ampleInodes else {

@@ -55,6 +55,13 @@ def test_the_lines_of_a_module_file_are_named_also_without_a_repository(own: Set
     assert warning in own.update()
 
 
+def test_a_url_in_a_comment_and_a_git_without_an_answer_are_named(own: Setup) -> None:
+    own.edit("setup.yml", "#warnings:", f"# notify: [{HOOK}]")
+    assert leaks(own.update()) == {"setup.yml"}
+    write(own, {".git/config": "["})
+    assert "git does not say" in own.update()
+
+
 def test_a_link_to_the_secrets_hides_no_other_file(own: Setup) -> None:
     (own.path / "secrets").symlink_to((own.path / "secrets").rename(own.path.parent / "vault"))
     git(own, "add", "--force", "ca/gossip")

@@ -78,6 +78,7 @@ def test_a_team_commits_deploys_fixes_and_reverts(start_site):
     assert changes(said) == 0 and "ok: [b.example]" in said and "ok: [a.example]" not in said
     for flag, reason in [("--limit b.example", "localhost,HOST"), ("--limit localhost,b", "must name"), ("--check", "has no --check")]:
         assert reason in admin.sh(f"! {playbook} {flag}")
+    admin.sh(f"{playbook} --syntax-check")
 
     commit(["- {targets: ['https://shop.example/api'], labels: {quorum_jsn: body.ok}}\n"])
     assert "quorum_jsn" in run(admin, "The CI step", check_out("ci"), fails=True)
