@@ -37,8 +37,9 @@ extension NodeConfiguration {
                 guard let type = type(of: bytes) else { throw FileProblem("is no such image") }
                 if type == "svg+xml", let root = rootElement(of: bytes), !declaresNamespace(root) {
                     reader.warnings.append(
-                        path.place.remark("browsers will not show \(MistakeText.quoted(path.value)), because its <svg> element lacks "
-                            + #"xmlns="http://www.w3.org/2000/svg""#, as: .advice))
+                        path.place.remark(
+                            "browsers will not show \(MistakeText.quoted(path.value)), because its <svg> element lacks "
+                                + #"xmlns="http://www.w3.org/2000/svg""#, as: .advice))
                 }
                 return Logo(contentType: "image/" + type, bytes: bytes)
             } catch {

@@ -83,7 +83,8 @@ extension SettingsReader {
             let endpoint: String = endpoints.first { WebURL(given.value)?.path.hasSuffix($0) == true } ?? ""
             let server: Located<String> = Located(value: String(given.value.dropLast(endpoint.count)), place: given.place)
             if !endpoint.isEmpty {
-                warnings.append(given.place.remark("\(endpoint) is left out, because the node adds the API's path; write \(server.value)", as: .advice))
+                warnings.append(
+                    given.place.remark("\(endpoint) is left out, because the node adds the API's path; write \(server.value)", as: .advice))
             }
             guard !servers.contains(server.value) else { continue }
             guard servers.count < Self.maximumServers, server.value.utf8.count <= Self.maximumURLBytes else {

@@ -27,7 +27,9 @@ struct YAMLSource {
             let document = try YAMLList.read(try ListFile.decoded(bytes), maximumBytes: 2 * ConfigurationFiles.maximumBytes)
             if let second = document.second { throw ListProblem(place: second, text: "a second document begins here; allowed: one") }
             read(document.root, "")
-            if isFull { mistakes.append(Remark(.finding, at: Remark.Place(path), "is not checked further, because it has too many errors")) }
+            if isFull {
+                mistakes.append(Remark(.finding, at: Remark.Place(path), "is not checked further, because it has too many errors"))
+            }
         } catch {
             let place = error.place ?? .start
             mistakes.append(Remark(.finding, at: Remark.Place(path, line: place.line, column: place.column), error.text))
@@ -48,7 +50,10 @@ struct YAMLSource {
         case .nothing, .text(""): break
         case .list(let elements) where elements.isEmpty: break
         case .text(let text) where text.contains(":"):
-            mistakes.append(Remark(.finding, at: Remark.Place(path, line: node.place.line, column: node.place.column), "a space is missing after the colon"))
+            mistakes.append(
+                Remark(
+                    .finding, at: Remark.Place(path, line: node.place.line, column: node.place.column), "a space is missing after the colon"
+                ))
         case .text, .list:
             let key = prefix.isEmpty ? "the file" : prefix
             mistakes.append(place(node.place, key).remark("holds a value; allowed: keys with values, such as cluster.name: default"))
@@ -116,8 +121,9 @@ struct YAMLSource {
             return place(position, key).remark("cannot stand in the file; allowed: \(option.flag), \(option.variable)")
         }
         let known = options.filter { $0.shape != .notInFile }.map(\.key)
-        return place(position, key).remark("is not a known key"
-            + (BlackboxEquivalents.keys[key].map { "; \($0)" } ?? NearestName.suggestion(key, among: known)))
+        return place(position, key).remark(
+            "is not a known key"
+                + (BlackboxEquivalents.keys[key].map { "; \($0)" } ?? NearestName.suggestion(key, among: known)))
     }
 
     private func place(_ position: TextPlace, _ key: String) -> SettingPlace {

@@ -75,7 +75,8 @@ extension Exporter {
         }
         let others: [Finding?] = [
             strangeProbers(of: files.targets ?? [], configuration.cluster, store),
-            Finding(.advice, remarks: configuration.remarks), Finding(.advice, lines: [configuration.web.certificateWarning].compactMap(\.self)),
+            Finding(.advice, remarks: configuration.remarks),
+            Finding(.advice, lines: [configuration.web.certificateWarning].compactMap(\.self)),
             Finding(.certificateUnwatched, lines: WatchedCertificates(configuration).errors),
         ]
         report.findings = files.findings + others.compactMap(\.self)

@@ -354,7 +354,8 @@ public enum Exporter {
         let pools: PoolBoard = PoolBoard()
         all += try configuration.prometheus.servers.map {
             try PrometheusService(
-                server: $0, options: configuration.prometheus, driver: driver, modules: modules, findings: findings, pools: pools, logger: logger)
+                server: $0, options: configuration.prometheus, driver: driver, modules: modules, findings: findings, pools: pools,
+                logger: logger)
         }
         all += followed.map { FileFollower(files: $0, findings: findings, logger: logger) }
         all += probe

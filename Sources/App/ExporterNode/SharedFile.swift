@@ -67,7 +67,8 @@ final class SharedFile<Content: SharedContent>: Sendable {
     func findings(in view: ClusterHealthView, own: String) -> [Finding?] {
         let others: [String] = differingVoters(in: view, own: own)
         return [
-            Finding(Content.findingKinds.refused, of: own, remarks: state.withLock { $0.errors }), Finding(.advice, remarks: content?.remarks ?? []),
+            Finding(Content.findingKinds.refused, of: own, remarks: state.withLock { $0.errors }),
+            Finding(.advice, remarks: content?.remarks ?? []),
             others.isEmpty ? nil : Finding(Content.findingKinds.differing, count: others.count, names: [own] + others),
         ]
     }

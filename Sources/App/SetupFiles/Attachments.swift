@@ -100,7 +100,9 @@ struct Attachments {
     private mutating func skip(_ name: String, at place: String) throws(SetupError) {
         let ignore: GitIgnore = try GitIgnore(in: directory)
         // A certificate may be committed, while its key has nearly the same name.
-        let meant: String? = ignore.taken.filter { !GitIgnore.jobPaths.contains($0) }.first { NearestName.edits(from: name, to: $0) <= 2 && !name.hasSuffix(".key") }
+        let meant: String? = ignore.taken.filter { !GitIgnore.jobPaths.contains($0) }.first {
+            NearestName.edits(from: name, to: $0) <= 2 && !name.hasSuffix(".key")
+        }
         let isCommitted: Bool = ignore.lists(name) && directory.askGit([name]) != []
         guard directory.isOnlyChecked, meant == nil, !isCommitted else {
             let guess: String = meant.flatMap { directory.has($0) ? "; did you mean \($0)?" : nil } ?? ""

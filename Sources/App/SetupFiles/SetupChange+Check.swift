@@ -23,7 +23,8 @@ extension SetupChange {
         advice += plan.doubts + nobodyIsNotified.map { "Warning: " + $0 }
         if !lostModes.isEmpty { advice.append("An update would restore the modes of private files.") }
         if generator.authorities.recorded == nil {
-            advice.append("Warning: \(directory.shown(AuthorityFingerprints.fileName)) is missing or empty, so a checkout without ca makes new CAs.")
+            advice.append(
+                "Warning: \(directory.shown(AuthorityFingerprints.fileName)) is missing or empty, so a checkout without ca makes new CAs.")
         }
         let own: [String] = generator.absent.sorted().map { "Not checked, because each machine has its own copy: \($0)" }
         guard generator.allSkipped.isEmpty else {

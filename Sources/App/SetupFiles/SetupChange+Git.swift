@@ -46,19 +46,26 @@ extension SetupChange {
         let (plan, directory): (SetupPlan, SetupDirectory) = (generator.plan, generator.directory)
         let named: [String] = plan.settings.values.flatMap { $0.texts("probe.config-file") + $0.texts("maintenance.file") }
         let checked: [String] = generator.attached.sorted().filter { name in named.contains { ("/" + $0).hasSuffix("/" + name) } }
-        let jobs: [String] = GitIgnore.jobPaths.filter(directory.has).flatMap { directory.mode($0) == nil ? directory.files(below: $0) : [$0] }
+        let jobs: [String] = GitIgnore.jobPaths.filter(directory.has).flatMap {
+            directory.mode($0) == nil ? directory.files(below: $0) : [$0]
+        }
         let own: [String] = [SetupDescription.fileName, AuthorityFingerprints.fileName, SetupPlan.listName].filter(directory.has)
         return own + checked + jobs.filter(Attachments.isPlain)
     }
 
     private func leak(of path: String, lines: [Int]) -> String {
         let start: String = "Warning: git would take \(generator.directory.shown(path)), which has"
-        guard !lines.isEmpty else { return "\(start) a secret. Ignore it in .gitignore. If git has it already, remove it with git rm --cached." }
-        let shown: [String] = lines.prefix(10).map { String($0) }
-        let numbers: String = "\(lines.count == 1 ? "line" : "lines") \(shown.joined(separator: ", "))\(lines.count > shown.count ? " and more" : "")"
-        if path == SetupDescription.fileName {
-            return "\(start) a URL or a secret in \(numbers). Move each to a file, and name that file, as in notify: [{file: secrets/pager.url}]."
+        guard !lines.isEmpty else {
+            return "\(start) a secret. Ignore it in .gitignore. If git has it already, remove it with git rm --cached."
         }
-        return "\(start) a secret in \(numbers). Keep the file out of git, or move the secret to a file of its own, such as a module's password_file."
+        let shown: [String] = lines.prefix(10).map { String($0) }
+        let numbers: String =
+            "\(lines.count == 1 ? "line" : "lines") \(shown.joined(separator: ", "))\(lines.count > shown.count ? " and more" : "")"
+        if path == SetupDescription.fileName {
+            return
+                "\(start) a URL or a secret in \(numbers). Move each to a file, and name that file, as in notify: [{file: secrets/pager.url}]."
+        }
+        return
+            "\(start) a secret in \(numbers). Keep the file out of git, or move the secret to a file of its own, such as a module's password_file."
     }
 }

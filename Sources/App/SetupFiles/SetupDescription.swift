@@ -115,7 +115,8 @@ public struct SetupDescription: Sendable {
     /// Removing the `#` in front of an example's lines makes it work.
     private func part(_ key: String, example: [String], isAlwaysThere: Bool = false) -> String {
         let value: YAMLValue = parts[key] ?? .nothing
-        let heading: String = (value.isEmpty && !isAlwaysThere ? "#" : "") + key + (isAlwaysThere && value.isEmpty && value.isList ? ": []" : ":")
+        let heading: String =
+            (value.isEmpty && !isAlwaysThere ? "#" : "") + key + (isAlwaysThere && value.isEmpty && value.isList ? ": []" : ":")
         return ([heading] + (value.isEmpty ? [] : value.lines.map { "  " + $0 }) + example.map { "#  " + $0 }).joined(separator: "\n")
     }
 }

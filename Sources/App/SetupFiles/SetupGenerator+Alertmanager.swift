@@ -34,7 +34,11 @@ extension SetupGenerator {
         let whole: YAMLValue = try YAMLValue.read(Array(routes.utf8), path: "the generated routes")
         let secret: [YAMLValue] = Attachments.paths(in: whole, besides: SecretSearch.publicFileKeys)
         for path in (Attachments.paths(in: whole) + (whole["templates"]?.items ?? [])).compactMap(\.text) where !path.isEmpty {
-            if path.contains("*") { absent.insert(path) } else { _ = try attachments.add(path, at: plan.path, isCredential: secret.contains(.text(path))) }
+            if path.contains("*") {
+                absent.insert(path)
+            } else {
+                _ = try attachments.add(path, at: plan.path, isCredential: secret.contains(.text(path)))
+            }
         }
         note(attachments)
         return attachments.files

@@ -7,7 +7,9 @@ struct Git: Sendable {
     /// Git does not respond in a repository of another user, for example under sudo.
     var refusal: String? {
         let names: [String] = URL(filePath: directory).absoluteURL.resolvingSymlinksInPath().pathComponents
-        let isRepository: Bool = names.indices.contains { FileManager.default.fileExists(atPath: names[...$0].joined(separator: "/") + "/.git") }
+        let isRepository: Bool = names.indices.contains {
+            FileManager.default.fileExists(atPath: names[...$0].joined(separator: "/") + "/.git")
+        }
         guard isRepository, ask([".gitignore"]) == nil else { return nil }
         return "Warning: git does not say what it would take from \(directory), so a secret may go unnoticed. 'git status' there says why."
     }

@@ -125,7 +125,9 @@ struct InitCommand: ParsableCommand {
     private func restore(_ modes: [String: UInt32]) -> [String] {
         guard !modes.isEmpty else { return [] }
         let failed: [String] = modes.filter { unsafe chmod(path + "/" + $0.key, $0.value) != 0 }.keys.sorted()
-        guard let first = failed.first else { return ["Restored the \(modes.count == 1 ? "mode of 1 private file" : "modes of \(modes.count) private files")."] }
+        guard let first = failed.first else {
+            return ["Restored the \(modes.count == 1 ? "mode of 1 private file" : "modes of \(modes.count) private files")."]
+        }
         return ["Warning: files such as \(path)/\(first) have wrong modes, which cannot be changed."]
     }
 

@@ -16,7 +16,8 @@ struct SetupCheck {
         self.path = path
         do {
             let change: SetupChange = try SetupChange(
-                updating: SetupDirectory(path: path, isOnlyChecked: true, askGit: Git(directory: path).taken), version: BuildInfo.release, now: now)
+                updating: SetupDirectory(path: path, isOnlyChecked: true, askGit: Git(directory: path).taken), version: BuildInfo.release,
+                now: now)
             errors = change.ineffective
             for files in try change.nodeFiles() { add(files, voters: change.machineNames) }
             notes += change.outsideWarnings(in: path) + change.checkNotes

@@ -31,12 +31,14 @@ public struct ResourceLimits: Equatable, Sendable {
         guard diskMebibytes > 0, headroom.inodes.isUnder(percent: diskPercent), headroom.inodes.available < Self.ampleInodes else {
             return nil
         }
-        return Finding(.diskLow, of: member, names: ["inodes"], cause: "\(disk.mountpoint) has less than \(diskPercent) % of its inodes free")
+        return Finding(
+            .diskLow, of: member, names: ["inodes"], cause: "\(disk.mountpoint) has less than \(diskPercent) % of its inodes free")
     }
 
     private func memoryFinding(_ resources: HealthSample.Resources, _ headroom: Headroom, of member: String) -> Finding? {
         if let tight = headroom.cgroups.first(where: { $0.isUnder(percent: memoryPercent) }) {
-            let cause: String = "Less than \(memoryPercent) % of the memory limit of \(Words.number(Int(tight.total >> 20))) MiB is available"
+            let cause: String =
+                "Less than \(memoryPercent) % of the memory limit of \(Words.number(Int(tight.total >> 20))) MiB is available"
             return Finding(.memoryLow, of: member, names: ["container or cgroup"], cause: cause)
         }
         guard let free = resources.memoryAvailableBytes, let all = resources.memoryTotalBytes else { return nil }

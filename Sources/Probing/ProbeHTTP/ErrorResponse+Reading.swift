@@ -21,7 +21,8 @@ extension ErrorResponse {
         if let coding = ContentCoding(of: head) {
             decode = { coding.decode($0, limit: $0.count * ContentCoding.largestExpansion, reserved: nil)?.content?.bytes }
         }
-        self.init(head: ([status] + headers).map { String(Redaction.text($0).unicodeScalars.prefix(Self.maximumHeaderScalars)) }, decode: decode)
+        self.init(
+            head: ([status] + headers).map { String(Redaction.text($0).unicodeScalars.prefix(Self.maximumHeaderScalars)) }, decode: decode)
         if head.headers["Content-Type"]?.lowercased().hasPrefix("text/html") == true { page = VisibleText(limit: Self.plainBytes) }
     }
 

@@ -90,7 +90,9 @@ public struct HTTPProbe: ProbeKind {
 
     private static func compression(_ options: OptionSection, accepted: String) throws(OptionError) -> Inflater.Format? {
         guard let name = try options.string("compression")?.lowercased() else { return nil }
-        guard accepted.isEmpty || accepts(name, by: accepted) else { throw options.error("compression", "is not allowed by the Accept-Encoding header") }
+        guard accepted.isEmpty || accepts(name, by: accepted) else {
+            throw options.error("compression", "is not allowed by the Accept-Encoding header")
+        }
         switch name {
         case "gzip": return .gzip
         case "deflate": return .deflate

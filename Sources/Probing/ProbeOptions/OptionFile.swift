@@ -47,7 +47,9 @@ public final class OptionFile {
         do throws(ListProblem) {
             let bytes = if let text { Array(text.utf8) } else { try ListFile.decoded(read(path, limit: Self.maximumBytes)) }
             let document = try YAMLList.read(bytes, maximumBytes: Self.maximumBytes)
-            if let second = document.second { warn(error(second, "a second document begins here, and only the first one counts"), as: .ineffective) }
+            if let second = document.second {
+                warn(error(second, "a second document begins here, and only the first one counts"), as: .ineffective)
+            }
             node = document.root
         } catch {
             throw self.error(error.place, error.text)
@@ -65,7 +67,8 @@ public final class OptionFile {
     }
 
     func error(_ place: TextPlace?, _ reason: String) -> OptionError {
-        OptionError(location: Remark.Place(Redaction.invalidValue(path), line: place?.line ?? 0, column: place?.column ?? 0), reason: reason)
+        OptionError(
+            location: Remark.Place(Redaction.invalidValue(path), line: place?.line ?? 0, column: place?.column ?? 0), reason: reason)
     }
 
     public func warn(_ warning: OptionError, as level: Remark.Level = .advice) {

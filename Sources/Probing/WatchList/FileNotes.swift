@@ -52,6 +52,7 @@ struct NoteLines {
     }
 
     var remarks: [Remark] {
-        first + Remark.Level.allCases.filter { count($0) > Self.maximumLines }.map { Remark($0, "and \(count($0) - Self.maximumLines) more") }
+        first
+            + Remark.Level.allCases.filter { count($0) > Self.maximumLines }.map { Remark($0, "and \(count($0) - Self.maximumLines) more") }
     }
 }

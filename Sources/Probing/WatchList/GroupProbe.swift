@@ -97,7 +97,8 @@ struct GroupProbe {
         hostname = texts["__param_hostname"]?.text ?? ""
         for (name, usual) in [("__scheme__", "http"), ("__metrics_path__", "/probe")] {
             guard let label = texts[name], label.text != usual else { continue }
-            notes.ignore(label.place, as: .ineffective, "\(name) has no effect, because a module of the module file gets the target as written")
+            notes.ignore(
+                label.place, as: .ineffective, "\(name) has no effect, because a module of the module file gets the target as written")
         }
     }
 

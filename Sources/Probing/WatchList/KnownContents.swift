@@ -59,7 +59,9 @@ public struct KnownContents: Equatable, Sendable {
     /// Replaces the record in one step, and waits for the disk.
     public func write(storagePath: String) throws {
         let (path, bytes): (String, [UInt8]) = (Self.path(in: storagePath), Array(try JSONEncoder().encode(readings)))
-        func failure() -> WatchMistakes { WatchMistakes(remarks: [Remark(.finding, "\(path) cannot be written: \(unsafe String(cString: strerror(errno)))")]) }
+        func failure() -> WatchMistakes {
+            WatchMistakes(remarks: [Remark(.finding, "\(path) cannot be written: \(unsafe String(cString: strerror(errno)))")])
+        }
         let descriptor: Int32 = unsafe open(path + ".new", O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK, 0o600)
         guard descriptor >= 0 else { throw failure() }
         defer { close(descriptor) }

@@ -91,7 +91,9 @@ struct ListMerger {
         if known.count > TargetList.maximumTargets {
             mistakes.add(.finding, Remark.Place("the lists"), "have \(known.count) targets; allowed: at most \(TargetList.maximumTargets)")
         } else if size > TargetList.maximumBytes {
-            mistakes.add(.finding, Remark.Place("the lists"), "have \(size) bytes of names, addresses and labels; allowed: at most \(TargetList.maximumBytes)")
+            mistakes.add(
+                .finding, Remark.Place("the lists"),
+                "have \(size) bytes of names, addresses and labels; allowed: at most \(TargetList.maximumBytes)")
         }
         guard mistakes.isEmpty else { throw WatchMistakes(remarks: mistakes.remarks) }
         let locations = known.filter { !$0.key.utf8.contains(UInt8(ascii: ":")) }.mapValues(\.place)

@@ -23,7 +23,9 @@ public struct Remark: Equatable, Sendable, CustomStringConvertible {
         private let line: UInt32
         private let column: UInt32
 
-        public init(_ source: String, line: UInt32 = 0, column: UInt32 = 0) { (self.source, self.line, self.column) = (source, line, column) }
+        public init(_ source: String, line: UInt32 = 0, column: UInt32 = 0) {
+            (self.source, self.line, self.column) = (source, line, column)
+        }
 
         /// `file:line:column`.
         public var position: String? { line == 0 ? nil : "\(source):\(line):\(column)" }

@@ -6,7 +6,9 @@ public struct ProberTolerance {
     /// For a verdict.
     private static let fewest: Int = 2
 
-    public init(_ status: StatusDocument, _ view: ViewDocument) { (self.status, voters) = (status, view.members.filter { $0.role == "voter" }) }
+    public init(_ status: StatusDocument, _ view: ViewDocument) {
+        (self.status, voters) = (status, view.members.filter { $0.role == "voter" })
+    }
 
     /// What stopping a member would cost; nil if every target keeps its verdict.
     public func warning(stopping member: String) -> String? {

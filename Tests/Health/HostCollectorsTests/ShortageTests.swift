@@ -83,7 +83,9 @@ import Testing
 
     private func disk(_ size: Int, free: Int) -> HealthSample.Resources {
         var resources: HealthSample.Resources = HealthSample.Resources()
-        resources.filesystems = [HealthSample.Filesystem(mountpoint: "/", sizeBytes: UInt64(size << 20), availableBytes: UInt64(free << 20))]
+        resources.filesystems = [
+            HealthSample.Filesystem(mountpoint: "/", sizeBytes: UInt64(size << 20), availableBytes: UInt64(free << 20))
+        ]
         return resources
     }
 }

@@ -131,7 +131,10 @@ import Testing
     }
 
     @Test func aWindowThatNeverComesOrNeverEndsGetsAWarning() throws {
-        #expect(try read(file("{years: [2020]}")).remarks.map(\.description).map { $0.hasSuffix("no occurrence in the next four years") } == [true])
+        #expect(
+            try read(file("{years: [2020]}")).remarks.map(\.description).map { $0.hasSuffix("no occurrence in the next four years") } == [
+                true
+            ])
         #expect(try read(file("{location: UTC}")).remarks.map(\.description).map { $0.contains("more than 30 days") } == [true])
         #expect(try read(file(sundays("02:00", "03:00"))).remarks.map(\.description) == [])
         #expect(try next("{}", at: "2027-01-01T00:00") == ["now to over four years from now"])

@@ -65,14 +65,17 @@ struct ModuleSetTests {
     }
 
     @Test func `a CA that is not PEM gets a warning`() throws {
-        #expect(try read("prober: tcp, tcp: {tls_config: {ca: ca.pem}}").remarks.map(\.description).first?.contains("ca is not PEM") == true)
+        #expect(
+            try read("prober: tcp, tcp: {tls_config: {ca: ca.pem}}").remarks.map(\.description).first?.contains("ca is not PEM") == true)
     }
 
     @Test(arguments: ["http", "tcp", "grpc"]) func `check_revoked loads, and warns when it is on`(prober: String) throws {
         for isOn in [false, true] {
             let modules = try read("prober: \(prober), \(prober): {check_revoked: \(isOn)}")
             #expect(try modules.module(for: target("m")).get().prober == prober)
-            #expect(modules.remarks.map(\.description).map { $0.hasPrefix("b.yml:3:") && $0.contains("check_revoked is ignored") } == (isOn ? [true] : []))
+            #expect(
+                modules.remarks.map(\.description).map { $0.hasPrefix("b.yml:3:") && $0.contains("check_revoked is ignored") }
+                    == (isOn ? [true] : []))
         }
     }
 

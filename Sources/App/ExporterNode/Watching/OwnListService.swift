@@ -131,7 +131,9 @@ final class OwnListFiles: Sendable {
         guard known.errors.isEmpty else { return known.errors }
         guard known.digest != nil else { return nil }
         guard let refusal else { return [] }
-        let clashes = members.compactMap { name in known.locations[name].map { Remark(.finding, at: $0, OperatorWords.reason(.nameOfMember(name))) } }
+        let clashes = members.compactMap { name in
+            known.locations[name].map { Remark(.finding, at: $0, OperatorWords.reason(.nameOfMember(name))) }
+        }
         return clashes.isEmpty ? [Remark(.finding, at: Remark.Place(patterns.joined(separator: ", ")), refusal)] : clashes
     }
 

@@ -19,7 +19,8 @@ final class PoolBoard: Sendable {
             let lines: [String] = options.pools.filter { !active.contains($0) }.compactMap { pool in
                 PoolYield.complaint(about: pool, yields: all.map { $0[pool] })
             }
-            findings.report([Finding(.importIncomplete, of: options.servers.min() ?? server, lines: lines, names: [findings.member])], from: "pools")
+            findings.report(
+                [Finding(.importIncomplete, of: options.servers.min() ?? server, lines: lines, names: [findings.member])], from: "pools")
         }
     }
 }

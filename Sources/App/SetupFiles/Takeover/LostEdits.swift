@@ -69,7 +69,8 @@ struct LostEdits {
 
     /// Without a URL's user and path, and without the value of a key that may be secret.
     private static func masked(_ line: String) -> String {
-        let shown: String = String(Redaction.text(line).prefix(200).filter { $0.unicodeScalars.allSatisfy { $0.properties.generalCategory != .control } })
+        let shown: String = String(
+            Redaction.text(line).prefix(200).filter { $0.unicodeScalars.allSatisfy { $0.properties.generalCategory != .control } })
         return shown.replacing(/(?i)(key|password|secret|token|credentials)(["']?\s*:\s).*/) { "\($0.1)\($0.2)xxxxx" }
             .replacing(/:\/\/(?:[^\/\s]*@)?([^\/\s?"']*)[^\s"']*/) { "://\($0.1)/…" }
     }
