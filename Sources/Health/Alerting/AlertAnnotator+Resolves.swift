@@ -108,7 +108,8 @@ extension AlertAnnotator {
                 ? Ending(.maintenance, "\(name) is in maintenance, but still down")
                 : Ending(.unknown, "\(name) is in maintenance, and has no data")
         }
-        return hasData ? Ending(.down, "\(name) is \(isSame ? "still down" : "down again")") : Ending(.unknown, "\(name) has no data")
+        if !isSame, hasData || present != nil { return Ending(.down, "\(name) is down again") }
+        return hasData ? Ending(.down, "\(name) is still down") : Ending(.unknown, "\(name) has no data")
     }
 
     /// Whether it is flapping, or on its way there. This may be its owner's last message before pages begin to wait.

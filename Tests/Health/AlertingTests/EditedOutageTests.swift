@@ -55,6 +55,16 @@ struct EditedOutageTests {
         #expect(world.pages == ["db 30"] && world.resolves == ["\(names[0]) recovered after 1 min 40 s"])
     }
 
+    @Test func aLateResolveTellsOfTheNextOutageAlsoDuringAnEdit() {
+        var world = paged()
+        let first = world.rules.firing[0]
+        world.decide(nil, ["db"])
+        world.decide(.silent, ["db"])
+        world.wait(until: 100)
+        world.edit([Target("db", at: "moved")])
+        #expect(world.rules.resolved(first).annotations["resolution"] == "db is down again")
+    }
+
     @Test func aResolveThatIsOwedOutlastsTheUpgrade() {
         var world = paged()
         world.holds = nil
