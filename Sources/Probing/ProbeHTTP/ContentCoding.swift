@@ -3,7 +3,9 @@ import Zlib
 /// How a response says that its body is compressed. Source: RFC 9110, §8.4.1.
 public enum ContentCoding: Equatable, Sendable {
     case gzip, deflate
-    /// Brotli, Zstandard, or several codings on top of each other.
+    /// A proxy has compressed a compressed body again.
+    indirect case stacked(outer: ContentCoding, inner: ContentCoding)
+    /// Brotli, Zstandard, or too many codings on top of each other.
     case unsupported
 
     /// A body after `decode`.
@@ -14,8 +16,7 @@ public enum ContentCoding: Equatable, Sendable {
         public let exceedsLimit: Bool
     }
 
-    /// The most that one compressed byte can become.
-    public static let largestExpansion: Int = 1_032
+    private static let maximumLayers: Int = 3
     private static let names: [String: ContentCoding] = [
         "gzip": .gzip, "x-gzip": .gzip, "deflate": .deflate, "br": .unsupported, "zstd": .unsupported,
     ]
@@ -25,13 +26,22 @@ public enum ContentCoding: Equatable, Sendable {
         let words: [Substring] = head.headers.values(of: "Content-Encoding").flatMap { $0.split { $0 == "," || $0 == " " } }
         let codings: [ContentCoding] = words.compactMap { Self.names[$0.lowercased()] }
         guard let first = codings.first, head.contentLength != 0 else { return nil }
-        self = codings.count == 1 ? first : .unsupported
+        let isSupported: Bool = codings.count <= Self.maximumLayers && !codings.contains(.unsupported)
+        self = isSupported ? codings.dropFirst().reduce(first) { .stacked(outer: $1, inner: $0) } : .unsupported
     }
+
+    /// The most that one compressed byte can become.
+    public var largestExpansion: Int { if case .stacked(_, let inner) = self { 1_032 * inner.largestExpansion } else { 1_032 } }
 
     /// Decodes a whole body as far as it is sound, as browsers do. Never call it on a loop.
     ///
     /// - Returns: nil when the bytes are not in this coding at all.
     public func decode(_ bytes: [UInt8], limit: Int, reserved: MemoryBudget.Reservation?) -> Decoded? {
+        if case .stacked(let outer, let inner) = self {
+            let peeled: Decoded? = outer.decode(bytes, limit: limit, reserved: reserved)
+            // Some proxies only repeat the header.
+            return peeled?.content.flatMap { inner.decode($0.bytes, limit: limit, reserved: reserved) } ?? peeled
+        }
         guard self != .unsupported, bytes.count >= 2 else { return nil }
         // Servers send `deflate` with or without zlib's header. Source: RFC 1950, §2.2.
         let hasHeader: Bool = self == .deflate && bytes[0] & 0x0F == 8 && (Int(bytes[0]) << 8 | Int(bytes[1])) % 31 == 0

@@ -19,7 +19,7 @@ extension ErrorResponse {
         let headers: [String] = Self.harmlessHeaders.compactMap { name in head.headers[name].map { "\(name): \($0)" } }
         var decode: (@Sendable ([UInt8]) -> [UInt8]?)?
         if let coding = ContentCoding(of: head) {
-            decode = { coding.decode($0, limit: $0.count * ContentCoding.largestExpansion, reserved: nil)?.content?.bytes }
+            decode = { coding.decode($0, limit: $0.count * ContentCoding.gzip.largestExpansion, reserved: nil)?.content?.bytes }
         }
         self.init(
             head: ([status] + headers).map { String(Redaction.text($0).unicodeScalars.prefix(Self.maximumHeaderScalars)) }, decode: decode)

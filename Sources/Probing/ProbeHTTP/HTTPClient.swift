@@ -14,6 +14,8 @@ public struct HTTPClient: Sendable {
     public var requiresHTTP2 = false
     /// Whether a reset ends a response as a close does.
     public var toleratesReset = false
+    /// Whether an empty body passes for a compressed one, as in browsers.
+    public var toleratesEmptyBody: Bool = false
     /// Whether a proxy is asked for a tunnel also without TLS, because it would not forward an upgrade.
     public var alwaysTunnels: Bool = false
     /// Takes every request, in place of its host and of any proxy.

@@ -158,7 +158,8 @@ public final class HTTPTransfer {
             connection?.pause()
             run.later(inflate)
         } else if hasReceivedAll {
-            finish(body.isComplete ? nil : HTTPFailure(reason: "compression", "the compressed body is empty or incomplete"))
+            let isComplete: Bool = body.isComplete || (client.toleratesEmptyBody && body.isEmpty)
+            finish(isComplete ? nil : HTTPFailure(reason: "compression", "the compressed body is empty or incomplete"))
         }
     }
 

@@ -37,7 +37,11 @@ public struct ResponseBody {
     /// Whether the body may end here.
     var isComplete: Bool { compression == nil || inflater?.isComplete == true }
 
+    /// Whether none of it has arrived.
+    var isEmpty: Bool { length == 0 && inflater == nil && !hasBacklog }
+
     mutating func append(_ bytes: ArraySlice<UInt8>) {
+        guard !bytes.isEmpty else { return }
         guard compression != nil else { return accept(bytes) }
         if compressed.isEmpty { compressed = bytes } else { compressed += bytes }
         hasBacklog = true

@@ -43,7 +43,7 @@ final class BuiltInHTTPProbe: CheckedKind {
         func transfer(_ request: HTTPRequest, enablesHTTP2: Bool, reserved: MemoryBudget.Reservation?, in run: ProbeRun) -> HTTPTransfer {
             var client: HTTPClient = Self.client
             (client.options.enablesHTTP2, client.options.followsRedirects) = (enablesHTTP2, followsRedirects)
-            (client.options.tls.insecureSkipVerify, client.toleratesReset) = (skipsVerification, true)
+            (client.options.tls.insecureSkipVerify, client.toleratesReset, client.toleratesEmptyBody) = (skipsVerification, true, true)
             let check: ResponseCheck? = rules.content.needsBody ? ResponseCheck(rules, reserved: reserved) : nil
             let transfer: HTTPTransfer = HTTPTransfer(
                 request, client: client, run: run, handler: check.map { $0 as any ResponseHandler } ?? self)

@@ -26,8 +26,10 @@ BROKEN = {"cut": response(PACKED[:-4], "gzip"), "corrupt": response(PAGE, "gzip"
 ASKED = BROKEN | {"page": response(PACKED, "gzip")}
 # The responses to any request.
 UNASKED = {"gzip": response(PACKED, "GZip"), "zlib": response(zlib.compress(PAGE), "deflate"), "mislabelled": response(PAGE, "gzip"),
-           "deflate": response(zlib.compress(PAGE, wbits=-15), "deflate"), "trailing": response(PACKED + b"\n\n\n", "gzip")}
+           "deflate": response(zlib.compress(PAGE, wbits=-15), "deflate"), "trailing": response(PACKED + b"\n\n\n", "gzip"),
+           "twice": response(gzip.compress(PACKED), "gzip, gzip"), "repeated": response(PACKED, "gzip, gzip")}
 OTHERS = {"brotli": response(b"\x1b\x03", "br"), "bomb": response(gzip.compress(bytes(1 << 20)) * 100, "gzip"),
+          "empty": b"HTTP/1.1 200 X\r\nContent-Encoding: gzip\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n",
           "moved": b"HTTP/1.1 302 X\r\nContent-Length: 0\r\nLocation: /page\r\n\r\n"}
 
 
@@ -97,6 +99,11 @@ def test_the_command_repeats_a_failed_request_without_gzip_and_reports_the_first
     assert probe("error", "quorum_body=repairs").returncode == 0 and site.asked["error"] == [True, False]
     result = probe("error", "quorum_body=absent")
     assert result.returncode == 1 and "status 500" in result.stdout
+
+
+@pytest.mark.parametrize("label", ["quorum_status=200", "quorum_body_not=repairs"])
+def test_an_empty_body_that_is_labelled_gzip_passes_at_once(probe, site, label):
+    assert probe("empty", label).returncode == 0 and site.asked["empty"] == [True]
 
 
 def test_a_modules_validator_reads_the_body_as_it_came(probe):

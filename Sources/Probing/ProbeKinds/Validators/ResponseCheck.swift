@@ -65,7 +65,7 @@ final class ResponseCheck: ResponseHandler {
             return judge(transfer, head: head, failure: failure, decoded: nil)
         }
         let (limit, reserved): (Int, MemoryBudget.Reservation?) = (rules.bodyLimit ?? ResponseRules.defaultBodyLimit, reserved.take())
-        transfer.run.offload(cost: min(limit, content.bytes.count * ContentCoding.largestExpansion)) {
+        transfer.run.offload(cost: min(limit, content.bytes.count * coding.largestExpansion)) {
             coding.decode(content.bytes, limit: limit, reserved: reserved)
         } then: { [self] decoded in
             judge(transfer, head: head, failure: nil, decoded: decoded)
@@ -95,7 +95,7 @@ final class ResponseCheck: ResponseHandler {
             case .accepted, .unknown:
                 if let other { return transfer.fail(other) }
                 if case .unknown(let reason) = verdict { return run.giveUp(reason) }
-                if unaskedCoding == .unsupported, contentRules.onlyForbidsText {
+                if unaskedCoding == .unsupported, length > 0, contentRules.onlyForbidsText {
                     return run.giveUp("the body cannot be searched, because its Content-Encoding is neither gzip nor deflate")
                 }
                 if lacksBody { run.giveUp("the body does not fit into the memory for checking bodies") } else { transfer.succeed() }
