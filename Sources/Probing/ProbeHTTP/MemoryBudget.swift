@@ -3,6 +3,7 @@ import Synchronization
 /// Bounds the bytes of responses that all probes together keep in memory.
 ///
 /// The larger a response, the smaller the part of the budget that it may use, so huge responses cannot crowd out ordinary ones.
+/// Those of the largest size class are counted apart, so that ordinary ones which overlap without end cannot starve them either.
 /// Responses of one size class that do not fit together take turns.
 public final class MemoryBudget: Sendable {
     /// The budget of all probes in this process.
@@ -17,6 +18,7 @@ public final class MemoryBudget: Sendable {
 
     private struct State {
         var used: Int = 0
+        var usedByLargest: Int = 0
         /// At most one for each probe in flight.
         var waiting: [ObjectIdentifier: (ceiling: Int, since: ContinuousClock.Instant)] = [:]
     }
@@ -31,7 +33,7 @@ public final class MemoryBudget: Sendable {
 
         deinit {
             let held = held.load(ordering: .relaxed)
-            if held > 0 { budget.state.withLock { $0.used -= held } }
+            if held > 0 { budget.state.withLock { if budget.isLargest(held) { $0.usedByLargest -= held } else { $0.used -= held } } }
             if hasQueued.load(ordering: .relaxed) { leaveQueue() }
         }
 
@@ -64,15 +66,18 @@ public final class MemoryBudget: Sendable {
         }
 
         private func take(_ size: Int, from state: inout State) -> Bool {
-            let total: Int = state.used + size - held.load(ordering: .relaxed)
-            guard total <= budget.ceiling(forSize: size) else { return false }
-            state.used = total
+            let former: Int = held.load(ordering: .relaxed)
+            var (used, usedByLargest): (Int, Int) = (state.used, state.usedByLargest)
+            if budget.isLargest(former) { usedByLargest -= former } else { used -= former }
+            if budget.isLargest(size) { usedByLargest += size } else { used += size }
+            guard (budget.isLargest(size) ? usedByLargest : used) <= budget.ceiling(forSize: size) else { return false }
+            (state.used, state.usedByLargest) = (used, usedByLargest)
             held.store(size, ordering: .relaxed)
             return true
         }
     }
 
-    /// One reservation gets at most half of `bytes`.
+    /// Ordinary responses share `bytes`, and the largest ones half as much again.
     public init(bytes: Int) { self.bytes = bytes }
 
     /// Whether it depends on other responses if one of this size fits.
@@ -80,6 +85,8 @@ public final class MemoryBudget: Sendable {
 
     private func ceiling(forSize size: Int) -> Int {
         if size <= bytes / 512 { return bytes }
-        return size <= bytes / 32 ? bytes / 4 * 3 : bytes / 2
+        return isLargest(size) ? bytes / 2 : bytes / 4 * 3
     }
+
+    private func isLargest(_ size: Int) -> Bool { size > bytes / 32 }
 }

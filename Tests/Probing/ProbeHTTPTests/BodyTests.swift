@@ -29,6 +29,13 @@ struct BodyTests {
         #expect(MemoryBudget.Reservation(of: budget).grow(to: 2 << 20))
     }
 
+    @Test(arguments: [12, 47]) func `ordinary bodies and a large one leave room for each other`(count: Int) {
+        let budget = MemoryBudget(bytes: 64 << 20)
+        let all = (0..<count + 2).map { _ in MemoryBudget.Reservation(of: budget) }
+        #expect(all.dropFirst(2).allSatisfy { $0.grow(to: 1 << 20) })
+        #expect(all[0].takeTurn(for: 28 << 20, waitingSince: .now) && all[1].grow(to: 1 << 20) && !all[1].grow(to: 5 << 20))
+    }
+
     @Test func `a cut body decodes to its beginning, and no damage exceeds the limit`() throws {
         var random: RandomSource = RandomSource(seed: 5)
         let plain: [UInt8] = (0..<2_000).map { _ in UInt8(97 + random.next() % 4) }
