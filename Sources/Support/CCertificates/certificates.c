@@ -255,9 +255,11 @@ int quorum_certificate_accepted(const char *chain, const char *authorities, char
     case X509_V_ERR_CERT_SIGNATURE_FAILURE:
     case X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT:
     case X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN:
-    case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT:
     case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY:
     case X509_V_ERR_UNABLE_TO_VERIFY_LEAF_SIGNATURE: return 0;
+    case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT:
+        explain(error, "the CA file has only an intermediate CA. Add the root CA to that file");
+        return -1;
     case X509_V_ERR_INVALID_PURPOSE: explain(error, "its extended key usage must allow serverAuth and clientAuth"); return -1;
     default: explain(error, X509_verify_cert_error_string(result)); return -1;
     }
