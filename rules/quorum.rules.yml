@@ -165,7 +165,7 @@ groups:
           * on (cluster, job, instance) group_left (member) quorum_node_info
           or
           label_replace(
-            {__name__=~"quorum_(tls_certificate_expiry|web_certificate_expiry|replica_diverged)_timestamp_seconds"},
+            {__name__=~"quorum_((tls|web)_certificate_(expiry|warning)|replica_diverged)_timestamp_seconds"},
             "metric", "$1", "__name__", "(.*)")
           * on (cluster, job, instance) group_left (member) quorum_node_info
           or on (cluster, job, instance)
@@ -736,6 +736,7 @@ groups:
         expr: |
           max without (metric) (instance:quorum_node_metric:last{metric="quorum_tls_certificate_expiry_timestamp_seconds"})
           - time() < 14 * 86400
+          unless max without (metric) (instance:quorum_node_metric:last{metric="quorum_tls_certificate_warning_timestamp_seconds"}) > time()
           unless on (cluster, job, member)
           (
             quorum_node_info and on (cluster, job) job:quorum_setup_warnings:delivering
@@ -757,6 +758,7 @@ groups:
         expr: |
           max without (metric) (instance:quorum_node_metric:last{metric="quorum_web_certificate_expiry_timestamp_seconds"})
           - time() < 14 * 86400
+          unless max without (metric) (instance:quorum_node_metric:last{metric="quorum_web_certificate_warning_timestamp_seconds"}) > time()
           unless
           max without (metric) (instance:quorum_node_metric:last{metric="quorum_web_certificate_expiry_timestamp_seconds"})
           == max without (metric) (instance:quorum_node_metric:last{metric="quorum_tls_certificate_expiry_timestamp_seconds"})
@@ -1971,6 +1973,7 @@ groups:
             {{- else }}expires soon, or has expired{{ end }}
           description: |-
             Clients that verify it refuse an expired certificate. Renew it.
+            The status page says whether it is that of a CA, of one address, or of a server behind a redirect.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumservercertificateends{{ end }}'
           page_url: >-
             {{ with printf "job:quorum_page:info{cluster=%q,job=%q}" $labels.cluster $labels.job | query -}}

@@ -9,7 +9,8 @@ extension OptionTable {
         warning(
             .partialAfter, "watch.partial-after", "DURATION", "5m", "How long a minority of probers may lose a target without a warning"),
         warning(
-            .certificateWithin, "watch.certificate-within", "DURATION", "14d", "How long before a certificate expires its target warns"),
+            .certificateWithin, "watch.certificate-within", "DURATION", "14d",
+            "How long before a certificate expires its target warns (unless set, at most a quarter of its lifetime)"),
     ]
 
     private static func warning(
@@ -27,7 +28,7 @@ extension OptionTable {
 
 extension WarningThresholds {
     static func read(_ reader: inout SettingsReader) -> WarningThresholds {
-        OptionTable.warnings.reduce(WarningThresholds()) { thresholds, warning in
+        OptionTable.warnings.filter { reader.isGiven($0.option) }.reduce(WarningThresholds()) { thresholds, warning in
             reader.value(of: warning.option).flatMap { warning.setting.applying($0.value, to: thresholds) } ?? thresholds
         }
     }

@@ -19,7 +19,8 @@ struct FileFollower: Service {
                 findings.report([Finding(.securityFileRefused, of: findings.member, lines: errors)], from: files.name)
                 if errors.isEmpty { say(line) }
             }
-            say(watch.reminder(expirySeconds: files.expirySeconds(), nowSeconds: SystemClock.wall().milliseconds / 1_000))
+            let now: Int64 = SystemClock.wall().milliseconds / 1_000
+            say(watch.reminder(expirySeconds: files.warningTime() ?? now <= now ? files.expirySeconds() : nil, nowSeconds: now))
         }
     }
 

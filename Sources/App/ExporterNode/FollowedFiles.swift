@@ -1,3 +1,4 @@
+import Certificates
 import ClusterTransport
 import Logging
 import StatusDocuments
@@ -15,6 +16,8 @@ struct FollowedFiles: Sendable {
     let reload: @Sendable () throws -> Bool
     /// When the certificate among them ends, in seconds since 1970; nil without one.
     let expirySeconds: @Sendable () -> Int64?
+    /// Before this time, a short-lived certificate needs no reminder.
+    var warningTime: @Sendable () -> Int64? = { nil }
     let words: Words
 
     /// Parts of sentences.
@@ -36,7 +39,7 @@ struct FollowedFiles: Sendable {
         return FollowedFiles(
             name: "the members' certificates", interval: .seconds(10),
             reload: { try transport.reloadCertificates() },
-            expirySeconds: { transport.certificateExpirySeconds },
+            expirySeconds: { transport.certificateExpirySeconds }, warningTime: { transport.certificateTerm?.warningTime },
             words: Words(
                 changed: "certificates renewed", kept: "the node keeps using the previous certificates",
                 repaired: "the members' certificates can be used again", certificate: "this member's certificate",
@@ -47,7 +50,7 @@ struct FollowedFiles: Sendable {
     static func web(_ security: WebSecurity) -> FollowedFiles {
         FollowedFiles(
             name: security.path, interval: .seconds(2), reload: { try security.reload() },
-            expirySeconds: { security.certificateExpirySeconds },
+            expirySeconds: { security.certificateExpirySeconds }, warningTime: { security.certificateTerm?.warningTime },
             words: Words(
                 changed: "\(security.path) has changed, and new connections and requests follow it",
                 kept: "the web port keeps its former settings",

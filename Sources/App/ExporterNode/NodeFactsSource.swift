@@ -1,4 +1,5 @@
 import Alerting
+import Certificates
 import ClusterHealth
 import ClusterTransport
 import Exposition
@@ -72,6 +73,8 @@ struct NodeFactsSource: Sendable {
         facts.droppedLogLines = log.droppedLines
         facts.configReload = reloader.state
         facts.certificateExpiry = transport.certificateExpirySeconds.map { WallTime(milliseconds: $0 * 1_000) }
+        facts.certificateWarningTime = transport.certificateTerm.map { WallTime(milliseconds: $0.warningTime * 1_000) }
+        facts.webCertificateWarningTime = security?.certificateTerm.map { WallTime(milliseconds: $0.warningTime * 1_000) }
         facts.webCertificateExpiry = security?.certificateExpirySeconds.map { WallTime(milliseconds: $0 * 1_000) }
         facts.targetProbes = watcher.facts
         facts.proberHealth = ProberHealthFacts(

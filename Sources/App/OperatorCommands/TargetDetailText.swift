@@ -32,7 +32,8 @@ struct TargetDetailText {
     private var facts: [String] {
         let target = detail.target
         let since = target.since.map { "\($0) (\(Words.span(seconds: Double(nowMilliseconds - $0.milliseconds) / 1_000)))" }
-        let certificate = detail.certificateExpires.map { "\($0.milliseconds < nowMilliseconds ? "expired" : "expires") \($0)" }
+        let note: String = detail.certificateNote.map { "; " + $0 } ?? ""
+        let certificate = detail.certificateExpires.map { "\($0.milliseconds < nowMilliseconds ? "expired" : "expires") \($0)\(note)" }
         let facts: [(String, String?)] = [
             ("Name", target.title.map { _ in target.name }), ("Since", since), ("Address", target.address), ("Module", detail.module),
             ("Labels", target.labels.text), ("Probers", target.labels.labels.first { $0.name == "quorum_probers" }?.value),

@@ -1,3 +1,4 @@
+public import Certificates
 public import EventLoops
 import Glibc
 public import Logging
@@ -44,7 +45,8 @@ public final class ClusterTransport: Sendable {
     }
 
     /// When other members stop accepting this one because a certificate has ended, in seconds since 1970; nil without TLS.
-    public var certificateExpirySeconds: Int64? { tls.withLock { $0?.certificateExpirySeconds } }
+    public var certificateExpirySeconds: Int64? { certificateTerm?.expiry }
+    public var certificateTerm: CertificateTerm? { tls.withLock { $0?.term } }
 
     /// Loads the certificates; opens nothing.
     ///
@@ -122,7 +124,7 @@ public final class ClusterTransport: Sendable {
         guard contents != tls.withLock({ $0?.contents }) else { return false }
         let renewed = try TLSContexts(contents, of: files, hello: hello)
         try contents.checkAcceptance(of: files)
-        guard renewed.certificateExpirySeconds > Int64(time(nil)) else {
+        guard renewed.term.expiry > Int64(time(nil)) else {
             throw .unusableFile(path: files.certificate, problem: "has expired, or its CA has")
         }
         tls.withLock { $0 = renewed }

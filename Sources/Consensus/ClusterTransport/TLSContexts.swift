@@ -10,8 +10,8 @@ struct TLSContexts: Sendable {
     let client: TLSContext
     /// The contents of the files.
     let contents: TLSContents
-    /// When other members stop accepting this one, in seconds since 1970: its certificate or the last of the authorities has ended.
-    let certificateExpirySeconds: Int64
+    /// When other members stop accepting this one: its certificate or the last of the authorities has ended.
+    let term: CertificateTerm
 
     /// - Throws: `unusableFile` naming the file, `foreignCertificate` when the certificate does not speak for this member.
     init(files: TransportSecurity.TLSFiles, hello: Hello) throws(TransportConfigurationError) {
@@ -29,8 +29,7 @@ struct TLSContexts: Sendable {
         server = try TLSContexts.context(TLSSettings(role: .server), with: contents, of: files)
         client = try TLSContexts.context(TLSSettings(role: .client), with: contents, of: files)
         self.contents = contents
-        let ends = chain.map(\.notAfterSeconds) + [authorities.map(\.notAfterSeconds).max() ?? 0]
-        certificateExpirySeconds = ends.min() ?? 0
+        term = CertificateTerm(chain: chain, authorities: authorities)
     }
 
     private static func context(

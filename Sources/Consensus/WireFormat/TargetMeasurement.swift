@@ -11,6 +11,8 @@ public struct TargetMeasurement: Equatable, Sendable {
     public var latencyMicroseconds: UInt64?
     public var phases: [Phase] = []
     public var certificateExpiry: WallTime?
+    /// Empty when it is the target's own certificate that matters.
+    public var certificateNote: String = ""
     public var recent: RecentProbes = RecentProbes()
     public var lastFailure: Failure?
     /// If all probes were like the latest one. Both are 0 without an estimate, as from an earlier version.
@@ -63,6 +65,7 @@ func wireMeasurement(_ measurement: TargetMeasurement, sequence: UInt64) -> Wire
     }
     if let expiry = measurement.certificateExpiry { wire.certificateExpiryMilliseconds = expiry.milliseconds }
     (wire.requestsPerDay, wire.bytesPerDay) = (measurement.requestsPerDay, measurement.bytesPerDay)
+    wire.certificateNote = cut(measurement.certificateNote, WireLimits.textBytes)
     wire.recent = measurement.recent.codes
     if let failure = measurement.lastFailure {
         wire.lastFailure.reason = cut(failure.reason, WireLimits.textBytes)
@@ -86,6 +89,7 @@ func readMeasurement(_ wire: WireMeasurementReply) throws(WireFormatError) -> Ta
     }
     if wire.hasCertificateExpiryMilliseconds { measurement.certificateExpiry = WallTime(milliseconds: wire.certificateExpiryMilliseconds) }
     (measurement.requestsPerDay, measurement.bytesPerDay) = (wire.requestsPerDay, wire.bytesPerDay)
+    measurement.certificateNote = try checkedText(wire.certificateNote, field + ".certificate_note", limit: WireLimits.textBytes)
     measurement.recent = RecentProbes(codes: wire.recent)
     if wire.hasLastFailure {
         measurement.lastFailure = TargetMeasurement.Failure(

@@ -4,7 +4,7 @@ public import StatusDocuments
 /// What the leader's own probes of a target have measured. The log holds no measurements, so the figures in alerts come from here.
 public struct OwnProbes: Sendable {
     let recent: RecentProbes
-    let certificateExpiry: WallTime?
+    let certificates: ShownCertificates?
     let thresholds: WarningThresholds
     /// Nil unless the latest probe has failed.
     let cause: PresentCause?
@@ -12,10 +12,12 @@ public struct OwnProbes: Sendable {
     /// Nil for a target of which no probe has ended.
     public typealias Lookup = @Sendable (TargetID, Target) -> OwnProbes?
 
-    public init(recent: RecentProbes, certificateExpiry: WallTime?, thresholds: WarningThresholds, cause: PresentCause? = nil) {
+    public init(recent: RecentProbes, certificates: ShownCertificates?, thresholds: WarningThresholds, cause: PresentCause? = nil) {
         self.cause = cause
         self.recent = recent
-        self.certificateExpiry = certificateExpiry
+        self.certificates = certificates
         self.thresholds = thresholds
     }
+
+    var certificateExpiry: WallTime? { certificates.map { WallTime(milliseconds: $0.earliest.expiry * 1_000) } }
 }

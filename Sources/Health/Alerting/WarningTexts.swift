@@ -36,7 +36,7 @@ extension AlertSender {
             summary = "\(title) is lost by some probers, \(since)"
             advice = "The others reach it, so check the network between them. The status page shows what each prober gets."
         case .certificateEnds:
-            summary = "The certificate of \(title) \(facts.probes?.expiry(at: facts.now) ?? "expires soon, or has expired")"
+            summary = facts.probes?.expiry(of: title, at: facts.now) ?? "The certificate of \(title) expires soon, or has expired"
             advice = "Clients that verify it refuse an expired certificate. Renew it."
         default:
             summary = "\(title) is flapping"
@@ -107,11 +107,12 @@ extension OwnProbes {
         return "\(failed) of \(recent.codes.count { $0 != 0 }) probes failed"
     }
 
-    fileprivate func expiry(at now: WallTime) -> String? {
-        guard let certificateExpiry, let limit = thresholds.certificateWithin else { return nil }
-        let left: Int64 = (certificateExpiry.milliseconds &- now.milliseconds) / 1_000
-        guard .seconds(left) < limit else { return nil }
-        return left > 0 ? "expires in \(Self.text(seconds: left))" : "expired \(Self.text(seconds: -left)) ago"
+    fileprivate func expiry(of title: String, at now: WallTime) -> String? {
+        guard let one = certificates?.expiring(by: thresholds, at: now) else { return nil }
+        let left: Int64 = one.expiry - now.milliseconds / 1_000
+        let server: String = one.host.map { "\($0), to which \(title) redirects," } ?? title
+        let when: String = left > 0 ? "expires in \(Self.text(seconds: left))" : "expired \(Self.text(seconds: -left)) ago"
+        return "\(one.isCA ? "A CA" : "The") certificate of \(server) \(when)"
     }
 
     private static func text(milliseconds: Int64) -> String {

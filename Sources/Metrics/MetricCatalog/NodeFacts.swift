@@ -50,6 +50,9 @@ public struct NodeFacts: Sendable {
     public var certificateExpiry: WallTime?
     /// When the certificate of the web port ends; nil without TLS there.
     public var webCertificateExpiry: WallTime?
+    /// When the node begins to warn of these two.
+    public var certificateWarningTime: WallTime?
+    public var webCertificateWarningTime: WallTime?
     /// Whether this node's own list of targets differs from the list in force; nil for a node without a list of its own.
     public var targetListDiffers: Bool?
     /// Nil without `--watch.protect`.

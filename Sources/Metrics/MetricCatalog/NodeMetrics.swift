@@ -138,6 +138,14 @@ extension Catalog {
         .gauge(
             "quorum_web_certificate_expiry_timestamp_seconds",
             help: "When the TLS certificate of this node's web port expires; absent without HTTPS", .value { $0.webCertificateExpiry }),
+        .gauge(
+            "quorum_tls_certificate_warning_timestamp_seconds",
+            help: "When this node begins to warn of its certificate for cluster traffic; absent without TLS",
+            .value { $0.certificateWarningTime }),
+        .gauge(
+            "quorum_web_certificate_warning_timestamp_seconds",
+            help: "When this node begins to warn of the certificate of its web port; absent without HTTPS",
+            .value { $0.webCertificateWarningTime }),
     ]
 }
 

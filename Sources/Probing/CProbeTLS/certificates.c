@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { MAXIMUM_BUNDLE = 100000 };
+enum { MAXIMUM_BUNDLE = 100000, WARNING_DAYS = 14 };
 
 quorum_trust *quorum_trust_parse(const uint8_t *pem, size_t count) {
     quorum_openssl_begin();
@@ -52,10 +52,18 @@ void quorum_chain_free(quorum_chain *chain) { sk_X509_pop_free((STACK_OF(X509) *
 
 int64_t quorum_chain_expiry(const quorum_chain *chain) { return quorum_openssl_earliest_expiry((const STACK_OF(X509) *)chain); }
 
-int64_t quorum_chain_leaf_expiry(const quorum_chain *chain) {
-    int64_t expiry = 0;
-    quorum_openssl_seconds(X509_get0_notAfter(sk_X509_value((const STACK_OF(X509) *)chain, 0)), &expiry);
-    return expiry;
+quorum_term quorum_chain_term(const quorum_chain *chain, int count) {
+    quorum_term term = {0};
+    for (int index = 0; index < count; index++) {
+        const X509 *one = sk_X509_value((const STACK_OF(X509) *)chain, index);
+        int64_t start = 0, expiry = 0;
+        quorum_openssl_seconds(X509_get0_notBefore(one), &start);
+        quorum_openssl_seconds(X509_get0_notAfter(one), &expiry);
+        int64_t warning_time = quorum_certificate_warning_time(start, expiry, WARNING_DAYS);
+        if (index == 0 || expiry < term.expiry) term.expiry = expiry;
+        if (index == 0 || warning_time < term.warning_time) term = (quorum_term){term.expiry, warning_time, expiry};
+    }
+    return term;
 }
 
 int quorum_chain_names(const quorum_chain *chain, const char *host, int is_address, int accepts_common_name) {

@@ -88,10 +88,10 @@ static int overrule(int is_fine, X509_STORE_CTX *check) {
     return 1;
 }
 
-/// Returns an error, or X509_V_OK and raises `expiry` to that of the path.
+/// Returns an error, or X509_V_OK and raises `term` to that of the path.
 ///
 /// OpenSSL builds one path from `others` to `roots`, or to the store when they are NULL. When it finds no issuer, it takes `given`.
-static int verify(X509 *leaf, STACK_OF(X509) *others, X509_STORE *store, STACK_OF(X509) *roots, STACK_OF(X509) *given, int64_t *expiry) {
+static int verify(X509 *leaf, STACK_OF(X509) *others, X509_STORE *store, STACK_OF(X509) *roots, STACK_OF(X509) *given, quorum_term *term) {
     X509_STORE_CTX *check = X509_STORE_CTX_new();
     int error = X509_V_ERR_OUT_OF_MEM;
     if (check != NULL && X509_STORE_CTX_init(check, store, leaf, others) && X509_STORE_CTX_set_default(check, "ssl_server")
@@ -104,16 +104,19 @@ static int verify(X509 *leaf, STACK_OF(X509) *others, X509_STORE *store, STACK_O
         error = quorum_openssl_verify(check);
         if (error == X509_V_OK) error = check_extensions(X509_STORE_CTX_get0_chain(check));
     }
-    int64_t end = error == X509_V_OK ? quorum_chain_expiry((const quorum_chain *)X509_STORE_CTX_get0_chain(check)) : 0;
-    if (end > *expiry) *expiry = end;
+    if (error == X509_V_OK) {
+        const STACK_OF(X509) *path = X509_STORE_CTX_get0_chain(check);
+        quorum_term own = quorum_chain_term((const quorum_chain *)path, sk_X509_num(path));
+        if (own.expiry > term->expiry || (own.expiry == term->expiry && own.warning_time > term->warning_time)) *term = own;
+    }
     X509_STORE_CTX_free(check);
     return error;
 }
 
-const char *quorum_chain_verify(quorum_chain *chain, quorum_trust *trust, int64_t *expiry) {
+const char *quorum_chain_verify(quorum_chain *chain, quorum_trust *trust, quorum_term *term) {
     STACK_OF(X509) *sent = (STACK_OF(X509) *)chain;
-    *expiry = 0;
-    int error = verify(sk_X509_value(sent, 0), sent, trust->store, NULL, NULL, expiry);
+    *term = (quorum_term){0};
+    int error = verify(sk_X509_value(sent, 0), sent, trust->store, NULL, NULL, term);
     ERR_clear_error();
     return error == X509_V_OK ? NULL : X509_verify_cert_error_string(error);
 }
@@ -124,18 +127,18 @@ typedef struct {
     quorum_trust *trust;
     STACK_OF(X509) *path, *roots;
     int candidates;
-    int64_t expiry;
+    quorum_term term;
 } path_search;
 
 /// The path ends in `root`, which is trusted.
 static void try_path(path_search *search, X509 *root) {
     X509 *leaf = sk_X509_value(search->path, 0);
     if (X509_check_trust(root, X509_TRUST_SSL_SERVER, 0) == X509_TRUST_REJECTED || !sk_X509_push(search->roots, root)) return;
-    int error = verify(leaf, search->path, search->trust->store, search->roots, NULL, &search->expiry);
+    int error = verify(leaf, search->path, search->trust->store, search->roots, NULL, &search->term);
     sk_X509_zero(search->roots);
     // OpenSSL goes by names and key identifiers, so it loses the path where a certificate has the name of its issuer.
     if (is_missing_issuer(error) || error == X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN || error == X509_V_ERR_CERT_SIGNATURE_FAILURE) {
-        verify(leaf, NULL, search->trust->store, search->roots, search->path, &search->expiry);
+        verify(leaf, NULL, search->trust->store, search->roots, search->path, &search->term);
     }
 }
 
@@ -171,8 +174,8 @@ static void extend_path(path_search *search) {
     }
 }
 
-int64_t quorum_chain_search(quorum_chain *chain, quorum_trust *trust) {
-    path_search search = {(const STACK_OF(X509) *)chain, trust, sk_X509_new_null(), sk_X509_new_null(), 0, 0};
+quorum_term quorum_chain_search(quorum_chain *chain, quorum_trust *trust, quorum_term known) {
+    path_search search = {(const STACK_OF(X509) *)chain, trust, sk_X509_new_null(), sk_X509_new_null(), 0, known};
     X509 *leaf = sk_X509_value(search.sent, 0);
     if (search.path != NULL && search.roots != NULL && sk_X509_push(search.path, leaf)) {
         for (int index = 0; index < sk_X509_num(trust->certificates); index++) {
@@ -184,5 +187,5 @@ int64_t quorum_chain_search(quorum_chain *chain, quorum_trust *trust) {
     sk_X509_free(search.path);
     sk_X509_free(search.roots);
     ERR_clear_error();
-    return search.expiry;
+    return search.term;
 }

@@ -45,7 +45,7 @@ public final class ProbeRun {
     var completion: ((ProbeResult) -> Void)?
     var sockets: [ProbeSocket] = []
     var lookup = Lookup()
-    var certificateExpiry: Int64?
+    private var certificates: ShownCertificates?
     /// The timeouts count from here.
     var clockStart: Int64
     var hasConnected = false
@@ -121,6 +121,12 @@ public final class ProbeRun {
     ///
     /// - Parameter host: the server to which a redirect has led; nil for the target's own.
     public func beginRequest(redirectedTo host: String?) { (redirectHost, dialled, errorResponse) = (host, nil, nil) }
+
+    func note(_ shown: ShownCertificates) {
+        guard certificates?.joined(with: shown) ?? shown !== certificates else { return }
+        let located: ShownCertificates = redirectHost.map { shown.afterRedirect(to: masking($0)) } ?? shown
+        certificates = certificates?.joined(with: located) ?? located
+    }
 
     /// Text from the target, without the module's secrets.
     public func masking(_ text: String) -> String { Secret.masking(request.secrets + learnedSecrets, in: text) }
@@ -210,7 +216,7 @@ public final class ProbeRun {
             outcome: outcome, detail: detail.isEmpty ? "" : masking(detail), duration: .nanoseconds(phaseBegan - began),
             phases: phases)
         if reportsLookup { result.lookupDuration = lookup.began.map { .nanoseconds((lookup.ended ?? phaseBegan) - $0) } }
-        (result.address, result.tls, result.certificateExpiry, result.metrics) = (lookup.address, tls, certificateExpiry, metrics)
+        (result.address, result.tls, result.certificates, result.metrics) = (lookup.address, tls, certificates, metrics)
         result.traffic = traffic
         if result.problem != nil || (errorResponse != nil && !isScheduled) { result.scene = scene }
         worker.environment.traffic.add(traffic)

@@ -1,4 +1,4 @@
-import ClusterHealth
+public import ClusterHealth
 import RaftCore
 
 /// Turns one target's probes into this prober's opinion of its warnings. docs/warnings.md has the rules.
@@ -33,7 +33,7 @@ struct TargetQuality: Sendable {
     mutating func record(_ probe: ProbeFacts, isSuccess: Bool, isRegular: Bool, isExcused: Bool, isLost: Bool, at now: MonotonicInstant) {
         hasFailedLast = !isSuccess
         lostSince = isLost && !isExcused ? lostSince ?? now : nil
-        judgeCertificate(probe.certificateLeft, isSuccess: isSuccess, at: now)
+        judgeCertificate(probe, isSuccess: isSuccess, at: now)
         guard isRegular else { return }
         recent.append(isSuccess: isSuccess, duration: probe.duration)
         failures = (failures << 1 | (isSuccess || isExcused ? 0 : 1)) & TargetQuality.window
@@ -81,9 +81,9 @@ struct TargetQuality: Sendable {
             clears: others >= RecentProbes.latencyCount - TargetQuality.mostSlowWhenClear)
     }
 
-    private mutating func judgeCertificate(_ left: Duration?, isSuccess: Bool, at now: MonotonicInstant) {
-        guard left != nil || isSuccess || thresholds.certificateWithin == nil else { return }
-        if let left, let limit = thresholds.certificateWithin, left < limit { expiringSeenAt = now }
+    private mutating func judgeCertificate(_ probe: ProbeFacts, isSuccess: Bool, at now: MonotonicInstant) {
+        guard probe.certificates != nil || isSuccess || thresholds.certificateWithin == nil else { return }
+        if probe.certificates?.expiring(by: thresholds, at: probe.endedAt) != nil { expiringSeenAt = now }
         let isExpiring: Bool = expiringSeenAt.map { now - $0 < TargetQuality.certificateMemory } ?? false
         settled.set(.certificate, raises: isExpiring, clears: !isExpiring)
     }
@@ -92,11 +92,10 @@ struct TargetQuality: Sendable {
 /// What a probe has measured, beside its outcome.
 public struct ProbeFacts: Sendable {
     let duration: Duration
-    /// Until its certificate expires; negative afterwards, and nil when it saw none.
-    let certificateLeft: Duration?
+    let certificates: ShownCertificates?
+    let endedAt: WallTime
 
-    public init(duration: Duration, certificateLeft: Duration? = nil) {
-        self.duration = duration
-        self.certificateLeft = certificateLeft
+    public init(duration: Duration, certificates: ShownCertificates? = nil, endedAt: WallTime = WallTime(milliseconds: 0)) {
+        (self.duration, self.certificates, self.endedAt) = (duration, certificates, endedAt)
     }
 }

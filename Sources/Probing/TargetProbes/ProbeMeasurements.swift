@@ -43,7 +43,7 @@ public struct ProbeMeasurements: Sendable {
         /// The latest one that had a result.
         var conclusive: Latest?
         var timing: TargetTiming
-        var certificate: (expiry: Int64, shownAt: MonotonicInstant)?
+        var certificate: (shown: ShownCertificates, shownAt: MonotonicInstant)?
     }
 
     /// Nil until its first probe has ended.
@@ -66,9 +66,11 @@ public struct ProbeMeasurements: Sendable {
     /// - Complexity: O(log n)
     public func timing(of target: TargetID) -> TargetTiming? { ids.position(of: target).map { entries[$0].timing } }
 
-    /// When the first of a target's certificates expires, in seconds since 1970; nil when it is not known.
+    /// Nil when they are not known.
     /// - Complexity: O(log n)
-    public func certificateEnd(of target: TargetID) -> Int64? { ids.position(of: target).flatMap { entries[$0].certificate?.expiry } }
+    public func certificates(of target: TargetID) -> ShownCertificates? {
+        ids.position(of: target).flatMap { entries[$0].certificate?.shown }
+    }
 
     /// Calls `body` with the position among `rows` and the duration of each latest probe that has succeeded and is fresh.
     /// - Complexity: O(n)
@@ -79,9 +81,9 @@ public struct ProbeMeasurements: Sendable {
         }
     }
 
-    /// The same for each known `certificateEnd(of:)`.
+    /// The same for the earliest expiry of each known `certificates(of:)`, in seconds since 1970.
     public func forEachCertificateEnd(of rows: [TargetRow], _ body: (Int, Int64) -> Void) {
-        forEachEntry(of: rows) { row, entry in if let expiry = entries[entry].certificate?.expiry { body(row, expiry) } }
+        forEachEntry(of: rows) { row, entry in if let expiry = entries[entry].certificate?.shown.earliest.expiry { body(row, expiry) } }
     }
 
     /// Both tables ascend by ID, so one walk finds the positions of each target in both.
@@ -113,8 +115,8 @@ public struct ProbeMeasurements: Sendable {
         if latest.result.obstacle == nil { entries[position].conclusive = latest }
         if let problem = latest.result.problem { entries[position].lastFailure = Failure(problem, latest.result) }
         let now = latest.result.ended
-        if let expiry = latest.result.certificateExpiry {
-            entries[position].certificate = (expiry, now)
+        if let shown = latest.result.certificates {
+            entries[position].certificate = (shown, now)
         } else if let shownAt = entries[position].certificate?.shownAt, now - shownAt > entries[position].timing.interval * 2 {
             // It may have another one by now, which this prober cannot see.
             entries[position].certificate = nil

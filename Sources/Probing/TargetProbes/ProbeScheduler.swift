@@ -103,8 +103,8 @@ final class ProbeScheduler {
 
     private func judge(_ result: ProbeResult, of target: TargetID) {
         guard let obstacle = result.obstacle else {
-            let left: Duration? = result.certificateExpiry.map { .seconds($0 - result.endedAt.milliseconds / 1_000) }
-            prober.ended(target, result.problem, facts: ProbeFacts(duration: result.duration, certificateLeft: left), at: now)
+            let facts: ProbeFacts = ProbeFacts(duration: result.duration, certificates: result.certificates, endedAt: result.endedAt)
+            prober.ended(target, result.problem, facts: facts, at: now)
             return
         }
         if let notice = ProbeNotice(obstacle), notices.admits(notice, at: now) { owner.notice(notice) }

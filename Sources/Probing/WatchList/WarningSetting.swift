@@ -32,7 +32,7 @@ public enum WarningSetting: String, CaseIterable, Sendable {
         case .unreliableFailures: changed.unreliableFailures = count
         case .slowAbove: changed.slowAbove = duration
         case .partialAfter: changed.partialAfter = duration
-        case .certificateWithin: changed.certificateWithin = duration
+        case .certificateWithin: (changed.certificateWithin, changed.followsLifetime) = (duration, false)
         }
         return changed
     }

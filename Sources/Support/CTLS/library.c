@@ -82,6 +82,11 @@ int quorum_openssl_seconds(const ASN1_TIME *time, int64_t *seconds) {
     return 1;
 }
 
+int64_t quorum_certificate_warning_time(int64_t not_before, int64_t not_after, int64_t usual_days) {
+    int64_t lifetime = not_after > not_before ? not_after - not_before : 0;
+    return not_after - (lifetime < 56 * 86400 ? lifetime / 4 : usual_days * 86400);
+}
+
 int64_t quorum_openssl_earliest_expiry(const STACK_OF(X509) *certificates) {
     int64_t earliest = 0;
     for (int index = 0; index < sk_X509_num(certificates); index++) {

@@ -10,6 +10,8 @@ public struct TargetDetailDocument: Codable, Equatable, Sendable {
     public var module: String?
     /// The earliest that any prober has seen.
     public var certificateExpires: Timestamp?
+    /// That prober's.
+    public var certificateNote: String?
     /// Those that its label names, or else every voter, ascending by name.
     public var probers: [ProberDocument] = []
     /// Absent until a prober has probed it.
@@ -28,6 +30,7 @@ public struct TargetDetailDocument: Codable, Equatable, Sendable {
         case ageSeconds = "age_seconds"
         case isStale = "stale"
         case isBlind = "blind"
+        case certificateNote = "certificate_note"
         case certificateExpires = "certificate_expires"
     }
 
@@ -63,6 +66,8 @@ public struct ProberDocument: Codable, Equatable, Sendable {
     public var latencySeconds: Double?
     public var phases: [PhaseDocument] = []
     public var certificateExpires: Timestamp?
+    /// Says so when a CA's certificate is the one that matters, or that of a server behind a redirect.
+    public var certificateNote: String?
     /// The last 60 regular probes, oldest first.
     public var recent: [Probe]?
     /// Since the prober's start.
@@ -103,6 +108,7 @@ public struct ProberDocument: Codable, Equatable, Sendable {
         case lastFailure = "last_failure"
         case ageSeconds = "age_seconds"
         case latencySeconds = "latency_seconds"
+        case certificateNote = "certificate_note"
         case certificateExpires = "certificate_expires"
     }
 

@@ -33,6 +33,7 @@ extension Documents {
         let estimating: [TargetMeasurement] = measurements.map(\.value).filter { $0.requestsPerDay > 0 }
         detail.traffic = TrafficDocument(estimating.map { ($0.requestsPerDay, $0.bytesPerDay) }, of: detail.probers.count)
         detail.certificateExpires = detail.probers.compactMap(\.certificateExpires).min()
+        detail.certificateNote = detail.probers.first { $0.certificateExpires == detail.certificateExpires }?.certificateNote
         return detail
     }
 
@@ -63,6 +64,7 @@ extension ProberDocument {
         latencySeconds = measurement.latencyMicroseconds.map(seconds)
         phases = measurement.phases.map { PhaseDocument(name: $0.name, seconds: seconds($0.microseconds)) }
         certificateExpires = measurement.certificateExpiry.map { Timestamp(milliseconds: $0.milliseconds) }
+        certificateNote = measurement.certificateNote.isEmpty ? nil : measurement.certificateNote
         let probes: [Probe] = measurement.recent.codes.map { code in
             Probe(
                 result: code > 0 ? "success" : code < 0 ? "failure" : "no_result",

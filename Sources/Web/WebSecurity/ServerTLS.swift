@@ -5,8 +5,7 @@ public import TLS
 /// The certificates of a web file, ready for connections.
 public struct ServerTLS: Sendable {
     public let context: TLSContext
-    /// When the first certificate of the chain ends, in seconds since 1970.
-    let certificateExpirySeconds: Int64
+    let term: CertificateTerm
     private let allowedClientNames: [String]
 
     /// - Throws: which certificate or key cannot be used, with the line that names it.
@@ -14,7 +13,8 @@ public struct ServerTLS: Sendable {
         do { context = try TLSContext(Self.settings(tls)) } catch { throw Self.mistake(error, in: tls) }
         do {
             let chain = try CertificateDescription.all(in: String(decoding: tls.certificate.bytes, as: UTF8.self))
-            certificateExpirySeconds = chain.map(\.notAfterSeconds).min() ?? 0
+            // ACME clients renew 30 days ahead, and that must not warn.
+            term = CertificateTerm(chain: chain, warningDays: 14)
         } catch {
             throw Self.mistake(.noCertificate, in: tls)
         }

@@ -1,3 +1,4 @@
+public import Certificates
 public import ExporterConfiguration
 import Synchronization
 
@@ -35,7 +36,8 @@ public final class WebSecurity: Sendable {
     public var tls: ServerTLS? { settings.withLock { $0.tls } }
 
     /// When clients stop accepting the port's certificate, in seconds since 1970; nil without TLS.
-    public var certificateExpirySeconds: Int64? { settings.withLock { $0.tls?.certificateExpirySeconds } }
+    public var certificateExpirySeconds: Int64? { certificateTerm?.expiry }
+    public var certificateTerm: CertificateTerm? { settings.withLock { $0.tls?.term } }
 
     public var hasPassword: Bool { settings.withLock { !$0.file.users.isEmpty } }
 

@@ -3,6 +3,7 @@
 import json
 import re
 import subprocess
+from pathlib import Path
 
 import pytest
 
@@ -12,9 +13,16 @@ from programs import Cluster, eventually, fetch
 PASSWORD = "basic_auth_users: {alice: '$2y$04$abcdefghijklmnopqrstuu2r9OfJnfCsdneAXAGHnS4UpFFP8WIrW'}"
 
 
+def run_last_year(directory, *command):
+    """A certificate that is new and expires soon would count as short-lived."""
+    [library] = Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1")
+    subprocess.run(["env", f"LD_PRELOAD={library}", "FAKETIME=-365d", "FAKETIME_DONT_FAKE_MONOTONIC=1", *command],
+                   cwd=directory, check=True, capture_output=True)
+
+
 def issue(directory, name, days):
-    subprocess.run(f"openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout key.pem -out new.pem -days {days} "
-                   "-subj /CN=test".split(), cwd=directory, check=True, capture_output=True)
+    command = f"openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout key.pem -out new.pem -days {365 + days}"
+    run_last_year(directory, *command.split(), "-subj", "/CN=test")
     (directory / "new.pem").rename(directory / name)
 
 
@@ -50,8 +58,8 @@ def cluster(stack, tmp_path_factory, binary, alertmanagers):
     version = re.match(r"[\d.]+", subprocess.check_output([binary, "--version"], text=True))[0]
     for name, days in zip("abc", [29, 31, 31], strict=True):
         authority = [] if name != "a" else [["create-authority"]]
-        for words in [*authority, ["issue", name, "--days", str(days)]]:
-            subprocess.run([binary, "certificates", *words], cwd=directory, check=True, capture_output=True)
+        for words in [*authority, ["issue", name, "--days", str(365 + days)]]:
+            run_last_year(directory, binary, "certificates", *words)
         issue(directory, f"api-{name}.pem", 31)
         (directory / f"{name}.yml").write_text(
             "# Written by `quorum-exporter init`. All options: man quorum-exporter\n"

@@ -124,10 +124,11 @@ extension EndToEnd {
             defer { cluster.tearDown() }
             try await cluster.startAll()
             let node = cluster.nodes[0]
-            _ = try await eventually("a reminder", within: .hangLimit) { node.log.contains("certificate expires in ") ? true : nil }
+            #expect(try await daysLeft(node) == 3)
             _ = try certificates.issue("a", uri: "quorum://test/node/a", by: "ours", days: 20)
             _ = try await eventually("the new end", within: .hangLimit) { try await daysLeft(node) == 20 ? true : nil }
             await [node].expectInLog("certificates renewed")
+            #expect(!node.log.contains("certificate expires in "), "a fresh certificate needs no reminder")
             withExtendedLifetime(certificates) {}
         }
 

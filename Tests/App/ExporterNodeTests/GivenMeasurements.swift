@@ -11,7 +11,9 @@ extension ProbeMeasurements {
         keep(ids, timings: ids.map { _ in TargetTiming(of: Target(name: "", address: ""), defaults: .standard) })
         for (id, expiry) in zip(ids, certificateExpiries) {
             var result = ProbeResult(outcome: .success)
-            result.certificateExpiry = expiry
+            result.certificates = expiry.map {
+                ShownCertificates(earliest: .init(expiry: $0), mostUrgent: .init(expiry: $0), warningTime: $0 - 14 * 86_400)
+            }
             record(Latest(result), recent: RecentProbes(), of: id)
         }
     }

@@ -91,7 +91,7 @@ import Testing
                     links: links, roster: roster)
                 rules.evaluate(view, titles: roster.targets.map(\.name)) { _, target in
                     target.proberNames?.contains("a") == false
-                        ? nil : OwnProbes(recent: RecentProbes(), certificateExpiry: nil, thresholds: WarningThresholds())
+                        ? nil : OwnProbes(recent: RecentProbes(), certificates: nil, thresholds: WarningThresholds())
                 }
                 let after = firing
                 messages += after.filter { !before.contains($0) }.map { "+" + $0 } + before.filter { !after.contains($0) }.map { "-" + $0 }

@@ -170,7 +170,9 @@ import Testing
         ]
         for (second, days, raises) in steps {
             let now = MonotonicInstant(nanoseconds: second * 1_000_000_000)
-            let facts = ProbeFacts(duration: .zero, certificateLeft: days.map { .seconds($0 * 86_400) })
+            let one = days.map { ShownCertificates.One(expiry: Int64($0) * 86_400) }
+            let shown = one.map { ShownCertificates(earliest: $0, mostUrgent: $0, warningTime: $0.expiry - 14 * 86_400) }
+            let facts = ProbeFacts(duration: .zero, certificates: shown)
             quality.record(facts, isSuccess: days != nil, isRegular: true, isExcused: false, isLost: false, at: now)
             let opinion = quality.opinion(stage: nil, at: now)
             #expect(opinion.raises.contains(.certificate) == raises && opinion.clears.contains(.certificate) != raises, "at \(second)")

@@ -44,15 +44,15 @@ private func checkError(of call: (UnsafeMutablePointer<CChar>) -> Int32) {
 private func readAsProbe(_ der: [UInt8], authorities: String) {
     guard let chain = quorum_chain_parse(der, der.count) else { return }
     defer { quorum_chain_free(chain) }
-    require(quorum_chain_expiry(chain) <= quorum_chain_leaf_expiry(chain), "a chain outlasts its leaf")
+    require(quorum_chain_expiry(chain) <= quorum_chain_term(chain, 1).expiry, "a chain outlasts its leaf")
     quorum_chain_visit_leaf(chain, { _, _, _, bytes, count in touch(bytes, count) }, nil)
     _ = quorum_chain_names(chain, "db.lab.test", 0, 1)
     _ = quorum_chain_names(chain, "127.0.0.1", 1, 0)
     guard let trust = quorum_trust_parse(authorities, authorities.utf8.count) else { return }
     defer { quorum_trust_free(trust) }
-    var expiry: Int64 = 0
-    _ = quorum_chain_verify(chain, trust, &expiry)
-    _ = quorum_chain_search(chain, trust)
+    var term: quorum_term = quorum_term()
+    _ = quorum_chain_verify(chain, trust, &term)
+    _ = quorum_chain_search(chain, trust, term)
 }
 
 /// Copies what a visitor is shown, so that the sanitizer checks its bounds.

@@ -57,6 +57,8 @@ enum ExampleFacts {
             NodeFacts.HTTPRequestCount(handler: "/cluster/metrics", code: 200, count: 4),
         ]
         facts.divergedTime = WallTime(milliseconds: 1_772_300_000_000)
+        facts.certificateWarningTime = WallTime(milliseconds: 1_801_303_200_000)
+        facts.webCertificateWarningTime = WallTime(milliseconds: 1_802_772_000_000)
         facts.certificateExpiry = WallTime(milliseconds: 1_803_895_200_000)
         facts.webCertificateExpiry = WallTime(milliseconds: 1_803_981_600_000)
         facts.droppedLogLines = 3

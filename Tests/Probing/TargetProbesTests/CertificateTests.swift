@@ -58,7 +58,7 @@ import Testing
         let place = try TestPlace(authorities: folder.appending(path: "trusted").path())
         place.watch([(.http, "https://\(name):\(port)/")])
         let problem = try await place.verdict()
-        let end = place.loop.measurements.certificateEnd(of: TargetID(1))
+        let end = place.loop.measurements.certificates(of: TargetID(1))?.earliest.expiry
         try await next(place, server.processIdentifier)
         return (problem, end)
     }
@@ -73,7 +73,7 @@ import Testing
     @Test func anEndThatWasNotSeenForSomeTimeIsForgotten() async throws {
         let (_, end) = try await verdict(ofServerFor: "127.0.0.1", trusting: authority) { place, server in
             kill(server, SIGSTOP)
-            _ = try await place.report { _ in place.loop.measurements.certificateEnd(of: TargetID(1)) == nil }
+            _ = try await place.report { _ in place.loop.measurements.certificates(of: TargetID(1)) == nil }
         }
         #expect(end != nil)
     }

@@ -1,3 +1,4 @@
+import CProbeTLS
 import Certificates
 import Foundation
 import ProbeOptions
@@ -23,8 +24,9 @@ struct ProbeReuseTests {
     @Test func `no chain stays cached beyond its expiry`() {
         let (cache, subject): (ChainCache, ChainCache.Subject) = (ChainCache(), ChainCache.Subject(host: "a", acceptsCommonName: false))
         let fields: CertificateFields = unsafe CertificateFields { _, _ in }
+        let terms = [90_000, 50_000].map { quorum_term(expiry: $0, warning_time: 0, warned_expiry: $0) }
         _ = cache.add(
-            CertificateChain(fields, earliestExpiry: 90_000, leafExpiry: 90_000, verifiedExpiry: 50_000), .zero, for: subject, at: 0)
+            CertificateChain(fields, earliestExpiry: 90_000, leafTerm: terms[0], verifiedTerm: terms[1]), .zero, for: subject, at: 0)
         #expect(cache.accepted(.zero, for: subject, at: 49_999) != nil && cache.accepted(.zero, for: subject, at: 50_000) == nil)
     }
 

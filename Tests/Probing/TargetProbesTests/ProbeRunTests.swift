@@ -1,3 +1,4 @@
+import CProbeTLS
 import ClusterHealth
 import Dispatch
 import EventLoops
@@ -116,8 +117,9 @@ import Testing
     @Test func anAcceptedChainHoldsOnlyForItsHostAndUntilItExpires() {
         let cache = ChainCache()
         func subject(_ host: String) -> ChainCache.Subject { ChainCache.Subject(host: host, acceptsCommonName: false) }
+        let terms = [30, 20].map { quorum_term(expiry: $0, warning_time: 0, warned_expiry: $0) }
         _ = cache.add(
-            CertificateChain(unsafe CertificateFields { _, _ in }, earliestExpiry: 30, leafExpiry: 30, verifiedExpiry: 20), .one,
+            CertificateChain(unsafe CertificateFields { _, _ in }, earliestExpiry: 30, leafTerm: terms[0], verifiedTerm: terms[1]), .one,
             for: subject("a"), at: 10)
         let asked: [(ChainCache.Digest, String, Int64)] = [
             (.one, "a", 19), (.one, "a", 20), (.one, "a", 9), (.one, "b", 19), (.zero, "a", 19),

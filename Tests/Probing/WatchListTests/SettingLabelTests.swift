@@ -34,6 +34,7 @@ import Testing
         let target: Target = try #require(reading.targets.first)
         var expected: WarningThresholds = WarningThresholds()
         (expected.slowAbove, expected.partialAfter, expected.unreliableFailures) = (.milliseconds(1_500), nil, nil)
+        expected.followsLifetime = false
         var flags: WarningThresholds = WarningThresholds()
         flags.certificateWithin = nil
         #expect(reading.warnings == [] && flags.overridden(by: target.labels) == expected)

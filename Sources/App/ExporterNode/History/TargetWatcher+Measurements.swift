@@ -30,9 +30,8 @@ extension TargetWatcher {
     var ownProbes: OwnProbes.Lookup {
         { [measurements, thresholds = settings.thresholds] id, target in
             guard let measurements, measurements.result(of: id) != nil else { return nil }
-            let expiry: WallTime? = measurements.certificateEnd(of: id).map { WallTime(milliseconds: $0 * 1_000) }
             return OwnProbes(
-                recent: measurements.recent(of: id), certificateExpiry: expiry, thresholds: thresholds(target),
+                recent: measurements.recent(of: id), certificates: measurements.certificates(of: id), thresholds: thresholds(target),
                 cause: measurements.result(of: id)?.presentCause)
         }
     }
@@ -77,6 +76,19 @@ extension TargetMeasurement {
         reason = result.problem?.label ?? ""
         latencyMicroseconds = microseconds(result.duration)
         phases = result.phases.map { Phase(name: $0.name, microseconds: microseconds($0.duration)) }
-        certificateExpiry = result.certificateExpiry.map { WallTime(milliseconds: $0 * 1_000) }
+        show(result.certificates)
+    }
+
+    /// The earliest expiry, and in words what that alone would hide.
+    fileprivate mutating func show(_ certificates: ShownCertificates?) {
+        guard let certificates else { return }
+        certificateExpiry = WallTime(milliseconds: certificates.earliest.expiry * 1_000)
+        let one: ShownCertificates.One = certificates.expiring(by: WarningThresholds(), at: SystemClock.wall()) ?? certificates.earliest
+        let owner: String = (one.isCA ? "a CA certificate" : "the certificate") + (one.host.map { " of \($0), after a redirect" } ?? "")
+        if one != certificates.earliest {
+            certificateNote = "the warning is about \(owner), which expires \(Timestamp(milliseconds: one.expiry * 1_000))"
+        } else {
+            certificateNote = one.isCA || one.host != nil ? "this is \(owner)" : ""
+        }
     }
 }

@@ -23,7 +23,9 @@ package struct ProbeReport: Codable, Sendable {
         document.response = result.scene?.response?.lines.map(\.printable)
         rows = [["target", document.name], ["module", target.builtInModule ?? target.module]]
         if let address = result.address { rows.append(["address", address.description]) }
-        if let expiry = result.certificateExpiry { rows.append(["certificate", "expires \(Timestamp(milliseconds: expiry * 1_000))"]) }
+        if let expiry = document.certificateExpires {
+            rows.append(["certificate", "expires \(expiry)" + (document.certificateNote.map { "; " + $0.printable } ?? "")])
+        }
         let phases: [ProbePhase] = result.phases.isEmpty ? [] : result.phases + [ProbePhase(name: "total", duration: result.duration)]
         rows += phases.map { [$0.name, "\(($0.duration / .microseconds(100)).rounded() / 10) ms"] }
         let verdict: String =

@@ -1,3 +1,4 @@
+import Certificates
 import ClusterHealth
 import ClusterTransport
 import ExporterConfiguration
@@ -18,10 +19,6 @@ final class SetupWatch: Service {
     private let security: WebSecurity?
     private let board: FindingBoard
     private let certificates: Mutex<WatchedCertificates>
-
-    private static let warningSeconds: Int64 = 30 * 86_400
-    /// ACME clients renew 30 days ahead, and that must not warn.
-    private static let webWarningSeconds: Int64 = 14 * 86_400
 
     /// Reads the certificates, so that the first report after a restart does not resolve their warning.
     init(
@@ -65,7 +62,7 @@ final class SetupWatch: Service {
         let (all, now): ([(name: String, seconds: Int64)], Timestamp) = (expiring, Timestamp(milliseconds: SystemClock.wall().milliseconds))
         // One certificate may serve both ports.
         let distinct: [(name: String, seconds: Int64)] = all.filter {
-            $0.name != MemberSetup.webCertificate || $0.seconds != transport.certificateExpirySeconds
+            $0.name != MemberSetup.webCertificate || $0.seconds != transport.certificateTerm?.expiring(at: now.milliseconds / 1_000)
         }
         return [Finding(.certificateUnwatched, of: board.member, lines: certificates.withLock(\.errors))]
             + distinct.map { name, seconds in
@@ -77,12 +74,10 @@ final class SetupWatch: Service {
 
     private var expiring: [(name: String, seconds: Int64)] {
         let now: Int64 = SystemClock.wall().milliseconds / 1_000
-        var all: [(name: String, seconds: Int64)] = []
-        if let end = transport.certificateExpirySeconds { all.append(("the member certificate", end)) }
-        all += certificates.withLock(\.expiries)
-        if let end = security?.certificateExpirySeconds, end - now < Self.webWarningSeconds {
-            all.append((MemberSetup.webCertificate, end))
-        }
-        return all.filter { $0.seconds - now < Self.warningSeconds }
+        var all: [(name: String, term: CertificateTerm)] = []
+        if let term = transport.certificateTerm { all.append(("the member certificate", term)) }
+        all += certificates.withLock(\.terms)
+        if let term = security?.certificateTerm { all.append((MemberSetup.webCertificate, term)) }
+        return all.compactMap { name, term in term.expiring(at: now).map { (name, $0) } }
     }
 }

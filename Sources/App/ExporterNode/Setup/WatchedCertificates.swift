@@ -5,8 +5,8 @@ import ProbeOptions
 
 /// The certificates that no part of the node loads for itself: those for the Alertmanagers, and those of `--setup.certificate`.
 struct WatchedCertificates: Sendable {
-    /// Each with its name in messages, and its expiry in seconds since 1970.
-    private(set) var expiries: [(name: String, seconds: Int64)] = []
+    /// Each with its name in messages.
+    private(set) var terms: [(name: String, term: CertificateTerm)] = []
     private(set) var errors: [String] = []
 
     /// Waits for the disk.
@@ -26,12 +26,9 @@ struct WatchedCertificates: Sendable {
         }
     }
 
-    /// A chain lasts as long as its shortest certificate, and a bundle of CAs as long as its longest.
     private mutating func add(_ pem: String, _ name: String) -> Bool {
-        guard case .success(let all) = Result(catching: { try CertificateDescription.all(in: pem) }) else { return false }
-        let ends: [Int64] = all.map(\.notAfterSeconds)
-        guard let end = all.allSatisfy(\.isAuthority) ? ends.max() : ends.min() else { return false }
-        expiries.append((name, end))
+        guard case .success(let all) = Result(catching: { try CertificateDescription.all(in: pem) }), !all.isEmpty else { return false }
+        terms.append((name, all.allSatisfy(\.isAuthority) ? CertificateTerm(authorities: all) : CertificateTerm(chain: all)))
         return true
     }
 }

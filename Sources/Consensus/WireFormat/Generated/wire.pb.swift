@@ -1511,6 +1511,7 @@ struct WireMeasurementReply: ProtobufMessage {
     var hasLastFailure: Bool { _lastFailure != nil }
     var requestsPerDay: UInt64 = 0
     var bytesPerDay: UInt64 = 0
+    var certificateNote: String = ""
     var unknownFields: [UInt8] = []
 
     struct Failure: ProtobufMessage {
@@ -1552,6 +1553,7 @@ struct WireMeasurementReply: ProtobufMessage {
             case 90: lastFailure = try reader.message(_lastFailure.take())
             case 96: requestsPerDay = try reader.uint64()
             case 104: bytesPerDay = try reader.uint64()
+            case 114: certificateNote = try reader.string()
             default: return false
         }
         return true
@@ -1570,6 +1572,7 @@ struct WireMeasurementReply: ProtobufMessage {
         if let value = _lastFailure { writer.tag(90); writer.message(value) }
         if requestsPerDay != 0 { writer.tag(96); writer.uint64(requestsPerDay) }
         if bytesPerDay != 0 { writer.tag(104); writer.uint64(bytesPerDay) }
+        if !certificateNote.isEmpty { writer.tag(114); writer.string(certificateNote) }
     }
 }
 

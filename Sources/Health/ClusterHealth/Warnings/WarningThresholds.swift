@@ -5,6 +5,8 @@ public struct WarningThresholds: Equatable, Sendable {
     public var slowAbove: Duration? = .seconds(2)
     public var partialAfter: Duration? = .seconds(300)
     public var certificateWithin: Duration? = .seconds(14 * 86_400)
+    /// Whether short-lived certificates warn later than that. A threshold that the user has set holds for all.
+    public var followsLifetime: Bool = true
 
     public init() {}
 }

@@ -22,11 +22,20 @@ quorum_chain *quorum_chain_parse(const uint8_t *der, size_t count);
 void quorum_chain_free(quorum_chain *chain);
 /// The earliest expiry, in seconds since 1970.
 int64_t quorum_chain_expiry(const quorum_chain *chain);
-int64_t quorum_chain_leaf_expiry(const quorum_chain *chain);
-/// Tries one path to a CA. Returns why it is invalid, or NULL and its earliest expiry.
-const char *quorum_chain_verify(quorum_chain *chain, quorum_trust *trust, int64_t *expiry);
-/// Tries all paths. Returns the earliest expiry in the valid one that lasts longest, or 0.
-int64_t quorum_chain_search(quorum_chain *chain, quorum_trust *trust);
+
+/// How long a path lasts, in seconds since 1970. All is 0 without a valid path.
+typedef struct {
+    int64_t expiry;
+    /// When the first of its certificates warns by default, and when that one expires.
+    int64_t warning_time, warned_expiry;
+} quorum_term;
+
+/// Of the first `count` certificates.
+quorum_term quorum_chain_term(const quorum_chain *chain, int count);
+/// Tries one path to a CA. Returns why it is invalid, or NULL and its term.
+const char *quorum_chain_verify(quorum_chain *chain, quorum_trust *trust, quorum_term *term);
+/// Tries all paths. Returns the term of the valid one that lasts longest, unless `known` lasts as long.
+quorum_term quorum_chain_search(quorum_chain *chain, quorum_trust *trust, quorum_term known);
 /// Whether the leaf is for this host. The common name can count only when it has no alternative names.
 int quorum_chain_names(const quorum_chain *chain, const char *host, int is_address, int accepts_common_name);
 

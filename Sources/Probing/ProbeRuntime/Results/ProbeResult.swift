@@ -18,8 +18,8 @@ public struct ProbeResult: Sendable {
     public var address: NetworkAddress?
     /// Of the latest completed handshake.
     public var tls: TLSFacts?
-    /// When the first of the certificates that the probe was shown expires, in seconds since 1970. Refused ones count too.
-    public var certificateExpiry: Int64?
+    /// Refused ones count too.
+    public var certificates: ShownCertificates?
     public var metrics: (any ProbeMetrics)?
     /// Of a failure, and of an unscheduled probe that has accepted an error response.
     public var scene: ProbeScene?

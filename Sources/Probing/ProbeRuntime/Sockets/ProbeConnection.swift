@@ -159,7 +159,7 @@ public final class ProbeConnection {
         if layers.isEmpty { incoming = Array(bytes) }
         for layer in layers {
             incoming = layer.decrypt(layer === layers.first ? bytes : incoming[...])
-            if let expiry = layer.certificateExpiry { run.certificateExpiry = min(expiry, run.certificateExpiry ?? .max) }
+            if let shown = layer.certificates { run.note(shown) }
             if let failure = layer.failure { ending = .failed(failure.problem, failure.detail) }
             if layer.isClosed { ending = ending ?? .closed }
         }

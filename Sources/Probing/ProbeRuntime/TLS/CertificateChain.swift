@@ -1,10 +1,12 @@
 import CProbeTLS
+import ClusterHealth
 
 /// What the metrics say about a server's certificates. Times are seconds since 1970, and texts describe the leaf.
 final class CertificateChain: Sendable {
     /// Among those that the server sent.
     let earliestExpiry: Int64
-    let leafExpiry: Int64
+    /// What to warn of. Servers keep sending certificates that no client needs, and those do not count.
+    let shown: ShownCertificates
     /// Of the valid path that lasts longest; nil when the chain was not verified.
     let verifiedExpiry: Int64?
     let fingerprint: String
@@ -13,8 +15,9 @@ final class CertificateChain: Sendable {
     let dnsNames: String
     let serialNumber: String
 
-    init(_ leaf: CertificateFields, earliestExpiry: Int64, leafExpiry: Int64, verifiedExpiry: Int64?) {
-        (self.earliestExpiry, self.leafExpiry, self.verifiedExpiry) = (earliestExpiry, leafExpiry, verifiedExpiry)
+    init(_ leaf: CertificateFields, earliestExpiry: Int64, leafTerm: quorum_term, verifiedTerm: quorum_term?) {
+        (self.earliestExpiry, verifiedExpiry) = (earliestExpiry, verifiedTerm?.expiry)
+        shown = ShownCertificates(verifiedTerm ?? leafTerm, leaf: leafTerm)
         fingerprint = hexadecimal(leaf.values(QUORUM_FIELD_FINGERPRINT).flatMap(\.bytes))
         subject = DistinguishedName.text(leaf.values(QUORUM_FIELD_SUBJECT))
         issuer = DistinguishedName.text(leaf.values(QUORUM_FIELD_ISSUER))
@@ -24,9 +27,14 @@ final class CertificateChain: Sendable {
 
     /// Roughly, in bytes.
     var size: Int { [subject, issuer, dnsNames, serialNumber].reduce(512) { $0 + $1.utf8.count } }
+}
 
-    /// The expiry to warn of. Servers keep sending certificates that no client needs, and those do not count.
-    var expiry: Int64 { verifiedExpiry ?? leafExpiry }
+extension ShownCertificates {
+    convenience init(_ term: quorum_term, leaf: quorum_term) {
+        self.init(
+            earliest: One(expiry: term.expiry, isCA: term.expiry != leaf.expiry),
+            mostUrgent: One(expiry: term.warned_expiry, isCA: term.warned_expiry != leaf.expiry), warningTime: term.warning_time)
+    }
 }
 
 /// What the C side reports of certificates.

@@ -19,12 +19,12 @@ import CProbeTLS
 ///
 /// `init` tries one path, on the loop. `searched` tries all of them, and is needed only when another path may be valid or last longer.
 struct ChainCheck: Sendable {
-    let leafExpiry: Int64
+    let leafTerm: quorum_term
     /// Why the chain is refused; nil when it is not.
     private(set) var problem: String?
     private let leaf: CertificateFields
     private let earliestExpiry: Int64
-    private var verifiedExpiry: Int64?
+    private var verifiedTerm: quorum_term?
     private var pending: (sent: SentChain, trust: TrustStore)?
 
     /// - Parameter trust: nil accepts every chain.
@@ -32,18 +32,18 @@ struct ChainCheck: Sendable {
         let parsed: OpaquePointer = unsafe sent.parsed
         defer { withExtendedLifetime(sent) {} }
         leaf = unsafe CertificateFields { unsafe quorum_chain_visit_leaf(parsed, $0, $1) }
-        (earliestExpiry, leafExpiry) = unsafe (quorum_chain_expiry(parsed), quorum_chain_leaf_expiry(parsed))
+        (earliestExpiry, leafTerm) = unsafe (quorum_chain_expiry(parsed), quorum_chain_term(parsed, 1))
         guard let trust else { return }
         let names: [[UInt8]] = isAddress ? [] : leaf.values(QUORUM_FIELD_DNS_NAME).map(\.bytes)
         let isNamed: Bool =
             unsafe quorum_chain_names(parsed, subject.host, isAddress ? 1 : 0, subject.acceptsCommonName ? 1 : 0) != 0
             || names.contains { Self.matches($0[...], subject.host) }
-        var expiry: Int64 = 0
-        problem = unsafe quorum_chain_verify(parsed, trust.store, &expiry).map { unsafe String(cString: $0) }
-        if problem == nil { verifiedExpiry = expiry }
+        var term: quorum_term = quorum_term()
+        problem = unsafe quorum_chain_verify(parsed, trust.store, &term).map { unsafe String(cString: $0) }
+        if problem == nil { verifiedTerm = term }
         if !isNamed {
             problem = problem ?? (isAddress ? "IP address mismatch" : "Hostname mismatch")
-        } else if leafExpiry >= now, verifiedExpiry != leafExpiry {
+        } else if leafTerm.expiry >= now, (term.expiry, term.warning_time) != (leafTerm.expiry, leafTerm.warning_time) {
             pending = (sent, trust)
         }
     }
@@ -53,15 +53,16 @@ struct ChainCheck: Sendable {
     /// Nil when it is refused.
     var accepted: CertificateChain? {
         problem != nil
-            ? nil : CertificateChain(leaf, earliestExpiry: earliestExpiry, leafExpiry: leafExpiry, verifiedExpiry: verifiedExpiry)
+            ? nil : CertificateChain(leaf, earliestExpiry: earliestExpiry, leafTerm: leafTerm, verifiedTerm: verifiedTerm)
     }
 
     /// Never call it on a loop.
     func searched() -> ChainCheck {
         var check: ChainCheck = self
         guard let (sent, trust) = check.pending.take() else { return check }
-        let expiry: Int64 = withExtendedLifetime((sent, trust)) { unsafe quorum_chain_search(sent.parsed, trust.store) }
-        if expiry > verifiedExpiry ?? 0 { (check.problem, check.verifiedExpiry) = (nil, expiry) }
+        let known: quorum_term = verifiedTerm ?? quorum_term()
+        let term: quorum_term = withExtendedLifetime((sent, trust)) { unsafe quorum_chain_search(sent.parsed, trust.store, known) }
+        if term.expiry > 0 { (check.problem, check.verifiedTerm) = (nil, term) }
         return check
     }
 

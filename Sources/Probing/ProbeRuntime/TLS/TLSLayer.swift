@@ -19,7 +19,7 @@ final class TLSLayer {
     /// Set once the handshake is complete.
     private(set) var facts: TLSFacts?
     /// Known also when the certificate is refused.
-    private(set) var certificateExpiry: Int64?
+    private(set) var certificates: ShownCertificates?
     private(set) var failure: (problem: TargetProblem, detail: String)?
     /// The server has announced its end.
     var isClosed: Bool { session.hasEnded }
@@ -121,13 +121,13 @@ final class TLSLayer {
 
     func judge(_ check: ChainCheck) {
         if pendingCheck != nil, check.problem != nil { client.chains.noteNoPath(digest, at: now) }
-        (pendingCheck, certificateExpiry) = (nil, check.leafExpiry)
+        (pendingCheck, certificates) = (nil, ShownCertificates(check.leafTerm, leaf: check.leafTerm))
         guard let accepted = check.accepted else { return refuse("the certificate of \(subject.host) is refused: \(check.problem ?? "")") }
         accept(client.chains.add(accepted, digest, for: subject, at: now))
     }
 
     private func accept(_ accepted: CertificateChain) {
-        (chain, certificateExpiry) = (accepted, accepted.expiry)
+        (chain, certificates) = (accepted, accepted.shown)
         session.judge(isAccepted: true)
     }
 

@@ -3,6 +3,8 @@
 #ifndef QUORUM_CERTIFICATES_H
 #define QUORUM_CERTIFICATES_H
 
+#include "quorum_openssl.h"
+
 #include <stddef.h>
 #include <stdint.h>
 

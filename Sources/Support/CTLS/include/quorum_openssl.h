@@ -39,6 +39,10 @@ int quorum_openssl_seconds(const struct asn1_string_st *time, int64_t *seconds);
 /// In seconds since 1970; 0 without a certificate, or with a malformed time.
 int64_t quorum_openssl_earliest_expiry(const struct stack_st_X509 *certificates);
 
+/// When to warn of a certificate, in seconds since 1970: `usual_days` before it expires.
+/// One that lasts under 56 days is renewed later than that, so it warns when a quarter of its lifetime is left.
+int64_t quorum_certificate_warning_time(int64_t not_before, int64_t not_after, int64_t usual_days);
+
 /// Use it instead of X509_verify_cert: it also refuses broken algorithms, such as MD5. Returns X509_V_OK or the error.
 int quorum_openssl_verify(struct x509_store_ctx_st *check);
 

@@ -103,14 +103,14 @@ function recentProbes(recent, slowest) {
 const lastFailure = ({ reason, detail, age_seconds: age }) =>
   el("p", "quiet failure", `Last failure ${ago(1000 * age)}: ${detail || reasonText(reason)}`);
 
-function facts({ target, module, checks, planned, traffic, certificate_expires: expires }, now) {
+function facts({ target, module, checks, planned, traffic, certificate_expires: expires, certificate_note: note }, now) {
   const left = Date.parse(expires) - now;
   const labels = shownLabels(target).map(([name, value]) =>
     Object.assign(el("a", "", `${name} ${value}`), { href: `?${new URLSearchParams({ label: `${name}:${value}` })}` }));
   return [
     ["Name", target.title && target.name], ["Address", target.address], ["Module", module], ["Labels", labels.length > 0 && el("span", "labels", ...labels)],
     ["Checks", checks && el("span", "", ...checks.map(check => el("div", "", check)))], ["Probers", target.labels.quorum_probers],
-    ["Certificate", expires && `${left > 0 ? `Expires in ${span(left)}` : `Expired ${ago(-left)}`} (${moment(expires, now)})`],
+    ["Certificate", expires && `${left > 0 ? `Expires in ${span(left)}` : `Expired ${ago(-left)}`} (${moment(expires, now)})${note ? `; ${note}` : ""}`],
     ["Traffic", traffic && sentence(traffic.summary)],
     ["Maintenance", maintenance(target) || "None"], ["Planned", planned && `${plannedTime(planned, now)}: ${planned.reason}`],
   ];

@@ -9,6 +9,7 @@ import socket
 import time
 from collections.abc import Callable
 from datetime import UTC, datetime, timedelta
+from pathlib import Path
 
 import responses
 from program import HANG_SECONDS, Program
@@ -83,9 +84,12 @@ class Cluster:
 
     def write_files(self) -> None:
         directory = self.program.directory
-        self.program.run("certificates", "create-authority").check_returncode()
+        # Certificates of 90 days, with ten of them left.
+        [library] = Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1")
+        past = {"LD_PRELOAD": str(library), "FAKETIME": "-80d", "FAKETIME_DONT_FAKE_MONOTONIC": "1"}
+        self.program.run("certificates", "create-authority", **past).check_returncode()
         for name in "abcd":
-            self.program.run("certificates", "issue", name, "--address", HOST, "--days=10").check_returncode()
+            self.program.run("certificates", "issue", name, "--address", HOST, "--days=90", **past).check_returncode()
 
         def public(title: str) -> dict[str, str]:
             return {"quorum_public": "true", "quorum_title": title, "quorum_group": "Sites", "quorum_key": title.lower()}

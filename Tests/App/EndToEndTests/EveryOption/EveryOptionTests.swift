@@ -198,6 +198,7 @@ extension EndToEnd {
             "quorum_alertmanager_alerts_sent_total", "quorum_alertmanager_receiver_failing", "quorum_alert_pages_failing",
             "quorum_alertmanager_alerts_queued", "quorum_maintenance_file_refused", "quorum_maintenance_files_differ",
             "quorum_tls_certificate_expiry_timestamp_seconds", "quorum_web_certificate_expiry_timestamp_seconds",
+            "quorum_tls_certificate_warning_timestamp_seconds", "quorum_web_certificate_warning_timestamp_seconds",
             "quorum_replica_diverged_timestamp_seconds", "quorum_member_maintenance_info", "quorum_alert_warnings_enabled",
             "quorum_member_maintenance_end_timestamp_seconds", "quorum_member_certificate_expiry_timestamp_seconds",
             "quorum_target_incident_timestamp_seconds", "quorum_target_labels_checksum", "quorum_target_warning", "quorum_prober_warning",

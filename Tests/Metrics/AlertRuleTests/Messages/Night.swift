@@ -76,7 +76,7 @@ struct Night {
         let (former, view): ([Alert], ClusterHealthView) = (rules.firing, try view())
         let titles: [String] = view.roster.targets.map { target in target.labels.first(where: \.isSetting)?.value ?? target.name }
         let probes: OwnProbes = OwnProbes(
-            recent: RecentProbes(), certificateExpiry: certificateExpiry.map { WallTime(milliseconds: Int64($0) * 1_000) },
+            recent: RecentProbes(), certificates: certificateExpiry.map { ShownCertificates(expiry: Int64($0)) },
             thresholds: WarningThresholds())
         rules.evaluate(view, titles: titles) { _, _ in probes }
         wasMostDown = wasMostDown || rules.firing.contains { $0.name == .mostServersDown }

@@ -40,7 +40,7 @@ struct BothPathsTests {
                 }
                 let isProbed: Bool = world.nodes.contains { $0.servesView && $0.probesWithoutResult > 0 }
                 rules.evaluate(view, titles: titles) { _, _ in
-                    isProbed ? OwnProbes(recent: RecentProbes(), certificateExpiry: nil, thresholds: WarningThresholds()) : nil
+                    isProbed ? OwnProbes(recent: RecentProbes(), certificates: nil, thresholds: WarningThresholds()) : nil
                 }
             }
             firing[seconds] = rules.firing.filter { Self.names.contains($0.labels["alertname"]) }

@@ -23,7 +23,7 @@ struct WarningAlertTests {
             let (next, titles) = try #require(try world.view(at: seconds, after: view))
             view = next
             let probes: OwnProbes = OwnProbes(
-                recent: RecentProbes(codes: codes), certificateExpiry: expiry.map { WallTime(milliseconds: $0 * 1_000) },
+                recent: RecentProbes(codes: codes), certificates: expiry.map { ShownCertificates(expiry: $0) },
                 thresholds: WarningThresholds())
             rules.evaluate(next, titles: titles) { _, _ in probes }
             return rules.firing.compactMap { $0.annotations.first { $0.name == "summary" }?.value }
@@ -106,5 +106,11 @@ struct WarningAlertTests {
         on.sendsWarnings = true
         let older: Alert = Alert(labels: off.heartbeat.labels, annotations: off.heartbeat.annotations.filter { $0.name != "warnings" })
         #expect([on.heartbeat, off.heartbeat, older].map(on.hasSettings) == [true, false, true])
+    }
+}
+
+extension ShownCertificates {
+    convenience init(expiry: Int64) {
+        self.init(earliest: .init(expiry: expiry), mostUrgent: .init(expiry: expiry), warningTime: expiry - 14 * 86_400)
     }
 }

@@ -1,0 +1,24 @@
+import CCertificates
+
+/// How long a certificate can be used together with those above it. Times are seconds since 1970.
+public struct CertificateTerm: Equatable, Sendable {
+    public let expiry: Int64
+    /// When the first of them should have been renewed.
+    public let warningTime: Int64
+    private let warnedExpiry: Int64
+
+    /// A chain lasts as long as its shortest certificate, and a bundle of CAs as long as its longest.
+    ///
+    /// - Parameter warningDays: how early a certificate warns, unless it is short-lived.
+    public init(chain: [CertificateDescription] = [], authorities: [CertificateDescription] = [], warningDays: Int64 = 30) {
+        let all: [CertificateDescription] = chain + authorities.sorted { $0.notAfterSeconds < $1.notAfterSeconds }.suffix(1)
+        let warnings: [(Int64, Int64)] = all.map {
+            (quorum_certificate_warning_time($0.notBeforeSeconds, $0.notAfterSeconds, warningDays), $0.notAfterSeconds)
+        }
+        expiry = all.map(\.notAfterSeconds).min() ?? 0
+        (warningTime, warnedExpiry) = warnings.min { $0 < $1 } ?? (0, 0)
+    }
+
+    /// The expiry to warn of, if any.
+    public func expiring(at now: Int64) -> Int64? { expiry <= now ? expiry : warningTime < now ? warnedExpiry : nil }
+}
