@@ -1,7 +1,7 @@
 # Measurements for docs/performance.md.
 
 .PHONY: lab bench bench-slow-disks bench-long-list bench-sites bench-watch bench-record bench-real-sites
-.PHONY: bench-page bench-public-page bench-dashboard bench-prometheus
+.PHONY: bench-page bench-public-page bench-dashboard bench-prometheus bench-instructions
 
 BENCH_OPTIONS ?=
 BENCH_WATCH_OPTIONS ?=
@@ -73,3 +73,10 @@ bench-prometheus: servers former-source $(if $(BINARY),,build) $(PYTHON_READY)
 	PYTHONPATH="$$PYTHONPATH:Tests/Metrics/DashboardTests" $(PYTHON) -B Tests/Metrics/Stores/bench_prometheus.py $(PROGRAM) \
 		$(or $(FORMER_BINARY),$(FORMER_FOLDER)/.build-release/release/quorum-exporter) $(FORMER_FOLDER)/rules/quorum.rules.yml \
 		$(BENCH_PROMETHEUS_OPTIONS)
+
+## counts the instructions of a probe, beside FORMER (root)
+bench-instructions: former-source $(if $(BINARY),,build) $(PYTHON_READY)
+	@$(call require,valgrind iproute2 util-linux)
+	$(if $(FORMER_BINARY),,$(MAKE) -C $(FORMER_FOLDER) build QUORUM_COMMIT=$(FORMER))
+	$(PYTHON) -B Tests/Probing/Acceptance/bench_instructions.py $(PROGRAM) \
+		$(or $(FORMER_BINARY),$(FORMER_FOLDER)/.build-release/release/quorum-exporter)

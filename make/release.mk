@@ -3,7 +3,7 @@
 .PHONY: check-release former-source test-upgrade former-package test-package test-openssl test-deploy
 
 # These would prove nothing if they skipped what root may not do.
-check-release test-package test-deploy test-findings test-arm64: QUORUM_STRICT := 1
+check-release test-package test-deploy test-findings test-fallbacks test-arm64: QUORUM_STRICT := 1
 
 # Each runs even if an earlier one has failed.
 ## runs what must pass before a release (root)

@@ -1,7 +1,7 @@
 # Tests that wait for minutes, or need other versions of programs and libraries.
 
 .PHONY: test-plain test-prometheus3 test-receivers test-findings test-conditions test-c-ares test-notifications test-outage test-tokens
-.PHONY: test-stores
+.PHONY: test-stores test-fallbacks
 
 # SwiftPM as it is used without this file: no flags, and none of the variables above that change the build.
 ## runs plain `swift build` and `swift test`
@@ -34,6 +34,12 @@ test-receivers: servers test-bundle .build-prometheus3/usr/bin/promtool $(PYTHON
 test-findings: test-tools $(PYTHON_READY)
 	@$(if $(BINARY),,$(call build,--product quorum-exporter $(QUICK)))
 	$(PYTHON) -B -m pytest -q --tb=short --binary=$(or $(BINARY),$(DEBUG)/quorum-exporter) Tests/App/Acceptance/check_findings.py
+
+# Ten minutes, because an address is visited once a minute.
+## fails single addresses of names (root)
+test-fallbacks: test-tools $(PYTHON_READY)
+	@$(if $(BINARY),,$(call build,--product quorum-exporter $(QUICK)))
+	$(PYTHON) -B -m pytest -q --tb=short --binary=$(or $(BINARY),$(DEBUG)/quorum-exporter) Tests/Probing/Acceptance/check_fallbacks.py
 
 ## compares JSON conditions with blackbox_exporter's
 test-conditions: $(BLACKBOX_WITH_CEL) $(PYTHON_READY)

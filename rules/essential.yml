@@ -91,6 +91,13 @@ groups:
         for: 1m
         labels: *dropped
         annotations: *target
+      - alert: QuorumServerFallback
+        expr: |
+          topk by (cluster, job, member) (1, last_over_time(quorum_alert_due{alertname="QuorumServerFallback", quorum_posted=""}[1h]))
+          >= on (cluster, job) group_left () max by (cluster, job) (last_over_time(quorum_view_cluster_time_seconds[1h] offset 20s))
+        for: 1m
+        labels: *dropped
+        annotations: *target
       - alert: QuorumServerCertificateEnds
         expr: |
           topk by (cluster, job, member) (1, last_over_time(quorum_alert_due{alertname="QuorumServerCertificateEnds", quorum_posted=""}[1h]))
@@ -156,19 +163,14 @@ groups:
             or ALERTS{alertname="QuorumAllTargetsGone", alertstate="firing"} and on (cluster, job) up
           )
           unless on (cluster, job) (quorum_build_info and on (cluster, job, instance) up == 1)
+          or (absent_over_time(quorum_build_info[1h]) unless on () up{job=~".*quorum.*"})
         for: 70s
         labels: {severity: critical}
         annotations:
-          summary: No node of cluster {{ or $labels.cluster $labels.job }} responds to Prometheus
-          description: Either all nodes are down, or their scrapes fail. If you have removed the cluster, this alert ends after an hour.
-
-      - alert: QuorumNoTargets
-        expr: absent_over_time(quorum_build_info[1h]) unless on () up{job=~".*quorum.*"}
-        for: 5m
-        labels: {severity: critical}
-        annotations:
-          summary: Prometheus has no scrape targets of quorum-exporter
-          description: No alert about it can fire. Check the scrape configuration and service discovery.
+          summary: No node of {{ with or $labels.cluster $labels.job }}cluster {{ . }}{{ else }}any cluster{{ end }} responds to Prometheus
+          description: |-
+            Either all nodes are down, or their scrapes fail, or Prometheus has no scrape job for them.
+            If you have removed one of your clusters, this alert ends after an hour.
 
       - alert: QuorumWatchdog
         expr: vector(1)

@@ -1651,7 +1651,7 @@ groups:
             0 * server:quorum_server_labels:checksum
             * on (cluster, job, member) group_left (
               quorum_title, quorum_public, quorum_group, quorum_key, quorum_probers, quorum_depends_on,
-              quorum_unreliable_failures, quorum_slow_above, quorum_partial_after, quorum_certificate_within
+              quorum_unreliable_failures, quorum_slow_above, quorum_partial_after, quorum_certificate_within, quorum_fallback_warning
             )
             topk by (cluster, job, member) (1, server:quorum_server_down:lasting)
             or on (cluster, job, member)
@@ -1852,7 +1852,7 @@ groups:
             0 * server:quorum_server_labels:checksum
             * on (cluster, job, member) group_left (
               quorum_title, quorum_public, quorum_group, quorum_key, quorum_probers, quorum_depends_on,
-              quorum_unreliable_failures, quorum_slow_above, quorum_partial_after, quorum_certificate_within
+              quorum_unreliable_failures, quorum_slow_above, quorum_partial_after, quorum_certificate_within, quorum_fallback_warning
             )
             topk by (cluster, job, member) (1, server:quorum_server_warning:labels)
             or on (cluster, job, member)
@@ -1947,6 +1947,24 @@ groups:
             {{- if $at }},{{ else }}:{{ end }} {{ .Labels.from }}{{ end }}
           description: The others reach it, so check the network between them. The status page shows what each prober gets.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumserverpartial{{ end }}'
+          page_url: >-
+            {{ with printf "job:quorum_page:info{cluster=%q,job=%q}" $labels.cluster $labels.job | query -}}
+            {{ . | first | label "url" }}/?target={{ urlquery $labels.member }}{{ end }}
+
+      - alert: QuorumServerFallback
+        expr: |
+          server:quorum_server_warning:labels and on (cluster, job, member) server:quorum_server_warning:held{kind="fallback"}
+          and on (cluster, job, member)
+          (server:quorum_server_warning:undelivered or ALERTS{alertname="QuorumServerFallback",alertstate="firing"})
+        for: 1m
+        labels:
+          severity: '{{ if eq $labels.severity "info" "none" }}{{ $labels.severity }}{{ else }}warning{{ end }}'
+          quorum_display_name: ""
+        annotations:
+          title: '{{ or $labels.quorum_display_name $labels.member }}'
+          summary: "{{ or $labels.quorum_display_name $labels.member }} is up only through a fallback"
+          description: Some of its users may get errors. The status page has the last result of each address.
+          runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumserverfallback{{ end }}'
           page_url: >-
             {{ with printf "job:quorum_page:info{cluster=%q,job=%q}" $labels.cluster $labels.job | query -}}
             {{ . | first | label "url" }}/?target={{ urlquery $labels.member }}{{ end }}

@@ -18,7 +18,10 @@ REASONS = {
     "no HTTP": "the response is not HTTP",
 }
 # Worst first.
-WARNINGS = {"partial": "lost by some probers", "unreliable": "unreliable", "slow": "slow", "certificate": "certificate expiring"}
+WARNINGS = {
+    "partial": "lost by some probers", "unreliable": "unreliable", "slow": "slow", "fallback": "needs a fallback",
+    "certificate": "certificate expiring",
+}
 LATENCY = "quorum_target_latency_seconds"
 NAME = Column("Target", label="member", style=link("Open its page", "${page:raw}/?target=${__value.raw:percentencode}"))
 NO_VIEW = "no view: see Quorum cluster"
@@ -112,7 +115,8 @@ def warnings() -> Panel:
     return listing(
         "Warnings",
         "Clusters without a view, impaired probers, up to 20 unknown targets, and those that are lost by or short of probers, unreliable, "
-        "slow, or near their certificate's expiry. The filters do not apply to clusters, probers, or targets without probers.",
+        "slow, in need of a fallback, or near their certificate's expiry. "
+        "The filters do not apply to clusters, probers, or targets without probers.",
         Column("Name", label="member"), CLUSTER_COLUMN,
         Column("Warning", rows, "kind", wording({**WARNINGS, "not_ready": "not ready"})), order=["Warning", "Name"],
     )

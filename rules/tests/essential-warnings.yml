@@ -13,6 +13,7 @@ tests:
       - {series: 'quorum_alert_due{job="j",alertname="QuorumServerUnreliable",member="db"}', values: 0+15x16 stale}
       - {series: 'quorum_alert_due{job="j",alertname="QuorumServerSlow",member="db"}', values: 0+15x16 stale}
       - {series: 'quorum_alert_due{job="j",alertname="QuorumServerPartial",member="db"}', values: 0+15x16 stale}
+      - {series: 'quorum_alert_due{job="j",alertname="QuorumServerFallback",member="db"}', values: 0+15x16 stale}
       - {series: 'quorum_alert_due{job="j",alertname="QuorumServerCertificateEnds",member="db"}', values: 0+15x16 stale}
     promql_expr_test:
       - expr: sum without (alertstate, job) (ALERTS{job="j",alertstate="firing"})
@@ -25,11 +26,12 @@ tests:
           - {labels: '{alertname="QuorumServerUnreliable",member="db"}', value: 1}
           - {labels: '{alertname="QuorumServerSlow",member="db"}', value: 1}
           - {labels: '{alertname="QuorumServerPartial",member="db"}', value: 1}
+          - {labels: '{alertname="QuorumServerFallback",member="db"}', value: 1}
           - {labels: '{alertname="QuorumServerCertificateEnds",member="db"}', value: 1}
       # No node has ever shown its build either.
       - expr: sum by (alertname) (ALERTS{severity!="none",alertstate="firing"})
         eval_time: 7m
-        exp_samples: [{labels: '{alertname="QuorumNoTargets"}', value: 1}]
+        exp_samples: [{labels: '{alertname="QuorumAllTargetsGone"}', value: 1}]
 
   - name: a cluster that was restored from a backup says that its views do not count
     interval: 15s

@@ -11,6 +11,8 @@ extension OptionTable {
         warning(
             .certificateWithin, "watch.certificate-within", "DURATION", "14d",
             "How long before a certificate expires its target warns (unless set, at most a quarter of its lifetime)"),
+        warning(
+            .fallback, "watch.fallback-warning", "WORD", "on", "Whether a target warns when one of its addresses fails, or gzip does: `on`"),
     ]
 
     private static func warning(

@@ -114,7 +114,10 @@ public enum Exporter {
         probing.probes.followsRedirects = configuration.watch.followsRedirects
         probing.thresholds = { configuration.watch.thresholds.overridden(by: $0.labels) }
         probing.probes.keepsErrorResponses = configuration.events.isOn && configuration.events.keepsResponses
-        if let events { probing.causeChanged = { events.add($1, of: $0.name) } }
+        if let events {
+            probing.causeChanged = { events.add($1, of: $0.name) }
+            probing.wayChanged = { events.add($2, of: $0.name, by: $1) }
+        }
         // The driver first, because it answers the transport's events.
         let watcher = TargetWatcher(probing, logger: logger) { report in executor.execute { driver.received(report) } }
         let modules = ActiveModules(path: configuration.moduleFile, logger: logger) { watcher.use($0) }

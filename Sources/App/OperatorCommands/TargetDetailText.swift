@@ -8,7 +8,7 @@ struct TargetDetailText {
     let nowMilliseconds: Int64
 
     var lines: [String] {
-        Array([[headline] + advice, facts, probers, failures, windows, outages].filter { !$0.isEmpty }.joined(separator: [""]))
+        Array([[headline] + advice, facts, probers, addresses, failures, windows, outages].filter { !$0.isEmpty }.joined(separator: [""]))
     }
 
     private var headline: String {
@@ -26,7 +26,9 @@ struct TargetDetailText {
     }
 
     private var advice: [String] {
-        [detail.target.isUp == nil ? detail.target.detail : nil, detail.target.page?.text, detail.hint].compactMap { $0?.printable }
+        [detail.target.isUp == nil ? detail.target.detail : nil, detail.target.page?.text, detail.fallback, detail.hint].compactMap {
+            $0?.printable
+        }
     }
 
     private var facts: [String] {
@@ -53,6 +55,17 @@ struct TargetDetailText {
             ]
         }
         return table(["PROBER", "RESULT", "LATENCY", "AGE", "PHASES", "DETAIL"], rows)
+    }
+
+    private var addresses: [String] {
+        let rows: [[String]] = detail.probers.flatMap { prober in
+            (prober.addresses ?? []).map { (one: ProberDocument.Address) -> [String] in
+                let result: String = one.reason.map { Words.failure($0) } ?? (one.ageSeconds == nil ? "not visited yet" : "success")
+                let age: String = one.ageSeconds.map { UptimeText.span($0) } ?? "-"
+                return [one.address, prober.name, result, age, one.certificateExpires?.description ?? "-"]
+            }
+        }
+        return table(["ADDRESS", "PROBER", "LAST RESULT", "AGE", "CERTIFICATE EXPIRES"], rows.sorted { $0[0] < $1[0] })
     }
 
     /// Of the probers that have seen one.

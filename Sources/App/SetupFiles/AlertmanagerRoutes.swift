@@ -32,7 +32,7 @@ struct AlertmanagerRoutes: Sendable {
     /// Alertmanager saves which notifications it has sent only this often, and at an orderly stop. Without that, it sends no resolve.
     static let savingFlag: String = "--data.maintenance-interval=15s"
 
-    private static let targetWarnings: String = #"alertname=~"QuorumServer(Flapping|Unreliable|Slow|Partial|CertificateEnds)""#
+    private static let targetWarnings: String = #"alertname=~"QuorumServer(Flapping|Unreliable|Slow|Partial|CertificateEnds|Fallback)""#
     /// It follows the route of targets with a lower severity.
     private static let ownersHeading: String = "# Add a route for each owner"
     private static let maximumDestinations: Int = 16

@@ -18,6 +18,25 @@ public struct TargetMeasurement: Equatable, Sendable {
     /// If all probes were like the latest one. Both are 0 without an estimate, as from an earlier version.
     public var requestsPerDay: UInt64 = 0
     public var bytesPerDay: UInt64 = 0
+    /// Only of a name that has several.
+    public var addresses: [Address] = []
+    /// Why the prober raises that warning, in words; empty when it does not.
+    public var fallback: String = ""
+
+    public struct Address: Equatable, Sendable {
+        public var address: String
+        /// Nil before the first result.
+        public var ageMicroseconds: UInt64?
+        /// Empty for a success.
+        public var reason: String
+        public var certificateExpiry: WallTime?
+
+        public init(_ address: String, ageMicroseconds: UInt64?, reason: String, certificateExpiry: WallTime?) {
+            (self.address, self.ageMicroseconds, self.reason, self.certificateExpiry) = (
+                address, ageMicroseconds, reason, certificateExpiry
+            )
+        }
+    }
 
     public struct Failure: Equatable, Sendable {
         public var reason: String
@@ -42,6 +61,7 @@ public struct TargetMeasurement: Equatable, Sendable {
     }
 
     static let maximumPhases = 64
+    static let maximumAddresses: Int = 32
 
     public init(isSuccess: Bool? = nil, detail: String = "") {
         self.isSuccess = isSuccess
@@ -72,6 +92,14 @@ func wireMeasurement(_ measurement: TargetMeasurement, sequence: UInt64) -> Wire
         wire.lastFailure.detail = cut(failure.detail, WireLimits.textBytes)
         wire.lastFailure.ageMicroseconds = failure.ageMicroseconds
     }
+    wire.fallback = cut(measurement.fallback, WireLimits.textBytes)
+    wire.addresses = measurement.addresses.prefix(TargetMeasurement.maximumAddresses).map { address in
+        var one: WireMeasurementReply.Address = WireMeasurementReply.Address()
+        (one.address, one.reason) = (cut(address.address, WireLimits.textBytes), cut(address.reason, WireLimits.textBytes))
+        if let age = address.ageMicroseconds { one.ageMicroseconds = age }
+        if let expiry = address.certificateExpiry { one.certificateExpiryMilliseconds = expiry.milliseconds }
+        return one
+    }
     return wire
 }
 
@@ -96,6 +124,16 @@ func readMeasurement(_ wire: WireMeasurementReply) throws(WireFormatError) -> Ta
             reason: try checkedText(wire.lastFailure.reason, field + ".last_failure.reason", limit: WireLimits.textBytes),
             detail: try checkedText(wire.lastFailure.detail, field + ".last_failure.detail", limit: WireLimits.textBytes),
             ageMicroseconds: wire.lastFailure.ageMicroseconds)
+    }
+    measurement.fallback = try checkedText(wire.fallback, field + ".fallback", limit: WireLimits.textBytes)
+    try checkedCount(wire.addresses.count, field + ".addresses", limit: TargetMeasurement.maximumAddresses)
+    for one in wire.addresses {
+        measurement.addresses.append(
+            TargetMeasurement.Address(
+                try checkedText(one.address, field + ".addresses.address", limit: WireLimits.textBytes),
+                ageMicroseconds: one.hasAgeMicroseconds ? one.ageMicroseconds : nil,
+                reason: try checkedText(one.reason, field + ".addresses.reason", limit: WireLimits.textBytes),
+                certificateExpiry: one.hasCertificateExpiryMilliseconds ? WallTime(milliseconds: one.certificateExpiryMilliseconds) : nil))
     }
     return measurement
 }

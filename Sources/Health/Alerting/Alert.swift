@@ -21,6 +21,7 @@ public struct Alert: Equatable, Sendable {
         case serverUnreliable = "QuorumServerUnreliable"
         case serverSlow = "QuorumServerSlow"
         case serverPartial = "QuorumServerPartial"
+        case serverFallback = "QuorumServerFallback"
         case certificateEnds = "QuorumServerCertificateEnds"
         case noLeader = "QuorumNoLeader"
         case pagesFailing = "QuorumPagesFailing"

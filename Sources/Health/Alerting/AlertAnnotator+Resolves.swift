@@ -42,6 +42,7 @@ extension AlertAnnotator {
         (.serverUnreliable, .unreliable, "is no longer unreliable"), (.serverSlow, .slow, "is no longer slow"),
         (.serverPartial, .partial, "is no longer lost by some probers"),
         (.certificateEnds, .certificate, "no longer has a certificate warning"),
+        (.serverFallback, .fallback, "no longer has a fallback warning"),
     ]
 
     /// The same labels, with the annotations of the alert's end. It has none where the view says nothing about it.
@@ -144,7 +145,7 @@ extension AlertAnnotator {
         guard let position = position(of: alert) else { return Ending(.removed, "\(name) was removed from the targets") }
         let isRaised: Bool = view.roster.warnings.item(of: view.roster.rows[position].id)?.kinds.contains(kind) ?? false
         return switch states[position] {
-        case .up, .flapping: isRaised ? nil : Ending(.recovered, "\(name) \(relief)")
+        case .up, .flapping: isRaised || !view.knownWarnings.contains(kind) ? nil : Ending(.recovered, "\(name) \(relief)")
         case .maintenance: Ending(.maintenance, "\(name) is in maintenance")
         case .down: Ending(.down, "\(name) is down")
         case .unknown: Ending(.unknown, "\(name) has no data")

@@ -8,11 +8,17 @@ public struct OwnProbes: Sendable {
     let thresholds: WarningThresholds
     /// Nil unless the latest probe has failed.
     let cause: PresentCause?
+    /// Such as `fails at 10.0.2.4 (status 503); 1 of 2 addresses works`.
+    let fallback: String?
 
     /// Nil for a target of which no probe has ended.
     public typealias Lookup = @Sendable (TargetID, Target) -> OwnProbes?
 
-    public init(recent: RecentProbes, certificates: ShownCertificates?, thresholds: WarningThresholds, cause: PresentCause? = nil) {
+    public init(
+        recent: RecentProbes, certificates: ShownCertificates?, thresholds: WarningThresholds, cause: PresentCause? = nil,
+        fallback: String? = nil
+    ) {
+        self.fallback = fallback
         self.cause = cause
         self.recent = recent
         self.certificates = certificates

@@ -50,6 +50,7 @@ struct WarningRules: Sendable {
 
     private static let names: [(kind: TargetWarnings, name: Alert.Name)] = [
         (.unreliable, .serverUnreliable), (.slow, .serverSlow), (.partial, .serverPartial), (.certificate, .certificateEnds),
+        (.fallback, .serverFallback),
     ]
 
     /// Those of the rules, unless the operator wants quicker alerts. A start of all probers must not page, so that wait has a floor.

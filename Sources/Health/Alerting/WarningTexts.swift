@@ -35,6 +35,9 @@ extension AlertSender {
         case .serverPartial:
             summary = "\(title) is lost by some probers, \(since)"
             advice = "The others reach it, so check the network between them. The status page shows what each prober gets."
+        case .serverFallback:
+            summary = "\(title) \(facts.probes?.fallback ?? "is up only through a fallback")"
+            advice = "Some of its users may get errors. The status page has the last result of each address."
         case .certificateEnds:
             summary = facts.probes?.expiry(of: title, at: facts.now) ?? "The certificate of \(title) expires soon, or has expired"
             advice = "Clients that verify it refuse an expired certificate. Renew it."

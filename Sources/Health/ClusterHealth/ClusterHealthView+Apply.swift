@@ -78,6 +78,7 @@ extension ClusterHealthView {
             outcome.events = news.events
             outcome.divergence = outcome.divergence ?? news.divergence
         }
+        if !roster.warnings.targets.isEmpty { roster.warnings.keep(knownWarnings) }
         recordUptime(after: round, succession, isNew: hasNewHistory, previous: previous)
         return outcome
     }

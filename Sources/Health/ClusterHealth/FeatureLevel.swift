@@ -38,6 +38,9 @@ public enum FeatureLevel {
     /// Replicas take the `OutageRound` of a round. No entry needs it, so a downgrade stays possible.
     public static let outages: UInt32 = 8
 
+    /// The same level: replicas keep the warning `fallback`. No entry needs it.
+    public static let fallbacks: UInt32 = outages
+
     /// The level of this program. Those before the first level tell 0.
     public static let own: UInt32 = outages
 }

@@ -34,7 +34,8 @@ extension EventTable {
     private func evict(excess: Double, now: Int64) throws -> [Doomed] {
         // Quotes in a text are escaped, so these match only a whole value.
         let sql: String = """
-            SELECT rowid, at, bytes, owner, instr(event, '"probe_failed"') OR instr(event, '"probe_succeeded"') OR instr(event, '"flapping"'),
+            SELECT rowid, at, bytes, owner, instr(event, '"probe_failed"') OR instr(event, '"probe_succeeded"') OR instr(event, '"flapping"')
+                OR instr(event, '"address_failed"') OR instr(event, '"address_succeeded"'),
                 instr(event, '"command"') > 0
             FROM events ORDER BY rowid
             """

@@ -30,6 +30,9 @@ public struct RecordedEvent: Codable, Equatable, Sendable {
 
         public static let probeFailed: Kind = Kind(rawValue: "probe_failed")
         public static let probeSucceeded: Kind = Kind(rawValue: "probe_succeeded")
+        /// One address of a target that is up, or its requests for gzip.
+        public static let addressFailed: Kind = Kind(rawValue: "address_failed")
+        public static let addressSucceeded: Kind = Kind(rawValue: "address_succeeded")
         public static let down: Kind = Kind(rawValue: "down")
         public static let up: Kind = Kind(rawValue: "up")
         /// Any other state.
@@ -52,7 +55,7 @@ public struct RecordedEvent: Codable, Equatable, Sendable {
         public init(rawValue: String) { self.rawValue = rawValue }
 
         /// Whether it matters which nodes have recorded it.
-        var isObservation: Bool { [.probeFailed, .probeSucceeded, .node, .flapping].contains(self) }
+        var isObservation: Bool { [.probeFailed, .probeSucceeded, .addressFailed, .addressSucceeded, .node, .flapping].contains(self) }
         /// Whether its summary follows "is" or "are".
         var isPredicate: Bool { [.down, .up, .state, .warning, .maintenance, .member, .leader, .list].contains(self) }
     }

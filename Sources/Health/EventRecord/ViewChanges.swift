@@ -33,8 +33,7 @@ struct ViewChanges {
             told.insert(id)
             for name in names(of: [id]) { add(outage, of: name) }
         }
-        guard isRevised else { return }
-        compareStates(except: told)
+        if isRevised { compareStates(except: told) }
         compareWarnings()
     }
 
@@ -152,7 +151,7 @@ struct ViewChanges {
         for id in Set((before.targets + after.targets).map(\.target)).sorted() {
             let (had, has): (TargetWarnings, TargetWarnings) = (before.item(of: id)?.kinds ?? [], after.item(of: id)?.kinds ?? [])
             for (kind, label) in TargetWarnings.kinds where had.contains(kind) != has.contains(kind) {
-                let words: String = kind == .partial ? "lost by some probers" : kind == .certificate ? "near certificate expiry" : label
+                let words: String = kind == .certificate ? "near certificate expiry" : WarningDocument.words(label)
                 add(.warning, names(of: [id]), has.contains(kind) ? words : "no longer marked as \(words)")
             }
         }

@@ -91,6 +91,7 @@ extension ScrapedView {
                 (one.warnings.contains(.slow), "QuorumServerSlow", "\(title) is slow"),
                 (one.warnings.contains(.partial), "QuorumServerPartial", "\(title) is reachable only in part"),
                 (one.warnings.contains(.certificate), "QuorumServerCertificateEnds", "A certificate of \(title) needs renewal"),
+                (one.warnings.contains(.fallback), "QuorumServerFallback", "\(title) is up only through a fallback"),
             ]
             // The view does not keep the settings that a warning began with, and an edited one would restart the alert.
             alerts += kinds.filter(\.applies).map { kind in

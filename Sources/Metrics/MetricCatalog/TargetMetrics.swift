@@ -31,7 +31,7 @@ extension Catalog {
             .noMembers, targets: .value { $0.incident }),
         .gauge(
             "quorum_target_warning",
-            help: "1 for each warning of a target: unreliable, slow, partial or certificate; absent in maintenance",
+            help: "1 for each warning of a target: unreliable, slow, partial, certificate or fallback; absent in maintenance",
             .noMembers,
             targets: .samples(adding: "kind") { facts, labels, samples in
                 guard !facts.warnings.isEmpty else { return }

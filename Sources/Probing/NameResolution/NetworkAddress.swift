@@ -52,7 +52,7 @@ public struct NetworkAddress: Hashable, Sendable, CustomStringConvertible {
     public var family: Int32 { isIPv6 ? AF_INET6 : AF_INET }
 
     /// Whether this machine has a route to it. Connecting a datagram socket sends nothing.
-    var isRoutable: Bool {
+    public var isRoutable: Bool {
         let descriptor = socket(family, Int32(SOCK_DGRAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
         guard descriptor >= 0 else { return errno != EAFNOSUPPORT }
         defer { close(descriptor) }

@@ -37,6 +37,9 @@ public struct ResponseBody {
     /// Whether the body may end here.
     var isComplete: Bool { compression == nil || inflater?.isComplete == true }
 
+    /// Whether any of it was sound.
+    public var hasDecoded: Bool { length > 0 || inflater?.salvaged.isEmpty == false }
+
     /// Whether none of it has arrived.
     var isEmpty: Bool { length == 0 && inflater == nil && !hasBacklog }
 

@@ -71,14 +71,13 @@ final class BuiltInHTTPProbe: CheckedKind {
 
         private static func learn(from transfer: HTTPTransfer) {
             let run: ProbeRun = transfer.run
-            guard run.allowsCompression else { return }
+            // Browsers show what has decoded before a damaged end.
+            if case .failure(let problem) = run.outcome { run.isBlemish = problem.reason == "compression" && transfer.body.hasDecoded }
+            guard run.allowsCompression, !run.isVisit else { return }
             var choice: CompressionChoice = run.compression
             switch run.outcome {
             case .success: choice.succeeded()
-            case .failure(let problem) where run.traffic.httpRequests > 0:
-                let isCompressed: Bool = transfer.head.flatMap { ContentCoding(of: $0) } != nil
-                let isUnread: Bool = problem == .silent || problem.reason == "compression"
-                choice.failed(isLikelyCause: isCompressed && isUnread)
+            case .failure where run.traffic.httpRequests > 0: choice.failed()
             case .failure, .noResult, nil: return
             }
             run.withLessons { $0.compression = choice }

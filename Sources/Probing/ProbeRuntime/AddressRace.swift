@@ -1,7 +1,6 @@
 import ClusterHealth
 import EventLoops
 import NameResolution
-import Synchronization
 
 /// Makes a built-in probe succeed when any address of the name does.
 ///
@@ -13,6 +12,7 @@ final class AddressRace {
     private var runs: [ProbeRun]
     private var undecided: Int
     private var best: ProbeResult?
+    private var results: [ProbeResult] = []
     private var completion: ((ProbeResult) -> Void)?
 
     private static let maximumAddresses = 16
@@ -25,11 +25,10 @@ final class AddressRace {
     /// Takes over the completion of a run, and returns the address that this run probes.
     static func begin(with run: ProbeRun, among addresses: [NetworkAddress]) -> NetworkAddress {
         var others = Array(addresses.prefix(maximumAddresses))
-        let own = others.remove(at: run.request.lastWinner.withLock { $0 }.flatMap(others.firstIndex) ?? 0)
+        let own = others.remove(at: run.withLessons { $0.lastWinner }.flatMap(others.firstIndex) ?? 0)
         let race = AddressRace(first: run, others: others)
         run.completion = race.ended
-        run.schedule(after: min(run.request.connectTimeout / 4, Dialer.headStart)) { if !run.hasConnected { race.startOthers() } }
-        run.schedule(after: run.request.timeout / 4, race.startOthers)
+        run.whenSlow(race.startOthers)
         return own
     }
 
@@ -46,11 +45,17 @@ final class AddressRace {
     private func ended(_ result: ProbeResult) {
         guard let completion else { return }
         undecided -= 1
+        results.append(result)
         var chosen = best.flatMap { AddressRace.rank($0) >= AddressRace.rank(result) ? $0 : nil } ?? result
         best = chosen
         guard result.isSuccess || undecided == 0 || result.obstacle == .stopped else { return startOthers() }
         self.completion = nil
-        if result.isSuccess { first.request.lastWinner.withLock { $0 = result.address } }
+        first.withLessons { lessons in
+            if result.isSuccess { lessons.lastWinner = result.address }
+            for one in results {
+                if let address = one.address { lessons.survey?.record(one, of: .address(address), isUp: result.isSuccess) }
+            }
+        }
         for run in runs { run.giveUp(.stopped) }
         chosen.traffic = runs.reduce(into: ProbeTraffic()) { $0.add($1.traffic) }
         completion(chosen)
@@ -63,5 +68,13 @@ final class AddressRace {
         case .noResult: 3
         case .failure(let problem): problem.isAnswer ? 2 : problem.kind == .unreachable ? 0 : 1
         }
+    }
+}
+
+extension ProbeRun {
+    /// Calls `body` when the run has had its head start, up to twice.
+    func whenSlow(_ body: @escaping () -> Void) {
+        schedule(after: min(request.connectTimeout / 4, Dialer.headStart)) { if !self.hasConnected { body() } }
+        schedule(after: request.timeout / 4, body)
     }
 }

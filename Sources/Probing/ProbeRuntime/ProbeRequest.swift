@@ -1,4 +1,3 @@
-import NameResolution
 public import ProbeOptions
 import RaftCore
 import Synchronization
@@ -17,8 +16,6 @@ public final class ProbeRequest: Sendable {
     let start: @Sendable (ProbeRun) -> Void
     /// See `ProbeRun.prepared`.
     let prepared = Mutex<AnyObject?>(nil)
-    /// See `AddressRace`.
-    let lastWinner = Mutex<NetworkAddress?>(nil)
     let lessons: Mutex<ProbeLessons> = Mutex(ProbeLessons())
 
     /// Whether compression may have failed a probe, so that the next one would ask for none.

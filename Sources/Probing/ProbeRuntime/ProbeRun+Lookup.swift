@@ -15,6 +15,7 @@ extension ProbeRun {
         /// Of the first lookup.
         var began: Int64?
         var ended: Int64?
+        var firstHost: String?
         /// `AddressRace` sets it beforehand.
         var address: NetworkAddress?
         var isWaiting = false
@@ -27,7 +28,7 @@ extension ProbeRun {
         guard !isFinished else { return }
         begin("resolve")
         if lookup.began == nil {
-            lookup.began = loop.now
+            (lookup.began, lookup.firstHost) = (loop.now, host.host)
             if let given = lookup.address { return use([given], then) }
         }
         if let numeric = host.numeric {
@@ -62,8 +63,18 @@ extension ProbeRun {
     }
 
     private func use(_ addresses: [NetworkAddress], _ then: ([NetworkAddress]) -> Void) {
-        guard lookup.ended == nil else { return then(addresses) }
+        guard lookup.ended == nil else {
+            // A run stays at its address after a redirect from http to https, because its result counts for that address.
+            let staysPut: Bool = request.isBuiltIn && lookup.names.last == lookup.firstHost
+            return then(lookup.address.flatMap { staysPut && addresses.contains($0) ? [$0] : nil } ?? addresses)
+        }
         lookup.ended = loop.now
+        if request.isBuiltIn, isScheduled, !lookup.names.isEmpty { request.survey(addresses, at: loop.now) }
+        if let visit {
+            guard let address = visit.begin(with: self, among: addresses) else { return giveUp(.stopped) }
+            lookup.address = address
+            return then([address])
+        }
         let own = request.isBuiltIn && addresses.count > 1 ? [AddressRace.begin(with: self, among: addresses)] : addresses
         lookup.address = own.first
         then(own)

@@ -35,6 +35,8 @@ public final class ProbeRun {
     public internal(set) lazy var compression: CompressionChoice = withLessons { $0.compression }
     /// Whether it has got as far as the size of a body that a check needs.
     public var hasMeasuredBody: Bool = false
+    /// Whether its failure is one that browsers overlook.
+    public var isBlemish: Bool = false
     /// Set from `onFinish` on.
     public private(set) var outcome: ProbeResult.Outcome?
     public private(set) var isFinished = false
@@ -43,6 +45,8 @@ public final class ProbeRun {
     let request: ProbeRequest
     let worker: ProbeWorker
     var completion: ((ProbeResult) -> Void)?
+    /// Set until the finish, if the run is the visit itself and not its rescue.
+    var visit: Visit?
     var sockets: [ProbeSocket] = []
     var lookup = Lookup()
     private var certificates: ShownCertificates?
@@ -94,6 +98,7 @@ public final class ProbeRun {
     public var isScheduled: Bool { request.isScheduled }
     /// `ProbeSettings.keepsErrorResponses`.
     public var keepsErrorResponses: Bool { worker.environment.keepsErrorResponses }
+    public var isVisit: Bool { visit != nil }
     /// Until the timeout.
     public var remaining: Duration { .nanoseconds(max(0, clockStart + request.timeout - loop.now)) }
     public var connectTimeout: Duration { .nanoseconds(request.connectTimeout) }
@@ -211,13 +216,13 @@ public final class ProbeRun {
         worker.remove(self)
         if case .failure = outcome { for name in lookup.names { worker.environment.resolver.doubt(name) } }
         // A dead target would otherwise be first in the queue for memory each time, and hold its share until the timeout.
-        if case .failure = outcome, !hasMeasuredBody { withLessons { $0.largeBody = nil } }
+        if case .failure = outcome, !hasMeasuredBody, !isVisit { withLessons { $0.largeBody = nil } }
         var result = ProbeResult(
             outcome: outcome, detail: detail.isEmpty ? "" : masking(detail), duration: .nanoseconds(phaseBegan - began),
             phases: phases)
         if reportsLookup { result.lookupDuration = lookup.began.map { .nanoseconds((lookup.ended ?? phaseBegan) - $0) } }
         (result.address, result.tls, result.certificates, result.metrics) = (lookup.address, tls, certificates, metrics)
-        result.traffic = traffic
+        (result.traffic, result.isBlemish, visit) = (traffic, isBlemish, nil)
         if result.problem != nil || (errorResponse != nil && !isScheduled) { result.scene = scene }
         worker.environment.traffic.add(traffic)
         let completion = completion.take()

@@ -36,6 +36,7 @@ public final class ProbeWorker {
         if let submittedAt, loop.now - submittedAt > max(request.timeout / 2, MonotonicClock.second) {
             return completion(ProbeResult(.overloaded))
         }
+        if let way = request.takeVisit(on: loop) { return Visit.start(way, of: request, on: self, completion: completion) }
         makeRun(request, completion: completion).start()
     }
 

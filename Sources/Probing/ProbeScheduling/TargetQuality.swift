@@ -34,7 +34,8 @@ struct TargetQuality: Sendable {
         hasFailedLast = !isSuccess
         lostSince = isLost && !isExcused ? lostSince ?? now : nil
         judgeCertificate(probe, isSuccess: isSuccess, at: now)
-        guard isRegular else { return }
+        if isSuccess { judgeFallback(probe.needsFallback) }
+        guard isRegular, !probe.isVisit else { return }
         recent.append(isSuccess: isSuccess, duration: probe.duration)
         failures = (failures << 1 | (isSuccess || isExcused ? 0 : 1)) & TargetQuality.window
         misses = (misses << 1 | (isSuccess ? 0 : 1)) & TargetQuality.window
@@ -85,7 +86,13 @@ struct TargetQuality: Sendable {
         guard probe.certificates != nil || isSuccess || thresholds.certificateWithin == nil else { return }
         if probe.certificates?.expiring(by: thresholds, at: probe.endedAt) != nil { expiringSeenAt = now }
         let isExpiring: Bool = expiringSeenAt.map { now - $0 < TargetQuality.certificateMemory } ?? false
-        settled.set(.certificate, raises: isExpiring, clears: !isExpiring)
+        settled.set(.certificate, raises: isExpiring, clears: probe.knowsAllAddresses || thresholds.certificateWithin == nil)
+    }
+
+    private mutating func judgeFallback(_ isNeeded: Bool?) {
+        guard thresholds.warnsOfFallback else { return settled.set(.fallback, raises: false, clears: true) }
+        // An unreliable target fails three visits in a row by chance.
+        settled.set(.fallback, raises: isNeeded == true && !settled.raises.contains(.unreliable), clears: isNeeded == false)
     }
 }
 
@@ -94,6 +101,12 @@ public struct ProbeFacts: Sendable {
     let duration: Duration
     let certificates: ShownCertificates?
     let endedAt: WallTime
+    /// Whether it has begun with an address or a compression that the other probes avoid.
+    public var isVisit: Bool = false
+    /// Nil when the prober cannot tell yet.
+    public var needsFallback: Bool? = false
+    /// Whether `certificates` has those of each address.
+    public var knowsAllAddresses: Bool = true
 
     public init(duration: Duration, certificates: ShownCertificates? = nil, endedAt: WallTime = WallTime(milliseconds: 0)) {
         (self.duration, self.certificates, self.endedAt) = (duration, certificates, endedAt)

@@ -24,6 +24,8 @@ public final class ProbeLoop: Sendable {
         public var thresholds: @Sendable (Target) -> WarningThresholds = { _ in WarningThresholds() }
         /// Gets a target's first failure, each change of its cause, and the first success afterwards. It must not block.
         public var causeChanged: (@Sendable (Target, ProbeResult) -> Void)?
+        /// Gets the failure of one way to a target that is up, and its return. It must not block.
+        public var wayChanged: (@Sendable (Target, FallbackSurvey.Way, ProbeResult) -> Void)?
 
         public init(
             observer: NodeID, timing: RosterTiming = .standard, userAgent: String = "quorum-exporter", authorities: String? = nil,

@@ -12,8 +12,12 @@ public struct ProbeMeasurements: Sendable {
     /// A result behind one reference, so that copying the table is cheap.
     final class Latest: Sendable {
         let result: ProbeResult
+        let survey: FallbackSurvey?
 
-        init(_ result: ProbeResult) { self.result = result }
+        init(_ result: ProbeResult, survey: FallbackSurvey? = nil) { (self.result, self.survey) = (result, survey) }
+
+        /// Of this probe, and of the name's other addresses.
+        var certificates: ShownCertificates? { survey?.certificates?.joined(with: result.certificates) ?? result.certificates }
 
         /// The address is no part of a cause, because a name may have another one at each probe.
         fileprivate func hasCause(of other: Latest?) -> Bool {
@@ -55,6 +59,10 @@ public struct ProbeMeasurements: Sendable {
 
     /// - Complexity: O(log n)
     public func lastFailure(of target: TargetID) -> Failure? { ids.position(of: target).flatMap { entries[$0].lastFailure } }
+
+    /// Nil for a target without a fallback.
+    /// - Complexity: O(log n)
+    public func survey(of target: TargetID) -> FallbackSurvey? { ids.position(of: target).flatMap { entries[$0].conclusive?.survey } }
 
     /// Of the latest probe that succeeded or failed.
     /// - Complexity: O(log n)
@@ -115,7 +123,7 @@ public struct ProbeMeasurements: Sendable {
         if latest.result.obstacle == nil { entries[position].conclusive = latest }
         if let problem = latest.result.problem { entries[position].lastFailure = Failure(problem, latest.result) }
         let now = latest.result.ended
-        if let shown = latest.result.certificates {
+        if let shown = latest.certificates {
             entries[position].certificate = (shown, now)
         } else if let shownAt = entries[position].certificate?.shownAt, now - shownAt > entries[position].timing.interval * 2 {
             // It may have another one by now, which this prober cannot see.

@@ -54,7 +54,9 @@ final class ProbeScheduler {
         var checked: TargetModules = TargetModules(modules)
         plans = new.targets.map { id, target in
             if changes.modules == nil, let known = ids.position(of: id), order?.targets[known].1 == target { return plans[known] }
-            return ProbePlan(target, modules: &checked, defaults: owner.settings.timing, isScheduled: true)
+            let plan: ProbePlan = ProbePlan(target, modules: &checked, defaults: owner.settings.timing, isScheduled: true)
+            if let known = ids.position(of: id) { plan.request.inherit(from: plans[known].request) }
+            return plan
         }
         (order, ids) = (new, new.targets.map { $0.0 })
         let timings = plans.map { $0.timing }
@@ -76,7 +78,7 @@ final class ProbeScheduler {
 
     private func tick() {
         let ended = threads.takeEnded()
-        for (target, latest) in ended { judge(latest.result, of: target) }
+        for (target, latest) in ended { judge(latest, of: target) }
         let formerOverruns = prober.overruns
         let started = loop.now >= nextStart ? startDue() : 0
         var changed: [ProbeThreads.Ended] = []
@@ -101,10 +103,16 @@ final class ProbeScheduler {
         timer = loop.schedule(at: threads.sleep(until: min(nextStart, nextReport), soon: loop.now + startSpacing), tick)
     }
 
-    private func judge(_ result: ProbeResult, of target: TargetID) {
-        guard let obstacle = result.obstacle else {
-            let facts: ProbeFacts = ProbeFacts(duration: result.duration, certificates: result.certificates, endedAt: result.endedAt)
-            prober.ended(target, result.problem, facts: facts, at: now)
+    private func judge(_ latest: ProbeMeasurements.Latest, of target: TargetID) {
+        if let changes = latest.survey?.changes, !changes.isEmpty, let order, let position = ids.position(of: target) {
+            for (way, result) in changes { owner.settings.wayChanged?(order.targets[position].1, way, result) }
+        }
+        guard let obstacle = latest.result.obstacle else {
+            var facts: ProbeFacts = ProbeFacts(
+                duration: latest.result.duration, certificates: latest.certificates, endedAt: latest.result.endedAt)
+            facts.isVisit = latest.result.isVisit
+            if let survey = latest.survey { (facts.needsFallback, facts.knowsAllAddresses) = (survey.needsFallback, survey.isComplete) }
+            prober.ended(target, latest.result.problem, facts: facts, at: now)
             return
         }
         if let notice = ProbeNotice(obstacle), notices.admits(notice, at: now) { owner.notice(notice) }

@@ -32,8 +32,8 @@ final class ProbeThreads {
 
         init(wake: @escaping @Sendable () -> Void) { self.wake = wake }
 
-        func add(_ result: ProbeResult, of target: TargetID) {
-            let (latest, limit) = (ProbeMeasurements.Latest(result), result.ended.nanoseconds + Outbox.longestWait)
+        func add(_ result: ProbeResult, _ survey: FallbackSurvey? = nil, of target: TargetID) {
+            let (latest, limit) = (ProbeMeasurements.Latest(result, survey: survey), result.ended.nanoseconds + Outbox.longestWait)
             let mustWake = state.withLock { state in
                 state.ended.append((target, latest))
                 return state.ended.count == 1 && state.nextTick > limit
@@ -64,7 +64,7 @@ final class ProbeThreads {
         var batch: [(TargetID, ProbeRequest)] = []
         for (target, plan) in due {
             if plan.isLight, keepsLightProbes {
-                local.start(plan.request) { [outbox] in outbox.add($0, of: target) }
+                local.start(plan.request) { [outbox, request = plan.request] in outbox.add($0, request.survey(after: $0), of: target) }
                 continue
             }
             batch.append((target, plan.request))
@@ -98,7 +98,9 @@ final class ProbeThreads {
             return
         }
         threads[nextThread].execute { [outbox, now = MonotonicClock.now] worker in
-            for (target, request) in batch { worker.start(request, submittedAt: now) { outbox.add($0, of: target) } }
+            for (target, request) in batch {
+                worker.start(request, submittedAt: now) { outbox.add($0, request.survey(after: $0), of: target) }
+            }
         }
     }
 }

@@ -7,14 +7,17 @@ public enum WarningSetting: String, CaseIterable, Sendable {
     case slowAbove = "quorum_slow_above"
     case partialAfter = "quorum_partial_after"
     case certificateWithin = "quorum_certificate_within"
+    case fallback = "quorum_fallback_warning"
 
     private static let failures: ClosedRange<Int> = 3...RecentProbes.maximumCount
 
     /// What a value may be, in words.
     public var allowed: String {
-        self == .unreliableFailures
-            ? "a whole number from \(Self.failures.lowerBound) to \(Self.failures.upperBound), or off"
-            : "a duration such as 1.5s, 5m or 2w, up to 365d, or off"
+        switch self {
+        case .unreliableFailures: "a whole number from \(Self.failures.lowerBound) to \(Self.failures.upperBound), or off"
+        case .slowAbove, .partialAfter, .certificateWithin: "a duration such as 1.5s, 5m or 2w, up to 365d, or off"
+        case .fallback: "on or off"
+        }
     }
 
     public func accepts(_ text: String) -> Bool { applying(text, to: WarningThresholds()) != nil }
@@ -24,15 +27,15 @@ public enum WarningSetting: String, CaseIterable, Sendable {
         let duration: Duration? = DurationText.parse(text).flatMap { $0 > .zero && $0 <= .seconds(365 * 86_400) ? $0 : nil }
         let count: Int? = Int(text).flatMap { Self.failures.contains($0) ? $0 : nil }
         // Programs that write YAML 1.1 turn `off` into `false`.
-        guard ["off", "false"].contains(text.lowercased()) || (self == .unreliableFailures ? count != nil : duration != nil) else {
-            return nil
-        }
+        let (isOn, isOff): (Bool, Bool) = (["on", "true"].contains(text.lowercased()), ["off", "false"].contains(text.lowercased()))
+        guard isOff || (self == .fallback ? isOn : self == .unreliableFailures ? count != nil : duration != nil) else { return nil }
         var changed: WarningThresholds = thresholds
         switch self {
         case .unreliableFailures: changed.unreliableFailures = count
         case .slowAbove: changed.slowAbove = duration
         case .partialAfter: changed.partialAfter = duration
         case .certificateWithin: (changed.certificateWithin, changed.followsLifetime) = (duration, false)
+        case .fallback: changed.warnsOfFallback = isOn
         }
         return changed
     }

@@ -12,6 +12,8 @@ public struct TargetDetailDocument: Codable, Equatable, Sendable {
     public var certificateExpires: Timestamp?
     /// That prober's.
     public var certificateNote: String?
+    /// A sentence with the cause of the warning `fallback`.
+    public var fallback: String?
     /// Those that its label names, or else every voter, ascending by name.
     public var probers: [ProberDocument] = []
     /// Absent until a prober has probed it.
@@ -26,7 +28,7 @@ public struct TargetDetailDocument: Codable, Equatable, Sendable {
     public var planned: PlannedMaintenanceDocument?
 
     enum CodingKeys: String, CodingKey {
-        case kind, target, module, probers, traffic, checks, hint, history, planned
+        case kind, target, module, probers, traffic, checks, hint, history, planned, fallback
         case ageSeconds = "age_seconds"
         case isStale = "stale"
         case isBlind = "blind"
@@ -74,6 +76,28 @@ public struct ProberDocument: Codable, Equatable, Sendable {
     public var lastFailure: Failure?
     /// The lines of an error response. Only the command `probe` has them.
     public var response: [String]?
+    /// Only of a name that has several.
+    public var addresses: [Address]?
+
+    public struct Address: Codable, Equatable, Sendable {
+        public var address: String
+        /// `success`, `failure`, or `no_result` before its first visit.
+        public var result: String
+        public var reason: String?
+        public var ageSeconds: Double?
+        public var certificateExpires: Timestamp?
+
+        enum CodingKeys: String, CodingKey {
+            case address, result, reason
+            case ageSeconds = "age_seconds"
+            case certificateExpires = "certificate_expires"
+        }
+
+        public init(_ address: String, reason: String?, ageSeconds: Double?, certificateExpires: Timestamp?) {
+            (self.address, self.reason, self.ageSeconds, self.certificateExpires) = (address, reason, ageSeconds, certificateExpires)
+            result = ageSeconds == nil ? "no_result" : reason == nil ? "success" : "failure"
+        }
+    }
 
     public struct Probe: Codable, Equatable, Sendable {
         /// `success`, `failure` or `no_result`.
@@ -104,7 +128,7 @@ public struct ProberDocument: Codable, Equatable, Sendable {
     }
 
     enum CodingKeys: String, CodingKey {
-        case name, result, reason, detail, phases, recent, response
+        case name, result, reason, detail, phases, recent, response, addresses
         case lastFailure = "last_failure"
         case ageSeconds = "age_seconds"
         case latencySeconds = "latency_seconds"

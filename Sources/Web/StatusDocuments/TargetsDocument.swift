@@ -64,7 +64,7 @@ public struct TargetDocument: Codable, Equatable, Sendable {
     /// Present during an outage.
     public var page: PageDocument?
     public var isFlapping: Bool
-    /// Of `unreliable`, `slow`, `partial` and `certificate`; absent when it has none.
+    /// Of `unreliable`, `slow`, `partial`, `certificate` and `fallback`; absent when it has none.
     public var warnings: [String]?
     /// How often it went up and down.
     public var transitions: [TransitionCountDocument]

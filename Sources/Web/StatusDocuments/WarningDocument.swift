@@ -1,6 +1,6 @@
 /// The targets that have one kind of warning.
 public struct WarningDocument: Codable, Equatable, Sendable {
-    /// `unreliable`, `slow`, `partial` or `certificate`.
+    /// `unreliable`, `slow`, `partial`, `certificate` or `fallback`.
     public var kind: String
     public var count: Int
     /// Of the first few.
@@ -17,6 +17,7 @@ public struct WarningDocument: Codable, Equatable, Sendable {
         switch kind {
         case "partial": "lost by some probers"
         case "certificate": "certificate expiring"
+        case "fallback": "up only through a fallback"
         default: kind
         }
     }
@@ -34,6 +35,7 @@ public struct WarningDocument: Codable, Equatable, Sendable {
         case "slow": "QuorumServerSlow"
         case "partial": "QuorumServerPartial"
         case "certificate": "QuorumServerCertificateEnds"
+        case "fallback": "QuorumServerFallback"
         default: nil
         }
     }

@@ -34,6 +34,9 @@ extension Documents {
         detail.traffic = TrafficDocument(estimating.map { ($0.requestsPerDay, $0.bytesPerDay) }, of: detail.probers.count)
         detail.certificateExpires = detail.probers.compactMap(\.certificateExpires).min()
         detail.certificateNote = detail.probers.first { $0.certificateExpires == detail.certificateExpires }?.certificateNote
+        if overview.warnings[position].contains(.fallback) {
+            detail.fallback = measurements.values.first { !$0.fallback.isEmpty }.map { "It \($0.fallback)." }
+        }
         return detail
     }
 
@@ -65,6 +68,12 @@ extension ProberDocument {
         phases = measurement.phases.map { PhaseDocument(name: $0.name, seconds: seconds($0.microseconds)) }
         certificateExpires = measurement.certificateExpiry.map { Timestamp(milliseconds: $0.milliseconds) }
         certificateNote = measurement.certificateNote.isEmpty ? nil : measurement.certificateNote
+        let visited: [Address] = measurement.addresses.map { one in
+            Address(
+                one.address, reason: one.reason.isEmpty ? nil : one.reason, ageSeconds: one.ageMicroseconds.map(seconds),
+                certificateExpires: one.certificateExpiry.map { Timestamp(milliseconds: $0.milliseconds) })
+        }
+        addresses = visited.isEmpty ? nil : visited
         let probes: [Probe] = measurement.recent.codes.map { code in
             Probe(
                 result: code > 0 ? "success" : code < 0 ? "failure" : "no_result",

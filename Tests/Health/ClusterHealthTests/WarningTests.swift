@@ -179,6 +179,36 @@ import Testing
         }
     }
 
+    @Test func `visits make a target neither slow nor unreliable`() {
+        var (quality, facts, now) = (TargetQuality(), ProbeFacts(duration: .seconds(9)), MonotonicInstant(nanoseconds: 0))
+        (facts.isVisit, facts.needsFallback) = (true, true)
+        for turn in 0..<60 {
+            now = now + .seconds(60)
+            quality.record(facts, isSuccess: turn % 2 == 0, isRegular: true, isExcused: false, isLost: false, at: now)
+        }
+        #expect(quality.opinion(stage: nil, at: now).raises == .fallback)
+    }
+
+    @Test func `a fallback warns only while all members know that warning`() {
+        var leader = RosterFixture(targets: 1)
+        for level in [FeatureLevel.findings, FeatureLevel.own, FeatureLevel.findings] {
+            leader.level = level
+            for turn in 0..<5 {
+                for voter in leader.voters {
+                    var report = TargetReport(observer: voter, isFit: true, knownThrough: leader.view.roster.lastID)
+                    report.opinions = WarningOpinions()
+                    report.opinions?.append(WarningOpinion(raises: [.fallback, .slow]), of: TargetID(1))
+                    leader.planner.received(report, at: leader.now)
+                }
+                let round = leader.plan()
+                #expect(turn < 4 || round?.warnings == nil)
+                leader.apply(round)
+                leader.pass(seconds: 3)
+            }
+            #expect(leader.view.roster.warnings.targets.map(\.kinds) == [level == FeatureLevel.own ? [.fallback, .slow] : .slow])
+        }
+    }
+
     @Test func `an upgraded prober is told the warnings again`() {
         var leader = RosterFixture(targets: 1)
         for (hasOpinions, isTold) in [(false, false), (true, true), (true, false)] {

@@ -43,9 +43,9 @@ class Party:
     def __init__(self, name):
         self.name, self.key = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, name)]), ec.generate_private_key(ec.SECP256R1())
 
-    def issue(self, subject, days=400, flaw=None, name=None):
+    def issue(self, subject, days=400, flaw=None, name=None, age=1):
         """A server's certificate for `name` and 127.0.0.1, or without a name a CA's. It has no key identifiers."""
-        start, end = {"expired": (-900, -1), "early": (1, 900)}.get(flaw, (-1, days))
+        start, end = {"expired": (-900, -1), "early": (1, 900)}.get(flaw, (-age, days))
         names = name and x509.SubjectAlternativeName([x509.IPAddress(ipaddress.ip_address("127.0.0.1")), x509.DNSName(name)])
         extensions = [names or x509.BasicConstraints(ca=True, path_length=None), (FLAWS | RARE_FLAWS).get(flaw)]
         builder = x509.CertificateBuilder(self.name, subject.name, subject.key.public_key(), x509.random_serial_number(),

@@ -30,26 +30,11 @@ struct ProbeReuseTests {
         #expect(cache.accepted(.zero, for: subject, at: 49_999) != nil && cache.accepted(.zero, for: subject, at: 50_000) == nil)
     }
 
-    @Test func `compression is tried ever more rarely while it fails`() {
-        var choice: CompressionChoice = CompressionChoice()
-        func plainProbes(isLikelyCause: Bool) -> Int? {
-            choice.failed(isLikelyCause: isLikelyCause)
-            return (1...30_000).first { _ in
-                choice.succeeded()
-                return choice.isAllowed
-            }
-        }
-        var pauses: [Int?] = (0..<4).map { _ in plainProbes(isLikelyCause: false) }
-        choice.succeeded()
-        pauses.append(plainProbes(isLikelyCause: true))
-        #expect(pauses == [20, 1_000, 20_000, 20_000, 1_000])
-    }
-
     @Test(arguments: [false, true]) func `after any past, the only way that works is found and kept`(needsCompression: Bool) {
         for past in 0..<1_024 {
             var choice: CompressionChoice = CompressionChoice()
             func probe(succeeds: Bool) -> Bool {
-                if succeeds { choice.succeeded() } else { choice.failed(isLikelyCause: false) }
+                if succeeds { choice.succeeded() } else { choice.failed() }
                 return succeeds
             }
             for bit in 0..<10 { _ = probe(succeeds: (past >> bit) & 1 == 1) }
@@ -60,9 +45,9 @@ struct ProbeReuseTests {
 
     @Test func `a broken compressor does not confirm a lone failure`() {
         var choice: CompressionChoice = CompressionChoice()
-        choice.failed(isLikelyCause: true)
+        choice.failed()
         choice.succeeded()
-        choice.failed(isLikelyCause: false)
+        choice.failed()
         #expect(!choice.isAllowed)
     }
 }

@@ -13,7 +13,7 @@ final class EventInbox: Sendable {
 
     struct Content {
         var events: [RecordedEvent] = []
-        var probes: [(target: String, result: ProbeResult)] = []
+        var probes: [(target: String, way: FallbackSurvey.Way?, result: ProbeResult)] = []
         var steps: [Step] = []
         var dropped: Int = 0
     }
@@ -41,8 +41,8 @@ final class EventInbox: Sendable {
     }
 
     /// Takes a probe whose cause differs from that of the one before.
-    func add(_ result: ProbeResult, of target: String) {
-        state.withLock { if $0.probes.count < Self.maximumItems { $0.probes.append((target, result)) } else { $0.dropped += 1 } }
+    func add(_ result: ProbeResult, of target: String, by way: FallbackSurvey.Way? = nil) {
+        state.withLock { if $0.probes.count < Self.maximumItems { $0.probes.append((target, way, result)) } else { $0.dropped += 1 } }
     }
 
     func add(_ new: ReplicaSnapshot, after old: ReplicaSnapshot) {

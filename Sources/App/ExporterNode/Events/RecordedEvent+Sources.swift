@@ -33,6 +33,17 @@ extension RecordedEvent {
         response = result.scene?.response?.lines.map(\.printable)
     }
 
+    /// - Parameter way: nil for the target's verdict.
+    init(_ result: ProbeResult, of target: String, by way: FallbackSurvey.Way?) {
+        self.init(result, of: target)
+        guard let way else { return }
+        let (probe, name): (RecordedEvent, String) = (self, way.address.map { "address \($0)" } ?? "gzip")
+        self = RecordedEvent(
+            result.isSuccess ? .addressSucceeded : .addressFailed, of: [target],
+            result.isSuccess ? "\(name) works again" : "\(name) fails: \(probe.summary)", fields: probe.fields, at: probe.at)
+        response = probe.response
+    }
+
     /// The phase, where the cause does not imply it, and the word before the address.
     private static func words(for problem: TargetProblem, in phase: String?) -> (step: String, preposition: String) {
         if problem.kind == .status { return ("", "from") }

@@ -7,6 +7,7 @@ import RaftCore
 import ScrapeRendering
 import StatusDocuments
 import TargetProbes
+import ViewDocuments
 package import WireFormat
 
 extension TargetWatcher {
@@ -21,6 +22,10 @@ extension TargetWatcher {
             return TargetMeasurement.Failure(
                 reason: failure.problem.label, detail: failure.detail, ageMicroseconds: UInt64(clamping: age.wholeNanoseconds / 1_000))
         }
+        if let survey = measurements.survey(of: target) {
+            (measurement.addresses, measurement.fallback) = (survey.addresses(at: SystemClock.moment().monotonic), survey.summary ?? "")
+            measurement.show(survey.certificates)
+        }
         return measurement
     }
 
@@ -32,7 +37,7 @@ extension TargetWatcher {
             guard let measurements, measurements.result(of: id) != nil else { return nil }
             return OwnProbes(
                 recent: measurements.recent(of: id), certificates: measurements.certificates(of: id), thresholds: thresholds(target),
-                cause: measurements.result(of: id)?.presentCause)
+                cause: measurements.result(of: id)?.presentCause, fallback: measurements.survey(of: id)?.summary)
         }
     }
 

@@ -1512,7 +1512,38 @@ struct WireMeasurementReply: ProtobufMessage {
     var requestsPerDay: UInt64 = 0
     var bytesPerDay: UInt64 = 0
     var certificateNote: String = ""
+    var addresses: [WireMeasurementReply.Address] = []
+    var fallback: String = ""
     var unknownFields: [UInt8] = []
+
+    struct Address: ProtobufMessage {
+        var address: String = ""
+        private var _ageMicroseconds: UInt64?
+        var ageMicroseconds: UInt64 { get { _ageMicroseconds ?? 0 } set { _ageMicroseconds = newValue } }
+        var hasAgeMicroseconds: Bool { _ageMicroseconds != nil }
+        var reason: String = ""
+        private var _certificateExpiryMilliseconds: Int64?
+        var certificateExpiryMilliseconds: Int64 { get { _certificateExpiryMilliseconds ?? 0 } set { _certificateExpiryMilliseconds = newValue } }
+        var hasCertificateExpiryMilliseconds: Bool { _certificateExpiryMilliseconds != nil }
+        var unknownFields: [UInt8] = []
+        init() {}
+        mutating func read(tag: UInt32, from reader: inout ProtobufReader) throws(MalformedProtobuf) -> Bool {
+            switch tag {
+                case 10: address = try reader.string()
+                case 16: ageMicroseconds = try reader.uint64()
+                case 26: reason = try reader.string()
+                case 32: certificateExpiryMilliseconds = try reader.sint64()
+                default: return false
+            }
+            return true
+        }
+        func write(to writer: inout ProtobufWriter) {
+            if !address.isEmpty { writer.tag(10); writer.string(address) }
+            if let value = _ageMicroseconds { writer.tag(16); writer.uint64(value) }
+            if !reason.isEmpty { writer.tag(26); writer.string(reason) }
+            if let value = _certificateExpiryMilliseconds { writer.tag(32); writer.sint64(value) }
+        }
+    }
 
     struct Failure: ProtobufMessage {
         var reason: String = ""
@@ -1554,6 +1585,8 @@ struct WireMeasurementReply: ProtobufMessage {
             case 96: requestsPerDay = try reader.uint64()
             case 104: bytesPerDay = try reader.uint64()
             case 114: certificateNote = try reader.string()
+            case 122: addresses.append(try reader.message())
+            case 130: fallback = try reader.string()
             default: return false
         }
         return true
@@ -1573,6 +1606,8 @@ struct WireMeasurementReply: ProtobufMessage {
         if requestsPerDay != 0 { writer.tag(96); writer.uint64(requestsPerDay) }
         if bytesPerDay != 0 { writer.tag(104); writer.uint64(bytesPerDay) }
         if !certificateNote.isEmpty { writer.tag(114); writer.string(certificateNote) }
+        for value in addresses { writer.tag(122); writer.message(value) }
+        if !fallback.isEmpty { writer.tag(130); writer.string(fallback) }
     }
 }
 

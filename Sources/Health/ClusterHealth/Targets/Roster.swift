@@ -24,7 +24,7 @@ public struct Roster: Equatable, Sendable {
     /// Too few places can judge in every `ProberSet`, so that no state is known.
     public private(set) var isBlind = false
     /// Also those that maintenance hides.
-    public private(set) var warnings: ClusterWarnings = ClusterWarnings()
+    public internal(set) var warnings: ClusterWarnings = ClusterWarnings()
     /// Oldest first, at most `maximumEvents`.
     public private(set) var events: [RosterEvent] = []
     /// Rises with every change.

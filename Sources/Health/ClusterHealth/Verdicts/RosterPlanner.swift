@@ -96,7 +96,7 @@ public struct RosterPlanner: Equatable, Sendable {
             lastView = now
             round.warnings = warner.plan(
                 roster, reports: fresh.map(\.value.report), juries: juries, voters: voters,
-                down: voters.filter { view.rows[$0]?.isUp == false }, time: time, at: now)
+                down: voters.filter { view.rows[$0]?.isUp == false }, time: time, known: view.knownWarnings, at: now)
         }
         return round == RosterRound() ? nil : round
     }

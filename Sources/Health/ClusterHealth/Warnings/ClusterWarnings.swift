@@ -26,6 +26,20 @@ public struct ClusterWarnings: Equatable, Sendable {
 
     /// - Complexity: O(log n)
     public func item(of target: TargetID) -> Item? { targets.position(of: target, by: \.target).map { targets[$0] } }
+
+    mutating func keep(_ known: TargetWarnings) {
+        guard known != .all, targets.contains(where: { !known.contains($0.kinds) }) else { return }
+        targets = targets.map { Item(target: $0.target, kinds: $0.kinds.intersection(known), raisedAt: $0.raisedAt) }.filter {
+            !$0.kinds.isEmpty
+        }
+    }
+}
+
+extension ClusterHealthView {
+    /// The kinds that every member knows. No other is raised, and a downgrade ends them, because that member would drop them.
+    public var knownWarnings: TargetWarnings {
+        member(below: FeatureLevel.fallbacks) == nil ? .all : TargetWarnings.all.subtracting(.fallback)
+    }
 }
 
 extension Roster {

@@ -7,11 +7,13 @@ public struct TargetWarnings: OptionSet, Sendable {
     /// A minority of the probers has lost it.
     public static let partial: TargetWarnings = TargetWarnings(rawValue: 4)
     public static let certificate: TargetWarnings = TargetWarnings(rawValue: 8)
+    /// One of its addresses fails, or its requests for gzip do.
+    public static let fallback: TargetWarnings = TargetWarnings(rawValue: 16)
 
-    public static let all: TargetWarnings = [.unreliable, .slow, .partial, .certificate]
+    public static let all: TargetWarnings = [.unreliable, .slow, .partial, .certificate, .fallback]
     /// Each with its name in metrics and documents.
     public static let kinds: [(kind: TargetWarnings, label: String)] = [
-        (.unreliable, "unreliable"), (.slow, "slow"), (.partial, "partial"), (.certificate, "certificate"),
+        (.unreliable, "unreliable"), (.slow, "slow"), (.partial, "partial"), (.certificate, "certificate"), (.fallback, "fallback"),
     ]
 
     public init(rawValue: UInt8) { self.rawValue = rawValue }

@@ -41,7 +41,7 @@ struct WarningPlanner: Equatable, Sendable {
     /// - Complexity: O(targets × probers), at most once a second.
     mutating func plan(
         _ roster: Roster, reports: [TargetReport], juries: [RosterRule.Jury], voters: [NodeID], down: [NodeID], time: ClusterTime,
-        at now: MonotonicInstant
+        known: TargetWarnings, at now: MonotonicInstant
     ) -> ClusterWarnings? {
         guard now >= nextLook ?? now else { return nil }
         incomplete = juries.filter { $0.places.count < $0.set.voters.count }.map { jury in
@@ -59,7 +59,7 @@ struct WarningPlanner: Equatable, Sendable {
         if now >= nextChange ?? now {
             warnings.targets = juries.flatMap { jury in
                 let awaitsProber: Bool = incomplete.contains { $0.set.isSame(as: jury.set) && now < $0.since + timing.restartGrace }
-                return judge(roster, jury, awaitsProber: awaitsProber, time: time)
+                return judge(roster, jury, known, awaitsProber: awaitsProber, time: time)
             }.sorted { $0.target < $1.target }
             if warnings.targets != roster.warnings.targets { nextChange = now + timing.second * (2 + warnings.targets.count / 500) }
         }
@@ -83,7 +83,9 @@ struct WarningPlanner: Equatable, Sendable {
         return now >= finding.since + wait ? found : committed
     }
 
-    private func judge(_ roster: Roster, _ jury: RosterRule.Jury, awaitsProber: Bool, time: ClusterTime) -> [ClusterWarnings.Item] {
+    private func judge(_ roster: Roster, _ jury: RosterRule.Jury, _ known: TargetWarnings, awaitsProber: Bool, time: ClusterTime)
+        -> [ClusterWarnings.Item]
+    {
         let (voting, majority): ([TargetReport], Int) = (jury.places.map(\.report), jury.set.majority)
         let minute: UInt64 = UInt64((timing.second * 60).wholeNanoseconds / 1_000_000)
         var cursors: [TargetReport.Cursor] = voting.map { _ in TargetReport.Cursor() }
@@ -99,7 +101,7 @@ struct WarningPlanner: Equatable, Sendable {
             if former == nil, raisedByAny.isEmpty { continue }
             // A target that its source has dropped was probably switched off on purpose.
             let isJudged: Bool = row.isUp != false && !roster.isBlind && !row.isMissing && roster.maintenance(of: row.id, at: time) == nil
-            let judged: TargetWarnings = !isJudged ? .certificate : row.isUp == nil || row.hasNoData ? [.certificate, .partial] : .all
+            let judged: TargetWarnings = !isJudged ? .certificate : row.isUp == nil || row.hasNoData ? [.certificate, .partial] : known
             let age: UInt64 = time.millisecondsSince(row.since)
             let mayClear: Bool = former.map { time.millisecondsSince($0.raisedAt) >= minute } ?? false
             var kinds: TargetWarnings = former?.kinds ?? []

@@ -7,6 +7,7 @@ public struct WarningThresholds: Equatable, Sendable {
     public var certificateWithin: Duration? = .seconds(14 * 86_400)
     /// Whether short-lived certificates warn later than that. A threshold that the user has set holds for all.
     public var followsLifetime: Bool = true
+    public var warnsOfFallback: Bool = true
 
     public init() {}
 }

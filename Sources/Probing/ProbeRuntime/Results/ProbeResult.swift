@@ -7,6 +7,10 @@ import Redaction
 /// How one probe ended, and what it measured.
 public struct ProbeResult: Sendable {
     public var outcome: Outcome
+    /// Whether the probe has begun with a `Visit`.
+    public internal(set) var isVisit: Bool = false
+    /// See `ProbeRun.isBlemish`.
+    var isBlemish: Bool = false
     /// Why it did not succeed, or a note on a success: one line of bounded length, without secrets. It may hold text from the target.
     public var detail: String
     public var duration: Duration

@@ -39,7 +39,7 @@ function drawSubject() {
 }
 
 /** The banner's level, title and further lines. */
-function verdict({ target, stale, blind, kind, probers, hint, history }, now) {
+function verdict({ target, stale, blind, kind, probers, hint, history, fallback }, now) {
   const absence = answer.view.stale ? "This node has no current data." : "It may have been removed.";
   if (!target) return ["unknown", `No target is named ${subject}.`, absence];
   const { word, level } = targetStates[stateOf(target)] || { word: target.state, level: "warning" };
@@ -53,7 +53,7 @@ function verdict({ target, stale, blind, kind, probers, hint, history }, now) {
   const outages = history?.windows.map(({ uptime }) => uptime.outages);
   return [
     level, target.state === "unknown" ? `The state of ${title} is unknown.` : `${title} is ${predicate}.`, maintenance(target),
-    cause && sentence(cause), warningText(target), since && `${lead} ${since}`, target.page?.text, whence(probers), hint,
+    cause && sentence(cause), warningText(target), fallback, since && `${lead} ${since}`, target.page?.text, whence(probers), hint,
     outages && `${plural(outages[0], "outage")} in 24 hours, ${outages[3]} in 90 days.`, ...silenceLines(target, now),
   ];
 }
@@ -76,7 +76,13 @@ function proberCard(prober, slowest) {
     el("header", "", name, el("span", "quiet", word + when), el("span", "state", isTimed ? milliseconds(prober.latency_seconds) : "")),
     cause ? el("p", "cause", cause) : null,
     prober.phases.length > 0 ? el("p", "quiet", phaseText(prober.phases)) : null,
+    ...(prober.addresses || []).map(addressLine),
     ...prober.recent ? recentProbes(prober.recent, slowest) : [], prober.last_failure ? lastFailure(prober.last_failure) : null);
+}
+
+function addressLine({ address, reason, age_seconds: age, certificate_expires: expires }) {
+  const result = age === undefined ? "not visited yet" : `${reasonText(reason) || "success"}, ${ago(1000 * age)}`;
+  return el("p", reason ? "cause" : "quiet", `${address}: ${result}${expires ? `; certificate until ${expires.slice(0, 10)}` : ""}`);
 }
 
 /** A latency chart above a strip of the results, the newest on the right. All probers' charts end at `slowest`. */

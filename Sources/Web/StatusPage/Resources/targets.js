@@ -13,6 +13,7 @@ const targetStates = {
 const warningTexts = {
   unreliable: "Unreliable: many of its probes fail.", slow: "Slow: most of its responses take too long.",
   partial: "Partial: some probers have lost it.", certificate: "Its certificate expires soon, or has expired.",
+  fallback: "It is up only through a fallback.",
 };
 const targetReasons = {
   ...reasons, closed: "connection closed", unreachable: "host unreachable", "name server silent": "the DNS lookup timed out",
@@ -40,7 +41,7 @@ function showTargets({ status, view }) {
   // Silences belong below the problems, and not below the grid.
   const predecessor = $(hasTargets ? "found" : "servers");
   if (predecessor.nextElementSibling !== $("silenced")) predecessor.after($("silenced"));
-  const version = hasTargets && JSON.stringify([summary.revision, summary.counts, view.stale, status.silences]);
+  const version = hasTargets && JSON.stringify([summary.revision, summary.counts, summary.warnings, view.stale, status.silences]);
   latest = hasTargets ? { summary, isStale: view.stale, version } : null;
   refreshTargets();
 }

@@ -38,6 +38,7 @@ struct SubjectNode {
         "cluster.initial-members": "the founders have it", "cluster.tls-certificate": "MembersWithCertificates",
         "cluster.tls-key": "MembersWithCertificates", "cluster.tls-authority": "MembersWithCertificates",
         "web.config.file": "SecuredWeb", "watch.latency-metrics": "test_uptime.py",
+        "watch.fallback-warning": "check_fallbacks.py",
         "watch.unreliable-failures": "test_warnings.py", "watch.slow-above": "test_warnings.py", "watch.partial-after": "test_warnings.py",
         "watch.certificate-within": "test_warnings.py",
         "alert.alertmanager": "test_alert_delivery.py", "alert.alertmanager-config-file": "test_alert_delivery.py",

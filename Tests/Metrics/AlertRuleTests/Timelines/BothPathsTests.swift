@@ -8,7 +8,9 @@ import Testing
 struct BothPathsTests {
     private static let ofOutages: [Alert.Name] = [.serverDown, .mostServersDown, .nodeDown, .serversUnwatched, .probersMissing]
     private static let names: [String] = (ofOutages + ofWarnings).map(\.rawValue) + ["QuorumProberImpaired", "QuorumMemberStatusUnknown"]
-    private static let ofWarnings: [Alert.Name] = [.serverFlapping, .serverUnreliable, .serverSlow, .serverPartial, .certificateEnds]
+    private static let ofWarnings: [Alert.Name] = [
+        .serverFlapping, .serverUnreliable, .serverSlow, .serverPartial, .serverFallback, .certificateEnds,
+    ]
 
     /// The rules tell only the outages of targets apart.
     private static func ownLabels(of alert: Alert) -> [String] {
@@ -74,7 +76,7 @@ struct BothPathsTests {
         let timeline = Timeline("edits", "Targets have all kinds of trouble, get other settings and move.", minutes: 9, world) {
             $0.at(20) { world in
                 world.servers.set(.down, ["r1-1"])
-                world.servers.warnings = ["r1-2": ["slow", "partial"], "r1-3": ["unreliable", "certificate"]]
+                world.servers.warnings = ["r1-2": ["slow", "partial", "fallback"], "r1-3": ["unreliable", "certificate"]]
                 (world.servers.flapping, world.servers.probers) = (["r2-1"], ["c": "isolated"])
                 world.servers.labels = [
                     "r1-1": ["quorum_title": "Old"], "r1-2": ["quorum_slow_above": "1s", "incident": "own", "severity": "critical"],
@@ -91,7 +93,7 @@ struct BothPathsTests {
             $0.at(360) { $0.servers.isBlind = true }
         }
         let firing: [Int: [Alert]] = try alerts(in: timeline)
-        #expect(firing[190]?.count == 7 && firing[530]?.count == 8)
+        #expect(firing[190]?.count == 8 && firing[530]?.count == 9)
         let changed: [Alert]? = firing[190]?.filter { old in firing[530]?.contains { $0.labels == old.labels } != true }
         #expect(changed?.map(\.name) == [.serverFlapping], "only a new owner makes a new alert")
         var checks: [String] = ["    promql_expr_test:"]

@@ -12,7 +12,7 @@ extension Timeline {
         ]
 
     private static let warnings: [Alert] =
-        ["Unreliable", "Slow", "Partial", "CertificateEnds", "Flapping"].map { Alert("QuorumServer" + $0, member: "r1-1") } + [
+        ["Unreliable", "Slow", "Partial", "Fallback", "CertificateEnds", "Flapping"].map { Alert("QuorumServer" + $0, member: "r1-1") } + [
             Alert("QuorumProberImpaired", member: "c")
         ]
 
@@ -117,7 +117,7 @@ extension Timeline {
 
 extension World {
     fileprivate mutating func warnOfEverything() {
-        (servers.warnings, servers.certificates) = (["r1-1": ["unreliable", "slow", "partial"]], ["r1-1": 86_400])
+        (servers.warnings, servers.certificates) = (["r1-1": ["unreliable", "slow", "partial", "fallback"]], ["r1-1": 86_400])
         (servers.flapping, servers.probers) = (["r1-1"], ["c": "isolated"])
     }
 

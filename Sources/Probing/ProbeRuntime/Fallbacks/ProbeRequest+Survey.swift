@@ -1,0 +1,51 @@
+import EventLoops
+import NameResolution
+import RaftCore
+import Synchronization
+
+// A scheduled target has a `FallbackSurvey` only while its name has several addresses, or its probes avoid gzip.
+extension ProbeRequest {
+    /// Takes over what the same target's probes have learned before an edit of its labels, or a reload of the modules.
+    public func inherit(from former: ProbeRequest) {
+        guard isBuiltIn, former.isBuiltIn, address == former.address else { return }
+        let learned: ProbeLessons = former.lessons.withLock { $0 }
+        lessons.withLock { ($0.compression, $0.lastWinner, $0.survey) = (learned.compression, learned.lastWinner, learned.survey) }
+    }
+
+    /// Call it with each verdict of a scheduled probe.
+    ///
+    /// - Returns: the survey, with its changes since the last call.
+    public func survey(after verdict: ProbeResult) -> FallbackSurvey? {
+        lessons.withLock { lessons in
+            let avoidsGzip: Bool = !lessons.compression.isAllowed
+            guard lessons.survey != nil || (avoidsGzip && verdict.isSuccess) else { return nil }
+            var survey: FallbackSurvey = lessons.survey.take() ?? FallbackSurvey(at: verdict.ended)
+            survey.conclude(verdict, avoidsGzip: avoidsGzip)
+            lessons.survey = survey.entries.isEmpty ? nil : survey
+            lessons.survey?.changes = []
+            return survey
+        }
+    }
+
+    func survey(_ addresses: [NetworkAddress], at nanoseconds: Int64) {
+        let now: MonotonicInstant = MonotonicInstant(nanoseconds: nanoseconds)
+        lessons.withLock { lessons in
+            if lessons.survey == nil, addresses.count > 1 { lessons.survey = FallbackSurvey(at: now) }
+            lessons.survey?.keep(addresses, at: now)
+        }
+    }
+
+    func takeVisit(on loop: IOLoop) -> FallbackSurvey.Way? {
+        lessons.withLock { lessons in
+            let winner: NetworkAddress? = lessons.lastWinner
+            return lessons.survey?.takeVisit(besides: winner, at: MonotonicInstant(nanoseconds: loop.now))
+        }
+    }
+
+    func record(visit result: ProbeResult, of way: FallbackSurvey.Way, isUp: Bool) {
+        lessons.withLock { lessons in
+            lessons.survey?.record(result, of: way, isUp: isUp, isVisit: true)
+            if way == .gzip, result.isSuccess { lessons.compression = CompressionChoice() }
+        }
+    }
+}
