@@ -4,7 +4,8 @@ enum HouseStyle {
     static let maximumLines = 400
 
     static func filesAreShort(_ file: SourceFile) -> [Finding] {
-        guard !file.isGenerated else { return [] }
+        // SwiftPM reads the manifest from one file.
+        guard !file.isGenerated, file.path != "Package.swift" else { return [] }
         let lines = file.text.split(separator: "\n", omittingEmptySubsequences: false).count - (file.text.hasSuffix("\n") ? 1 : 0)
         return lines > maximumLines ? [Finding(file, "\(lines) lines, at most \(maximumLines)")] : []
     }
