@@ -81,6 +81,8 @@ struct CachedName {
     /// - Parameter grace: for how long a lookup in flight is preferred to what is known.
     /// - Returns: nil if the probe has to wait.
     func resolution(_ choice: AddressChoice, grace: Int64, at now: Int64) -> Resolution? {
+        // The addresses of one family are in order already, so most probes need no new array.
+        if choice == .any, !isInFlight, v4.routable > 0, v6.addresses.isEmpty { return .addresses(v4.addresses) }
         var wanted = choice.families.map { self[$0] }
         if wanted[0].error != nil, wanted.last?.error == nil { wanted.reverse() }
         let routable = wanted.flatMap { $0.addresses.prefix(Int($0.routable)) }

@@ -1,4 +1,4 @@
-"""Counts a node's instructions for each probe of a name with one address, beside an earlier release. Exits with 1 above 2 % more."""
+"""Counts the instructions of a probe of a name with one address, beside an earlier release. Exits with 1 above 2 % more."""
 
 import json
 import re
@@ -15,7 +15,8 @@ from network import Network
 from programs import Cluster
 
 TARGETS, INTERVAL = 500, 5
-CALLGRIND = ["SWIFT_BACKTRACE=enable=no", "valgrind", "--tool=callgrind", "--fair-sched=yes", "--callgrind-out-file=counts"]
+CALLGRIND = ["SWIFT_BACKTRACE=enable=no", "valgrind", "--tool=callgrind", "--fair-sched=yes", "--callgrind-out-file=counts",
+             "--separate-threads=yes", "--compress-strings=no"]
 
 
 def accept(server):
@@ -25,7 +26,7 @@ def accept(server):
 
 
 def per_probe(binary):
-    """Of TCP targets, because their probes are the cheapest."""
+    """Of TCP targets, because their probes are the cheapest. They run on the scheduler's thread, so only that thread counts."""
     with ExitStack() as stack:
         directory = Path(stack.enter_context(tempfile.TemporaryDirectory()))
         network, names = Network(stack, directory), [f"s{number}.test" for number in range(TARGETS)]
@@ -37,12 +38,14 @@ def per_probe(binary):
 
         def control(command):
             subprocess.run(["vgdb", f"--pid={node.running['a'].pid}", command], check=True, capture_output=True, timeout=60)
-            return time.monotonic()
         time.sleep(2 * INTERVAL)
-        began = control("zero")
-        time.sleep(8 * INTERVAL)
-        probes = TARGETS * (control("dump") - began) / INTERVAL
-        return int(re.search(r"^totals: (\d+)", (directory / "counts.1").read_text(), re.M)[1]) / probes
+        control("zero")
+        time.sleep(4 * INTERVAL)
+        control("dump")
+        [counts] = [text for path in directory.glob("counts.1-*") if "ProberV5ended" in (text := path.read_text())]
+        probes = sum(map(int, re.findall(r"^cfn=\S*ProberV5ended\S*tF\ncalls=(\d+)", counts, re.M)))
+        assert 3.5 * TARGETS < probes < 4.5 * TARGETS
+        return int(re.search(r"^totals: (\d+)", counts, re.M)[1]) / probes
 
 
 if __name__ == "__main__":
