@@ -22,6 +22,7 @@ public final class ProbeRunner: Sendable {
     ///   - timeout: How long one probe may take, above zero.
     public init(folder: String, procRoot: String = "/proc", timeout: Duration = .seconds(2)) {
         let lastTimes = LastTimes()
+        let lastHeadroom: LastHeadroom = LastHeadroom()
         cpu = ProbeLane(name: "cpu", timeout: timeout) { () throws(ProbeError) in
             lastTimes.usage(until: try CPUTimes(try ProcFile(procRoot + "/stat")))
         }
@@ -29,7 +30,7 @@ public final class ProbeRunner: Sendable {
             try ProcLoad.oneMinuteThousandths(procRoot: procRoot)
         }
         memory = ProbeLane(name: "memory", timeout: timeout) { () throws(ProbeError) in
-            (machine: try ProcMemory(procRoot: procRoot), headroom: MemoryHeadroom.measure(procRoot: procRoot))
+            (machine: try ProcMemory(procRoot: procRoot), headroom: lastHeadroom.value(procRoot: procRoot))
         }
         bootTime = ProbeLane(name: "boot_time", timeout: timeout) { () throws(ProbeError) in
             try ProcStat.bootTime(try ProcFile(procRoot + "/stat"))
@@ -101,5 +102,19 @@ private final class LastTimes: Sendable {
             last = now
             return usage
         }
+    }
+}
+
+/// Reading the cgroups costs as much as all other measurements together, and a shortage has to last for minutes.
+private final class LastHeadroom: Sendable {
+    private let last: Mutex<(headroom: Headroom, at: ContinuousClock.Instant)?> = Mutex(nil)
+
+    private static let lifetime: Duration = .seconds(30)
+
+    func value(procRoot: String) -> Headroom {
+        if let known = last.withLock({ $0 }), known.at.duration(to: .now) < Self.lifetime { return known.headroom }
+        let headroom: Headroom = MemoryHeadroom.measure(procRoot: procRoot)
+        last.withLock { $0 = (headroom, ContinuousClock.now) }
+        return headroom
     }
 }
