@@ -116,6 +116,8 @@ struct HandoverService: Service {
         try await gracefulShutdown()
         isStopping.set()
         logger.info("stopping")
+        // The announcement would make the exit a clean shutdown, whose page waits. The others elect a leader as soon as the process is gone.
+        guard !isStoppingAfterFailure else { return }
         await driver.stop(within: HandoverService.budget)
     }
 }

@@ -8,6 +8,9 @@ public func gracefulShutdown() async throws(CancellationError) {
     if Task.isCancelled { throw CancellationError() }
 }
 
+/// Whether the current service has to stop because another one has failed, and not because of a signal.
+public var isStoppingAfterFailure: Bool { ShutdownRequest.current?.followsFailure ?? false }
+
 /// Runs `work`, and cancels it when it is the current service's turn to stop. The caller's own task goes on.
 public func cancelWhenGracefulShutdown(_ work: @escaping @Sendable () async -> Void) async {
     guard let request: ShutdownRequest = ShutdownRequest.current else { return await work() }
@@ -27,12 +30,16 @@ final class ShutdownRequest: Sendable {
 
     private struct State {
         var isMade: Bool = false
+        var followsFailure: Bool = false
         var lastTicket: Int = 0
         var waiters: [Int: AsyncStream<Void>.Continuation] = [:]
     }
 
-    func make() {
+    var followsFailure: Bool { state.withLock { $0.followsFailure } }
+
+    func make(afterFailure: Bool = false) {
         let waiters: [AsyncStream<Void>.Continuation] = state.withLock { state in
+            if !state.isMade { state.followsFailure = afterFailure }
             state.isMade = true
             return Array(state.waiters.values)
         }

@@ -87,7 +87,7 @@ public struct ServiceGroup: Sendable {
         var (isStopping, isLate): (Bool, Bool) = (false, false)
         var firstError: (any Error)?
         while let last: Int = running.last {
-            if isStopping, !tasks.isCancelled { requests[last].make() }
+            if isStopping, !tasks.isCancelled { requests[last].make(afterFailure: firstError != nil) }
             guard let event: Event = await tasks.next() ?? nil else { continue }
             switch event {
             case .shutdownRequested:

@@ -46,6 +46,16 @@ import Testing
         #expect(stage.events == inOrder)
     }
 
+    @Test func `a service knows whether a failure stops it`() async throws {
+        let witness: Scripted = Scripted {
+            try await gracefulShutdown()
+            stage.note(isStoppingAfterFailure ? "failure" : "signal")
+        }
+        try await stop(witness)
+        await #expect(throws: Broken.first) { try await ServiceGroup(services: [witness, Scripted { throw Broken.first }]).run() }
+        #expect(stage.events == ["signal", "failure"])
+    }
+
     @Test func `the limit also holds after a failure, which stays the error`() async {
         let services: [Scripted] = [Scripted { try await stage.wait(for: "never") }, Scripted { throw Broken.first }]
         await #expect(throws: Broken.first) { try await ServiceGroup(services: services, stopLimit: .milliseconds(1)).run() }
