@@ -159,6 +159,7 @@ actor NodeDriver {
             case .close(let connection, let rejection): transport?.close(connection, saying: rejection)
             case .send(let frame, let peer): transport?.send(frame, to: peer)
             case .watch(let order): watcher?.watch(order)
+            case .requestProbes(let requests): watcher?.ask(requests)
             case .answerProof(let ticket, let outcome): askers.answer(ticket, .proof(outcome))
             case .answerCommand(let ticket, let outcome): askers.answer(ticket, .command(outcome))
             case .answerLookup(let ticket, let finding): askers.answer(ticket, .lookup(finding))

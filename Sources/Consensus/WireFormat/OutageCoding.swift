@@ -6,6 +6,9 @@ func wireOutageRound(_ round: OutageRound) -> WireOutageRound {
     var wire: WireOutageRound = WireOutageRound()
     (wire.holdMilliseconds, wire.stoppedHoldMilliseconds) = (round.holds.usualMilliseconds, round.holds.stoppedMilliseconds)
     wire.intervalMilliseconds = round.holds.intervalMilliseconds
+    wire.restsOnProbes = round.restsOnProbes
+    wire.answered = round.answered.map(\.rawValue)
+    wire.independent = round.independent.map(\.rawValue)
     wire.notes = round.notes.map { note in
         var item: WireOutageRound.Note = WireOutageRound.Note()
         item.target = note.target.rawValue
@@ -20,14 +23,20 @@ func wireOutageRound(_ round: OutageRound) -> WireOutageRound {
 
 func readOutageRound(_ wire: WireOutageRound, _ field: String) throws(WireFormatError) -> OutageRound {
     try checkTargets(wire.notes.map(\.target), field + ".notes", pairedWith: [])
+    try checkTargets(wire.answered, field + ".answered", pairedWith: [])
+    try checkTargets(wire.independent, field + ".independent", pairedWith: [])
     let notes: [OutageRound.Note] = wire.notes.map { item in
         let sight: OutageRound.Sight =
             item.reason.isEmpty
             ? .responds(recoveryTenths: Int32(clamping: item.recoveryTenths)) : .fails(reason: TargetProblem(reason: item.reason).label)
         return OutageRound.Note(TargetID(item.target), sight)
     }
-    return OutageRound(
+    var round: OutageRound = OutageRound(
         holds: PageHolds(
             usual: .milliseconds(wire.holdMilliseconds), stopped: .milliseconds(wire.stoppedHoldMilliseconds),
             interval: .milliseconds(wire.intervalMilliseconds)), notes: notes)
+    round.restsOnProbes = wire.restsOnProbes
+    round.answered = wire.answered.map { TargetID($0) }
+    round.independent = wire.independent.map { TargetID($0) }
+    return round
 }

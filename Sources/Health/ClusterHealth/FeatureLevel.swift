@@ -41,8 +41,11 @@ public enum FeatureLevel {
     /// The same level: replicas keep the warning `fallback`. No entry needs it.
     public static let fallbacks: UInt32 = outages
 
+    /// Pages wait for probes of dependencies, and a long wait is a warning. No entry needs it, so a downgrade stays possible.
+    public static let waits: UInt32 = 9
+
     /// The level of this program. Those before the first level tell 0.
-    public static let own: UInt32 = outages
+    public static let own: UInt32 = waits
 }
 
 extension RosterCommand {

@@ -32,10 +32,10 @@ struct DueQueue: Sendable {
     /// Makes each target due at the latest at the instant that `latest` gives for its position.
     ///
     /// - Complexity: O(n log n)
-    mutating func bringForward(to latest: (Int) -> MonotonicInstant) {
+    mutating func bringForward(to latest: (Int, _ due: MonotonicInstant) -> MonotonicInstant) {
         let former = items
         removeAll()
-        for item in former { add(Int(item.position), at: min(item.at, latest(Int(item.position)))) }
+        for item in former { add(Int(item.position), at: min(item.at, latest(Int(item.position), item.at))) }
     }
 
     mutating func removeFirst() {

@@ -62,6 +62,12 @@ struct ProbeRhythm: Sendable {
         now.moved(byNanoseconds: ProbeRhythm.wait(for: catchUpSlot &- wallOffset, in: catchUp, after: now))
     }
 
+    /// When to probe a target that is one of `count` with a request. A few need not wait for the slots of all the others.
+    func requested(after earliest: MonotonicInstant, among count: Int, wallOffset: Int64) -> MonotonicInstant {
+        let period: Int64 = min(catchUp, max(2 * confirmation, Self.catchUpSpacing * Int64(count)))
+        return earliest.moved(byNanoseconds: ProbeRhythm.wait(for: catchUpSlot &- wallOffset, in: period, after: earliest))
+    }
+
     /// An interval after the last regular probe, and closer to the slot. Never before `now`.
     func next(after regular: MonotonicInstant, now: MonotonicInstant, wallOffset: Int64) -> MonotonicInstant {
         let plain = regular.moved(byNanoseconds: interval)

@@ -20,6 +20,8 @@ extension Prober {
         var sight: Int = 0
         /// When the last probe that succeeded began.
         var succeeded: MonotonicInstant?
+        /// Whether `silentSince` is an answer.
+        var hasResponded: Bool = false
         var isUnderWay = false
         /// The next probe, or the one under way, was put off to a whole interval after that one.
         var isPutOff = false

@@ -23,9 +23,11 @@ extension Prober {
             exception.isSlow = stage != .unprobed && targets[position].failedSlowly
             exception.recoveryTenths = stage == .lost ? targets[position].recovery.tenths(at: now) : nil
             exception.isFromMaintenance = stage != .unprobed && targets[position].isFromMaintenance
+            exception.hasNeverResponded = stage == .lost && !targets[position].hasResponded
             report.exceptions.append(exception)
         }
         (report.opinions, report.skipped) = (opinions, skipped)
+        report.answers = requests.answers
         if !report.exceptions.isEmpty { report.timing = settings }
         return report
     }

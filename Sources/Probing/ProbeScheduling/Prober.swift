@@ -35,6 +35,7 @@ public struct Prober: Sendable {
     private(set) var qualities: [TargetQuality] = []
     /// Those that are not being probed right now.
     private var queue = DueQueue()
+    private(set) var requests: RequestedProbes = RequestedProbes()
     private(set) var knownThrough = TargetID(0)
     private(set) var skipped: [TargetID] = []
     private(set) var settings: ProberTiming?
@@ -143,6 +144,17 @@ public struct Prober: Sendable {
         countSights(sets, share, at: now)
     }
 
+    /// Takes the view's `probeRequests`. A target with a long interval gets an extra probe, but never within 15 s of another probe.
+    ///
+    /// - Complexity: O(n log n)
+    public mutating func ask(_ new: [ProbeRequest], at now: MonotonicInstant) {
+        guard !new.isEmpty || requests.count > 0 else { return }
+        requests.replace(with: new)
+        var waiting: DueQueue = queue
+        waiting.bringForward { position, due in hastened(due, of: position, at: now) }
+        queue = waiting
+    }
+
     // MARK: Probes
 
     /// When `takeDue` has something to do.
@@ -177,6 +189,7 @@ public struct Prober: Sendable {
             if !targets[position].confirms { targets[position].regular = now }
             targets[position].isUnderWay = true
             underWay += 1
+            requests.beginProbe(of: ids[position])
             due.append(ids[position])
         }
         return due
@@ -200,6 +213,7 @@ public struct Prober: Sendable {
         let sight: Int = targets[position].sight
         let wasIsolated: Bool = sights[sight].isIsolated
         record(problem, at: position, now)
+        if targets[position].history.isSettled, requests.settle(target) { revision += 1 }
         if sights[sight].isIsolated, !wasIsolated {
             for other in qualities.indices where targets[other].sight == sight { qualities[other].excuseLatestFailures() }
         }
@@ -244,6 +258,7 @@ public struct Prober: Sendable {
         targets[position].noResultSince = nil
         beginHistory(at: position)
         if targets[position].history.stage == .unprobed { targets[position].silentSince = targets[position].began }
+        targets[position].hasResponded = problem == nil || targets[position].hasResponded && targets[position].history.stage != .unprobed
         targets[position].recovery.record(isSuccess: problem == nil, wasLost: targets[position].history.stage == .lost, at: now)
         if let problem {
             targets[position].history.failed(problem)
@@ -304,8 +319,9 @@ public struct Prober: Sendable {
         owed = targets.count { $0.isOwed }
         readyBy = now + warmUp
         // Their results are forgotten, and a target with a long interval must not stay without one.
-        queue.bringForward { [targets, wallOffset] in
-            targets[$0].isOwed && targets[$0].rhythm.isLong ? targets[$0].rhythm.soon(after: now, wallOffset: wallOffset) : .never
+        queue.bringForward { [targets, wallOffset] position, _ in
+            let target: Probed = targets[position]
+            return target.isOwed && target.rhythm.isLong ? target.rhythm.soon(after: now, wallOffset: wallOffset) : .never
         }
     }
 
@@ -349,7 +365,19 @@ public struct Prober: Sendable {
         }
         let earliest = target.history.needsWholeInterval ? target.succeeded.map(target.rhythm.wholeInterval(after:)) ?? due : due
         targets[position].isPutOff = earliest > due
-        queue.add(position, at: max(due, earliest, confirmation))
+        queue.add(position, at: hastened(max(due, earliest, confirmation), of: position, at: now))
+    }
+
+    /// An extra probe is no regular one, so a rate limit that refuses it neither raises a warning nor shifts the rhythm.
+    ///
+    /// - Returns: an earlier time if a request wants that.
+    private mutating func hastened(_ due: MonotonicInstant, of position: Int, at now: MonotonicInstant) -> MonotonicInstant {
+        guard requests.isOpen(for: ids[position]), targets[position].rhythm.isLong, targets[position].history.isSettled else { return due }
+        let earliest: MonotonicInstant = max(now, targets[position].began + timing.second * 15)
+        let extra: MonotonicInstant = targets[position].rhythm.requested(after: earliest, among: requests.count, wallOffset: wallOffset)
+        guard extra < due else { return due }
+        targets[position].confirms = true
+        return extra
     }
 
     /// After the process stood still, everything is due at once. Each target then waits for its slot.

@@ -47,6 +47,9 @@ struct TargetHistory: Equatable, Sendable {
         }
     }
 
+    /// Whether the last outcome agrees with the stage. After any other, the next probe has its time, and none may come sooner.
+    var isSettled: Bool { stage == .reached || stage == .lost && hasFailedLast }
+
     /// Whether the next probe must come a whole interval after the last answer, so that no rate limit can be the cause of its failure.
     ///
     /// A first failure without a response, or with a refused connection, is confirmed at once. That is how servers die, and firewalls

@@ -49,6 +49,7 @@ public final class ProbeLoop: Sendable {
     struct Changes {
         var order: Order?
         var modules: ModuleSet?
+        var requests: [ProbeRequest]?
     }
 
     struct Order {
@@ -111,6 +112,12 @@ public final class ProbeLoop: Sendable {
         changes.withLock {
             $0.order = Order(targets: targets, maintained: maintained, share: share, knownThrough: knownThrough, turn: turn, places: places)
         }
+        applyChanges()
+    }
+
+    /// Takes the view's requests for probes, as `Prober.ask` does.
+    public func ask(_ requests: [ProbeRequest]) {
+        changes.withLock { $0.requests = requests }
         applyChanges()
     }
 

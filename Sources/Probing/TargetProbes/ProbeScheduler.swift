@@ -49,6 +49,10 @@ final class ProbeScheduler {
 
     /// Takes another list or other modules. Probes in flight end as they began.
     func apply(_ changes: ProbeLoop.Changes) {
+        if let requests = changes.requests {
+            prober.ask(requests, at: now)
+            if order != nil { tick() }
+        }
         modules = changes.modules ?? modules
         guard changes.order != nil || changes.modules != nil, let new = changes.order ?? order else { return }
         var checked: TargetModules = TargetModules(modules)

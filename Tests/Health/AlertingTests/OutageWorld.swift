@@ -11,6 +11,10 @@ struct OutageWorld {
     private(set) var (pages, resolves): ([String], [String]) = ([], [])
     /// Nil beside version 0.5.0.
     var holds: PageHolds? = PageHolds()
+    /// False beside version 0.6.0.
+    var restsOnProbes = true
+    /// Whether the probers confirm each state as soon as a page asks for that.
+    var answers = true
     private var now: Int64 = 0
 
     static let sender = AlertSender(clusterName: "c", clusterID: "1f", member: "a", url: "")
@@ -56,6 +60,11 @@ struct OutageWorld {
             clusterTime: ClusterTime(milliseconds: UInt64(now) * 1_000), wallTime: WallTime(milliseconds: now * 1_000), ruleVersion: 0,
             settings: VerdictSettings())
         round.outages = holds.map { OutageRound(holds: $0) }
+        round.outages?.restsOnProbes = restsOnProbes
+        if answers {
+            let asking = OpenOutages(undecided: view).targets.filter(\.details.awaitsProbes)
+            round.outages?.answered = asking.map { view.roster.rows[$0.position].id }
+        }
         fill(&round)
         _ = view.apply(round)
         if let history = view.uptime {
@@ -64,8 +73,11 @@ struct OutageWorld {
         }
         let former = rules.firing
         rules.evaluate(view, titles: view.roster.targets.map(\.name))
-        pages += rules.firing.filter { new in !former.contains { $0.labels == new.labels } }.map { "\($0["member"]) \(now)" }
-        resolves += former.filter { old in !rules.firing.contains { $0.labels == old.labels } }.map {
+        let begun = rules.firing.filter { new in new["alertname"] != "QuorumServerWaiting" && !former.contains { $0.labels == new.labels } }
+        pages += begun.map { "\($0["member"]) \(now)" }
+        resolves += former.filter { $0["alertname"] != "QuorumServerWaiting" }.filter { old in
+            !rules.firing.contains { $0.labels == old.labels }
+        }.map {
             rules.resolved($0).annotations["resolution"]
         }
     }

@@ -12,7 +12,7 @@ struct PageWaitTests {
         world.wait(until: 10)
         world.decide(.silent, ["gateway"])
         world.wait(until: 400)
-        #expect(world.rules.firing.map { $0.annotations["waiting_targets"] } == ["2"])
+        #expect(world.rules.firing.filter { $0.name == .serverDown }.map { $0.annotations["waiting_targets"] } == ["2"])
         world.decide(nil, ["gateway"])
         world.wait(until: 420)
         #expect(world.outage("host")?.wait == .dependency)
@@ -22,7 +22,8 @@ struct PageWaitTests {
         #expect(world.pages == ["gateway 40", "host 430", "app 530"])
     }
 
-    @Test(arguments: [Int64(300), 301]) mutating func aTargetThatHasWorkedWithoutItsParentPages(second: Int64) {
+    @Test(arguments: [Int64(300), 301]) mutating func besideAnOlderMemberALateFailurePages(second: Int64) {
+        world.restsOnProbes = false
         world.decide(.silent, ["gateway"])
         world.wait(until: second)
         world.decide(.silent, ["host"])
@@ -30,7 +31,8 @@ struct PageWaitTests {
         #expect(world.pages == ["gateway 30"] + (second > 300 ? ["host 331"] : []))
     }
 
-    @Test mutating func aTargetIsProbedOnceMoreBeforeItPagesAfterItsParent() {
+    @Test mutating func besideAnOlderMemberTheHoldAfterAParentOutlastsTheInterval() {
+        world.restsOnProbes = false
         world.holds = PageHolds(interval: .seconds(60))
         world.decide(.silent, ["gateway", "host"])
         world.wait(until: 100)
@@ -68,6 +70,7 @@ struct PageWaitTests {
     }
 
     @Test(arguments: ["warning", "maintenance", "unknown", "missing", "cycle"]) mutating func someParentsWithholdNothing(kind: String) {
+        world.restsOnProbes = kind != "maintenance"
         let host = Target("host", behind: "gateway")
         world.decide(.silent, ["gateway", "host"])
         switch kind {
@@ -97,6 +100,93 @@ struct PageWaitTests {
         world.commit { $0.decisions[NodeID(1)] = HealthRound.Decision(state: .down, downReason: reason) }
         world.wait(until: 310)
         #expect(world.pages == ["m \(expected)"])
+    }
+
+    @Test(arguments: [(Int64(30), ["m 360", "m 480"]), (Int64(600), [String]())])
+    mutating func theTimesAwayAddUpUntilAMemberHasRunForTenMinutes(running: Int64, expected: [String]) {
+        world.holds = PageHolds(stopped: .seconds(300))
+        for start in (0..<4).map({ $0 * (120 + running) }) {
+            world.wait(until: start)
+            world.commit { $0.decisions[NodeID(1)] = HealthRound.Decision(state: .down, downReason: .stopped) }
+            world.wait(until: start + 120)
+            world.commit {
+                $0.samples[NodeID(1)] = HealthSample(measuredAt: $0.wallTime, version: "")
+                $0.decisions[NodeID(1)] = HealthRound.Decision(state: .up, downReason: nil)
+            }
+        }
+        #expect(world.pages == expected)
+    }
+
+    @Test mutating func aCleanShutdownAfterACrashExcusesNothing() {
+        world.holds = PageHolds(stopped: .seconds(300))
+        for reason in [DownReason.closed, .stopped] {
+            world.commit { $0.decisions[NodeID(1)] = HealthRound.Decision(state: .down, downReason: reason) }
+        }
+        world.wait(until: 40)
+        #expect(world.pages == ["m 30"])
+    }
+
+    @Test(arguments: [true, false]) mutating func aLongWaitWarnsWhateverTheParentDoes(flaps: Bool) {
+        world.decide(.silent, ["gateway", "host"])
+        for start in stride(from: Int64(20), to: 290, by: 20) where flaps {
+            world.wait(until: start)
+            world.decide(start % 40 == 0 ? .silent : nil, ["gateway"])
+        }
+        world.wait(until: 299)
+        #expect(world.outage("host")?.hasWaitedLong == false)
+        world.wait(until: 300)
+        #expect(world.outage("host")?.hasWaitedLong == true)
+        world.decide(nil, ["gateway"])
+        world.wait(until: 329)
+        #expect(world.outage("host")?.hasWaitedLong == true)
+        world.wait(until: 330)
+        #expect(world.outage("host")?.hasWaitedLong == false && world.pages.last == "host 330")
+    }
+
+    @Test mutating func aParentInMaintenanceWithholdsPagesUntilItsOwn() throws {
+        world.maintain("gateway", until: 400)
+        world.decide(.silent, ["gateway", "host", "app"])
+        world.wait(until: 399)
+        let app = try #require(world.view.roster.position(of: world.id("app")))
+        let parent = try #require(OpenOutages(undecided: world.view).awaitedParent(of: app, in: world.view))
+        #expect(world.view.roster.targets[parent.position].name == "gateway" && parent.isInMaintenance)
+        #expect(world.pages == [] && world.outage("app")?.hasWaitedLong == true)
+        world.wait(until: 600)
+        #expect(world.pages == ["gateway 460"])
+    }
+
+    @Test mutating func theWarningWaitsAgainAfterTheTargetsOwnMaintenance() {
+        world.maintain("host", until: 400)
+        world.decide(.silent, ["gateway", "host"])
+        world.wait(until: 699)
+        #expect(world.outage("host")?.hasWaitedLong == false)
+        world.wait(until: 700)
+        #expect(world.outage("host")?.hasWaitedLong == true)
+    }
+
+    @Test mutating func eachWaitForProbesHasABound() {
+        world.answers = false
+        world.decide(.silent, ["app"])
+        world.wait(until: 100)
+        world.decide(.silent, ["gateway", "host"])
+        world.wait(until: 200)
+        world.decide(nil, ["gateway"])
+        world.wait(until: 400)
+        #expect(world.pages == ["app 90", "gateway 130", "host 320"])
+    }
+
+    @Test mutating func aSecondNamePagesOnceTheFirstGoesIntoMaintenance() {
+        let list = [Target("gateway"), Target("db", behind: "gateway")]
+        world.edit(list)
+        world.decide(.silent, ["db"])
+        world.wait(until: 40)
+        world.edit(list + [Target("second", at: "db")])
+        world.decide(.silent, ["second"])
+        world.wait(until: 100)
+        #expect(world.outage("second")?.wait == .duplicate)
+        world.maintain("db", until: 1_000)
+        world.wait(until: 200)
+        #expect(world.pages == ["db 30", "second 131"])
     }
 
     @Test(arguments: [true, false]) mutating func theHoldBeginsAgainWhenAMaintenanceExpires(hasFreshFailure: Bool) {

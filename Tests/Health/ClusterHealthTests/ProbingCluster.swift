@@ -74,6 +74,10 @@ struct ProbingCluster {
         for _ in 0..<seconds {
             run(seconds: 1)
             leader.apply(nil)
+            for number in probers.indices {
+                let now = probers[number].now
+                probers[number].prober.ask(leader.view.probeRequests, at: now)
+            }
         }
     }
 

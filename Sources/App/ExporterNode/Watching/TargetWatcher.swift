@@ -24,6 +24,7 @@ final class TargetWatcher: Sendable {
         var isStopped = false
         /// An order that waits, because its thread could not begin.
         var waiting: WatchOrder?
+        var requests: [ProbeRequest] = []
         /// Whether the place can judge, and when it said so; nil before the first report.
         var fitness: (isFit: Bool, at: MonotonicInstant)?
         /// Why some kinds of probes are impossible here. Each is given once.
@@ -64,6 +65,15 @@ final class TargetWatcher: Sendable {
         loop.watch(
             share.targets(of: order.roster), maintained: order.maintained, share: share, knownThrough: order.roster.lastID,
             turn: order.turn, of: order.places)
+        loop.ask(state.requests)
+    }
+
+    /// Probes these targets soon, unless it has since their requests.
+    func ask(_ requests: [ProbeRequest]) {
+        state.withLock { state in
+            state.requests = requests
+            state.loop?.ask(requests)
+        }
     }
 
     /// Begins what could not begin before, such as when the process had no descriptor left.

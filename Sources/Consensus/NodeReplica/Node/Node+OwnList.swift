@@ -184,4 +184,12 @@ extension Node {
         // Arrays that share their storage compare at once, so the newest order is kept even when it means the same.
         watchOrder = order
     }
+
+    /// Hands the prober the view's requests for probes.
+    mutating func requestProbes() {
+        let requests: [ProbeRequest] = published.view.probeRequests
+        guard requests != probeRequests else { return }
+        probeRequests = requests
+        emit(.requestProbes(requests))
+    }
 }

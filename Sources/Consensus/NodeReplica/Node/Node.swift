@@ -31,6 +31,7 @@ public struct Node: Sendable {
     var toldUploader: NodeID?
     /// The targets last asked for.
     var watchOrder = WatchOrder(roster: Roster(), turn: 0, places: 1)
+    var probeRequests: [ProbeRequest] = []
     /// The newest state that readers have.
     public private(set) var published: ReplicaSnapshot
 
@@ -256,6 +257,7 @@ public struct Node: Sendable {
         reportPolls()
         explainOwnList()
         watchTargets()
+        requestProbes()
     }
 
     /// The replica wants connections with these members, and with those that must still hear of their removal.

@@ -129,6 +129,8 @@ public enum NodeEffect: Equatable, Sendable {
 
     /// Probe exactly the targets of this roster, and hand in each report as `NodeInput.targetsObserved`.
     case watch(WatchOrder)
+    /// Pages wait for newer probes of exactly these targets. Ascending by target.
+    case requestProbes([ProbeRequest])
 
     // MARK: Answers
 

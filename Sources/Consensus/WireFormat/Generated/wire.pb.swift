@@ -2432,6 +2432,9 @@ struct WireTargetReport: ProtobufMessage {
     var recovering: [UInt32] = []
     var recoveryTenths: [Int64] = []
     var fromMaintenance: [UInt32] = []
+    var neverResponded: [UInt32] = []
+    var answered: [UInt32] = []
+    var askedMilliseconds: [UInt64] = []
     var unknownFields: [UInt8] = []
 
     struct Opinions: ProtobufMessage {
@@ -2513,6 +2516,12 @@ struct WireTargetReport: ProtobufMessage {
             case 130: try reader.packed(&recoveryTenths) { reader throws(MalformedProtobuf) in try reader.sint64() }
             case 136: fromMaintenance.append(try reader.uint32())
             case 138: try reader.packed(&fromMaintenance) { reader throws(MalformedProtobuf) in try reader.uint32() }
+            case 144: neverResponded.append(try reader.uint32())
+            case 146: try reader.packed(&neverResponded) { reader throws(MalformedProtobuf) in try reader.uint32() }
+            case 152: answered.append(try reader.uint32())
+            case 154: try reader.packed(&answered) { reader throws(MalformedProtobuf) in try reader.uint32() }
+            case 160: askedMilliseconds.append(try reader.uint64())
+            case 162: try reader.packed(&askedMilliseconds) { reader throws(MalformedProtobuf) in try reader.uint64() }
             default: return false
         }
         return true
@@ -2535,6 +2544,9 @@ struct WireTargetReport: ProtobufMessage {
         if !recovering.isEmpty { writer.tag(122); writer.packed(recovering) { $0.uint32($1) } }
         if !recoveryTenths.isEmpty { writer.tag(130); writer.packed(recoveryTenths) { $0.sint64($1) } }
         if !fromMaintenance.isEmpty { writer.tag(138); writer.packed(fromMaintenance) { $0.uint32($1) } }
+        if !neverResponded.isEmpty { writer.tag(146); writer.packed(neverResponded) { $0.uint32($1) } }
+        if !answered.isEmpty { writer.tag(154); writer.packed(answered) { $0.uint32($1) } }
+        if !askedMilliseconds.isEmpty { writer.tag(162); writer.packed(askedMilliseconds) { $0.uint64($1) } }
     }
 }
 
@@ -3191,6 +3203,9 @@ struct WireOutageRound: ProtobufMessage {
     var stoppedHoldMilliseconds: UInt32 = 0
     var notes: [WireOutageRound.Note] = []
     var intervalMilliseconds: UInt32 = 0
+    var restsOnProbes: Bool = false
+    var answered: [UInt32] = []
+    var independent: [UInt32] = []
     var unknownFields: [UInt8] = []
 
     struct Note: ProtobufMessage {
@@ -3221,6 +3236,11 @@ struct WireOutageRound: ProtobufMessage {
             case 16: stoppedHoldMilliseconds = try reader.uint32()
             case 26: notes.append(try reader.message())
             case 32: intervalMilliseconds = try reader.uint32()
+            case 40: restsOnProbes = try reader.bool()
+            case 48: answered.append(try reader.uint32())
+            case 50: try reader.packed(&answered) { reader throws(MalformedProtobuf) in try reader.uint32() }
+            case 56: independent.append(try reader.uint32())
+            case 58: try reader.packed(&independent) { reader throws(MalformedProtobuf) in try reader.uint32() }
             default: return false
         }
         return true
@@ -3230,5 +3250,8 @@ struct WireOutageRound: ProtobufMessage {
         if stoppedHoldMilliseconds != 0 { writer.tag(16); writer.uint32(stoppedHoldMilliseconds) }
         for value in notes { writer.tag(26); writer.message(value) }
         if intervalMilliseconds != 0 { writer.tag(32); writer.uint32(intervalMilliseconds) }
+        if restsOnProbes != false { writer.tag(40); writer.bool(restsOnProbes) }
+        if !answered.isEmpty { writer.tag(50); writer.packed(answered) { $0.uint32($1) } }
+        if !independent.isEmpty { writer.tag(58); writer.packed(independent) { $0.uint32($1) } }
     }
 }

@@ -46,13 +46,15 @@ extension ClusterHealthView {
     ///
     /// - Parameter haveTargetsChanged: whether the state of any target may have.
     mutating func decidePages(after round: HealthRound, haveTargetsChanged: Bool) {
-        guard let holds = round.outages?.holds, let time = clusterTime else { return }
+        guard let outages = round.outages, let time = clusterTime else { return }
         uptime?.forgetClosedPages(at: time)
-        let decidesTargets: Bool = haveTargetsChanged || uptime?.targets.hasWaitingPages == true
+        let decidesTargets: Bool =
+            haveTargetsChanged || !outages.answered.isEmpty
+            || uptime?.targets.hasWaitingPages(restsOnProbes: outages.restsOnProbes) == true
         var open: OpenOutages = decidesTargets ? OpenOutages(undecided: self) : OpenOutages(membersOf: self)
         let paged: Int = open.targets.count { $0.details.page != nil }
         if round.roster?.change?.changesTargets == true { open.followEdit(of: roster, wall: round.wallTime) }
-        open.decide(self, holds)
+        open.decide(self, outages.holds, restsOnProbes: outages.restsOnProbes)
         store(open)
         let alerting: [OpenOutages.Item] = open.targets.filter { $0.details.page != nil }
         guard haveTargetsChanged || alerting.count != paged else { return }

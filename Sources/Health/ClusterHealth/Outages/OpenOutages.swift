@@ -14,14 +14,11 @@ public struct OpenOutages: Equatable, Sendable {
         public var details: Outage.Details
     }
 
-    /// A target that fails later than this after its parent has worked without it.
-    private static let dependentMilliseconds: UInt64 = 300_000
-
     /// - Parameter holds: this node's. They count only while the history keeps no details, and so no decisions.
     /// - Complexity: O(open outages × log targets), and O(targets) without details.
     public init(_ view: ClusterHealthView, holds: PageHolds) {
         self.init(undecided: view)
-        if !view.keepsOutageDetails { decide(view, holds) }
+        if !view.keepsOutageDetails { decide(view, holds, restsOnProbes: false) }
     }
 
     /// With only those decisions that the history has.
@@ -45,21 +42,10 @@ public struct OpenOutages: Equatable, Sendable {
 
     public func details(at position: Int) -> Outage.Details? { index(of: position).map { targets[$0].details } }
 
-    /// For each item of `targets`, the positions of the targets that wait behind its alert, directly or in a chain.
-    public func waiting(in roster: Roster) -> [[Int]] {
-        var (waiting, roots): ([[Int]], [Int]) = (targets.map { _ in [] }, Array(targets.indices))
-        for index in parentsFirst(in: roster) where targets[index].details.isCovered && targets[index].details.wait == .dependency {
-            guard let parent = roster.dependencies.parent(of: targets[index].position).flatMap(self.index(of:)) else { continue }
-            roots[index] = roots[parent]
-            waiting[roots[parent]].append(targets[index].position)
-        }
-        return waiting
-    }
-
     /// Runs the `PageRule` for each outage, as of the view's last round.
-    mutating func decide(_ view: ClusterHealthView, _ holds: PageHolds) {
+    mutating func decide(_ view: ClusterHealthView, _ holds: PageHolds, restsOnProbes: Bool) {
         guard let time = view.clusterTime, let wall = view.wallTime else { return }
-        let rule: PageRule = PageRule(holds: holds, time: time)
+        let rule: PageRule = PageRule(holds: holds, restsOnProbes: restsOnProbes, time: time)
         func decide(_ outage: inout Outage.Details, _ situation: PageRule.Situation, of subject: Target, since: () -> WallTime) {
             rule.decide(&outage, situation)
             guard outage.wait == nil else { return outage.page = nil }
@@ -71,8 +57,12 @@ public struct OpenOutages: Equatable, Sendable {
         for (id, row) in view.rows {
             guard var outage = members[id] else { continue }
             outage.lastReason = row.downReason?.label ?? outage.lastReason
-            let situation: PageRule.Situation = PageRule.Situation(
-                isInMaintenance: row.state == .maintenance, hasData: row.isUp == false, isStopped: row.downReason == .stopped)
+            var situation: PageRule.Situation = PageRule.Situation(isInMaintenance: row.state == .maintenance, hasData: row.isUp == false)
+            if row.downReason == .stopped {
+                let whole: UInt64 = UInt64(holds.stoppedMilliseconds)
+                situation.excusedMilliseconds =
+                    restsOnProbes ? outage.excuse(of: whole, after: view.uptime?.nodes.outages(of: id.rawValue)) : whole
+            }
             decide(&outage, situation, of: Target(name: row.name, address: row.address)) { [since = outage.since] in since }
             members[id] = outage
         }
@@ -80,7 +70,7 @@ public struct OpenOutages: Equatable, Sendable {
         for index in parentsFirst(in: view.roster) {
             let item: Item = targets[index]
             var outage: Outage.Details = item.details
-            decide(&outage, situation(of: item, in: view.roster, at: time), of: view.roster.targets[item.position]) {
+            decide(&outage, situation(of: item, in: view, rule), of: view.roster.targets[item.position]) {
                 isMost = isMost ?? RosterOverview(view.roster, at: time).isMostDown(alerting: targets.filter { $0.details.page != nil })
                 // A second outage in one incident must not get the labels of the first.
                 let sharesStart: Bool = isMost == true && !view.hasRecovered(targetAt: item.position, after: item.details.incident)
@@ -110,13 +100,9 @@ public struct OpenOutages: Equatable, Sendable {
         }
     }
 
-    private func parentsFirst(in roster: Roster) -> [Int] {
-        guard !roster.dependencies.isEmpty else { return Array(targets.indices) }
-        let depths: [Int] = targets.map { roster.dependencies.depth(of: $0.position) }
-        return targets.indices.sorted { (depths[$0], $0) < (depths[$1], $1) }
-    }
-
-    private func situation(of item: Item, in roster: Roster, at time: ClusterTime) -> PageRule.Situation {
+    private func situation(of item: Item, in view: ClusterHealthView, _ rule: PageRule) -> PageRule.Situation {
+        let roster: Roster = view.roster
+        let time: ClusterTime = rule.time
         let row: TargetRow = roster.rows[item.position]
         var situation: PageRule.Situation = PageRule.Situation(
             isInMaintenance: roster.maintenance(of: row.id, at: time) != nil, hasData: roster.isDown(at: item.position),
@@ -126,15 +112,15 @@ public struct OpenOutages: Equatable, Sendable {
                 roster.targets[twin].hasSameProbe(as: roster.targets[item.position])
                 && details(at: twin)?.page?.subject.routingLabels == roster.targets[item.position].routingLabels
         }
-        guard let position = roster.dependencies.parent(of: item.position), let parent = details(at: position) else { return situation }
-        let mayWithhold: Bool = roster.isDown(at: position) && parent.wait != .maintenance && roster.targets[position].isCritical
-        if mayWithhold, item.details.verdictAt.millisecondsSince(parent.verdictAt) <= Self.dependentMilliseconds {
-            situation.parent = parent.page != nil || parent.isCovered ? .alerts : .down
+        situation.parent = parent(of: item, in: roster, rule)
+        if item.details.followsMaintenance, situation.parent.isDown, let ledger = view.uptime?.targets {
+            situation.wasLatelyInMaintenance =
+                ledger.totals(of: UInt64(row.id.rawValue), last: Int64(PageRule.warningMilliseconds)).maintenance > 0
         }
         return situation
     }
 }
 
 extension Roster {
-    fileprivate func isDown(at position: Int) -> Bool { !isBlind && !rows[position].hasNoData && rows[position].isUp == false }
+    func isDown(at position: Int) -> Bool { !isBlind && !rows[position].hasNoData && rows[position].isUp == false }
 }

@@ -28,8 +28,15 @@ extension Outage {
         public internal(set) var isUnconfirmed: Bool = false
         /// Another target's alert speaks for it, so its hold begins again when that alert ends.
         var isCovered: Bool = false
-        /// Its hold has begun again for that reason.
+        /// Its parent is down, and may be the cause. Its hold begins again when that is over.
+        var isBehind: Bool = false
+        /// Its hold has begun again for one of these two reasons.
         var isReleased: Bool = false
+        /// It has worked while its parent was down, so the parent withholds nothing.
+        var isIndependent: Bool = false
+        var inquiry: Inquiry?
+        /// It has waited for a parent for five minutes, so its owner is warned. That lasts until recovery, maintenance or its page.
+        public internal(set) var hasWaitedLong: Bool = false
         /// The position on the `UptimeTimeline` at which it ends, if the present run of successes brings the target back.
         var recoveredAt: Int64?
         /// The ID of the twin from which it has inherited the outage, while both were listed.
@@ -37,6 +44,9 @@ extension Outage {
 
         /// Whether most probers only confirm its recovery.
         public var respondsAgain: Bool { recoveredAt != nil }
+
+        /// Whether its page waits for newer probes of itself or of its ancestors.
+        public var awaitsProbes: Bool { inquiry != nil }
 
         /// A name that returns later may stand for another machine.
         static let longestAbsenceMilliseconds: Int64 = 300_000

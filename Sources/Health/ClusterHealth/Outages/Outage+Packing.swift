@@ -1,11 +1,14 @@
 // The details of outages as bytes. They are stored apart from the tracks, because version 0.5.0 refuses a track with more in it.
 
 extension Outage.Details {
+    /// Version 0.6.0 ignores all bits after the ninth, and refuses further bytes. So the bits above the flags have the time of the inquiry.
+    private static let flagCount: Int64 = 14
+
     /// In the order of their bits.
     private var flags: [Bool] {
         [
             isAssumed, followsMaintenance, isUnconfirmed, isCovered, isReleased, lastReason != nil, recoveredAt != nil, twin != nil,
-            page != nil,
+            page != nil, isBehind, isIndependent, hasWaitedLong, inquiry != nil, inquiry?.subject == .target,
         ]
     }
 
@@ -21,6 +24,11 @@ extension Outage.Details {
         let wait: Int = Int(reader.number(atMost: Int64(PageWait.allCases.count)))
         self.wait = wait == 0 ? nil : PageWait.allCases[wait - 1]
         (isAssumed, followsMaintenance, isUnconfirmed, isCovered, isReleased) = (has(0), has(1), has(2), has(3), has(4))
+        isBehind = has(9)
+        isIndependent = has(10)
+        hasWaitedLong = has(11)
+        let askedAt: ClusterTime = ClusterTime(milliseconds: verdictAt.milliseconds &+ UInt64(bits >> Self.flagCount))
+        inquiry = has(12) ? Inquiry(subject: has(13) ? .target : .ancestors, askedAt: askedAt) : nil
         lastReason = has(5) ? reader.text(like: reason) : nil
         recoveredAt = has(6) ? reader.number() : nil
         twin = has(7) ? reader.word() : nil
@@ -36,7 +44,8 @@ extension Outage.Details {
 
     /// Targets that fail together have much in common, so only the differences from the former details take room.
     func pack(into bytes: inout [UInt8], after former: Outage.Details?) {
-        bytes.pack(flags.reversed().reduce(0) { $0 << 1 | ($1 ? 1 : 0) })
+        let asked: Int64 = min(Int64(clamping: inquiry?.askedAt.millisecondsSince(verdictAt) ?? 0), PackedReader.maximum >> Self.flagCount)
+        bytes.pack(flags.reversed().reduce(asked) { $0 << 1 | ($1 ? 1 : 0) })
         bytes.pack(since, near: former?.since)
         bytes.pack(incident, near: since)
         bytes.pack(verdictWall, near: since)

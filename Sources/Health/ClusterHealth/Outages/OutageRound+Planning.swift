@@ -13,9 +13,11 @@ extension OutageRound {
     public init?(after view: ClusterHealthView, holds: PageHolds, reports: [TargetReport], at time: ClusterTime) {
         guard view.member(below: FeatureLevel.outages) == nil, view.rows.values.contains(where: { $0.sample != nil }) else { return nil }
         self.init(holds: holds)
+        restsOnProbes = view.member(below: FeatureLevel.waits) == nil
         guard let ledger = view.uptime?.targets, !ledger.open.isEmpty, !view.roster.isBlind else { return }
         let all: ProberSet = ProberSet(names: nil, in: view.membership)
         let ready: [TargetReport] = reports.filter { $0.isReady && all.voters.contains($0.observer) }
+        if restsOnProbes { weigh(ready, after: view, all: all, at: time) }
         let now: Int64 = ledger.timeline.now + Int64(clamping: time.millisecondsSince(view.clusterTime ?? time)).packable
         for index in ledger.open where notes.count < Self.maximumNotes && ledger.tracks[index].isDown {
             let id: TargetID = TargetID(UInt32(truncatingIfNeeded: ledger.tracks[index].id))
@@ -39,7 +41,7 @@ extension OutageRound.Sight {
         var (reaching, outdated): (Int, Int) = (0, 0)
         var (recoveries, problems): ([Int32], [TargetProblem]) = ([], [])
         for report in reports where report.covers(target) {
-            guard let exception = report.exceptions.position(of: target, by: \.target).map({ report.exceptions[$0] }) else {
+            guard let exception = report.exception(for: target) else {
                 reaching += 1
                 continue
             }

@@ -5,6 +5,12 @@ public struct OutageRound: Equatable, Sendable {
     public var holds: PageHolds
     /// Ascending by target, and only where something has changed.
     public var notes: [Note]
+    /// Whether all members have `FeatureLevel.waits`. Otherwise each replica decides as version 0.6.0 does, and the next two are empty.
+    public var restsOnProbes: Bool = true
+    /// The targets whose `Inquiry` most probers have answered, ascending.
+    public var answered: [TargetID] = []
+    /// The targets that most probers have reached while their parent was down, ascending.
+    public var independent: [TargetID] = []
 
     /// What most probers see of a target that is down.
     public struct Note: Equatable, Sendable {

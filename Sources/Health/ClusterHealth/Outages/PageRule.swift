@@ -5,7 +5,7 @@ public struct PageHolds: Equatable, Sendable {
     public let usualMilliseconds: UInt32
     /// Of a member that was shut down cleanly. It has no effect unless it is the longer one.
     public let stoppedMilliseconds: UInt32
-    /// The longest interval of the targets that have none of their own.
+    /// The longest interval of the targets that have none of their own. Only the rule of version 0.6.0 reads it.
     public let intervalMilliseconds: UInt32
 
     public init(usual: Duration = .seconds(30), stopped: Duration = .zero, interval: Duration = .seconds(5)) {
@@ -24,7 +24,7 @@ public enum PageWait: String, CaseIterable, Sendable {
     case noData = "no_data"
     /// Most probers only confirm the target's recovery.
     case recovering
-    /// The target's parent is down, or has just come back.
+    /// The target's parent is down, has just come back, or is being probed.
     case dependency
     /// The longer hold of a member that was shut down cleanly.
     case stopped
@@ -34,9 +34,12 @@ public enum PageWait: String, CaseIterable, Sendable {
 
 /// Decides whether the page of an outage is due, and if not, why.
 ///
-/// A needless page is better than a lost one. So each wait of something that is down has a bound, or a firing alert behind it.
+/// A needless page is better than a lost one. So each wait of something that is down has a bound, or an alert that tells its owner:
+/// a twin's page, or the warning of `hasWaitedLong`. A parent's page is no such alert, because it may be silenced.
 struct PageRule {
     let holds: PageHolds
+    /// As in `OutageRound`.
+    let restsOnProbes: Bool
     let time: ClusterTime
 
     /// What the view says of a target or member now.
@@ -46,51 +49,80 @@ struct PageRule {
         var isFlapping: Bool = false
         /// 0 for the default.
         var intervalMilliseconds: UInt32 = 0
-        var isStopped: Bool = false
+        /// How much of the hold of a clean shutdown applies to this outage.
+        var excusedMilliseconds: UInt64 = 0
         var doesTwinAlert: Bool = false
         var parent: Parent = .none
+        /// Its own maintenance has ended within `PageRule.warningMilliseconds`.
+        var wasLatelyInMaintenance: Bool = false
     }
 
     enum Parent {
-        /// There is none that could explain the outage.
+        /// There is none that could withhold a page.
         case none
+        /// It is up or unknown, as far as the view knows.
+        case notDown
         /// It is down, and does not alert yet.
         case down
-        /// Its alert fires, or it waits behind one that does.
-        case alerts
+        /// It is down, and waits for probes or for a parent of its own.
+        case waits
+        /// It is down, and its alert fires, it is in maintenance, or it waits behind such a parent.
+        case covers
+
+        var isDown: Bool { self != .none && self != .notDown }
     }
 
     static let flappingMilliseconds: UInt64 = 300_000
     /// These two are the most that a reason adds to the hold.
     static let recoveringMilliseconds: UInt64 = 120_000
     static let parentMilliseconds: UInt64 = 60_000
-    /// The least hold after a maintenance, because the probers need a moment to find a repaired target up.
+    /// The least hold after a maintenance or a parent's outage, because the probers need a moment to find a repaired target up.
     static let afterMaintenanceMilliseconds: UInt64 = 10_000
-    /// After another target's alert, the hold outlasts the target's interval by a confirming probe. Longer intervals count as this one.
-    static let confirmationMilliseconds: UInt64 = 5_000
-    static let longestIntervalMilliseconds: UInt64 = 300_000
-    /// The least hold while no probe has failed since the end of a maintenance.
+    /// The least hold while no probe has failed since the end of a maintenance, and since the end of a parent's outage.
     static let unconfirmedMilliseconds: UInt64 = 60_000
+    static let releasedMilliseconds: UInt64 = 120_000
+    /// How long after its verdict a target may wait for a parent before its owner is warned.
+    static let warningMilliseconds: UInt64 = 300_000
 
     /// Sets the outage's `wait`, which is nil when its page is due.
-    func decide(_ outage: inout Outage.Details, _ situation: Situation) {
-        if outage.wait == .maintenance, !situation.isInMaintenance { outage.heldSince = time }
-        let hasCover: Bool = situation.parent == .alerts || situation.doesTwinAlert
-        let losesCover: Bool = outage.isCovered && !hasCover && situation.hasData
-        if losesCover { outage.heldSince = time }
+    func decide(_ outage: inout Outage.Details, _ given: Situation) {
+        var situation: Situation = given
+        if !restsOnProbes { outage.forgetEvidence() }
+        if outage.isIndependent { situation.parent = .none }
+        let endsMaintenance: Bool = outage.wait == .maintenance && !situation.isInMaintenance
+        if endsMaintenance { outage.heldSince = time }
+        if endsMaintenance || outage.wait == nil, situation.parent != .none { outage.inquiry = Inquiry(subject: .ancestors, askedAt: time) }
         let mayWait: Bool = outage.page == nil && !outage.isAssumed && !situation.isInMaintenance
-        if situation.hasData { outage.isCovered = mayWait && hasCover }
-        outage.isReleased = losesCover || outage.isReleased && !situation.isInMaintenance
+        if situation.isInMaintenance { outage.isReleased = false }
+        if situation.hasData { followOthers(&outage, situation, mayWait: mayWait) }
+        if !restsOnProbes { outage.forgetEvidence() }
         outage.wait = wait(of: outage, situation)
+        guard mayWait, outage.wait != nil else { return outage.stopWaiting() }
+        let isLate: Bool = time.millisecondsSince(outage.verdictAt) >= max(Self.warningMilliseconds, UInt64(holds.usualMilliseconds))
+        if isLate, outage.isBehind, outage.wait == .dependency, !situation.wasLatelyInMaintenance { outage.hasWaitedLong = true }
     }
 
     func hold(of outage: Outage.Details, _ situation: Situation) -> UInt64 {
-        let interval: UInt64 = UInt64(situation.intervalMilliseconds > 0 ? situation.intervalMilliseconds : holds.intervalMilliseconds)
+        let released: UInt64 =
+            restsOnProbes ? Self.afterMaintenanceMilliseconds : releaseHold(intervalMilliseconds: situation.intervalMilliseconds)
         return max(
             UInt64(holds.usualMilliseconds), situation.isFlapping ? Self.flappingMilliseconds : 0,
-            outage.followsMaintenance ? Self.afterMaintenanceMilliseconds : 0,
-            outage.isReleased ? min(interval, Self.longestIntervalMilliseconds) + Self.confirmationMilliseconds : 0,
+            outage.followsMaintenance ? Self.afterMaintenanceMilliseconds : 0, outage.isReleased ? released : 0,
             outage.isUnconfirmed ? Self.unconfirmedMilliseconds : 0)
+    }
+
+    /// When another target no longer explains the outage, the hold begins again, and the page needs a newer probe.
+    private func followOthers(_ outage: inout Outage.Details, _ situation: Situation, mayWait: Bool) {
+        let hasCover: Bool = situation.parent == .covers || situation.doesTwinAlert
+        if outage.isCovered && !hasCover || outage.isBehind && !situation.parent.isDown {
+            outage.heldSince = time
+            outage.isReleased = true
+            outage.inquiry = Inquiry(subject: .target, askedAt: time)
+        }
+        outage.isCovered = mayWait && hasCover
+        outage.isBehind = mayWait && situation.parent.isDown
+        // Its probes would only fail again. It is asked when that is over.
+        if outage.isCovered || outage.isBehind, outage.inquiry?.subject == .target { outage.inquiry = nil }
     }
 
     private func wait(of outage: Outage.Details, _ situation: Situation) -> PageWait? {
@@ -101,13 +133,25 @@ struct PageRule {
         // These go before the hold, because Prometheus's rules have a hold of their own, and must learn of them before that ends.
         // An assumed outage may have paged under a version that did not know them.
         if !outage.isAssumed {
+            let patience: UInt64 = outage.isReleased ? max(hold, Self.releasedMilliseconds) : hold + Self.parentMilliseconds
+            let awaitsProbes: Bool = outage.inquiry != nil && elapsed < patience
             let awaitsParent: Bool = situation.parent == .down && elapsed < hold + Self.parentMilliseconds
-            let followsParent: Bool = outage.isReleased && outage.twin == nil && elapsed < hold
-            if situation.parent == .alerts || awaitsParent || followsParent { return .dependency }
+            let followsParent: Bool = outage.twin == nil && (awaitsProbes || outage.isReleased && elapsed < hold)
+            if situation.parent == .covers || situation.parent == .waits || awaitsParent || followsParent { return .dependency }
             if situation.doesTwinAlert { return .duplicate }
             if outage.respondsAgain, elapsed < hold + Self.recoveringMilliseconds { return .recovering }
-            if situation.isStopped, elapsed < holds.stoppedMilliseconds { return .stopped }
+            if elapsed < situation.excusedMilliseconds { return .stopped }
+            if awaitsProbes { return .hold }
         }
         return elapsed >= hold ? nil : situation.isFlapping ? .flapping : .hold
+    }
+}
+
+extension Outage.Details {
+    /// Its page is due, or nothing can withhold it for now.
+    fileprivate mutating func stopWaiting() {
+        inquiry = nil
+        isBehind = false
+        hasWaitedLong = false
     }
 }

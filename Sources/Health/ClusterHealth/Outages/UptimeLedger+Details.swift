@@ -1,7 +1,15 @@
 // Keeps the details of the tracks' outages, and the pages that they leave behind.
 extension UptimeLedger {
-    /// Whether time alone can make a page due.
-    var hasWaitingPages: Bool { open.contains { tracks[$0].isDown && tracks[$0].details.map { $0.page == nil && !$0.isCovered } == true } }
+    /// Whether a page or a warning can become due while no target changes its state.
+    func hasWaitingPages(restsOnProbes: Bool) -> Bool {
+        open.contains { index in
+            guard tracks[index].isDown, let details = tracks[index].details, details.page == nil else { return false }
+            guard restsOnProbes else { return !details.isCovered }
+            // A parent is decided before its targets, so they follow it in the same round. A twin may be decided later.
+            let hangsOnParent: Bool = details.isCovered && details.isBehind && details.twin == nil
+            return !(hangsOnParent && details.hasWaitedLong)
+        }
+    }
 
     func track(of id: UInt64) -> UptimeTrack? { tracks.position(of: id, by: \.id).map { tracks[$0] } }
 
@@ -20,6 +28,27 @@ extension UptimeLedger {
         case .fails(let reason): (details.lastReason, details.recoveredAt, details.isUnconfirmed) = (reason, nil, false)
         case .responds(let tenths): details.recoveredAt = (timeline.now - 100 * Int64(tenths)).packable
         }
+        tracks[index].details = details
+    }
+
+    /// Takes what the probes have proved about dependencies.
+    mutating func takeEvidence(of round: OutageRound, at time: ClusterTime) {
+        for target in round.answered {
+            update(target) { $0.inquiry = $0.inquiry?.subject == .ancestors ? Inquiry(subject: .target, askedAt: time) : nil }
+        }
+        for target in round.independent {
+            update(target) { details in
+                details.isIndependent = true
+                details.isBehind = false
+                details.isCovered = false
+                details.inquiry = nil
+            }
+        }
+    }
+
+    private mutating func update(_ target: TargetID, _ change: (inout Outage.Details) -> Void) {
+        guard let index = tracks.position(of: UInt64(target.rawValue), by: \.id), var details = tracks[index].details else { return }
+        change(&details)
         tracks[index].details = details
     }
 

@@ -9,6 +9,7 @@ public struct Dependencies: Equatable, Sendable {
     public private(set) var cyclic: [Int] = []
 
     public static let label: String = "quorum_depends_on"
+    private static let mostAncestors: Int = 8
 
     /// A target that names itself has no parent, so that the label may stand on a group that includes the parent.
     ///
@@ -39,6 +40,22 @@ public struct Dependencies: Equatable, Sendable {
     public var isEmpty: Bool { parents.isEmpty }
 
     public func parent(of position: Int) -> Int? { isEmpty ? nil : parents[position] }
+
+    /// The positions of a target's parent, of the parent of that, and so on. A list can be one chain, so only the nearest ones count.
+    public func ancestors(of position: Int) -> [Int] {
+        Array(sequence(first: position, next: parent(of:)).dropFirst().prefix(Self.mostAncestors))
+    }
+
+    /// The positions of the targets that depend on one, directly or in a chain, ascending.
+    ///
+    /// - Complexity: O(targets × log targets)
+    public func descendants(of position: Int) -> [Int] {
+        var isBelow: [Bool] = parents.map { _ in false }
+        for other in parents.indices.sorted(by: { depths[$0] < depths[$1] }) {
+            if let parent = parents[other] { isBelow[other] = parent == position || isBelow[parent] }
+        }
+        return parents.indices.filter { isBelow[$0] }
+    }
 
     /// How many ancestors a target has.
     func depth(of position: Int) -> Int { isEmpty ? 0 : depths[position] }

@@ -23,6 +23,8 @@ public struct TargetReport: Equatable, Sendable {
     public var opinions: WarningOpinions?
     /// For some time now, probes have had no result because the prober lacks CPU or descriptors.
     public var isOverloaded: Bool = false
+    /// For each target that the prober's view asks for, the latest request that it has answered. Ascending by target.
+    public var answers: [ProbeRequest] = []
 
     /// Whether the report has results.
     public var isReady: Bool { isFit || isProvisional }
@@ -39,6 +41,9 @@ public struct TargetReport: Equatable, Sendable {
     ///
     /// - Complexity: O(log n)
     public func covers(_ target: TargetID) -> Bool { target <= knownThrough && skipped.position(of: target) == nil }
+
+    /// - Complexity: O(log n)
+    func exception(for target: TargetID) -> TargetException? { exceptions.position(of: target, by: \.target).map { exceptions[$0] } }
 
     /// Where a search through a report goes on, for a caller that asks in ascending order.
     struct Cursor {
@@ -78,6 +83,8 @@ public struct TargetException: Equatable, Sendable {
     public var recoveryTenths: Int32?
     /// The target is or was in maintenance, and no probe that began after its end has failed.
     public var isFromMaintenance: Bool = false
+    /// The silence counts from the prober's first probe, and not from a success.
+    public var hasNeverResponded: Bool = false
 
     /// How sure the place is.
     public enum Stage: UInt8, Equatable, Sendable, CaseIterable {

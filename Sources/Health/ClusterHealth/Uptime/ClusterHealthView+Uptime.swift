@@ -38,7 +38,8 @@ extension ClusterHealthView {
         keepOutageDetails(round.outages?.holds)
         if let clusterTime, let wallTime { uptime?.advance(to: round, from: clusterTime, wall: wallTime, isBlind: roster.isBlind) }
         if round.unwatched != nil || round.roster?.isBlind != nil { uptime?.targets.breakRuns() }
-        if let outages = round.outages { uptime?.take(outages) }
+        let time: ClusterTime = max(round.clusterTime, clusterTime ?? round.clusterTime)
+        if let outages = round.outages { uptime?.take(outages, at: time) }
         return isNew
     }
 

@@ -15,6 +15,7 @@ public struct UptimeHistory: Equatable, Sendable {
     /// Whether open outages have their `Outage.Details`.
     var keepsDetails: Bool = false
     /// How many rounds with an `OutageRound` it has taken. A node that has been downgraded for a while has missed some.
+    /// A round that rests on probes counts twice. Version 0.6.0 decides it otherwise and counts it once, so it fetches another's copy.
     private var detailedRounds: Int64 = 0
     /// Oldest first. Only the last one may still last.
     public private(set) var massFailures: [MassFailure] = []
@@ -191,9 +192,10 @@ public struct UptimeHistory: Equatable, Sendable {
         if let mass { massFailures = massFailures.suffix(MassFailure.maximumKept - 1) + [mass] }
     }
 
-    mutating func take(_ round: OutageRound) {
-        (keepsDetails, detailedRounds) = (true, (detailedRounds + 1).packable)
+    mutating func take(_ round: OutageRound, at time: ClusterTime) {
+        (keepsDetails, detailedRounds) = (true, (detailedRounds + (round.restsOnProbes ? 2 : 1)).packable)
         for note in round.notes { targets.take(note) }
+        targets.takeEvidence(of: round, at: time)
     }
 
     mutating func forgetClosedPages(at time: ClusterTime) {

@@ -255,6 +255,7 @@ extension Simulator {
         case .publish(let state): machines[slot].published = state
         case .answerLookup(let ticket, let finding): lookupAnswer = (ticket, finding)
         case .watch(let order): watch(order, from: slot)
+        case .requestProbes(let requests): ask(requests, of: slot)
         case .transition, .unwatched, .rosterEvent, .trust: break
         }
     }

@@ -66,6 +66,14 @@ extension Simulator {
         armPlace(slot)
     }
 
+    /// A node's pages wait for newer probes.
+    mutating func ask(_ requests: [ProbeRequest], of slot: Int) {
+        guard targets.places[slot]?.boot == machines[slot].boot else { return }
+        let moment = machines[slot].clock.moment(at: now)
+        targets.places[slot]?.prober.ask(requests, at: moment.monotonic)
+        armPlace(slot)
+    }
+
     /// Each voter probes exactly those servers in its view that name it or nobody, and no other node probes any.
     func checkOrder(_ slot: Int, _ published: ReplicaSnapshot) throws(Violation) {
         let isVoter = published.view.membership?.member(machines[slot].identity.id)?.role == .voter

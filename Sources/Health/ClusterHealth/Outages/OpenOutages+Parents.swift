@@ -1,0 +1,49 @@
+/// The ancestor because of which a target does not page.
+public struct AwaitedParent: Equatable, Sendable {
+    /// In the target set.
+    public let position: Int
+    public let isInMaintenance: Bool
+}
+
+// How the outages of targets depend on each other.
+extension OpenOutages {
+    /// For each item of `targets`, the positions of the targets that wait behind its alert, directly or in a chain.
+    public func waiting(in roster: Roster) -> [[Int]] {
+        var (waiting, roots): ([[Int]], [Int]) = (targets.map { _ in [] }, Array(targets.indices))
+        for index in parentsFirst(in: roster) where targets[index].details.isCovered && targets[index].details.wait == .dependency {
+            guard let parent = roster.dependencies.parent(of: targets[index].position).flatMap(self.index(of:)) else { continue }
+            roots[index] = roots[parent]
+            waiting[roots[parent]].append(targets[index].position)
+        }
+        return waiting
+    }
+
+    /// The topmost ancestor that is down, and for which a target waits. Nil when its parent has just recovered, or is being probed.
+    public func awaitedParent(of position: Int, in view: ClusterHealthView) -> AwaitedParent? {
+        var top: Int = position
+        while let outage = details(at: top), outage.wait == .dependency, outage.isBehind || outage.isCovered,
+            let parent = view.roster.dependencies.parent(of: top), view.roster.isDown(at: parent)
+        {
+            top = parent
+        }
+        guard top != position, let time = view.clusterTime else { return nil }
+        return AwaitedParent(position: top, isInMaintenance: view.roster.maintenance(of: view.roster.rows[top].id, at: time) != nil)
+    }
+
+    func parentsFirst(in roster: Roster) -> [Int] {
+        guard !roster.dependencies.isEmpty else { return Array(targets.indices) }
+        let depths: [Int] = targets.map { roster.dependencies.depth(of: $0.position) }
+        return targets.indices.sorted { (depths[$0], $0) < (depths[$1], $1) }
+    }
+
+    /// What its parent means for the page of a target. The parent's page must be decided already.
+    func parent(of item: Item, in roster: Roster, _ rule: PageRule) -> PageRule.Parent {
+        guard let position = roster.dependencies.parent(of: item.position), roster.targets[position].isCritical else { return .none }
+        guard roster.isDown(at: position) else { return .notDown }
+        guard roster.maintenance(of: roster.rows[position].id, at: rule.time) == nil else { return rule.restsOnProbes ? .covers : .none }
+        guard let parent = details(at: position) else { return .notDown }
+        if !rule.restsOnProbes, item.details.verdictAt.millisecondsSince(parent.verdictAt) > PageRule.dependentMilliseconds { return .none }
+        if parent.page != nil || parent.isCovered { return .covers }
+        return rule.restsOnProbes && parent.wait == .dependency ? .waits : .down
+    }
+}

@@ -1,0 +1,51 @@
+import RaftCore
+
+// What the probers' reports prove about the dependencies of the targets that are down.
+extension OutageRound {
+    /// A probe that succeeds this long after the parent's verdict cannot have been in flight while the parent died.
+    private static let independenceMilliseconds: UInt64 = 60_000
+
+    /// Fills `answered` and `independent`.
+    ///
+    /// - Parameter ready: the reports of the voters that have results.
+    mutating func weigh(_ ready: [TargetReport], after view: ClusterHealthView, all: ProberSet, at time: ClusterTime) {
+        let roster: Roster = view.roster
+        func isMost(at position: Int, _ agrees: (TargetReport, TargetException?) -> Bool) -> Bool {
+            let id: TargetID = roster.rows[position].id
+            let set: ProberSet = roster.proberNames(at: position).map { ProberSet(names: $0, in: view.membership) } ?? all
+            let voting: [TargetReport] = ready.filter { $0.covers(id) }
+            return voting.count { agrees($0, $0.exception(for: id)) } >= set.needed(voting: voting.count)
+        }
+        /// Whether newer probes have confirmed the state that the view has. Otherwise a verdict is about to follow.
+        func isConfirmed(at position: Int, since askedAt: ClusterTime) -> Bool {
+            let row: TargetRow = roster.rows[position]
+            return isMost(at: position) { report, exception in
+                guard let answer = report.answers.position(of: row.id, by: \.target), report.answers[answer].askedAt >= askedAt else {
+                    return false
+                }
+                return exception.map { $0.stage == .lost && row.isUp == false } ?? (row.isUp == true)
+            }
+        }
+        func hasWorked(at position: Int, from: UInt64, until: ClusterTime) -> Bool {
+            isMost(at: position) { _, exception in
+                guard let exception, exception.stage == .lost, !exception.hasNeverResponded else { return false }
+                let success: UInt64 = time.milliseconds - min(time.milliseconds, 100 * UInt64(exception.silenceTenths))
+                // A success after its own verdict may be the site's return, ahead of the parent's verdict.
+                return success > from && success < until.milliseconds
+            }
+        }
+        for item in OpenOutages(undecided: view).targets where item.details.page == nil {
+            let id: TargetID = roster.rows[item.position].id
+            if let inquiry = item.details.inquiry,
+                roster.subjects(of: inquiry, at: item.position).allSatisfy({ isConfirmed(at: $0, since: inquiry.askedAt) })
+            {
+                answered.append(id)
+            }
+            guard item.details.isBehind, let parent = roster.dependencies.parent(of: item.position) else { continue }
+            let from: UInt64 = roster.rows[parent].since.milliseconds &+ Self.independenceMilliseconds
+            if from < item.details.verdictAt.milliseconds, hasWorked(at: item.position, from: from, until: item.details.verdictAt) {
+                independent.append(id)
+            }
+        }
+    }
+}

@@ -1,0 +1,50 @@
+import ClusterHealth
+
+/// The view's requests for probes, and how far one prober has answered each.
+///
+/// A probe answers the request that the prober knew when the probe began. So no clocks are compared, and a prober whose view lags cannot
+/// pass an older result off as a newer one.
+struct RequestedProbes: Sendable {
+    /// Ascending by target.
+    private var items: [Item] = []
+
+    private struct Item: Sendable {
+        var request: ProbeRequest
+        /// The request that stood when the latest probe began.
+        var begun: ClusterTime?
+        var answered: ClusterTime?
+    }
+
+    var count: Int { items.count }
+
+    /// As in `TargetReport`.
+    var answers: [ProbeRequest] {
+        items.compactMap { item in item.answered.map { ProbeRequest(target: item.request.target, askedAt: $0) } }
+    }
+
+    /// A target that is asked for again keeps its answer, because another page may wait for the earlier request.
+    mutating func replace(with requests: [ProbeRequest]) {
+        items = requests.map { request in
+            var item: Item = index(of: request.target).map { items[$0] } ?? Item(request: request)
+            item.request = request
+            return item
+        }
+    }
+
+    func isOpen(for target: TargetID) -> Bool { index(of: target).map { items[$0].answered != items[$0].request.askedAt } ?? false }
+
+    mutating func beginProbe(of target: TargetID) {
+        if let index = index(of: target) { items[index].begun = items[index].request.askedAt }
+    }
+
+    /// The latest probe has had a result that needs no confirmation.
+    ///
+    /// - Returns: whether that answers another request.
+    mutating func settle(_ target: TargetID) -> Bool {
+        guard let index = index(of: target), items[index].answered != items[index].begun else { return false }
+        items[index].answered = items[index].begun
+        return true
+    }
+
+    private func index(of target: TargetID) -> Int? { items.isEmpty ? nil : items.position(of: target, by: \.request.target) }
+}
