@@ -76,6 +76,21 @@ import WireFormat
         #expect(throws: WireFormatError.self) { try FrameCoding.decode(FrameCoding.encode(frame())) }
     }
 
+    @Test(arguments: [true, false]) func theEvidenceOfDependenciesIsKept(restsOnProbes: Bool) throws {
+        var outages = OutageRound(holds: PageHolds())
+        outages.restsOnProbes = restsOnProbes
+        outages.answered = [TargetID(1), TargetID(4)]
+        outages.independent = [TargetID(2)]
+        var round = Examples.round
+        round.outages = outages
+        #expect(try HealthRoundCoding.decode(HealthRoundCoding.encode(round)) == round)
+        var report = Examples.targetReport
+        report.exceptions[0].hasNeverResponded = true
+        report.answers = [ProbeRequest(target: TargetID(3), askedAt: ClusterTime(milliseconds: 1 << 40))]
+        let frame = Frame.raft(Message(term: Term(1), body: .heartbeatReply(HeartbeatReply(round: 1))), HealthAttachment(targets: report))
+        #expect(try FrameCoding.decode(FrameCoding.encode(frame)) == frame)
+    }
+
     @Test func plansAreKeptAndChangeTheDigest() throws {
         var (view, other, round) = (Examples.view, Examples.view, Examples.round)
         round.roster = RosterRound(change: RosterChange())
