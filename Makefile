@@ -1,5 +1,5 @@
 # The targets of every day.
-# `make help` lists those of make/*.mk too, and docs/development.md describes them.
+# `make help` lists those of make/*.mk too, and CONTRIBUTING.md describes them.
 
 SHELL := /bin/bash
 .DELETE_ON_ERROR:
