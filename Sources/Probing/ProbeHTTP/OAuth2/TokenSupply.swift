@@ -2,6 +2,9 @@ import ClusterHealth
 import ProbeRuntime
 
 /// A module's token, and when its server may be asked for the next one.
+///
+/// A token without a stated lifetime lasts five minutes. After a failure, which may be a failed DNS lookup, the server is asked again after
+/// 1 s. That pause doubles up to 30 s, and obeys `Retry-After`. A restart or a reload begins the wait for `no token` again.
 struct TokenSupply {
     typealias Instant = ContinuousClock.Instant
 
