@@ -2,8 +2,8 @@ import EventLoops
 
 /// Decides which addresses of one name are used, and when it is looked up again. Times are nanoseconds.
 ///
-/// Addresses last for the shortest TTL in the response, CNAME records included, but at least 1 s. A lookup that finds no address is repeated
-/// after 1 s, and that pause doubles.
+/// Addresses last for the shortest TTL in the response, CNAME records included, but at least 1 s. A lookup that finds no address is
+/// repeated after 1 s, and that pause doubles.
 struct CachedName {
     var usedAt: Int64 = 0
     /// The name with the search domain under which it was last found.

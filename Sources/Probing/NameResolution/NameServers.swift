@@ -3,7 +3,8 @@ import EventLoops
 /// Asks the name servers in order. The next one is asked when one fails or is slow, and a late response still counts.
 ///
 /// Servers may know different names, so the response of a later one waits for the earlier ones, unless that would slow a failover.
-/// For a name without addresses, the first response that has some counts. A silent server is awaited only before a known name counts as gone.
+/// For a name without addresses, the first response that has some counts. A silent server is awaited only before a known name counts
+/// as gone.
 struct NameServers {
     let loop: IOLoop
     private let servers: [NameServer]
