@@ -93,6 +93,9 @@ static const unsigned char timeline_js[] = {
 static const unsigned char silences_js[] = {
 #embed "../../Web/StatusPage/Resources/silences.js"
 };
+static const unsigned char strips_js[] = {
+#embed "../../Web/StatusPage/Resources/strips.js"
+};
 static const unsigned char target_js[] = {
 #embed "../../Web/StatusPage/Resources/target.js"
 };
@@ -139,6 +142,7 @@ static const struct {
     {"planned.js", planned_js, sizeof planned_js},
     {"report.js", report_js, sizeof report_js},
     {"silences.js", silences_js, sizeof silences_js},
+    {"strips.js", strips_js, sizeof strips_js},
     {"timeline.js", timeline_js, sizeof timeline_js},
     {"target.js", target_js, sizeof target_js},
     {"targets.js", targets_js, sizeof targets_js},

@@ -13,6 +13,9 @@ public struct TargetGridDocument: Encodable, Equatable, Sendable {
     /// Ascending by value. Targets without the label come last, with an empty value.
     public var groups: [Group] = []
 
+    /// The status page shows no more names than this.
+    public static let mostLastDays: Int = 500
+
     public struct Group: Encodable, Equatable, Sendable {
         public var value: String
         public var names: [String]
@@ -22,6 +25,13 @@ public struct TargetGridDocument: Encodable, Equatable, Sendable {
         public var titles: [String]?
         /// The positions of the names with a warning; absent when there are none.
         public var warned: [Int]?
+        /// One for each name. Only on request, and while at most `mostLastDays` targets match.
+        public var lastDays: [LastDayDocument]?
+
+        enum CodingKeys: String, CodingKey {
+            case value, names, states, titles, warned
+            case lastDays = "last_days"
+        }
 
         public init(value: String, names: [String], states: String) {
             self.value = value

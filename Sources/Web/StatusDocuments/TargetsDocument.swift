@@ -66,6 +66,10 @@ public struct TargetDocument: Codable, Equatable, Sendable {
     public var isFlapping: Bool
     /// Of `unreliable`, `slow`, `partial`, `certificate` and `fallback`; absent when it has none.
     public var warnings: [String]?
+    /// Those warnings in the words of their alerts, with the figures of the asked node.
+    public var warningText: String?
+    /// Only on request, and once the history has started.
+    public var lastDay: LastDayDocument?
     /// How often it went up and down.
     public var transitions: [TransitionCountDocument]
     /// Present while an operator has put it aside.
@@ -77,6 +81,8 @@ public struct TargetDocument: Codable, Equatable, Sendable {
     enum CodingKeys: String, CodingKey {
         case name, title, address, probe, module, detail, phases, labels, state, since, reason, warnings, transitions, maintenance
         case silences, cause, page
+        case warningText = "warning_text"
+        case lastDay = "last_day"
         case isUp = "up"
         case isFlapping = "flapping"
     }
@@ -170,6 +176,8 @@ public struct TargetGroupDocument: Codable, Equatable, Sendable {
 
 /// The watched servers as a whole, as a part of `StatusDocument`.
 public struct TargetsSummaryDocument: Codable, Equatable, Sendable {
+    /// The labels of the targets that it is about, such as `env=prod, team=db`; absent when it is about all.
+    public var scope: String?
     public var counts: TargetCountsDocument
     /// Whether too few members can judge, so that no state is known.
     public var isBlind: Bool
@@ -195,7 +203,7 @@ public struct TargetsSummaryDocument: Codable, Equatable, Sendable {
 
     /// The keys as written.
     enum CodingKeys: String, CodingKey {
-        case counts, obstacle, down, warnings, groups, list, revision
+        case scope, counts, obstacle, down, warnings, groups, list, revision
         case downTitles = "down_titles"
         case isMostDown = "most_down"
         case namedProbers = "named_probers"

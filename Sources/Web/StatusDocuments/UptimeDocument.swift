@@ -52,10 +52,13 @@ public struct UptimeDocument: Codable, Equatable, Sendable {
         public var title: String?
         /// The median of the asked node's last successful probes of a target.
         public var latencySeconds: Double?
+        /// As in `TargetDocument`.
+        public var lastDay: LastDayDocument?
 
         enum CodingKeys: String, CodingKey {
             case name, targets, uptime, title
             case latencySeconds = "latency_seconds"
+            case lastDay = "last_day"
         }
 
         public init(name: String, targets: Int? = nil, uptime: UptimeTotalsDocument) {

@@ -18,6 +18,9 @@ extension Documents {
             if members.contains(where: { titles.title(at: $0) != nil }) { group.titles = members.map { titles.all[$0] } }
             let warned: [Int] = members.indices.filter { !overview.warnings[members[$0]].isEmpty }
             if !warned.isEmpty { group.warned = warned }
+            if question.wantsLastDay, positions.count <= TargetGridDocument.mostLastDays, view.uptime != nil {
+                group.lastDays = members.compactMap { LastDayDocument(ofTargetAt: $0, view) }
+            }
             return group
         }
         return document

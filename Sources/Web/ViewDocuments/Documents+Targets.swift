@@ -75,7 +75,9 @@ extension Documents {
         let titles: TargetTitles = titleCache.titles(of: view.roster)
         let losses: [ProberLoss] = view.proberLosses
         document.targets = positions.prefix(question.limit).map {
-            self.document(at: $0, overview, view, resumedAt, titles, losses, dependents)
+            var item: TargetDocument = self.document(at: $0, overview, view, resumedAt, titles, losses, dependents)
+            if question.wantsLastDay { item.lastDay = LastDayDocument(ofTargetAt: $0, view) }
+            return item
         }
         return document
     }
@@ -197,6 +199,8 @@ package struct TargetsQuestion: Equatable, Sendable {
     var behind: String?
     /// The most groups and the most targets in the answer.
     var limit = 100
+    /// Whether each target comes with its last 24 hours.
+    var wantsLastDay: Bool = false
 
     /// A mistake in a request, in one line.
     package struct Mistake: Error, Equatable {
@@ -223,6 +227,7 @@ package struct TargetsQuestion: Equatable, Sendable {
             case "group": group = value
             case "behind": behind = value
             case "fold": isFolded = value == "true"
+            case "last_day": wantsLastDay = value == "true"
             case "limit":
                 guard let number = Int(value), (0...TargetList.maximumTargets).contains(number) else {
                     throw Mistake(text: "limit is \"\(value)\"; allowed is a number from 0 to \(TargetList.maximumTargets)")

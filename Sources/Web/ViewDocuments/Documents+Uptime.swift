@@ -32,12 +32,16 @@ extension Documents {
             } else {
                 let name: String = roster.targets[position].name
                 targets.append(
-                    Sum(name: name, totals: totals, title: titles.title(at: position), latency: latency?(id)))
+                    Sum(name: name, totals: totals, title: titles.title(at: position), latency: latency?(id), position: position))
             }
         }
         var document = UptimeDocument(window: "", total: positions.count, uptime: UptimeTotalsDocument(all))
         let worst = (targets + groups.values).sorted { order.isReversed ? $1.precedes($0, by: order.key) : $0.precedes($1, by: order.key) }
-            .prefix(question.limit).map { $0.row(isGroup: question.group != nil) }
+            .prefix(question.limit).map { sum in
+                var row: UptimeDocument.Row = sum.row(isGroup: question.group != nil)
+                if question.wantsLastDay { row.lastDay = sum.position.flatMap { LastDayDocument(ofTargetAt: $0, view) } }
+                return row
+            }
         if question.group == nil { document.targets = worst } else { (document.group, document.groups) = (question.group, worst) }
         if listsOutages {
             (document.longestOutages, document.targetsWithLostOutages) = (outages.rows { titles.all[$0] }, outages.incompleteTargets)
@@ -77,6 +81,8 @@ private struct Sum: Comparable {
     var count = 0
     var title: String?
     var latency: Duration?
+    /// Of a target, in the target set.
+    var position: Int?
 
     mutating func add(_ more: UptimeTotals) {
         totals += more
@@ -103,7 +109,7 @@ private struct Sum: Comparable {
 }
 
 extension UptimeTotalsDocument {
-    fileprivate init(_ totals: UptimeTotals) {
+    init(_ totals: UptimeTotals) {
         self.init()
         ratio = totals.ratio
         upSeconds = seconds(totals.up)

@@ -1,6 +1,7 @@
 "use strict";
 // All matching targets: a card for each value of a label, a cell for each target.
 /* global $, el, say, arrange, number, plural, targetAddress, targetStates, latest, filters, isFiltered, filterQuery, Feed, followArrows */
+/* global dayStrip, drawStrip */
 /* exported requestGrid, gridGroup */
 
 const gridStates = { d: "down", n: "unknown", f: "flapping", w: "warning", m: "maintenance", u: "up" };
@@ -19,7 +20,7 @@ let cards = new Map();
 function requestGrid() {
   // Every response has all label names, and this one is usually the shortest.
   if (!gridFeed.response && !labelFeed.response && filters.group === null) return labelFeed.request("api/v1/grid?state=flapping");
-  return gridFeed.request(`api/v1/grid?${filterQuery({ group: gridGroup() || null })}`, latest.version);
+  return gridFeed.request(`api/v1/grid?${filterQuery({ group: gridGroup() || null })}&last_day=true`, latest.version);
 }
 
 /** The label that the reader has chosen, or else the most usual one. */
@@ -38,6 +39,7 @@ function drawGrid() {
   say($("matches"), !isFiltered() ? "" : total === 0 ? "No target matches." : `${plural(total, "target matches", "targets match")}.`);
   const isNamed = total <= (isFiltered() ? mostNamed.filtered : mostNamed.all);
   $("grid").classList.toggle("named", isNamed);
+  $("slot-kinds").hidden = total === 0;
   const ranked = groups.map(withWarnings)
     .map(group => ({ ...group, rank: Object.keys(gridStates).findIndex(letter => group.states.includes(letter)) }))
     .sort((one, other) => one.rank - other.rank || !one.value - !other.value || naturally(one.value, other.value));
@@ -96,20 +98,24 @@ function drawCard(card, label, group) {
 }
 
 function drawCells(card) {
-  const { names, states, titles = names } = card.group;
+  const { names, states, titles = names, last_days: lastDays } = card.group;
   const limit = card.share + card.extra;
   say(card.more, names.length > limit ? `${number(names.length - limit)} more` : "");
   const shown = Object.entries(gridStates)
-    .flatMap(([letter, state]) => names.flatMap((name, at) => states[at] === letter ? [[name, state, titles[at]]] : [])
+    .flatMap(([letter, state]) => names.flatMap((name, at) => states[at] === letter ? [[name, state, titles[at], lastDays?.[at]]] : [])
       .sort((one, other) => naturally(one[2], other[2])))
     .slice(0, limit);
-  card.cells = new Map(shown.map(([name, state, title]) => {
+  card.cells = new Map(shown.map(([name, state, title, lastDay]) => {
     const cell = card.cells.get(name) || Object.assign(el("a"), { href: targetAddress(name), tabIndex: -1 });
     const label = `${title}: ${targetStates[state].word}`;
     if (cell.ariaLabel !== label) {
       cell.dataset.mark = state;
       cell.setAttribute("aria-label", label);
-      if (card.isNamed) cell.replaceChildren(Object.assign(el("span", "", title), { title }));
+      if (card.isNamed) cell.replaceChildren(Object.assign(el("span", "title", title), { title }), dayStrip());
+    }
+    if (card.isNamed) {
+      drawStrip(cell.lastChild, lastDay);
+      cell.setAttribute("aria-description", cell.lastChild.title);
     }
     return [name, cell];
   }));

@@ -1,6 +1,6 @@
 "use strict";
 // The sortable list of the targets' uptime and latency. The node sorts, so that few rows travel.
-/* global $, el, say, patch, span, number, milliseconds, targetAddress, uptimeText, filterQuery, latest, Feed */
+/* global $, el, say, patch, span, number, milliseconds, targetAddress, uptimeText, filterQuery, latest, Feed, dayStrip */
 /* exported requestList */
 
 /** How many rows are shown at first, and how many each "more" adds. */
@@ -10,8 +10,8 @@ let listOrder = { sort: "uptime", reverse: false };
 let listLimit = listStep.first;
 
 function requestList() {
-  const query = filterQuery({ group: null });
-  return listFeed.request(`api/v1/uptime?${query}&${new URLSearchParams({ ...listOrder, limit: listLimit })}`, latest.summary.counts.total);
+  const rows = new URLSearchParams({ ...listOrder, limit: listLimit, last_day: true });
+  return listFeed.request(`api/v1/uptime?${filterQuery({ group: null })}&${rows}`, latest.summary.counts.total);
 }
 
 function drawList() {
@@ -20,8 +20,8 @@ function drawList() {
   const { targets, total, stale, covered_seconds: covered } = listFeed.response;
   $("ranking").classList.toggle("old", listFeed.hasFailed || stale);
   say($("period"), `of the last ${covered === undefined ? "30 days" : span(1000 * covered)}; latency from this node`);
-  patch($("ranked"), targets.map(({ name, title, uptime, latency_seconds: latency }) => el("tr", "",
-    el("td", "", Object.assign(el("a", "", title ?? name), { href: targetAddress(name) })),
+  patch($("ranked"), targets.map(({ name, title, uptime, latency_seconds: latency, last_day: lastDay }) => el("tr", "",
+    el("td", "", Object.assign(el("a", "", title ?? name), { href: targetAddress(name) }), lastDay && dayStrip(lastDay)),
     el("td", "", uptimeText(uptime)), el("td", "", milliseconds(latency)))));
   say($("more-ranked"), total > targets.length ? `${number(total - targets.length)} more` : "");
   for (const button of $("ranking").querySelectorAll("th button")) {

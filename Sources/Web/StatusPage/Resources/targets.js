@@ -67,7 +67,7 @@ function problemPath({ blind }) {
   // While no state is known, there is no worst one.
   const troubles = blind ? "maintenance" : "down,unknown,flapping,warning,maintenance";
   const state = filters.state === "up" ? "flapping" : filters.state || troubles;
-  return `api/v1/targets?${filterQuery({ state, group: null })}&fold=${isFolded()}&limit=${mostRows}`;
+  return `api/v1/targets?${filterQuery({ state, group: null })}&fold=${isFolded()}&limit=${mostRows}&last_day=true`;
 }
 
 function arrangeTargets() {
@@ -114,8 +114,8 @@ function foundText(total, rows) {
 
 function targetRow() {
   const row = { item: el("li", "target"), name: el("a", "name"), tags: el("span", "tags"), state: el("span", "state"),
-    since: el("span", "since"), note: el("p", "note"), numbers: el("p", "numbers") };
-  row.item.append(el("div", "who", row.name, row.tags), el("div", "how", row.state, row.since), row.note, row.numbers);
+    since: el("span", "since"), strip: dayStrip(), note: el("p", "note"), numbers: el("p", "numbers") };
+  row.item.append(el("div", "who", row.name, row.tags), el("div", "how", row.state, row.since), row.strip, row.note, row.numbers);
   return row;
 }
 
@@ -128,6 +128,7 @@ function showTarget(row, target, now) {
   say(row.tags, labels.map(([name, value]) => `${name} ${value}`).join(" · "));
   say(row.state, state === "warning" ? "up" : targetStates[state]?.word || state);
   say(row.since, target.since && state !== "maintenance" && state !== "warning" ? `for ${span(now - Date.parse(target.since))}` : "");
+  drawStrip(row.strip, target.last_day);
   say(row.note, [
     maintenance(target), state === "flapping" && "It goes up and down again and again.",
     state === "maintenance" && target.reason && "It is down.", causeText(target), warningText(target),
@@ -187,7 +188,7 @@ function showParent(row, target, now) {
 }
 
 function withInnerFeed(row, query) {
-  const path = `api/v1/targets?${new URLSearchParams({ ...query, limit: mostRows })}`;
+  const path = `api/v1/targets?${new URLSearchParams({ ...query, limit: mostRows, last_day: true })}`;
   row.refresh = () => row.box.open && row.feed.request(path);
   row.box.addEventListener("toggle", row.refresh);
   return row;
