@@ -166,12 +166,20 @@ struct WebRoutes: Sendable {
         return .text(facts.isStopping.isSet ? "stopping" : "not caught up with the cluster yet", status: 503)
     }
 
+    /// With `label`, what it says of targets is about those with the labels. What it says of the cluster stays.
     private func status(_ request: WebRequest) async throws -> WebResponse {
+        let question: TargetsQuestion
+        do throws(TargetsQuestion.Mistake) {
+            question = try TargetsQuestion(request.query.filter { $0.name == "label" })
+        } catch {
+            return try json(ErrorDocument(error: "bad_request", message: error.text), status: 400)
+        }
         let outcome = await prove(request)
         let snapshot = picture(outcome)
+        let scope: TargetScope = TargetScope(question.filter.labels, in: snapshot.view.roster)
         let versions = await facts.peerVersions()
         var document = documents.status(
-            snapshot, versions: versions, isReady: facts.isReady(snapshot), isServing: viewFacts(outcome) != nil)
+            snapshot, versions: versions, isReady: facts.isReady(snapshot), isServing: viewFacts(outcome) != nil, scope: scope)
         let waitedFor = await driver.waitedFor()
         if !waitedFor.isEmpty { document.waitingFor = waitedFor }
         document.peers = await driver.diagnose(document.peers)
@@ -184,7 +192,11 @@ struct WebRoutes: Sendable {
         facts.modules.describe(in: &document, view: snapshot.view)
         facts.windows.describe(in: &document, view: snapshot.view)
         document.alerting = facts.deliveries?.document
-        if let silenced = silences?.summary.documents, !silenced.isEmpty { document.silences = silenced }
+        if let summary = silences?.summary, !summary.documents.isEmpty {
+            let names: Set<String>? = scope.names(in: snapshot.view)
+            let silenced: [SilenceDocument] = summary.documents { names?.contains($0) ?? true }
+            if !silenced.isEmpty { document.silences = silenced }
+        }
         await inspection.run()
         // Last: it names the nodes that are waited for.
         let now = SystemClock.moment()

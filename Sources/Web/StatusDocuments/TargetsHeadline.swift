@@ -3,11 +3,14 @@ struct TargetsHeadline {
     let targets: TargetsSummaryDocument
 
     private var counts: TargetCountsDocument { targets.counts }
-    private var servers: String { counts.total == 1 ? "target" : "targets" }
+    private var servers: String { (counts.total == 1 ? "target" : "targets") + (targets.scope.map { " with \($0)" } ?? "") }
 
     /// One for each kind of problem, or one that all are up. None without targets.
     var findings: [FindingDocument] {
-        guard counts.total > 0 else { return [] }
+        guard counts.total > 0 else {
+            // A mistyped label must not look well.
+            return targets.scope.map { [FindingDocument(level: "unknown", title: "No target has \($0).")] } ?? []
+        }
         if targets.isBlind, targets.namedProbers?.unknown ?? 0 < max(1, counts.unknown) {
             let title = "Too few probers are ready, so the state of the \(Words.number(counts.total)) \(servers) is unknown."
             return [FindingDocument(level: "critical", title: title, detail: obstacle, runbook: "QuorumServersUnwatched")] + ofLabels
@@ -16,7 +19,7 @@ struct TargetsHeadline {
         guard problems.isEmpty else { return problems }
         let all =
             counts.total == 1
-            ? "The target is" : counts.total == 2 ? "Both targets are" : "All \(Words.number(counts.total)) targets are"
+            ? "The \(servers) is" : counts.total == 2 ? "Both \(servers) are" : "All \(Words.number(counts.total)) \(servers) are"
         return [FindingDocument(level: "ok", title: "\(all) up.")]
     }
 
@@ -51,7 +54,7 @@ struct TargetsHeadline {
         let isAll: Bool = counts.unknown == counts.total - counts.maintenance
         let title: String =
             counts.unknown == counts.total && counts.total > 1
-            ? "The \(Words.number(counts.total)) targets have no data." : part(counts.unknown, "has no data", "have no data")
+            ? "The \(Words.number(counts.total)) \(servers) have no data." : part(counts.unknown, "has no data", "have no data")
         return FindingDocument(level: isAll ? "unknown" : "notice", title: title, detail: obstacle, runbook: runbook)
     }
 
@@ -65,7 +68,7 @@ struct TargetsHeadline {
     }
 
     private var down: String {
-        if counts.down == counts.total, counts.total > 2 { return "All \(Words.number(counts.total)) targets are down." }
+        if counts.down == counts.total, counts.total > 2 { return "All \(Words.number(counts.total)) \(servers) are down." }
         return part(counts.down, "is down", "are down", place ?? names)
     }
 

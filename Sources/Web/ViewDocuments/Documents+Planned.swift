@@ -4,8 +4,9 @@ import StatusDocuments
 
 extension Documents {
     /// Nil when nothing is planned.
-    func plannedMaintenance(_ view: ClusterHealthView) -> [PlannedMaintenanceDocument]? {
-        let all: [PlannedMaintenanceDocument] = view.roster.schedule.plans.filter { $0.start < $0.end }.map { document($0, view) }
+    func plannedMaintenance(_ view: ClusterHealthView, _ scope: TargetScope?) -> [PlannedMaintenanceDocument]? {
+        let all: [PlannedMaintenanceDocument] = view.roster.schedule.plans
+            .filter { $0.start < $0.end && scope?.includes($0, in: view.roster) != false }.map { document($0, view) }
         return all.isEmpty ? nil : all
     }
 

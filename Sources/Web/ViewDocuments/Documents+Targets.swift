@@ -4,28 +4,33 @@ import Redaction
 package import StatusDocuments
 
 extension Documents {
-    /// The watched servers as a whole; nil while none was ever watched.
+    /// The watched servers of a scope as a whole; nil while none was ever watched.
     ///
     /// - Complexity: O(targets), with a small constant.
-    func targetsSummary(_ view: ClusterHealthView) -> TargetsSummaryDocument? {
+    func targetsSummary(_ view: ClusterHealthView, _ scope: TargetScope? = nil) -> TargetsSummaryDocument? {
         guard view.roster.hasHadTargets, let time = view.clusterTime else { return nil }
+        let scope: TargetScope = scope ?? TargetScope([], in: view.roster)
         let overview = RosterOverview(view.roster, at: time)
         let limit = TargetsSummaryDocument.maximumItems
-        let down = overview.count(.down) == 0 ? [] : overview.positions(matching: TargetFilter(states: [.down])).prefix(limit)
+        func count(_ state: TargetState) -> Int {
+            scope.labels.isEmpty ? overview.count(state) : scope.positions.count(where: { overview.states[$0] == state })
+        }
+        let down = count(.down) == 0 ? [] : overview.positions(matching: TargetFilter(states: [.down], labels: scope.labels)).prefix(limit)
         let titles: TargetTitles = titleCache.titles(of: view.roster)
         var summary: TargetsSummaryDocument = TargetsSummaryDocument(
-            counts: counts(overview.count), isBlind: view.roster.isBlind, down: down.map { view.roster.targets[$0].name },
-            groups: overview.explanation.prefix(limit).map { document($0, view) },
+            counts: counts(count), isBlind: view.roster.isBlind, down: down.map { view.roster.targets[$0].name },
+            groups: scope.explanation(overview).prefix(limit).map { document($0, view) },
             list: view.roster.list.map { list in
                 TargetListMarkDocument(
                     digest: list.digest.checksum.hexadecimal, source: list.source, isByHand: list.isByHand, at: timestamp(list.wallTime))
             },
             revision: view.roster.revision)
+        summary.scope = scope.words
         if down.contains(where: { titles.title(at: $0) != nil }) { summary.downTitles = down.map { titles.all[$0] } }
         if overview.isMost(overview.count(.down)) { summary.isMostDown = true }
-        summary.namedProbers = NamedProbersDocument(view, titles: titles.all)
+        summary.namedProbers = NamedProbersDocument(view, scope, titles: titles.all)
         if view.roster.hasWaitingChecks { summary.hasWaitingChecks = true }
-        let warned: [Int] = overview.warnings.indices.filter { !overview.warnings[$0].isEmpty }
+        let warned: [Int] = scope.positions.filter { !overview.warnings[$0].isEmpty }
         guard !warned.isEmpty else { return summary }
         summary.counts.warning = warned.count
         summary.warnings = TargetWarnings.kinds.compactMap { kind, label in

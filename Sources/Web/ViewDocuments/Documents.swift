@@ -18,8 +18,12 @@ package struct Documents: Sendable {
         (self.own, self.clusterName, self.version, self.freshness, self.explainer) = (own, clusterName, version, freshness, explainer)
     }
 
-    /// - Parameter versions: of the programs of those that this node is connected to.
-    package func status(_ snapshot: ReplicaSnapshot, versions: [NodeID: String], isReady: Bool, isServing: Bool) -> StatusDocument {
+    /// - Parameters:
+    ///   - versions: of the programs of those that this node is connected to.
+    ///   - scope: nil for all targets.
+    package func status(
+        _ snapshot: ReplicaSnapshot, versions: [NodeID: String], isReady: Bool, isServing: Bool, scope: TargetScope? = nil
+    ) -> StatusDocument {
         let status = snapshot.status
         let members = (status.membership?.members ?? []).map { self.document($0, snapshot.view) }.sorted { $0.member < $1.member }
         var document: StatusDocument = StatusDocument(
@@ -29,8 +33,8 @@ package struct Documents: Sendable {
             commitIndex: status.commitIndex.rawValue, appliedIndex: snapshot.appliedIndex.rawValue,
             lastLogIndex: status.lastLogIndex.rawValue, failureTolerance: status.failureTolerance,
             roundAt: snapshot.view.wallTime.map(timestamp), isReady: isReady, isServing: isServing, peers: peers(snapshot, versions),
-            members: members, targets: targetsSummary(snapshot.view))
-        document.plannedMaintenance = plannedMaintenance(snapshot.view)
+            members: members, targets: targetsSummary(snapshot.view, scope))
+        document.plannedMaintenance = plannedMaintenance(snapshot.view, scope)
         document.tolerance = snapshot.tolerance.map { ToleranceDocument($0, members: status.membership) }
         if status.leader != nil { document.election = snapshot.view.electionCause(in: status.term).map { ElectionDocument($0) } }
         return document

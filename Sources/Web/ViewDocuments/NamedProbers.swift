@@ -6,8 +6,8 @@ import StatusDocuments
 // What people are told about the label `quorum_probers`.
 
 extension NamedProbersDocument {
-    /// Nil while no target has the label.
-    init?(_ view: ClusterHealthView, titles: [String]) {
+    /// Nil while no target has the label. Only the losses follow `scope`, because the failure tolerance is the cluster's.
+    init?(_ view: ClusterHealthView, _ scope: TargetScope, titles: [String]) {
         guard view.roster.hasNamedProbers || view.roster.hasWaitingProbers else { return nil }
         self.init()
         isWaiting = view.roster.hasWaitingProbers
@@ -21,7 +21,7 @@ extension NamedProbersDocument {
             indispensable = Set(indispensable + (healthy.count < coverage.fewest ? coverage.present : healthy)).sorted()
         }
         notVoters = Array(Set(named.flatMap(\.absent)).sorted().prefix(TargetsSummaryDocument.maximumItems))
-        let all: [ProberLoss] = view.proberLosses
+        let all: [ProberLoss] = view.proberLosses.compactMap { $0.among(scope.contains) }
         unknown = all.reduce(0) { $0 + $1.positions.count }
         losses = (all.filter { !$0.isPlanned } + all.filter(\.isPlanned)).prefix(TargetsSummaryDocument.maximumItems).map { loss in
             Loss(probers: loss.probers, missing: loss.missing, titles: loss.titles { titles[$0] }, planned: loss.isPlanned)

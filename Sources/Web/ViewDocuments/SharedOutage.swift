@@ -8,7 +8,7 @@ struct SharedOutage {
     /// The most frequent first.
     let reasons: [String]
 
-    private static let fewest = 3
+    static let fewest = 3
     /// A target with a longer interval may be that much later.
     private static let spreadMilliseconds: UInt32 = 60_000
     /// One cause, because the machines of a dead rack show a mix of these.

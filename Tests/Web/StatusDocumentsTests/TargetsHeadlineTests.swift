@@ -37,6 +37,17 @@ import Testing
 
     private let well = "All 3 members are up. 1 of them may fail without harm."
 
+    @Test func `a scope is named, a member that is down still shows, and no match is not well`() {
+        var team: TargetsSummaryDocument = TargetsSummaryDocument(counts: TargetCountsDocument(up: 20))
+        team.scope = "team=db"
+        #expect(headline(team).level == "ok" && headline(team).title == "All 20 targets with team=db are up.")
+        #expect(headline(team, memberDown: true).title == "1 of 3 members is down: b.")
+        (team.counts, team.down) = (TargetCountsDocument(up: 19, down: 1), ["db3"])
+        #expect(headline(team).title == "1 of 20 targets with team=db is down: db3.")
+        (team.counts, team.down) = (TargetCountsDocument(), [])
+        #expect(headline(team).level == "unknown" && headline(team).title == "No target has team=db.")
+    }
+
     @Test func `without a list nothing is said of servers`() {
         #expect(headline(nil).line == well)
         #expect(headline(TargetsSummaryDocument(counts: TargetCountsDocument())).line == well)

@@ -198,6 +198,19 @@ import Testing
         #expect(documents.targets(ClusterHealthView(), TargetsQuestion(), age: nil).total == 0)
     }
 
+    @Test func aSummaryCountsAndNamesOnlyTheTargetsOfItsScope() throws {
+        let view: ClusterHealthView = try view()
+        func summary(_ name: String, _ value: String) throws -> TargetsSummaryDocument {
+            try #require(documents.targetsSummary(view, TargetScope([Target.Label(name: name, value: value)], in: view.roster)))
+        }
+        let healthy: TargetsSummaryDocument = try summary("rack", "r0")
+        #expect(healthy.scope == "rack=r0" && healthy.counts == TargetCountsDocument(up: 9, maintenance: 1))
+        #expect(healthy.down.isEmpty && healthy.groups.isEmpty)
+        let one: TargetsSummaryDocument = try summary("member", "t17")
+        #expect(one.counts == TargetCountsDocument(down: 1) && one.down == ["t17"] && one.groups.isEmpty)
+        #expect(try summary("rack", "r1").groups.isEmpty, "a label that all of them have explains nothing")
+    }
+
     @Test func theStatusHasASummary() throws {
         let summary = try #require(try documents.targetsSummary(view()))
         #expect(summary.counts == TargetCountsDocument(up: 29, down: 10, maintenance: 1))

@@ -57,6 +57,11 @@ public struct SilenceSummary: Sendable {
         }
     }
 
+    /// The documents about some targets and members, and those about the cluster itself.
+    public func documents(about isIncluded: (String) -> Bool) -> [SilenceDocument] {
+        zip(documents, members).filter { $1.isEmpty || $1.contains(where: isIncluded) }.map(\.0)
+    }
+
     /// The IDs of the documents about a target or member; nil when there is none.
     public func ids(of name: String) -> [String]? {
         let ids: [String] = documents.indices.filter { members[$0].position(of: name) != nil }.map { documents[$0].id }

@@ -16,6 +16,12 @@ public struct ProberLoss: Equatable, Sendable {
     private static let maximumTitles: Int = 5
     private static let maximumCharacters: Int = 80
 
+    /// Nil when none of its targets is included.
+    public func among(_ isIncluded: (Int) -> Bool) -> ProberLoss? {
+        let kept: [Int] = positions.filter(isIncluded)
+        return kept.isEmpty ? nil : ProberLoss(probers: probers, missing: missing, positions: kept, isPlanned: isPlanned)
+    }
+
     /// Such as `db1, db2 and 3 more`.
     ///
     /// - Parameter title: of the target at a position.

@@ -1,7 +1,7 @@
 "use strict";
 // The reader's filters. They live in the URL, so that it can be shared and Back undoes a choice.
 /* global $, el, say, arrange, number, targetStates, refreshTargets */
-/* exported filters, isFiltered, filterQuery, showFilters */
+/* exported filters, isFiltered, filterQuery, scopeQuery, showFilters */
 
 /** Milliseconds after the last key until a search starts. */
 const typingPause = 250;
@@ -30,6 +30,9 @@ function filterQuery(changes) {
   return query;
 }
 
+/** Labels choose whose page it is, so the headline, the counts and the timeline follow them. */
+const scopeQuery = () => filterQuery({ search: "", state: "", group: null });
+
 function setFilters(changes, method = "pushState") {
   const url = new URL(location.href);
   url.search = filterQuery(changes);
@@ -49,7 +52,8 @@ function showFilters(counts) {
     return button;
   });
   const labels = filters.labels.map(label => {
-    const button = filterButton(label, () => setFilters({ labels: filters.labels.filter(other => other !== label) }));
+    // Nothing that the page has loaded holds for other labels.
+    const button = filterButton(label, () => location.assign(`?${filterQuery({ labels: filters.labels.filter(other => other !== label) })}`));
     button.setAttribute("aria-pressed", true);
     say(button, `${label.replace(":", " ")} ×`);
     return button;

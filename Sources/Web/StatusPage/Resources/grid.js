@@ -36,7 +36,7 @@ function drawGrid() {
   const { groups, labels, total } = gridFeed.response;
   const label = new URLSearchParams(gridFeed.path.split("?")[1]).get("group") || "";
   drawChoices(labels, label);
-  say($("matches"), !isFiltered() ? "" : total === 0 ? "No target matches." : `${plural(total, "target matches", "targets match")}.`);
+  say($("matches"), !filters.search && !filters.state ? "" : total === 0 ? "No target matches." : `${plural(total, "target matches", "targets match")}.`);
   const isNamed = total <= (isFiltered() ? mostNamed.filtered : mostNamed.all);
   $("grid").classList.toggle("named", isNamed);
   $("slot-kinds").hidden = total === 0;

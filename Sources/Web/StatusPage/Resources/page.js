@@ -36,7 +36,8 @@ async function poll() {
   const began = performance.now();
   const former = answer;
   try {
-    const [status, view, record] = await Promise.all(["api/v1/status", "api/v1/view?proven=false", "api/v1/events"].map(ask));
+    const statusPath = filters.labels.length > 0 ? `api/v1/status?${scopeQuery()}` : "api/v1/status";
+    const [status, view, record] = await Promise.all([statusPath, "api/v1/view?proven=false", "api/v1/events"].map(ask));
     // The node was upgraded: this page is of another version.
     if (answer && answer.status.version !== status.version) location.reload();
     answer = { status, view, record };
@@ -78,7 +79,7 @@ function show() {
   showTargets(answer);
   showSilences(status, now);
   showPlanned(status, now);
-  showEvents(record, now);
+  showEvents(record, status.targets?.scope);
   showDetails(answer);
 }
 

@@ -30,7 +30,8 @@ const targetRows = new Map();
 
 function showTargets({ status, view }) {
   const summary = status.targets;
-  const hasTargets = summary?.counts.total > 0;
+  // A filter that matches nothing keeps its button, which removes it.
+  const hasTargets = summary?.counts.total > 0 || Boolean(summary?.scope);
   $("servers").hidden = $("nodes-title").hidden = !hasTargets;
   if (!hasTargets) $("ranking").hidden = true;
   $("nodes").classList.toggle("compact", hasTargets);
@@ -49,8 +50,8 @@ function showTargets({ status, view }) {
 /** Shows the summary at once, and asks for the rows and the grid when they may have changed. */
 function refreshTargets() {
   if (!latest) return;
-  const { counts } = latest.summary;
-  say($("servers-title"), plural(counts.total, "target"));
+  const { counts, scope } = latest.summary;
+  say($("servers-title"), plural(counts.total, "target") + (scope ? ` with ${scope}` : ""));
   showFilters(counts);
   $("states").classList.toggle("old", Boolean(latest.isStale));
   problemFeed.request(problemPath(latest.summary), latest.version);

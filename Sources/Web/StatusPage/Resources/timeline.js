@@ -1,6 +1,6 @@
 "use strict";
 // The nodes' merged records: "What happened" on the overview, and the timeline of a target or of one of its outages.
-/* global $, el, say, patch, ask, ago, day, Feed, answer, clusterNow, eventLines, subject, targetAddress */
+/* global $, el, say, patch, ask, ago, day, Feed, answer, clusterNow, eventLines, subject, targetAddress, scopeQuery */
 /* exported showEvents, showStory, outageLink */
 
 /** An outage's timeline reaches this far beyond its verdicts, for the first failed probes and the resolve. */
@@ -28,8 +28,8 @@ class Timeline {
   }
 
   request(query, version) {
-    this.query = query;
-    if (!document.hidden || !this.feed.response) this.feed.request(`api/v1/timeline?${new URLSearchParams(query)}`, version);
+    this.query = new URLSearchParams(query);
+    if (!document.hidden || !this.feed.response) this.feed.request(`api/v1/timeline?${this.query}`, version);
     this.draw();
   }
 
@@ -47,7 +47,7 @@ class Timeline {
     this.shown += 4 * this.step;
     if (until && this.events.filter(event => !event.routine).length < this.shown) {
       try {
-        const { events, older, missing } = await ask(`api/v1/timeline?${new URLSearchParams({ ...this.query, until })}`);
+        const { events, older, missing } = await ask(`api/v1/timeline?${this.query}&${new URLSearchParams({ until })}`);
         if (this.older !== until) return;
         Object.assign(this, { events: [...events, ...this.events], older, olderNotes: missing.map(node => node.text), isExtended: true });
       } catch (error) {
@@ -77,7 +77,7 @@ class Timeline {
     const notes = hasFailed ? ["The nodes' records could not be loaded."] : response?.missing.map(node => node.text) ?? [];
     if (response && all.length === 0) notes.push("No events are recorded.");
     const [begins, thinned] = [response?.begins, response?.thinned].map(Date.parse);
-    if (begins && (this.query.since || all.length === 0)) notes.push(`The record begins at ${zonedMoment(begins, now)}.`);
+    if (begins && (this.query.has("since") || all.length === 0)) notes.push(`The record begins at ${zonedMoment(begins, now)}.`);
     if (thinned >= (beyond?.at ?? 0)) notes.push(`A full record has deleted some events up to ${zonedMoment(thinned, now)}.`);
     say($(`${this.id}-note`), [...new Set([...notes, ...this.olderNotes])].join(" "));
   }
@@ -92,11 +92,15 @@ function eventItem({ at, state, text, nodes }, now) {
   return item;
 }
 
-const overviewTimeline = new Timeline("events", { step: 12, earlier: () => eventLines(answer.record) });
+// The view's own events cannot be told apart by label.
+const overviewTimeline = new Timeline("events", { step: 12, earlier: () => answer.status.targets?.scope ? [] : eventLines(answer.record) });
 const subjectTimeline = new Timeline("timeline", chosenOutage ? { step: 100, isOldestFirst: true } : { step: 12 });
 
 /** A new event in the view makes it ask at once. */
-const showEvents = ({ events, targets }) => overviewTimeline.request({}, JSON.stringify([events.at(-1), targets?.at(-1)]));
+function showEvents({ events, targets }, scope) {
+  say($("events-scope"), scope ? `to targets with ${scope}` : "");
+  overviewTimeline.request(scope ? scopeQuery() : {}, JSON.stringify([events.at(-1), targets?.at(-1)]));
+}
 
 function showStory({ target, history }) {
   say($("story-title"), chosenOutage ? `Timeline of the outage at ${zonedMoment(chosenOutage, clusterNow())}` : "What happened");

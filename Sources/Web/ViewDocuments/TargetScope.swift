@@ -1,0 +1,40 @@
+package import ClusterHealth
+
+/// The targets that a status is about: all of them, or those with some labels, such as one team's.
+package struct TargetScope {
+    let labels: [Target.Label]
+    /// In the target set, ascending.
+    let positions: [Int]
+
+    package init(_ labels: [Target.Label], in roster: Roster) {
+        let selector: TargetSelector = TargetSelector(labels)
+        self.labels = labels
+        positions = labels.isEmpty ? Array(roster.targets.indices) : roster.targets.indices.filter { selector.matches(roster.targets[$0]) }
+    }
+
+    /// Such as `env=prod, team=db`; nil for all targets.
+    var words: String? { labels.isEmpty ? nil : labels.map { "\($0.name)=\($0.value)" }.joined(separator: ", ") }
+
+    func contains(_ position: Int) -> Bool { labels.isEmpty || positions.position(of: position) != nil }
+
+    /// The names of its targets and of all members; nil when it leaves out nobody.
+    package func names(in view: ClusterHealthView) -> Set<String>? {
+        labels.isEmpty ? nil : Set(positions.map { view.roster.targets[$0].name } + view.rows.map { $1.name })
+    }
+
+    /// A member's maintenance concerns everybody.
+    func includes(_ plan: MaintenancePlan, in roster: Roster) -> Bool {
+        if case .member = plan.subject { return true }
+        return labels.isEmpty || positions.contains { plan.covers(roster.targets[$0]) }
+    }
+
+    /// What its targets that are down have in common, counted among its targets alone.
+    func explanation(_ overview: RosterOverview) -> [TargetGroup] {
+        let all: [TargetGroup] = overview.explanation
+        guard !labels.isEmpty, let name = all.first?.label.name else { return all }
+        let explaining: Set<String> = Set(all.map(\.label.value))
+        return overview.groups(of: positions, by: name).filter {
+            explaining.contains($0.label.value) && $0.count(.down) >= SharedOutage.fewest && $0.total < positions.count
+        }
+    }
+}
