@@ -144,10 +144,10 @@ public struct Prober: Sendable {
         countSights(sets, share, at: now)
     }
 
-    /// Takes the view's `probeRequests`. A target with a long interval gets an extra probe, but never within 15 s of another probe.
+    /// Takes the view's `wantedProbes`. A target with a long interval gets an extra probe, but never within 15 s of another probe.
     ///
     /// - Complexity: O(n log n)
-    public mutating func ask(_ new: [ProbeRequest], at now: MonotonicInstant) {
+    public mutating func ask(_ new: [WantedProbe], at now: MonotonicInstant) {
         guard !new.isEmpty || requests.count > 0 else { return }
         requests.replace(with: new)
         var waiting: DueQueue = queue

@@ -9,7 +9,7 @@ struct RequestedProbes: Sendable {
     private var items: [Item] = []
 
     private struct Item: Sendable {
-        var request: ProbeRequest
+        var request: WantedProbe
         /// The request that stood when the latest probe began.
         var begun: ClusterTime?
         var answered: ClusterTime?
@@ -18,12 +18,12 @@ struct RequestedProbes: Sendable {
     var count: Int { items.count }
 
     /// As in `TargetReport`.
-    var answers: [ProbeRequest] {
-        items.compactMap { item in item.answered.map { ProbeRequest(target: item.request.target, askedAt: $0) } }
+    var answers: [WantedProbe] {
+        items.compactMap { item in item.answered.map { WantedProbe(target: item.request.target, askedAt: $0) } }
     }
 
     /// A target that is asked for again keeps its answer, because another page may wait for the earlier request.
-    mutating func replace(with requests: [ProbeRequest]) {
+    mutating func replace(with requests: [WantedProbe]) {
         items = requests.map { request in
             var item: Item = index(of: request.target).map { items[$0] } ?? Item(request: request)
             item.request = request

@@ -86,7 +86,7 @@ import WireFormat
         #expect(try HealthRoundCoding.decode(HealthRoundCoding.encode(round)) == round)
         var report = Examples.targetReport
         report.exceptions[0].hasNeverResponded = true
-        report.answers = [ProbeRequest(target: TargetID(3), askedAt: ClusterTime(milliseconds: 1 << 40))]
+        report.answers = [WantedProbe(target: TargetID(3), askedAt: ClusterTime(milliseconds: 1 << 40))]
         let frame = Frame.raft(Message(term: Term(1), body: .heartbeatReply(HeartbeatReply(round: 1))), HealthAttachment(targets: report))
         #expect(try FrameCoding.decode(FrameCoding.encode(frame)) == frame)
     }

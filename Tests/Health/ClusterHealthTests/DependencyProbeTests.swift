@@ -47,7 +47,7 @@ struct DependencyProbeTests {
     @Test func aTargetPagesAfterItsHoldOnceItsGatewayHasResponded() {
         var site = Site(gateway: 3_600, targets: 5)
         site.run(45, dead: [2])
-        #expect(Array(site.pages.keys) == [2] && site.cluster.leader.view.probeRequests.isEmpty)
+        #expect(Array(site.pages.keys) == [2] && site.cluster.leader.view.wantedProbes.isEmpty)
     }
 
     @Test(arguments: [UInt32(5), 3_600]) func aShortOutageOfTheGatewayPagesNobody(gateway: UInt32) {
@@ -94,7 +94,7 @@ struct DependencyProbeTests {
         for second in 0..<UInt64(900) {
             isLimited = second >= 100
             let now = world.now
-            world.prober.ask([ProbeRequest(target: TargetID(1), askedAt: ClusterTime(milliseconds: second * 1_000))], at: now)
+            world.prober.ask([WantedProbe(target: TargetID(1), askedAt: ClusterTime(milliseconds: second * 1_000))], at: now)
             world.run(seconds: 1)
             #expect(world.stage(1) != .lost)
         }

@@ -187,9 +187,9 @@ extension Node {
 
     /// Hands the prober the view's requests for probes.
     mutating func requestProbes() {
-        let requests: [ProbeRequest] = published.view.probeRequests
-        guard requests != probeRequests else { return }
-        probeRequests = requests
+        let requests: [WantedProbe] = published.view.wantedProbes
+        guard requests != wantedProbes else { return }
+        wantedProbes = requests
         emit(.requestProbes(requests))
     }
 }

@@ -1,6 +1,6 @@
 /// The probes that the page of a target waits for, because its last results may be older than what has happened to its parent.
 ///
-/// Each prober reads the `ProbeRequest`s from its own view, and reports which ones it has answered. The leader's `OutageRound` ends an
+/// Each prober reads the `WantedProbe`s from its own view, and reports which ones it has answered. The leader's `OutageRound` ends an
 /// inquiry once most probers have.
 struct Inquiry: Equatable, Sendable {
     let subject: Subject
@@ -16,7 +16,7 @@ struct Inquiry: Equatable, Sendable {
 }
 
 /// The wish for a probe of a target that begins after a round. As a prober's answer, it says that such a probe has had a clear result.
-public struct ProbeRequest: Equatable, Sendable {
+public struct WantedProbe: Equatable, Sendable {
     public let target: TargetID
     public let askedAt: ClusterTime
 
@@ -30,7 +30,7 @@ extension ClusterHealthView {
     /// The probes that pages wait for, ascending by target. Each target has only its latest request.
     ///
     /// - Complexity: O(open outages), and O(targets) while a page waits for a probe.
-    public var probeRequests: [ProbeRequest] {
+    public var wantedProbes: [WantedProbe] {
         guard let ledger = uptime?.targets else { return [] }
         var latest: [ClusterTime?] = []
         for index in ledger.open {
@@ -42,7 +42,7 @@ extension ClusterHealthView {
                 latest[asked] = max(latest[asked] ?? inquiry.askedAt, inquiry.askedAt)
             }
         }
-        return zip(roster.rows, latest).compactMap { row, time in time.map { ProbeRequest(target: row.id, askedAt: $0) } }
+        return zip(roster.rows, latest).compactMap { row, time in time.map { WantedProbe(target: row.id, askedAt: $0) } }
     }
 }
 

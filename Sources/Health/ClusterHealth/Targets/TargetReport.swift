@@ -24,7 +24,7 @@ public struct TargetReport: Equatable, Sendable {
     /// For some time now, probes have had no result because the prober lacks CPU or descriptors.
     public var isOverloaded: Bool = false
     /// For each target that the prober's view asks for, the latest request that it has answered. Ascending by target.
-    public var answers: [ProbeRequest] = []
+    public var answers: [WantedProbe] = []
 
     /// Whether the report has results.
     public var isReady: Bool { isFit || isProvisional }
