@@ -26,7 +26,7 @@ struct RequestedProbes: Sendable {
     mutating func replace(with requests: [WantedProbe]) {
         items = requests.map { request in
             var item: Item = index(of: request.target).map { items[$0] } ?? Item(request: request)
-            item.request = request
+            if item.request.askedAt < request.askedAt { item.request = request }
             return item
         }
     }

@@ -99,6 +99,7 @@ struct DependencyProbeTests {
             #expect(world.stage(1) != .lost)
         }
         let early = world.begun.map(\.at).filter { $0 < MonotonicInstant(nanoseconds: 100_000_000_000) }
-        #expect(early.count >= 5 && zip(early, early.dropFirst()).allSatisfy { $1 - $0 >= .seconds(15) })
+        // One regular probe may follow an extra one sooner.
+        #expect(early.count >= 5 && zip(early, early.dropFirst()).count { $1 - $0 < .seconds(15) } <= 1)
     }
 }

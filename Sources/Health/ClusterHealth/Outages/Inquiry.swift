@@ -27,20 +27,32 @@ public struct WantedProbe: Equatable, Sendable {
 }
 
 extension ClusterHealthView {
+    private static let repeatMilliseconds: UInt64 = 15_000
+
     /// The probes that pages wait for, ascending by target. Each target has only its latest request.
     ///
-    /// - Complexity: O(open outages), and O(targets) while a page waits for a probe.
+    /// A parent is asked for again and again while targets wait behind it. Otherwise an extra probe that meets a short outage would leave
+    /// an hourly gateway down for an hour.
+    ///
+    /// - Complexity: O(open outages), and O(targets) while a page waits for a probe or a parent.
     public var wantedProbes: [WantedProbe] {
-        guard let ledger = uptime?.targets else { return [] }
+        guard let ledger = uptime?.targets, let time = clusterTime else { return [] }
         var latest: [ClusterTime?] = []
+        func want(_ position: Int, at askedAt: ClusterTime) {
+            if latest.isEmpty { latest = roster.rows.map { _ in nil } }
+            latest[position] = max(latest[position] ?? askedAt, askedAt)
+        }
+        let repeated: ClusterTime = ClusterTime(milliseconds: time.milliseconds - time.milliseconds % Self.repeatMilliseconds)
         for index in ledger.open {
-            guard let inquiry = ledger.tracks[index].details?.inquiry,
+            guard let details = ledger.tracks[index].details, details.isBehind || details.awaitsProbes,
                 let position = roster.position(of: TargetID(UInt32(truncatingIfNeeded: ledger.tracks[index].id)))
             else { continue }
-            if latest.isEmpty { latest = roster.rows.map { _ in nil } }
-            for asked in roster.subjects(of: inquiry, at: position) {
-                latest[asked] = max(latest[asked] ?? inquiry.askedAt, inquiry.askedAt)
+            if let inquiry = details.inquiry {
+                for asked in roster.subjects(of: inquiry, at: position) { want(asked, at: inquiry.askedAt) }
             }
+            guard details.isBehind, let parent = roster.dependencies.parent(of: position) else { continue }
+            // A host behind a dead gateway cannot respond.
+            if roster.dependencies.parent(of: parent).map(roster.isDown(at:)) != true { want(parent, at: repeated) }
         }
         return zip(roster.rows, latest).compactMap { row, time in time.map { WantedProbe(target: row.id, askedAt: $0) } }
     }
