@@ -45,7 +45,7 @@ extension Replica {
 
     mutating func membershipChanged(_ membership: Membership) {
         let others = membership.members.filter { $0.id != id }
-        observer.watch(members: others.map(\.id), at: now)
+        observer.watch(members: others.map(\.id), voters: membership.voters, at: now)
         links.keep(others.map(\.id))
         lastContact.keep { peer, _ in membership.member(peer) != nil }
         planner?.keep(membership)

@@ -13,12 +13,16 @@ public import RaftCore
 ///
 /// Any contact or connection cancels all three. No member is lost before `downAfter` after it was first watched: what an observer
 /// that has just started has not heard of may well be there. A contact within that time is one, though, and is reported.
+///
+/// The same wait follows when an observer that has lost a majority of the voters hears one of them again. The fault may have been its own,
+/// and its links return one by one.
 public struct Observer: Equatable, Sendable {
     public let configuration: ObserverConfiguration
     private var clock: AwakeClock
     /// Awake nanoseconds at the latest input; never falls.
     private var latest: Int64 = 0
     private var watched = NodeMap<Watched>()
+    private var voters: [NodeID] = []
 
     /// - Parameter startedAt: the instant of the process's own start, or any later one before its first input.
     public init(configuration: ObserverConfiguration = .standard, startedAt: MonotonicInstant) {
@@ -33,8 +37,10 @@ public struct Observer: Equatable, Sendable {
     /// - Parameters:
     ///   - members: in any order, without the observer itself.
     ///   - dialingIn: those among them that this node does not dial: their closed connection counts, not a refusal.
-    public mutating func watch(members: [NodeID], dialingIn: [NodeID] = [], at now: MonotonicInstant) {
+    ///   - voters: with the observer itself, if it is one.
+    public mutating func watch(members: [NodeID], dialingIn: [NodeID] = [], voters: [NodeID] = [], at now: MonotonicInstant) {
         advance(to: now)
+        self.voters = voters
         var kept = NodeMap<Watched>()
         for member in members {
             var entry = watched[member] ?? Watched(since: latest)
@@ -47,6 +53,9 @@ public struct Observer: Equatable, Sendable {
     /// Anything received from the member.
     public mutating func contact(_ member: NodeID, at instant: MonotonicInstant) {
         advance(to: instant)
+        if hasLost(member), voters.contains(member), voters.count(where: { !hasLost($0) }) < Quorum.majority(of: voters.count) {
+            for other in watched.nodes { watched[other]?.reprieve(configuration, now: latest) }
+        }
         watched[member]?.contact(at: clock.awake(at: instant))
     }
 
@@ -98,6 +107,10 @@ public struct Observer: Equatable, Sendable {
             report.observations[member] = entry.observation(configuration, patience: patienceThousandths, now: latest)
         }
         return report
+    }
+
+    private func hasLost(_ member: NodeID) -> Bool {
+        watched[member]?.observation(configuration, patience: patienceThousandths, now: latest).isLost ?? false
     }
 
     private mutating func advance(to instant: MonotonicInstant) { latest = max(latest, clock.awake(at: instant)) }

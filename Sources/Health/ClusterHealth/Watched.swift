@@ -9,12 +9,20 @@ struct Watched: Equatable, Sendable {
     private var lastContact: Int64?
     private var brokenAt: Int64?
     private var refusedSinceBreak = false
+    /// Until then the member is not lost, because this node's own links are only just returning.
+    private var reprievedUntil: Int64?
+    private var reprievesSinceContact: Int = 0
+
+    /// So that a link that comes and goes cannot hide a dead member.
+    private static let maximumReprieves: Int = 3
 
     init(since: Int64) { self.since = since }
 
     /// A contact made before the connection broke does not mend it.
     mutating func contact(at instant: Int64) {
         lastContact = max(lastContact ?? instant, instant)
+        reprievedUntil = nil
+        reprievesSinceContact = 0
         guard let broken = brokenAt, instant >= broken else { return }
         brokenAt = nil
         refusedSinceBreak = false
@@ -29,7 +37,21 @@ struct Watched: Equatable, Sendable {
         if brokenAt != nil { refusedSinceBreak = true }
     }
 
+    /// Gives the member `down-after` to reconnect.
+    mutating func reprieve(_ configuration: ObserverConfiguration, now: Int64) {
+        guard !isReprieved(now: now), reprievesSinceContact < Watched.maximumReprieves else { return }
+        reprievedUntil = now + configuration.downAfterNanoseconds
+        reprievesSinceContact += 1
+    }
+
     func observation(_ configuration: ObserverConfiguration, patience: UInt32, now: Int64) -> Observation {
+        let heard: Observation = heard(configuration, patience: patience, now: now)
+        return heard.isLost && isReprieved(now: now) ? .noOpinion : heard
+    }
+
+    private func isReprieved(now: Int64) -> Bool { reprievedUntil.map { now < $0 } ?? false }
+
+    private func heard(_ configuration: ObserverConfiguration, patience: UInt32, now: Int64) -> Observation {
         if let due = refusalDue(configuration), now >= due { return mayLose(configuration, now: now) ? .lostByRefusal : .noOpinion }
         if let due = closingDue(configuration), now >= due { return mayLose(configuration, now: now) ? .lostByClosing : .noOpinion }
         if now >= silenceDue(configuration, patience: patience) { return .lostBySilence }
@@ -46,6 +68,7 @@ struct Watched: Equatable, Sendable {
         let (refusal, closing) = (refusalDue(configuration), closingDue(configuration))
         note(refusal)
         note(closing)
+        note(reprievedUntil)
         if refusal != nil || closing != nil { note(firstOpinionDue(configuration)) }
         return earliest
     }

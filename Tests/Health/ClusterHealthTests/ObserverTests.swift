@@ -7,9 +7,9 @@ private struct Bench {
     var observer: Observer
     var now: Int64 = 0
 
-    init(watching members: [NodeID] = [Fixture.b, Fixture.c], dialingIn: [NodeID] = []) {
+    init(watching members: [NodeID] = [Fixture.b, Fixture.c], dialingIn: [NodeID] = [], voters: [NodeID] = []) {
         observer = Observer(startedAt: Bench.instant(0))
-        observer.watch(members: members, dialingIn: dialingIn, at: Bench.instant(0))
+        observer.watch(members: members, dialingIn: dialingIn, voters: voters, at: Bench.instant(0))
     }
 
     static func instant(_ milliseconds: Int64) -> MonotonicInstant { MonotonicInstant(nanoseconds: milliseconds * 1_000_000) }
@@ -44,6 +44,35 @@ private struct Bench {
         bench.observer.contact(b, at: Bench.instant(150))
         #expect(bench.says(of: b) == .reaching)
         #expect(bench.says(of: c) == .noOpinion)
+    }
+
+    @Test func `an observer that was cut off gives the others down-after to reconnect`() {
+        var bench: Bench = Bench(voters: [Fixture.a, b, c])
+        bench.run(until: 5_000, contacts: [b, c])
+        bench.run(until: 60_000)
+        #expect(bench.says(of: c) == .lostBySilence)
+        bench.run(until: 62_900, contacts: [b])
+        #expect(bench.says(of: b) == .reaching && bench.says(of: c) == .noOpinion)
+        bench.run(until: 63_100, contacts: [b])
+        #expect(bench.says(of: c) == .lostBySilence)
+    }
+
+    @Test func `a voter's return excuses nobody while the observer has a majority`() {
+        let others: [NodeID] = [b, c, NodeID(104), NodeID(105)]
+        var bench: Bench = Bench(watching: others, voters: [Fixture.a] + others)
+        bench.run(until: 5_000, contacts: Array(others.suffix(2)))
+        bench.run(until: 5_100, contacts: [b])
+        #expect(bench.says(of: c) == .lostBySilence)
+    }
+
+    @Test func `a link that comes and goes does not hide a dead member`() {
+        var bench: Bench = Bench(voters: [Fixture.a, b, c])
+        let said: [Observation?] = (1...5).map { turn in
+            bench.run(until: Int64(turn) * 10_000)
+            bench.run(until: Int64(turn) * 10_000 + 500, contacts: [b])
+            return bench.says(of: c)
+        }
+        #expect(said == [.noOpinion, .noOpinion, .noOpinion, .lostBySilence, .lostBySilence])
     }
 
     @Test func `silence counts from the last contact`() {
