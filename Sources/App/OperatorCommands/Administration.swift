@@ -84,7 +84,9 @@ struct TimeLimit: ParsableArguments {
 
     init() {}
 
-    func validate() throws {
-        guard timeout >= 1, timeout <= 60 else { throw ValidationError("--timeout: \(timeout) is not from 1 to 60 seconds") }
+    func validate() throws { try Self.check(timeout, atMost: 60) }
+
+    static func check(_ timeout: Double, atMost most: Int) throws {
+        guard timeout >= 1, timeout <= Double(most) else { throw ValidationError("--timeout: \(timeout) is not from 1 to \(most) seconds") }
     }
 }

@@ -75,10 +75,16 @@ extension WatchCommand {
         @Flag(name: "dry-run", help: "Only names the targets that would be added, removed and changed.") var isDryRun = false
         @Flag(name: "empty", help: "Allows an empty list, which removes all targets.") var allowsEmpty = false
         @OptionGroup var options: NodeOptions
-        @OptionGroup var limit: TimeLimit
+        @Option(help: ArgumentHelp("How long to wait for the outcome.", valueName: "seconds")) var timeout: Double = 150
         @OptionGroup var output: OutputOptions
 
+        private static let secondsBetweenLines: Double = 10
+        /// For a request that takes no work, so that a node which hangs is noticed soon.
+        private static let firstResponseSeconds: Double = 30
+
         public init() {}
+
+        public func validate() throws { try TimeLimit.check(timeout, atMost: 150) }
 
         public func run() throws {
             let settings = Result { try listSettings() }
@@ -97,7 +103,7 @@ extension WatchCommand {
             let body = Array(try JSONEncoder().encode(list))
             let node = try options.node()
             let request = node.request("/api/v1/targets?dry-run=true", method: "POST", body: body)
-            let outcome = HTTPFetch.all([request], within: limit.timeout)[0]
+            let outcome = response(to: request, while: "the node compares the lists")
             let changes = try Administration.document(TargetChangesDocument.self, outcome, of: node)
             for warning in changes.warnings ?? [] { WatchCommand.warn(warning) }
             guard !isDryRun else {
@@ -106,16 +112,28 @@ extension WatchCommand {
             }
             if !changes.isEmpty, !output.isJSON { print(changes.words) }
             // This node's copy may be old, so only the leader can say that the list is active already.
-            let applied = HTTPFetch.all([node.request("/api/v1/targets", method: "POST", body: body)], within: limit.timeout)[0]
+            let applied = response(to: node.request("/api/v1/targets", method: "POST", body: body), while: "the cluster stores the list")
             let line = try Administration.line(applied, of: node)
             let result: ApplyResult = ApplyResult(changes, done: try Administration.document(OutcomeDocument.self, applied, of: node))
             try output.write(result, or: [changes.isEmpty && !result.hasChanges ? changes.words : line])
         }
 
+        /// Says on the standard error what it waits for.
+        private func response(to request: HTTPRequest, while activity: String) -> HTTPOutcome {
+            let start: Double = SystemCalls.monotonicSeconds()
+            var next: Double = Self.secondsBetweenLines
+            return HTTPFetch.all([request], within: timeout) {
+                guard SystemCalls.monotonicSeconds() - start >= next, next < timeout else { return false }
+                WatchCommand.tell("waiting while \(activity): \(Int(next)) s of at most \(Int(timeout)) s")
+                next += Self.secondsBetweenLines
+                return false
+            }[0]
+        }
+
         /// Nil for a node that knows no modules, and would ignore them.
         private func listSettings() throws -> ListSettingsDocument? {
             let node = try options.node()
-            let outcome = HTTPFetch.all([node.request("/api/v1/targets/settings")], within: limit.timeout)[0]
+            let outcome = HTTPFetch.all([node.request("/api/v1/targets/settings")], within: min(timeout, Self.firstResponseSeconds))[0]
             if case .answered(404, _) = outcome { return nil }
             return try Administration.document(ListSettingsDocument.self, outcome, of: node)
         }
@@ -144,8 +162,10 @@ extension WatchCommand {
         return (TargetListDocument(servers.list), servers.warnings + servers.guesses.map(\.description))
     }
 
-    static func warn(_ line: String) {
-        let bytes = Array("warning: \(line.printable)\n".utf8)
+    static func warn(_ line: String) { tell("warning: " + line) }
+
+    private static func tell(_ line: String) {
+        let bytes = Array("\(line.printable)\n".utf8)
         _ = unsafe bytes.withUnsafeBytes { unsafe write(STDERR_FILENO, $0.baseAddress, $0.count) }
     }
 

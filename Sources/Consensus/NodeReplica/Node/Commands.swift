@@ -15,6 +15,9 @@ struct Commands: Equatable, Sendable {
     static let maximumRequests = 32
     /// The time that a leader has for a request that another node forwarded.
     static let forwardedBudget = Duration.seconds(10)
+    /// The same for an operator's list of more than `longListBytes`, which takes long on a slow machine or link.
+    static let longListBudget: Duration = .seconds(150)
+    static let longListBytes: Int = 64 << 10
     /// How long to wait for an answer that may still be on its way once the leader has changed or its connection broke.
     static let doubtfulBudget = Duration.milliseconds(500)
     /// The transport encodes a long list on another thread, and pings overtake it meanwhile.

@@ -113,6 +113,9 @@ extension Node {
         if case .changeRoster(.offer(let digest, let node)) = command, let list = ownList.content, list.digest == digest {
             command = .changeRoster(.file(list, of: node, name: member.name))
         }
+        if case .changeRoster(.apply(let list, _)) = command, list.size > Commands.longListBytes {
+            return decide(command, for: asker, within: Commands.longListBudget)
+        }
         decide(command, for: asker, within: Commands.forwardedBudget)
     }
 
