@@ -40,6 +40,7 @@ public enum Exporter {
         // Until the end: without it, SIGHUP ends the process.
         let hangUps = await SignalTrap([SIGHUP])
         announceStart(configuration, logger)
+        if let warning = descriptorWarning { logger.warning("\(warning)") }
         var exitStatus: Int32 = 0
         do {
             let reloader = Reloader(running: configuration, read: read, log: log, startedAt: startedAt)

@@ -1,3 +1,4 @@
+import CProcessStart
 import CommandParsing
 import ExporterConfiguration
 import ExporterNode
@@ -28,6 +29,10 @@ struct Serve: AsyncParsableCommand {
         } catch {
             StandardError.write(error.description)
             throw ExitCode(ConfigurationMistakes.exitStatus)
+        }
+        if let error = Exporter.descriptorError { throw CommandFailure(description: error) }
+        guard process_can_start_threads() else {
+            throw CommandFailure(description: "a node needs at least \(PROCESS_MINIMUM_THREADS) threads, and cannot start that many")
         }
     }
 

@@ -13,6 +13,7 @@ public final class Listener {
 
     private let loop: IOLoop
     private let socket: Socket
+    private let use: Descriptors.Use
     private let onShortage: () -> Void
     private let onAccept: (Socket) -> Void
     private var pause: IOLoop.Timer?
@@ -26,11 +27,12 @@ public final class Listener {
     ///   - address: `::` takes IPv4 too.
     ///   - onShortage: called when a client waits and there is no descriptor for it. The listener tries again after a pause.
     public init(
-        at address: SocketAddress, backlog: Int, on loop: IOLoop, onShortage: @escaping () -> Void = {},
+        at address: SocketAddress, backlog: Int, on loop: IOLoop, for use: Descriptors.Use = .own, onShortage: @escaping () -> Void = {},
         onAccept: @escaping (Socket) -> Void
     ) throws(SystemError) {
         socket = try Listener.listeningSocket(at: address, backlog: backlog)
         self.address = socket.localAddress ?? address
+        self.use = use
         (self.loop, self.onShortage, self.onAccept) = (loop, onShortage, onAccept)
         try watch()
     }
@@ -59,6 +61,7 @@ public final class Listener {
 
     private func accept() {
         for attempt in 0..<Listener.acceptsPerTurn {
+            guard hasRoom else { return attempt == 0 ? rest() : () }
             var (accepted, code): (Int32, Int32) = (-1, 0)
             let remote = unsafe SocketAddress.written { (accepted, code) = (unsafe quorum_accept(socket.descriptor, $0), errno) }
             guard accepted >= 0 else {
@@ -68,6 +71,14 @@ public final class Listener {
             }
             onAccept(Socket(owning: accepted, remoteAddress: remote))
         }
+    }
+
+    /// Tries which number the next client would get. An accepted client could not be put back.
+    private var hasRoom: Bool {
+        let next: Int32 = fcntl(socket.descriptor, F_DUPFD_CLOEXEC, 0)
+        guard next >= 0 else { return false }
+        Glibc.close(next)
+        return Descriptors.allows(next, for: use)
     }
 
     /// The waiting client keeps the socket readable, so the loop would spin without a pause.

@@ -14,9 +14,7 @@ public final class Socket {
     }
 
     convenience init(family: Int32, remoteAddress: SocketAddress? = nil) throws(SystemError) {
-        let descriptor = socket(family, Int32(SOCK_STREAM.rawValue | SOCK_NONBLOCK.rawValue | SOCK_CLOEXEC.rawValue), 0)
-        guard descriptor >= 0 else { throw SystemError(errno) }
-        self.init(owning: descriptor, remoteAddress: remoteAddress)
+        self.init(owning: try Descriptors.socket(family: family, type: SOCK_STREAM), remoteAddress: remoteAddress)
         // Accepted sockets inherit both from their listener.
         if family != AF_UNIX { set(TCP_NODELAY, of: Int32(IPPROTO_TCP), to: 1) }
         if family == AF_INET6 { set(IPV6_V6ONLY, of: Int32(IPPROTO_IPV6), to: 0) }

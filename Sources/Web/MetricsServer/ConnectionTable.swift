@@ -43,7 +43,8 @@ actor ConnectionTable {
     /// - Returns: the address with the port that it has got.
     func listen(at address: SocketAddress) throws(SystemError) -> SocketAddress {
         let listener = try Listener(
-            at: address, backlog: 256 + limits.slowRequests, on: executor.loop, onShortage: { self.makeRoom() }, onAccept: { self.add($0) })
+            at: address, backlog: 256 + limits.slowRequests, on: executor.loop, for: address.ip == nil ? .own : .client,
+            onShortage: { self.makeRoom() }, onAccept: { self.add($0) })
         listeners.append(listener)
         return listener.address
     }

@@ -15,9 +15,11 @@ final class ProbeSocket {
 
     init(for run: ProbeRun, to address: NetworkAddress?, type: __socket_type, protocol number: Int32 = 0) throws(SocketError) {
         guard run.worker.environment.sockets.take() else { throw .prober(.overloaded) }
-        let descriptor = socket(address?.family ?? AF_UNIX, Int32(type.rawValue | SOCK_NONBLOCK.rawValue | SOCK_CLOEXEC.rawValue), number)
-        guard descriptor >= 0 else {
-            let code = errno
+        let descriptor: Int32
+        do {
+            descriptor = try Descriptors.socket(family: address?.family ?? AF_UNIX, type: type, protocol: number)
+        } catch {
+            let code: Int32 = error.code
             run.worker.environment.sockets.giveBack()
             if code == EAFNOSUPPORT { throw SocketError(code) }
             let isForbidden = number != 0 && [EACCES, EPERM, EPROTONOSUPPORT].contains(code)

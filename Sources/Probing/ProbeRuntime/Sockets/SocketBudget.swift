@@ -1,4 +1,4 @@
-import Glibc
+import EventLoops
 import Synchronization
 
 /// Counts the sockets of a group of probes, so that they cannot take the descriptors that Raft, the web server or other probes need.
@@ -11,7 +11,7 @@ public final class SocketBudget: Sendable {
     public static let forScheduledProbes = available - forOneOffProbes
 
     private static let reserved = 512
-    private static let available = max(raiseLimit() - reserved, 96)
+    private static let available = max(Descriptors.raiseLimit() - reserved, 96)
 
     init(maximum: Int) { self.maximum = maximum }
 
@@ -25,13 +25,4 @@ public final class SocketBudget: Sendable {
     }
 
     func giveBack() { used.subtract(1, ordering: .relaxed) }
-
-    /// Raises the limit of descriptors as far as the process may, and returns it.
-    private static func raiseLimit() -> Int {
-        let resource = __rlimit_resource_t(RLIMIT_NOFILE.rawValue)
-        var limit = rlimit()
-        guard unsafe getrlimit(resource, &limit) == 0 else { return 1_024 }
-        var raised = rlimit(rlim_cur: limit.rlim_max, rlim_max: limit.rlim_max)
-        return Int(clamping: unsafe setrlimit(resource, &raised) == 0 ? limit.rlim_max : limit.rlim_cur)
-    }
 }
