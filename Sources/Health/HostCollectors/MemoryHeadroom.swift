@@ -4,7 +4,8 @@ import Findings
 enum MemoryHeadroom {
     /// Sources: the kernel's admin-guide/cgroup-v2 and admin-guide/cgroup-v1/memory.
     private struct Version {
-        let limit: String
+        /// Above `memory.high` the kernel throttles a process, which then hardly runs.
+        let limits: [String]
         let usage: String
         /// The keys of `memory.stat` with what the kernel can drop. `file` and `cache` would include tmpfs, which it cannot.
         let caches: [String]
@@ -12,10 +13,10 @@ enum MemoryHeadroom {
         var kernelUsage: String?
 
         static let one: Version = Version(
-            limit: "memory.limit_in_bytes", usage: "memory.usage_in_bytes", caches: ["total_active_file", "total_inactive_file"],
+            limits: ["memory.limit_in_bytes"], usage: "memory.usage_in_bytes", caches: ["total_active_file", "total_inactive_file"],
             kernelUsage: "memory.kmem.usage_in_bytes")
         static let two: Version = Version(
-            limit: "memory.max", usage: "memory.current", caches: ["active_file", "inactive_file", "slab_reclaimable"])
+            limits: ["memory.max", "memory.high"], usage: "memory.current", caches: ["active_file", "inactive_file", "slab_reclaimable"])
     }
 
     /// A larger number is how version 1 says that there is no limit. Sums of smaller ones cannot overflow.
@@ -57,7 +58,9 @@ enum MemoryHeadroom {
 
     private static func supply(in directory: String, _ version: Version) -> Headroom.Supply? {
         func value(_ name: String) -> UInt64? { bytes(file(directory + name)?.lines.first) }
-        guard let limit = value(version.limit), let usage = value(version.usage), let stat = file(directory + "memory.stat") else {
+        guard let usage = value(version.usage), let stat = file(directory + "memory.stat") else { return nil }
+        // Version 1 also tells the limit of the cgroups above, which a container cannot see.
+        guard let limit = (version.limits.map(value) + [number("hierarchical_memory_limit", in: stat)]).compactMap(\.self).min() else {
             return nil
         }
         let caches: [UInt64] = version.caches.compactMap { number($0, in: stat) }

@@ -49,6 +49,24 @@ import Testing
         }
     }
 
+    @Test(arguments: [(128, 1_024, true), (1_024, 128, true), (128, nil, true), (1_024, nil, false)], [false, true])
+    func theLowestLimitOfACgroupCounts(limits: (other: Int, own: Int?, isLow: Bool), isUnified: Bool) async throws {
+        let type: String = isUnified ? "cgroup2 cgroup2 rw" : "cgroup cgroup rw,memory"
+        try proc.write("self/cgroup", (isUnified ? "0:" : "4:memory") + ":/\n")
+        try proc.write("self/mountinfo", root + "30 22 0:26 / \(proc.path)/groups ro - \(type)\n")
+        let own: String = limits.own.map { "\($0 << 20)" } ?? (isUnified ? "max" : "9223372036854771712")
+        let other: Int = limits.other << 20
+        let files: [(name: String, text: String)] =
+            isUnified
+            ? [("current", "\(126 << 20)"), ("max", own), ("high", "\(other)"), ("stat", "active_file 0")]
+            : [
+                ("usage_in_bytes", "\(126 << 20)"), ("limit_in_bytes", own),
+                ("stat", "hierarchical_memory_limit \(other)\ntotal_active_file 0"),
+            ]
+        for file in files { try proc.write("groups/memory." + file.name, file.text + "\n") }
+        #expect(await lacksMemory() == limits.isLow)
+    }
+
     @Test func damagedFilesCostNoMeasurement() async throws {
         let pieces: [String] = ["0", "7", "\(UInt64.max)", "\((1 << 60) - 1)", "\n", " ", ":", "/..", "-1", ""]
         let starts: [(String, String)] = [
