@@ -1,8 +1,11 @@
+import Redaction
+
 /// What `amtool check-config` gets to judge, and how its verdict is told.
 public struct AmtoolCheck {
     /// It has the receivers' secrets.
     public let configuration: [UInt8]
     private let plan: SetupPlan
+    private let values: [String]
 
     init?(of files: [SetupFile], plan: SetupPlan) throws(SetupError) {
         let path: String = plan.runsAlertmanager ? plan.machines[0].name + "/etc/prometheus/alertmanager.yml" : "alertmanager/routes.yml"
@@ -14,18 +17,24 @@ public struct AmtoolCheck {
         whole["templates"] = nil
         // Routes to merge can name receivers that only the user's own configuration has.
         if !plan.runsAlertmanager { whole["route"] = .map([YAMLValue.Entry(key: "receiver", value: .text("quorum-nobody"))]) }
+        values = Self.texts(in: whole)
         (configuration, self.plan) = (Array(whole.lines.joined(separator: "\n").utf8), plan)
     }
 
     /// Only a warning, because the machines may have a later Alertmanager. Nil unless amtool has refused the configuration.
     public func warning(from output: String) -> String? {
         guard let start = output.firstRange(of: "FAILED: ") else { return nil }
-        let lines: [Substring] = output[start.upperBound...].split(separator: "\n").prefix { !$0.hasPrefix("amtool:") }
+        let lines: [Substring] = Redaction.message(String(output[start.upperBound...]), about: values).split(separator: "\n")
+            .prefix { !$0.hasPrefix("amtool:") }
         var seen: Set<String> = []
         let verdict: String = lines.map(readable).filter { seen.insert($0).inserted }.joined(separator: " ")
         // The user's own Alertmanager may have the global setting that a receiver lacks.
         guard plan.runsAlertmanager || !verdict.contains("no global") else { return nil }
         return "Warning: amtool refuses what \(plan.path) gives Alertmanager, so an Alertmanager of its version will too: \(verdict)"
+    }
+
+    private static func texts(in value: YAMLValue) -> [String] {
+        value.text.map { [$0] } ?? (value.isMap ? value.entries.map(\.value) : value.items).flatMap(texts)
     }
 
     /// With a key in place of a line's number, and without the values that amtool quotes.

@@ -6,10 +6,6 @@ struct Git: Sendable {
 
     /// Git does not respond in a repository of another user, for example under sudo.
     var refusal: String? {
-        let names: [String] = URL(filePath: directory).absoluteURL.resolvingSymlinksInPath().pathComponents
-        let isRepository: Bool = names.indices.contains {
-            FileManager.default.fileExists(atPath: names[...$0].joined(separator: "/") + "/.git")
-        }
         guard isRepository, ask([".gitignore"]) == nil else { return nil }
         return "Warning: git does not say what it would take from \(directory), so a secret may go unnoticed. 'git status' there says why."
     }
@@ -18,14 +14,30 @@ struct Git: Sendable {
     func taken(_ paths: [String]) -> [String]? {
         if let all = ask(paths) { return all }
         guard ask([".gitignore"]) != nil else { return nil }
-        // Git refuses the whole question for one path behind a link or in a submodule. This repository does not take such a file.
-        return paths.flatMap { ask([$0]) ?? [] }
+        // Git refuses the whole question for one path behind a link or in a submodule.
+        return paths.filter { path in ask([path]).map { !$0.isEmpty } ?? isTakenBySubmodule(path) }
+    }
+
+    private var resolved: URL { URL(filePath: directory).absoluteURL.resolvingSymlinksInPath() }
+
+    private var isRepository: Bool {
+        let names: [String] = resolved.pathComponents
+        return names.indices.contains { FileManager.default.fileExists(atPath: names[...$0].joined(separator: "/") + "/.git") }
+    }
+
+    private func isTakenBySubmodule(_ path: String) -> Bool {
+        let file: URL = resolved.appending(path: path)
+        let parent: Git = Git(directory: file.deletingLastPathComponent().path)
+        let isBehindLink: Bool = parent.resolved.path != parent.directory
+        return !isBehindLink && parent.ask([file.lastPathComponent])?.isEmpty == false
     }
 
     /// Source: git-check-ignore(1), which takes a tracked file as not ignored.
     private func ask(_ paths: [String]) -> [String]? {
         let command: [String] = ["git", "-C", directory, "-c", "core.fsmonitor=", "-c", "core.quotePath=false", "check-ignore", "--"]
-        guard let run = ProgramRun(command + paths), run.exitStatus <= 1 else { return nil }
+        // A hook has these variables, and with them git would take the directory for the top of the hook's working tree.
+        let unset: [String] = isRepository ? ["env", "-u", "GIT_DIR", "-u", "GIT_WORK_TREE", "-u", "GIT_INDEX_FILE"] : []
+        guard let run = ProgramRun(unset + command + paths), run.exitStatus <= 1 else { return nil }
         let ignored: Set<Substring> = Set(run.output.split(separator: "\n"))
         return paths.filter { !ignored.contains($0[...]) }
     }

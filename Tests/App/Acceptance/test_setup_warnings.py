@@ -68,6 +68,36 @@ def test_a_link_to_the_secrets_hides_no_other_file(own: Setup) -> None:
     assert leaks(own.update()) == {"ca/gossip/authority.key"}
 
 
+def test_a_hook_of_a_linked_worktree_names_a_staged_secret(own: Setup, monkeypatch: pytest.MonkeyPatch) -> None:
+    shutil.rmtree(own.path / ".git")
+    git(own, "init", "--quiet", "../main")
+    git(own, "-C", "../main", "commit", "--quiet", "--allow-empty", "--message=first")
+    git(own, "-C", "../main", "worktree", "add", "--quiet", "../linked")
+    linked = Setup(own.binary, own.path.parent / "linked")
+    shutil.copytree(own.path, linked.path)
+    git(linked, "add", "--force", ".gitignore", "setup.yml", "secrets")
+    directory = git(linked, "rev-parse", "--absolute-git-dir").strip()
+    monkeypatch.setenv("GIT_DIR", directory)
+    monkeypatch.setenv("GIT_INDEX_FILE", f"{directory}/index")
+    assert leaks(check(linked)[1]) == {"secrets/notify-1.url"}
+
+
+def test_a_file_in_a_submodule_is_judged_by_the_submodule(own: Setup) -> None:
+    write(own, {"shared/modules.yml": "modules: {}"})
+    for words in [["init", "--quiet"], ["add", "."], ["commit", "--quiet", "--message=first"]]:
+        git(own, "-C", "shared", *words)
+    git(own, "submodule", "--quiet", "add", "--force", "./shared", "shared")
+    own.edit("setup.yml", "\nsettings:", "\nsettings:\n  probe.config-file: shared/modules.yml")
+    assert "Warning: git" not in own.update()
+    write(own, {"shared/modules.yml": "modules: {auth: {prober: http, http: {bearer_token: s3cret}}}"})
+    assert leaks(own.update()) == {"shared/modules.yml"}
+
+
+@pytest.mark.parametrize("link", ["https://discord.com/channels/1/2", "https://discord.gg/abc", "https://discord.com/invite/abc"])
+def test_the_first_run_names_a_link_for_a_browser(binary: Path, tmp_path: Path, link: str) -> None:
+    assert "link for a browser" in Setup(binary, tmp_path).run("init", "a", "--notify", link)
+
+
 def test_git_takes_what_ci_needs_or_init_says_so(own: Setup) -> None:
     write(own, {".github/workflows/check.yml": "on: push", ".gitlab-ci.yml": "{}", "modules.yml": "modules: {}"})
     assert "Warning" not in own.update()
@@ -85,6 +115,7 @@ def test_git_takes_what_ci_needs_or_init_says_so(own: Setup) -> None:
     ("warnings: [{telegram_configs: [{bot_token: a, chat_id: '@s3cret'}]}]", "amtool refuses.*chat_id"),
     ("warnings: [{webhook_configs: [{url: 'http://a b/s3cret'}]}]\nexisting-alertmanagers: ['http://am.example']", "amtool refuses"),
     ("warnings: ['https://discord.com/channels/1/2']", "link for a browser"),
+    ("warnings: [{email_configs: [{to: a@b.example, from: a@b.example, smarthost: 'me:s3cret@b.example:587'}]}]", "amtool refuses.*xxxxx@"),
     ("warnings:", "warnings is left empty"),
     ("warnings: []", ""),
     ("warnings: [{opsgenie_configs: [{api_key: a$B, message: '{{ $NAME := 1 }}'}]}]", ""),
