@@ -36,6 +36,7 @@ public final class DNSProbe: ProbeKind {
         if !usesTCP, transport != "udp" { options.unusable("transport_protocol", "is not known; allowed: udp, tcp") }
         let tlsOptions = try TLSOptions(options.section("tls_config"))
         tls = try options.bool("dns_over_tls") == true ? tlsOptions : nil
+        if options.has("tls_config"), tls == nil { options.warn("tls_config", "has no effect without dns_over_tls: true") }
         if tls != nil, !usesTCP { options.unusable("dns_over_tls", "needs transport_protocol: tcp") }
 
         validator = try DNSValidator(options, queryType: type)

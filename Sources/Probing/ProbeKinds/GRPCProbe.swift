@@ -22,6 +22,7 @@ public struct GRPCProbe: ProbeKind {
         self.client = client
         preference = try IPPreference(options)
         usesTLS = try options.bool("tls") ?? false
+        if options.has("tls_config"), !usesTLS { options.warn("tls_config", "has no effect without tls: true") }
         message = HealthCheck.request(service: try options.string("service") ?? "")
         for header in try options.headerLists("metadata") {
             let (name, value) = (header.name.lowercased(), header.value.revealed)

@@ -33,8 +33,11 @@ public struct HTTPProbe: ProbeKind {
             Self.accepts($0, by: headers["Accept-Encoding"] ?? "")
         }
         rules.content = try HTTPContentRules(options, readsCompressedBody: asksForCompression && rules.compression == nil)
+        if !receivesBody, rules.content.needsBody { options.warn("method", "is HEAD, so the checks of the body see an empty one") }
         if try options.bool("enable_http3") == true { options.unsupported("HTTP/3", key: "enable_http3") }
     }
+
+    public var receivesBody: Bool { method != "HEAD" }
 
     /// Why a target cannot have this `hostname`; nil when it can.
     public func conflict(withHostname hostname: String) -> String? {

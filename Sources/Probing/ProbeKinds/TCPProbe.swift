@@ -32,6 +32,9 @@ public struct TCPProbe: ProbeKind {
         usesTLS = try options.bool("tls") ?? false
         tls = try TLSOptions(options.section("tls_config"))
         steps = try options.sections("query_response").map(QueryResponse.Step.init)
+        if options.has("tls_config"), !usesTLS, !steps.contains(where: \.startsTLS) {
+            options.warn("tls_config", "has no effect without tls: true or a step with starttls")
+        }
     }
 
     private init(usesTLS: Bool = false, steps: [QueryResponse.Step] = []) {

@@ -28,6 +28,7 @@ package struct TargetAudit {
         causes += unread.flatMap { target in target.labels.compactMap(SettingLabel.complaint).map { (target.name, $0) } }
         let names: [String] = Set(causes.map(\.name)).sorted()
         var advice: [(name: String, text: String)] = targets.filter(checksARedirect).map { ($0.name, Self.redirectAdvice) }
+        advice += targets.flatMap { target in misfits(of: target).map { (target.name, $0) } }
         advice += unread.flatMap { target in target.labels.compactMap(SettingLabel.advice).map { (target.name, $0) } }
         return [
             Finding(.labelIgnored, lines: Self.lines(causes), count: names.count, names: names),
@@ -71,6 +72,20 @@ package struct TargetAudit {
         }
         return target.builtInModule == Target.Probe.http.label
             && TargetChecks(target.labels.filter { $0.check == .status }).statuses?.hasRedirect == true
+    }
+
+    /// The labels that cannot work with the target's module of the module file.
+    private func misfits(of target: Target) -> [String] {
+        guard target.builtInModule == nil else { return [] }
+        return target.labels.filter(\.isSetting).compactMap { label in
+            if label.name == WarningSetting.fallback.rawValue {
+                return "the label \(label.name) has no effect, because only built-in modules try another address"
+            }
+            guard [.body, .forbiddenBody, .json].contains(label.check), case .success(let module) = modules.module(for: target),
+                (module.kind as? HTTPProbe)?.receivesBody == false
+            else { return nil }
+            return "the label \(label.name) sees an empty body, because the module \(target.module.quoted) uses the method HEAD"
+        }
     }
 
     /// One line for each of the first causes, with its first target.

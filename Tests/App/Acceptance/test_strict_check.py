@@ -78,6 +78,22 @@ def test_a_module_fails_only_for_an_entry_without_effect(check: Callable, tmp_pa
     assert remarks == ([("advice", "own: 1.yml:2", True)] if words else [])
 
 
+@pytest.mark.parametrize(("module", "label", "words"), [
+    ("http, http: {method: HEAD}", "quorum_body_not: error", "sees an empty body"),
+    ("http, http: {method: HEAD, fail_if_body_matches_regexp: [error]}", "team: db", "see an empty one"),
+    ("http, http: {method: HEAD}", "quorum_status: 200", ""),
+    ("http", "quorum_fallback_warning: 'on'", "only built-in modules"),
+    ("tcp, tcp: {tls_config: {server_name: db}}", "team: db", "no effect without tls"),
+    ("tcp, tcp: {tls_config: {server_name: db}, query_response: [{starttls: true}]}", "team: db", ""),
+    ("grpc, grpc: {tls_config: {server_name: db}}", "team: db", "no effect without tls"),
+    ("dns, dns: {query_name: db, tls_config: {server_name: db}}", "team: db", "no effect without dns_over_tls"),
+])
+def test_what_cannot_work_with_its_module_gets_advice(check: Callable, tmp_path: Path, module: str, label: str, words: str) -> None:
+    (tmp_path / "own.yml").write_text(f"modules:\n  own: {{prober: {module}}}")
+    status, output = check(group(f"module: own, {label}", "db.example:53"), "--probe.config-file=own.yml", "--strict")
+    assert status == 0 and [(one["level"], words in one["text"]) for one in output["findings"]] == ([("advice", True)] if words else [])
+
+
 def test_much_advice_hides_no_entry_without_effect(check: Callable) -> None:
     advice = "".join(group("module: private", f"http://shop.example/{number}?token=a") for number in range(30))
     flags = ["--strict", "--probe.config-file=modules.yml"]
