@@ -21,10 +21,13 @@ extension AlertSender {
             ], listed: page.subject.labels(continuing: held),
             texts: [
                 "title": title.plain, "summary": Self.summary(title, at: target.address, cause: cause),
-                "cause": cause, "description": advice, "page_url": "\(url)/?target=\(Words.percentEncoded(target.name))",
+                "cause": cause, "description": advice, "page_url": pageURL(of: target),
                 "down_since": held?.start ?? outage.since.alertLabel, "due_since": outage.dueLabel,
             ])
     }
+
+    /// The target's part of the status page. A target without a name of its own is named by its URL, which may have a token.
+    func pageURL(of target: Target) -> String { "\(url)/?target=\(Words.percentEncoded(Redaction.text(target.name)))" }
 
     /// - Parameter written: the target's present address. The label keeps the one that the outage began at.
     static func summary(_ title: String, at written: String, cause: String) -> String {

@@ -55,7 +55,7 @@ extension AlertSender {
             texts: [
                 "title": title.plain, "summary": summary.plain,
                 "description": figure == nil ? advice : "\(advice)\nThe figure is from prober \(member).",
-                "page_url": "\(url)/?target=\(Words.percentEncoded(target.name))", "raised_at": name == .serverFlapping ? nil : raisedAt,
+                "page_url": pageURL(of: target), "raised_at": name == .serverFlapping ? nil : raisedAt,
             ])
     }
 

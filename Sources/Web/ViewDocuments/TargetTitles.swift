@@ -43,6 +43,9 @@ package struct TargetTitles: Sendable {
     /// The targets that a text may mean: by name, else by title, else by a name or an address without its suffix or scheme.
     package func positions(meantBy text: String) -> [Int] {
         if let exact = targets.firstIndex(where: { $0.name == text }) { return [exact] }
+        // The links of alerts have the masked name.
+        let masked: [Int] = text.contains("=") ? targets.indices.filter { Redaction.text(targets[$0].name) == text } : []
+        guard masked.isEmpty else { return masked }
         let titled: [Int] = all.indices.filter { all[$0] == text || targets[$0].chosenTitle == text }
         guard titled.isEmpty else { return titled }
         // Only masked texts are compared, because a match with an address would confirm a guess at its token.

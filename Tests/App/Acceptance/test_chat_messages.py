@@ -170,6 +170,19 @@ def test_a_deploy_a_rack_and_a_failing_website_overlap(cleanup, tmp_path, start_
         assert "sw1" not in title and "Resolved" not in message, message
 
 
+def test_the_link_to_a_target_works_without_its_token(cleanup, tmp_path, start_cluster) -> None:
+    chat, site = Chat(cleanup), Website(cleanup)
+    site.status, name = 503, f"http://{site.address}/?token=s3cret&full=1"
+    (tmp_path / "http.json").write_text(json.dumps([{"targets": [name], "labels": {"quorum_title": "Shop"}}]))
+    alertmanager = Alertmanager(cleanup, tmp_path / "alertmanager", None, {"group_wait: 7s": "group_wait: 0s"} | chat.changes())
+    node = start_cluster("--alert.for=0s", "--watch.interval=200ms", "--watch.file=http=http.json",
+                         f"--alert.alertmanager={alertmanager.url}", names="a")
+    chat.expect("Shop at .* is down: .*", r"[\s\S]*")
+    message = next(text for _, text in chat.messages if text.startswith("Shop"))
+    asked = re.search(r"Details: \S+\?target=(\S+)", message)[1]
+    assert "s3cret" not in message and json.loads(node.get(f"/api/v1/target?name={asked}"))["target"]["name"] == name
+
+
 @pytest.mark.parametrize("reason", ["silent", "unreachable", "refused", "closed", "status 503", "certificate", "name not found"])
 def test_both_routes_of_targets_have_the_owners_routes(tmp_path, reason):
     routes = bundled("rules/alertmanager.example.yml", OWNER | {"  - name: nobody\n": "  - name: nobody\n  - name: db-pager\n"})

@@ -33,6 +33,13 @@ import Testing
     ])
     func `any unambiguous name finds its target`(text: String, positions: [Int]) { #expect(titles.positions(meantBy: text) == positions) }
 
+    @Test func `the masked name in a link finds its target`() {
+        let address: String = "http://a/?token=secret"
+        let twins: TargetTitles = TargetTitles([Self.target(address + "#web", address, module: "web"), Self.target(address, address)])
+        #expect(twins.positions(meantBy: "http://a/?token=xxxxx#web") == [0])
+        #expect(twins.positions(meantBy: "http://a/?token=xxxxx") == [1])
+    }
+
     @Test(arguments: [
         ("db05", #"did you mean "db05.example:5432"?"#), ("db06", #"did you mean "db05.example:5432"?"#),
         ("odrers", #"did you mean "orders"?"#), ("web SHOP", #"did you mean "Web shop"?"#), ("node2", #"did you mean "node1"?"#),
