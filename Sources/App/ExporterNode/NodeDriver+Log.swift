@@ -37,7 +37,8 @@ extension NodeDriver {
                 """
                 member \(name) has lost entries that it had stored: its log reached entry \(acknowledged) and now ends at \(last). An \
                 older copy of its store was put back, or its disk lost confirmed writes. It no longer counts toward the failure tolerance. \
-                To bring it back: run "quorum-exporter members remove \(name)", empty its storage path, and start it with --cluster.join
+                If a clone of \(name) runs beside the original, only stop the clone. Otherwise run "quorum-exporter members remove \
+                \(name)", empty its storage path, and start it with --cluster.join
                 """)
         case .departed(let peer): logger.debug("\(words(peer)) knows that it was removed")
         case .removed: logger.debug("learned that it was removed")

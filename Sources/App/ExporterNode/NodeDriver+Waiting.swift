@@ -28,7 +28,8 @@ extension NodeDriver {
     func waitedFor() -> [WaitingDocument] {
         let status = snapshot.status
         guard status.leader == nil, let transport else { return [] }
-        let waiting = WaitingList(own: node.own, peers: transport.statisticsOnEventLoop().peers)
+        let links: TransportStatistics = transport.statisticsOnEventLoop()
+        let waiting = WaitingList(own: node.own, peers: links.peers, loopbackByName: links.loopbackByName)
         if let membership = status.membership { return waiting.quorum(of: membership, emptied: node.membersWithoutTheirStore) }
         switch node.waiting {
         case .founding(let bootstrap): return waiting.founding(bootstrap, others: node.firstPeers)

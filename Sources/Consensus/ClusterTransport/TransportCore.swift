@@ -153,6 +153,9 @@ final class TransportCore {
             result.peers[position].isHeard = inbound.values.contains { $0.hello?.incarnation == link.id && $0.lastReceived > recent }
         }
         result.rejectedConnections = rejections
+        if !configuration.listen.isLoopback, let ip = listener?.address.ip, HostPort(host: ip, port: 0).isLoopback {
+            result.loopbackByName = ip
+        }
         result.unroutableFrames = unroutableFrames
         result.inboundConnections = inbound.count
         return result

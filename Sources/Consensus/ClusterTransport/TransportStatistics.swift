@@ -10,6 +10,8 @@ public struct TransportStatistics: Equatable, Sendable {
     public var unroutableFrames: UInt64 = 0
     /// Connections from others, those without a hello yet included.
     public var inboundConnections = 0
+    /// The loopback address that this node listens on, if a name other than `localhost` has led to it.
+    public var loopbackByName: String?
 
     /// One peer's share. Counts begin anew when a peer is removed and added again.
     public struct Peer: Equatable, Sendable {

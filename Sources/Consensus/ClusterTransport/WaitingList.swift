@@ -1,3 +1,5 @@
+import EventLoops
+import Glibc
 package import NodeReplica
 package import RaftCore
 package import StatusDocuments
@@ -7,6 +9,7 @@ package struct WaitingList {
     let own: Membership.Member
     /// The nodes that this one dials, as its transport sees them.
     let peers: [TransportStatistics.Peer]
+    let loopbackByName: String?
 
     private static let untried = "not reached yet"
     static let founds =
@@ -15,7 +18,11 @@ package struct WaitingList {
     private static let elsewhere =
         "it belongs to a cluster without this node: --cluster.initial-members is not the same everywhere, or --cluster.join is missing here"
 
-    package init(own: Membership.Member, peers: [TransportStatistics.Peer]) { (self.own, self.peers) = (own, peers) }
+    package init(own: Membership.Member, peers: [TransportStatistics.Peer], loopbackByName: String? = nil) {
+        self.own = own
+        self.peers = peers
+        self.loopbackByName = loopbackByName
+    }
 
     /// Before the cluster is founded: the initial members that have not answered. When all have, the one that founds the cluster.
     ///
@@ -54,10 +61,32 @@ package struct WaitingList {
         }
         guard (voters.count - absent.count) * 2 <= voters.count else { return [] }
         return absent.sorted { $0.name < $1.name }.map { voter in
-            document(PeerEndpoint(id: voter.id, name: voter.name, address: voter.address)) { _ in
+            var waiting: WaitingDocument = document(PeerEndpoint(id: voter.id, name: voter.name, address: voter.address)) { _ in
                 emptied.contains(voter.id) ? "its disk was emptied or replaced" : oneWay
             }
+            if waiting.advice == nil, waiting.state == "unreachable" { waiting.advice = adviceAfterMove(in: membership) }
+            return waiting
         }
+    }
+
+    private func adviceAfterMove(in membership: Membership) -> String? {
+        guard let stored = membership.member(own.id)?.address, stored != own.address else { return nil }
+        return "\(own.name) has moved from \(stored) to \(own.address). If the others have moved too, the members cannot find each other: "
+            + "give one of them its old address again, or see docs/membership.md. Otherwise start them."
+    }
+
+    /// Debian and Ubuntu resolve a machine's own name to 127.0.1.1.
+    private func listeningAdvice(about peer: TransportStatistics.Peer, _ name: String) -> String? {
+        guard !(peer.outboundOpen && peer.inboundOpen), let there = HostPort(peer.endpoint.address), let here = HostPort(own.address),
+            !there.isLoopback, there.host != here.host
+        else { return nil }
+        if let loopbackByName {
+            return "\(own.name) listens only on \(loopbackByName), because the name in its --cluster.listen-address resolves to that "
+                + "address here. No other machine can reach it. Give that option an IP address, such as 0.0.0.0:\(here.port)."
+        }
+        guard peer.oneWayProblem == connectionProblem(SystemError(ECONNREFUSED)) else { return nil }
+        return "\(name) runs, but refuses connections at \(there). Check its firewall and its --cluster.listen-address. "
+            + "A name in that option may resolve to 127.0.1.1 on its own machine."
     }
 
     private var oneWay: String { "reached, but it has not connected to this node at \(own.address)" }
@@ -70,7 +99,9 @@ package struct WaitingList {
         let back: String = known?.oneWayProblem == nil ? "" : " at \(endpoint.address), although it has connected to this node"
         let isPending: Bool = known?.problem == nil || known?.outboundOpen == true
         let state: String = known?.isNameTaken == true ? "name_taken" : isPending ? "pending" : "unreachable"
-        return WaitingDocument(member: name, address: endpoint.address, reason: reason + back, state: state)
+        var waiting: WaitingDocument = WaitingDocument(member: name, address: endpoint.address, reason: reason + back, state: state)
+        waiting.advice = known.flatMap { listeningAdvice(about: $0, name) }
+        return waiting
     }
 
     private func peer(at address: String) -> TransportStatistics.Peer? { peers.first { $0.endpoint.address == address } }
@@ -97,7 +128,8 @@ package struct WaitingLog {
     /// The next line for the log; nil when there is nothing new to say.
     package mutating func line(_ nodes: [WaitingDocument], at now: MonotonicInstant) -> String? {
         guard !nodes.isEmpty else { return nil }
-        let line = "waiting for " + nodes.map { "\($0.member) (\($0.reason))" }.joined(separator: ", ")
+        let advice: String = nodes.compactMap(\.advice).first.map { ". " + $0 } ?? ""
+        let line = "waiting for " + nodes.map { "\($0.member) (\($0.reason))" }.joined(separator: ", ") + advice
         if let last = said.last, now - last.at < WaitingLog.pause { return nil }
         said.removeAll { now - $0.at >= WaitingLog.memory }
         guard !said.contains(where: { $0.line == line }) else { return nil }

@@ -59,13 +59,16 @@ public struct Headline {
     // MARK: Without a view
 
     private var waiting: HeadlineDocument {
-        HeadlineDocument(level: "unknown", title: "\(own) waits for \(waitedFor ?? "its cluster").")
+        HeadlineDocument(level: "unknown", title: "\(own) waits for \(waitedFor ?? "its cluster").", detail: addressAdvice)
     }
 
     /// A normal start passes through this, so it is no reason to worry yet.
     private var starting: HeadlineDocument {
-        HeadlineDocument(level: "unknown", title: "\(own) has started and waits for \(waitedFor ?? "the election of a leader").")
+        HeadlineDocument(
+            level: "unknown", title: "\(own) has started and waits for \(waitedFor ?? "the election of a leader").", detail: addressAdvice)
     }
+
+    private var addressAdvice: String? { status.waitingFor?.compactMap(\.advice).first }
 
     /// The nodes that this one waits for, with reasons; nil when there are none. A long reason would otherwise be repeated for each node.
     private var waitedFor: String? {
@@ -90,7 +93,8 @@ public struct Headline {
         if advice == nil, let cause = missingConnections.finding {
             return HeadlineDocument(
                 level: "critical", title: "\(own) has no leader: \(cause.title)",
-                detail: cause.detail.map { $0 + " A member that hangs looks the same." }, concerns: unreached, runbook: "QuorumNoLeader")
+                detail: addressAdvice ?? cause.detail.map { $0 + " A member that hangs looks the same." }, concerns: unreached,
+                runbook: "QuorumNoLeader")
         }
         guard let advice else {
             return HeadlineDocument(
@@ -126,6 +130,7 @@ public struct Headline {
         let missing = voters.filter { voter in unreached.contains { $0.id == voter.id } }
         let needed = voters.count / 2 + 1 - (voters.count - missing.count)
         guard needed > 0 else { return nil }
+        if let addressAdvice { return addressAdvice }
         if missing.count == 1 { return "Start it, or restart it if it hangs. If it runs well, \(own) is cut off." }
         let which = missing.count > needed ? needed == 1 && missing.count == 2 ? "either" : "any \(needed)" : needed == 2 ? "both" : "all"
         return "Start \(which) of them, or restart those that hang. If they run well, \(own) is cut off."

@@ -9,9 +9,11 @@ public struct WaitingDocument: Codable, Equatable, Sendable {
     /// The same for programs: `pending` if the wait may end by itself, `unreachable`, or `name_taken` if the cluster has another node
     /// of this node's name. Absent before 0.5.0.
     public var state: String?
+    /// What to do, in sentences, if an address is the likely cause.
+    public var advice: String?
 
     /// The keys as written.
-    enum CodingKeys: String, CodingKey { case member, address, reason, state }
+    enum CodingKeys: String, CodingKey { case member, address, reason, state, advice }
 
     public init(member: String, address: String, reason: String, state: String? = nil) {
         self.member = member

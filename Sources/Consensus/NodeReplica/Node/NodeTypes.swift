@@ -224,8 +224,9 @@ public enum NodeFailure: Error, Equatable, Sendable, CustomStringConvertible {
             "this node was removed from the cluster and stops; to bring it back, empty its storage path and start it with --cluster.join"
         case .storeWentBack(let name, let loss):
             "the data of this node are older than it once was: \(loss). An older copy was put back, or the disk lost confirmed writes. It "
-                + "stops, because it could vote twice. To bring it back: run \"quorum-exporter members remove \(name)\" at another node, "
-                + "empty its storage path, and start it with --cluster.join"
+                + "stops, because it could vote twice. If this is a clone and \(name) still runs elsewhere, do not remove \(name): leave "
+                + "the clone stopped. Otherwise run \"quorum-exporter members remove \(name)\" at another node, empty this storage path, "
+                + "and start it with --cluster.join"
         case .diverged(let reason): "this replica differs from the cluster and stops: \(reason)"
         }
     }
