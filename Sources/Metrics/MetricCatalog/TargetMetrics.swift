@@ -73,6 +73,10 @@ extension Catalog {
                 let prefixed = Labels(facts.target.labels.map { ("label_" + $0.name, $0.value) } + title)
                 samples.append(Sample(labels.adding(prefixed), .unsigned(facts.labelsChecksum)))
             }),
+        .gauge(
+            "quorum_target_routing_checksum",
+            help: "Checksum of a target's labels without its settings, while it is down, is flapping or has a warning", .noMembers,
+            targets: .value { $0.problem != nil || $0.isFlapping || !$0.warnings.isEmpty ? $0.routingChecksum : nil }),
     ]
 }
 
@@ -86,10 +90,13 @@ extension ScrapedView {
 }
 
 extension TargetFacts {
+    fileprivate var labelsChecksum: UInt64 { Self.checksum(of: target.labels, title: title) }
+    fileprivate var routingChecksum: UInt64 { Self.checksum(of: target.labels.filter { !$0.isSetting }, title: nil) }
+
     /// 32 bits, which a sample holds exactly.
-    fileprivate var labelsChecksum: UInt64 {
+    private static func checksum(of labels: [Target.Label], title: String?) -> UInt64 {
         var checksum = WordChecksum(purpose: 0x6c61_6265_6c73)
-        for label in target.labels {
+        for label in labels {
             checksum.add(Array(label.name.utf8))
             checksum.add(Array(label.value.utf8))
         }
