@@ -41,7 +41,8 @@ struct Query {
     }
 
     private var names: [String] {
-        let plain = withoutStrings.replacing(#/\[[^\]]*\]/#, with: "").replacing(#/\{[^}]*\}|group_left \([^)]*\)/#, with: "")
+        let plain = withoutStrings.replacing(#/\[[^\]]*\]/#, with: "").replacing(
+            #/\{[^}]*\}|(group_left|group_right|without|ignoring) \([^)]*\)/#, with: "")
         return plain.matches(of: #/[a-zA-Z_:][a-zA-Z0-9_:]*/#).map { String($0.0) }
     }
 
@@ -58,7 +59,9 @@ struct Query {
         mistakes += records.filter { !known.contains($0) }.map { "no rule records \($0)" }
         for (name, labels) in matched {
             guard let entry = catalog.entry(ofSeries: name) else { continue }
-            let unknown = labels.filter { !entry.labels.contains($0) && !Query.targetLabels.contains($0) }
+            let unknown = labels.map { String($0.trimmingPrefix("exported_")) }.filter {
+                !entry.labels.contains($0) && !Query.targetLabels.contains($0)
+            }
             mistakes += unknown.map { "\(name) has no label \($0)" }
         }
         return mistakes

@@ -10,11 +10,14 @@ enum Promtool {
         let output: String
     }
 
-    /// Runs it, in the given folder or the project's top one.
+    /// Runs it, in the given folder or the project's top one. `QUORUM_KEEP_PROMTOOL_FILES` names a directory for copies of folders.
     ///
     /// - Throws: `Missing` when there is no promtool on the PATH.
     static func run(_ arguments: [String], in folder: URL = Repository.root) throws -> Result {
         guard let tool = path else { throw Missing() }
+        if let kept = ProcessInfo.processInfo.environment["QUORUM_KEEP_PROMTOOL_FILES"], folder != Repository.root {
+            try FileManager.default.copyItem(at: folder, to: URL(filePath: kept).appending(path: UUID().uuidString))
+        }
         let process = Process()
         let pipe = Pipe()
         process.executableURL = URL(filePath: tool)

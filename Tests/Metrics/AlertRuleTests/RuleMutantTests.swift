@@ -172,7 +172,7 @@ struct RuleMutantTests {
     private func run(_ rules: [RulesFile.Rule], _ timelines: [Timeline], _ checks: [String]) throws -> String {
         try withTemporaryFolder { folder in
             try RulesFile.withoutTexts(rules).write(to: folder.appending(path: "rules.yml"), atomically: true, encoding: .utf8)
-            let text = Timeline.text(timelines, rules: "rules.yml", every: 30, checks: ["    promql_expr_test:"] + checks)
+            let text = try Timeline.text(timelines, rules: "rules.yml", every: 30, checks: ["    promql_expr_test:"] + checks)
             try text.write(to: folder.appending(path: "test.yml"), atomically: true, encoding: .utf8)
             let check = try Promtool.run(["check", "rules", "rules.yml"], in: folder)
             #expect(check.succeeded, "\(check.output)")

@@ -107,7 +107,7 @@ struct BothPathsTests {
             }
         }
         try withTemporaryFolder { folder in
-            let text = Timeline.text([timeline], rules: Repository.url("rules/quorum.rules.yml").path, every: 30, checks: checks)
+            let text = try Timeline.text([timeline], rules: Repository.url("rules/quorum.rules.yml").path, every: 30, checks: checks)
             try text.write(to: folder.appending(path: "test.yml"), atomically: true, encoding: .utf8)
             let result = try Promtool.run(["test", "rules", "test.yml"], in: folder)
             #expect(result.succeeded, "\(result.output)")
@@ -136,7 +136,7 @@ struct BothPathsTests {
             checks += [#"        exp_samples: [{value: 1, labels: '{since="\#(since)"}'}]"#]
         }
         try withTemporaryFolder { folder in
-            let text = Timeline.text([timeline], rules: Repository.url("rules/quorum.rules.yml").path, every: 30, checks: checks)
+            let text = try Timeline.text([timeline], rules: Repository.url("rules/quorum.rules.yml").path, every: 30, checks: checks)
             try text.write(to: folder.appending(path: "test.yml"), atomically: true, encoding: .utf8)
             let result = try Promtool.run(["test", "rules", "test.yml"], in: folder)
             #expect(result.succeeded, "\(result.output)")
@@ -170,7 +170,6 @@ struct BothPathsTests {
                 world.set(.down, "c")
                 world.servers.labels["r5-3"] = ["quorum_probers": "c,x"]
                 world.servers.set(.unknown, ["r5-3"])
-                world.servers.losses = ["c,x": ("prober c is down, x is no voter", false)]
             }
             $0.at(140) { world in
                 world.servers.set(.down, World.rack("r4"))
@@ -207,7 +206,7 @@ struct BothPathsTests {
         let json = String(decoding: try JSONSerialization.data(withJSONObject: tests, options: .withoutEscapingSlashes), as: UTF8.self)
         try withTemporaryFolder { folder in
             try rules.write(to: folder.appending(path: "rules.yml"), atomically: true, encoding: .utf8)
-            let text = Timeline.text([timeline], rules: "rules.yml", every: 30, checks: ["    alert_rule_test: " + json])
+            let text = try Timeline.text([timeline], rules: "rules.yml", every: 30, checks: ["    alert_rule_test: " + json])
             try text.write(to: folder.appending(path: "test.yml"), atomically: true, encoding: .utf8)
             let result = try Promtool.run(["test", "rules", "test.yml"], in: folder)
             #expect(result.succeeded, "\(result.output)")

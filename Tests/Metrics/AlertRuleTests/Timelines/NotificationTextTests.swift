@@ -215,7 +215,7 @@ struct NotificationTextTests {
         }
         try withTemporaryFolder { folder in
             let rules = Repository.url("rules/quorum.rules.yml").path
-            let text = Timeline.text(NotificationTextTests.timelines.map(\.withOwnClusters), rules: rules, every: 30, checks: checks)
+            let text = try Timeline.text(NotificationTextTests.timelines.map(\.withOwnClusters), rules: rules, every: 30, checks: checks)
             try text.write(to: folder.appending(path: "test.yml"), atomically: true, encoding: .utf8)
             let result = try Promtool.run(["test", "rules", "test.yml"], in: folder)
             #expect(result.succeeded, "\(result.output)")

@@ -65,7 +65,7 @@ struct TargetLabelTests {
             checks += alerts.map { #"          - {value: 1, labels: 'ALERTS{alertstate="firing",cluster="demo",job="quorum",\#($0)}'}"# }
         }
         try withTemporaryFolder { folder in
-            let text = Timeline.text([timeline], rules: Repository.url("rules/quorum.rules.yml").path, every: 30, checks: checks)
+            let text = try Timeline.text([timeline], rules: Repository.url("rules/quorum.rules.yml").path, every: 30, checks: checks)
             try text.write(to: folder.appending(path: "test.yml"), atomically: true, encoding: .utf8)
             let result = try Promtool.run(["test", "rules", "test.yml"], in: folder)
             #expect(result.succeeded, "\(result.output)")

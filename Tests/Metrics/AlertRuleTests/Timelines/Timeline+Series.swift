@@ -11,7 +11,7 @@ extension Timeline {
     }
 
     /// Each series' marks by their places on the grid, in the order of the names.
-    func series(every interval: Int) -> [(name: String, marks: [(at: Int, mark: Mark)])] {
+    func series(every interval: Int) throws -> [(name: String, marks: [(at: Int, mark: Mark)])] {
         var worlds = worlds
         var waiting = steps.sorted { $0.seconds < $1.seconds }[...]
         var all: [String: [(at: Int, mark: Mark)]] = [:]
@@ -30,7 +30,7 @@ extension Timeline {
                 for node in worlds[at].nodes.indices {
                     let offset = (node * interval / max(worlds[at].nodes.count, 1)) / Timeline.grid * Timeline.grid
                     guard worlds[at].storesSamples, seconds >= offset, (seconds - offset) % interval == 0 else { continue }
-                    let scrape = worlds[at].scrape(node, number: seconds / interval) ?? [:]
+                    let scrape = try worlds[at].scrape(node, number: seconds / interval) ?? [:]
                     let delay: Int = worlds[at].decisionDelay / Timeline.grid
                     func store(_ mark: Mark, in name: String) {
                         all[name, default: []].append((delay > 0 && name.hasPrefix("quorum_alert_due") ? place + delay : place, mark))

@@ -5,7 +5,7 @@ extension Timeline {
     ///   - rules: the path of the rules.
     ///   - interval: the seconds between two scrapes of a target.
     ///   - checks: the checks of one timeline, as `promql_expr_test` and `alert_rule_test` have them.
-    static func text(_ timelines: [Timeline], rules: String, every interval: Int, checks: [String]) -> String {
+    static func text(_ timelines: [Timeline], rules: String, every interval: Int, checks: [String]) throws -> String {
         var lines = [
             "rule_files: [\(rules)]", "evaluation_interval: \(evaluationSeconds(timelines))s", "tests:",
             "  - name: scraped every \(interval) s", "    interval: \(grid)s", "    input_series:",
@@ -13,7 +13,7 @@ extension Timeline {
             "      - series: 'unrelated'", "        values: '1'",
         ]
         for timeline in timelines {
-            for (name, marks) in timeline.series(every: interval) {
+            for (name, marks) in try timeline.series(every: interval) {
                 lines.append("      - series: '\(name)'")
                 lines.append("        values: '\(notation(marks))'")
             }

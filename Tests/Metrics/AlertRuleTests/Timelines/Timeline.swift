@@ -75,7 +75,10 @@ struct Timeline {
             }
         }
         var copy = self
-        for at in copy.worlds.indices { copy.worlds[at].cluster = own(copy.worlds[at].cluster) }
+        for at in copy.worlds.indices {
+            copy.worlds[at].cluster = own(copy.worlds[at].cluster)
+            copy.worlds[at].id += name
+        }
         copy.starts = Dictionary(uniqueKeysWithValues: zip(own(Array(starts.keys)), starts.values))
         copy.moments = moments.map { ($0.seconds, own($0.alerts)) }
         copy.notifications = notifications.map { ($0.event, own($0.alerts)) }

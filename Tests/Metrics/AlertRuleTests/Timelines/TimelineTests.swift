@@ -23,6 +23,15 @@ struct TimelineTests {
     @Test("timelines that need a Prometheus of their own", .needs("promtool"), arguments: Timeline.all.filter { !$0.isShared }.map(\.name))
     func theRest(name: String) throws { try expectSuccess(Timeline.all.filter { $0.name == name }, every: 30) }
 
+    @Test(.needs("promtool"), .enabled(if: ProcessInfo.processInfo.environment["QUORUM_SCRAPE_LABELS"] != nil))
+    func `The nodes may have every label that the exporter uses`() throws {
+        var timelines: [Timeline] = Timeline.all.filter(\.isShared).map(\.withOwnClusters)
+        for at in timelines.indices {
+            for world in timelines[at].worlds.indices { timelines[at].worlds[world].sharedLabels = World.collidingLabels }
+        }
+        try expectSuccess(timelines, every: 30)
+    }
+
     private func expectSuccess(_ timelines: [Timeline], every interval: Int) throws {
         try #require(!timelines.isEmpty)
         var rules = try Repository.text("rules/quorum.rules.yml")
@@ -32,7 +41,7 @@ struct TimelineTests {
             try RulesFile.withoutTexts(RulesFile(rules).rules).write(
                 to: folder.appending(path: "rules.yml"), atomically: true, encoding: .utf8)
             let checks = ["    promql_expr_test:"] + timelines.flatMap { $0.expectations(every: interval) }
-            let text = Timeline.text(timelines, rules: "rules.yml", every: interval, checks: checks)
+            let text = try Timeline.text(timelines, rules: "rules.yml", every: interval, checks: checks)
             try text.write(to: folder.appending(path: "test.yml"), atomically: true, encoding: .utf8)
             let result = try Promtool.run(["test", "rules", "test.yml"], in: folder)
             #expect(result.succeeded, "\(result.output)")
@@ -52,7 +61,11 @@ struct TimelineTests {
     }
 
     @Test func everyAlertFiresInOneTimelineAndIsQuietInAnother() throws {
-        let fired = Timeline.all.map { Set($0.starts.keys.map(\.name)) }
+        let told: [Set<String>] = try Repository.paths(below: "Tests/Metrics/RuleStories", ending: ".story").map { path in
+            let words = try Repository.text(path).matches(of: #/starts (.*)/#).flatMap { $0.1.split(separator: " ") }
+            return Set(words.map { "Quorum" + $0.prefix { $0 != "/" } })
+        }
+        let fired = Timeline.all.map { Set($0.starts.keys.map(\.name)) } + told
         for alert in try RulesFile.ours().alerts.map(\.name) where alert != "QuorumWatchdog" {
             #expect(fired.contains { $0.contains(alert) }, "\(alert) fires nowhere")
             #expect(fired.contains { !$0.contains(alert) }, "\(alert) is quiet nowhere")

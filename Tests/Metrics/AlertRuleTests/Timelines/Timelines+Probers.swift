@@ -50,12 +50,11 @@ extension Timeline {
                 world.kill("c")
                 world.set(.down, "c")
                 world.servers.set(.unknown, World.rack("r1"))
-                world.servers.losses = ["c": ("prober c is down", false)]
             }
             $0.at(500) { $0.loseLeader() }
             $0.at(515) { $0.elect("b", term: 2) }
             $0.at(800) { world in
-                (world.servers.labels, world.servers.losses) = ([:], [:])
+                world.servers.labels = [:]
                 world.servers.set(.up, World.rack("r1"))
             }
             let node: [Alert] = [Alert("QuorumNodeDown", member: "c"), Alert("QuorumAtRisk")]
@@ -69,9 +68,8 @@ extension Timeline {
             $0.at(200) { world in
                 world.servers.set(.unknown, others)
                 world.servers.probers["c"] = "overloaded"
-                world.servers.losses = ["c": ("prober c is overloaded", false)]
             }
-            $0.at(500) { ($0.servers.probers, $0.servers.losses) = ([:], [:]) }
+            $0.at(500) { $0.servers.probers = [:] }
             $0.at(550) { $0.servers.set(.up, others) }
             for name in down { $0.fires(Alert("QuorumServerDown", member: name)) }
             $0.fires(Alert("QuorumProbersMissing"), Alert("QuorumProberImpaired", member: "c"))
@@ -82,7 +80,6 @@ extension Timeline {
                 world.set(.maintenance(up: 0), "c")
                 for name in World.rack("r1") { world.servers.labels[name] = ["quorum_probers": "c"] }
                 world.servers.isBlind = true
-                world.servers.losses = ["c": ("prober c is down for maintenance", true)]
             }
             $0.fires(Alert("QuorumAtRisk"))
         },

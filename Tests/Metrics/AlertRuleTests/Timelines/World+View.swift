@@ -7,10 +7,27 @@ extension World {
     ///
     /// - Parameter former: the view before, whose history goes on.
     func view(at seconds: Int, after former: ClusterHealthView? = nil) throws -> (view: ClusterHealthView, titles: [String])? {
-        guard let seen = nodes.first(where: \.servesView)?.view, isCommitting else { return nil }
-        func time(_ wall: Int) -> ClusterTime { ClusterTime(milliseconds: UInt64(max(0, wall - clockAhead)) * 1_000) }
+        guard let node = nodes.first(where: \.servesView), let seen = node.view, isCommitting else { return nil }
+        return try view(seen, of: members, at: seconds + clockAhead, after: former)
+    }
+
+    func membership(_ members: [Member]) -> Membership {
+        Membership(
+            clusterID: ClusterID(high: 1, low: id.utf8.reduce(0) { $0 &* 257 &+ UInt64($1) }),
+            members: members.enumerated().map { number, member in
+                Membership.Member(
+                    id: NodeID(UInt64(number + 1)), name: member.name, role: member.role == "voter" ? .voter : .learner,
+                    address: member.name + ":10311", webURL: "")
+            })
+    }
+
+    /// - Parameter clock: the leader's wall time, in seconds.
+    func view(_ seen: View, of members: [Member], at clock: Int, after former: ClusterHealthView? = nil) throws -> (
+        view: ClusterHealthView, titles: [String]
+    ) {
+        func time(_ wall: Int) -> ClusterTime { ClusterTime(milliseconds: UInt64(max(0, wall + seen.clusterAhead)) * 1_000) }
         func wall(_ seconds: Int) -> WallTime { WallTime(milliseconds: Int64(seconds) * 1_000) }
-        let now = time(seconds + clockAhead)
+        let now = time(clock)
         var rows = NodeMap<MemberRow>()
         for (number, member) in members.enumerated() {
             guard let standing = seen.states[member.name] else { continue }
@@ -18,12 +35,13 @@ extension World {
                 name: member.name, role: member.role == "voter" ? .voter : .learner, address: member.name + ":10311", webURL: "")
             row.state = MemberState.allCases.first { $0.label == standing.state.name } ?? .unknown
             (row.isUp, row.since) = (standing.state.up.map { $0 == 1 }, time(standing.since))
+            row.sinceWall = wall(standing.since)
+            row.flapping = seen.further["quorum_member_flapping"]?[member.name] == 1
             row.downReason = DownReason.allCases.first { $0.label == standing.state.reason }
             let level: UInt32 = olderMembers.contains(member.name) ? FeatureLevel.plans : FeatureLevel.own
-            row.sample = HealthSample(measuredAt: wall(seconds), version: "", featureLevel: level)
+            row.sample = HealthSample(measuredAt: wall(clock), version: "", featureLevel: level)
             rows[NodeID(UInt64(number + 1))] = row
         }
-        let listed = rows.map { Membership.Member(id: $0, name: $1.name, role: $1.role, address: $1.address, webURL: "") }
         let servers = seen.servers
         let standings = servers.standings.sorted { $0.key < $1.key }
         let targets = standings.map { name, _ in
@@ -40,7 +58,8 @@ extension World {
                 id: TargetID(UInt32(number + 1)), isUp: isNew ? nil : standing.state.up == 1,
                 problem: standing.state.up == 0 ? reason : nil,
                 since: time(standing.since), sinceWall: wall(standing.since), timesUp: 0, timesDown: 0,
-                changeWeight: servers.flapping.contains(name) ? 9_000 : 0, changedAt: now, incident: servers.incidents[name].map(wall),
+                changeWeight: servers.flapping.contains(name) ? 9_000 : 0, changedAt: now,
+                incident: standing.state.up == 0 ? wall(servers.incidents[name] ?? standing.since) : nil,
                 hasNoData: standing.state.up == nil && !isNew)
         }
         let maintained = zip(targetRows, standings).filter { $1.value.state.name == "maintenance" }.map { row, _ in
@@ -53,8 +72,11 @@ extension World {
             return kinds.isEmpty ? nil : ClusterWarnings.Item(target: row.id, kinds: kinds, raisedAt: now)
         }
         for (node, row) in rows { warnings.probers[node] = ProberTrouble.allCases.first { $0.label == servers.probers[row.name] } }
+        let list: RosterChange.ListMark = RosterChange.ListMark(
+            digest: ListDigest(checksum: 1), source: "a", isByHand: true, wallTime: wall(1))
         let stored = Roster(
-            rows: targetRows, targets: targets, lastID: TargetID(UInt32(targets.count)), list: nil, files: NodeMap(),
+            rows: targetRows, targets: targets, lastID: TargetID(UInt32(targets.count)), list: targets.isEmpty ? nil : list,
+            files: NodeMap(),
             maintained: maintained,
             isBlind: servers.isBlind, events: [], revision: 0, chain: 0,
             requiredLevel: targets.contains { $0.proberNames != nil } ? FeatureLevel.probers : FeatureLevel.watchedServers,
@@ -64,12 +86,14 @@ extension World {
             membership: nil, rows: NodeMap(), clusterTime: former?.clusterTime, wallTime: former?.wallTime, transitions: [], roster: roster,
             uptime: former?.uptime)
         var round: HealthRound = HealthRound(
-            clusterTime: now, wallTime: wall(seconds + clockAhead), ruleVersion: 0, settings: VerdictSettings())
+            clusterTime: now, wallTime: wall(clock), ruleVersion: 0, settings: VerdictSettings())
         round.roster = RosterRound()
+        if history != nil { round.outages = OutageRound(holds: PageHolds()) }
         _ = recorder.apply(round)
         let view = ClusterHealthView(
-            membership: Membership(clusterID: ClusterID(high: 1, low: 1), members: listed), rows: rows, clusterTime: now,
-            wallTime: wall(seconds + clockAhead), transitions: [], roster: roster, uptime: recorder.uptime)
+            membership: membership(members), rows: rows, clusterTime: now,
+            wallTime: wall(clock), transitions: [], unwatchedMilliseconds: UInt64(seen.unwatched) * 1_000, roster: roster,
+            uptime: recorder.uptime, handovers: UInt64(seen.handovers ?? 0), unplannedElections: UInt64(seen.unplannedElections ?? 0))
         return (view, targets.map { servers.titles[$0.name] ?? $0.name })
     }
 }

@@ -1,3 +1,5 @@
+import ClusterHealth
+
 /// A cluster as Prometheus sees it, changed by hand as time goes by.
 ///
 /// A timeline changes it step by step, and each scrape reads it. It decides nothing: the timeline says what a real cluster would do.
@@ -45,8 +47,12 @@ struct World {
         /// Further series of members: by name, then by member.
         var further: [String: [String: Int]]
         var servers: Servers
-        var clusterTime: Int
+        var wall: Int
+        /// How far the cluster time is ahead of `wall`.
+        var clusterAhead: Int
         var waits: [String: String]
+        /// The view of the moment before, in a world that keeps its history.
+        var former: ClusterHealthView?
     }
 
     struct State: Equatable {
@@ -80,6 +86,8 @@ struct World {
     var isCommitting = true
     /// How far the leader's clock is ahead, in seconds.
     var clockAhead = 0
+    /// How far the cluster time is ahead of the timeline, in seconds.
+    var clusterAhead: Int = 0
     /// Added to the log index, so that of two clusters one is further.
     var indexAhead = 0
     /// Every how many scrapes each node's fails; 0 for never.
@@ -97,6 +105,15 @@ struct World {
     var servers = Servers()
     /// Labels that Prometheus gives to the nodes, each with a value of its own on every node.
     var nodeLabels: [String] = []
+    /// Those that have one value on all nodes.
+    var sharedLabels: [String: String] = [:]
+    var honorsLabels: Bool = false
+    /// The label that tells two Prometheus servers apart, which write into one store.
+    var replicaLabel: String?
+    /// Where it is set, the replicas decide about pages, as those of real nodes do.
+    var history: ClusterHealthView?
+    /// Metrics that the nodes lack, as those of an earlier release do.
+    var lacks: Set<String> = []
     /// Members that run version 0.2.0.
     var olderMembers: Set<String> = []
     /// Why the cluster lets a page wait beyond its hold, by member or target.

@@ -1,0 +1,18 @@
+# Users keep their copies of the rules when they upgrade the nodes.
+rules former-essential former-full essential full
+cluster a b c
+at 0 up db web
+at 0 labels db team=db
+at 60 down db
+at 60 kill c
+at 60 member-down c
+at 200 elect b 2
+at 260 down db reason=silent
+at 380 up db
+at 380 revive c
+at 380 member-up c
+firing 160 ServerDown/db NodeDown/c
+count 160 1 ALERTS{team="db"}
+count 500 0 ALERTS{severity="critical"}
+former-essential,essential: starts ServerDown/db NodeDown/c
+former-full,full: starts ServerDown/db NodeDown/c AtRisk
