@@ -86,7 +86,8 @@ struct DeliveryChecks {
                 if accepts { lookAtResolves(of: target, own.map(\.alert).filter { !isOngoing($0, in: world) }, position, world) }
             }
             for member in world.members where isSettled && !node.isCutOff && server.condition.accepts(member.name) {
-                guard let since = member.downSince, world.now - since > DeliverySimulation.hold + Self.prompt else { continue }
+                let hold: UInt32 = member.stoppedAt == member.downSince ? world.holds.stoppedMilliseconds : world.holds.usualMilliseconds
+                guard let since = member.downSince, world.now - since > Int64(hold) + Self.prompt else { continue }
                 let alerts = server.model.list(only: [.nodeDown], at: world.clock(of: position)).map(\.alert)
                 expect(alerts.contains { world.outage(of: $0) == since }, "\(member.name) does not reach Alertmanager \(position)", world)
             }

@@ -28,25 +28,17 @@ extension DeliverySimulation {
 
     /// Commits what has happened since the last call.
     mutating func record() {
-        commit(verdicts)
-        if let change = recorder.change(to: targets.filter(\.isListed).map(definition), at: time(now)) {
-            commit(RosterRound(change: change))
-        }
-        var change = RosterChange()
-        change.maintained = listed.filter { $1.isInMaintenance != (recorder.roster.maintenance(of: $0.id, at: time(now)) != nil) }.map {
-            RosterChange.Maintained(target: $0.id, maintenance: $1.isInMaintenance ? .init(endMilliseconds: 1 << 40, reason: "") : nil)
-        }
-        if !change.maintained.isEmpty { commit(RosterRound(change: change)) }
-        if verdicts != nil || !change.maintained.isEmpty { commit(verdicts) }
+        if let site { record(site) } else { recordTargets() }
         func paged(_ subject: Subject, _ outage: Outage.Details?) -> Subject {
             var subject = subject
             subject.page = outage?.page.map { ($0.subject.name, $0.dueAt.milliseconds - Self.epoch) }
             if subject.page != nil, let since = subject.downSince { subject.lastPagedOutage = since }
             return subject
         }
-        let open = OpenOutages(recorder, holds: PageHolds(usual: .milliseconds(Self.hold)))
+        let open = OpenOutages(recorder, holds: holds)
         targets = targets.map { paged($0, position(of: $0).flatMap { open.details(at: $0) }) }
         members = members.map { paged($0, open.members[id(of: $0)]) }
+        guard site == nil else { return }
         checkStory { $0.look(at: $1) }
         records.catchUp(nodes.indices.filter { !nodes[$0].isCutOff }, truth: story.outages)
     }
@@ -59,6 +51,19 @@ extension DeliverySimulation {
         var changed = story
         body(&changed, self)
         story = changed
+    }
+
+    private mutating func recordTargets() {
+        commit(verdicts)
+        if let change = recorder.change(to: targets.filter(\.isListed).map(definition), at: time(now)) {
+            commit(RosterRound(change: change))
+        }
+        var change = RosterChange()
+        change.maintained = listed.filter { $1.isInMaintenance != (recorder.roster.maintenance(of: $0.id, at: time(now)) != nil) }.map {
+            RosterChange.Maintained(target: $0.id, maintenance: $1.isInMaintenance ? .init(endMilliseconds: 1 << 40, reason: "") : nil)
+        }
+        if !change.maintained.isEmpty { commit(RosterRound(change: change)) }
+        if verdicts != nil || !change.maintained.isEmpty { commit(verdicts) }
     }
 
     private var listed: [(TargetRow, Subject)] {
@@ -74,6 +79,20 @@ extension DeliverySimulation {
         return all.isEmpty ? nil : RosterRound(fit: 7, verdicts: all)
     }
 
+    /// Of probers that probe each target once a second, except in the moments after an edit.
+    private var promptReports: [TargetReport] {
+        let decided: [TargetRow] = listed.filter { now >= $1.decidedAt }.map(\.0)
+        let lost: [TargetException] = decided.filter { $0.isUp == false }.map {
+            TargetException(target: $0.id, stage: .lost, silenceTenths: UInt32(time(now).millisecondsSince($0.since) / 100 + 10))
+        }
+        let answers: [WantedProbe] = recorder.wantedProbes.filter { request in decided.contains { $0.id == request.target } }
+        return nodes.indices.map {
+            var report = TargetReport(observer: NodeID(UInt64($0 + 1)), isFit: true, knownThrough: recorder.roster.lastID, exceptions: lost)
+            report.answers = answers
+            return report
+        }
+    }
+
     private func definition(of target: Subject) -> Target {
         let parent = target.parent.flatMap { name in targets.first { $0.name == name } }?.listedName ?? ""
         let labels = [(Dependencies.label, parent), ("severity", target.isCritical ? "" : "warning"), ("team", target.team)]
@@ -82,17 +101,20 @@ extension DeliverySimulation {
             labels: labels.filter { !$1.isEmpty }.map { Target.Label(name: $0, value: $1) })
     }
 
-    private mutating func commit(_ part: RosterRound?) {
+    /// - Parameter reports: nil without a site.
+    mutating func commit(_ part: RosterRound?, reports: [TargetReport]? = nil) {
         let rows = memberRows
         recorder = ClusterHealthView(
             membership: membership(of: rows), rows: rows, clusterTime: recorder.clusterTime, wallTime: recorder.wallTime, transitions: [],
             roster: recorder.roster, uptime: recorder.uptime)
         var round = HealthRound(clusterTime: time(now), wallTime: wall(now), ruleVersion: 0, settings: VerdictSettings())
         round.roster = part
-        round.outages = OutageRound(after: recorder, holds: PageHolds(usual: .milliseconds(Self.hold)), reports: [], at: time(now))
-        round.outages?.notes = listed.filter { $1.downSince != nil }.map { OutageRound.Note($0.id, .fails(reason: $1.reason)) }
+        round.outages = OutageRound(after: recorder, holds: holds, reports: reports ?? promptReports, at: time(now))
+        if reports == nil {
+            round.outages?.notes = listed.filter { $1.downSince != nil }.map { OutageRound.Note($0.id, .fails(reason: $1.reason)) }
+        }
         _ = recorder.apply(round)
-        records.append(recorder)
+        if site == nil { records.append(recorder) }
     }
 }
 

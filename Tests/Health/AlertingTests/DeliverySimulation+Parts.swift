@@ -64,6 +64,11 @@ extension DeliverySimulation {
         var lastPagedOutage: Int64 = -1
         /// When it last came up and died again between two views.
         var crashedAt: Int64 = -1
+        /// Of a member: whether its last exit was by a signal, and when an outage last began with one.
+        var isStopped: Bool = false
+        var stoppedAt: Int64 = -1
+        /// While this is set, the member is stopped and started in turn, for so many seconds each.
+        var rebooting: (away: Int64, running: Int64)?
 
         var listedName: String { renames == 0 ? name : "\(name).\(renames)" }
         var team: String { teams == 0 ? "" : "\(teams)" }

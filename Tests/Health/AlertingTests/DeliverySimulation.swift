@@ -19,6 +19,10 @@ struct DeliverySimulation {
     var targets = (0..<9).map { Subject(name: "t\($0)", isCritical: $0 % 3 != 2) }
     /// Learners, so that their deaths cost no quorum.
     var members = (0..<2).map { Subject(name: "m\($0)", isCritical: true) }
+    /// Set in place of `targets`, in the world whose verdicts come from probes.
+    var site: Site?
+    var probers: SiteProbers = SiteProbers()
+    var holds: PageHolds = PageHolds(usual: .milliseconds(Self.hold))
     /// The `FeatureLevel` of the members.
     var level = FeatureLevel.own
     var sendsWarnings = false
@@ -43,6 +47,7 @@ struct DeliverySimulation {
     private(set) var rebootedAt: Int64?
     var story = StoryChecks()
     var records = RecordChecks()
+    private var owners: OwnerChecks = OwnerChecks()
     private var unwatched: [Unwatched] = []
 
     /// - Parameter seed: nil for a world in which only the test changes anything.
@@ -57,7 +62,9 @@ struct DeliverySimulation {
         if !isCalm { (targets[7].parent, targets[6].parent, targets[3].parent) = ("t6", "t4", "t5") }
     }
 
-    var violations: [String] { checks.violations + receipts.violations + resolves.violations + story.violations + records.violations }
+    var violations: [String] {
+        checks.violations + receipts.violations + resolves.violations + story.violations + records.violations + owners.violations
+    }
 
     var instant: MonotonicInstant { MonotonicInstant(nanoseconds: now * 1_000_000) }
 
@@ -93,6 +100,10 @@ struct DeliverySimulation {
             var judged = resolves
             judged.look(at: self)
             resolves = judged
+            guard let site else { continue }
+            var told: OwnerChecks = owners
+            told.look(at: site, in: self)
+            owners = told
         }
     }
 
@@ -104,9 +115,10 @@ struct DeliverySimulation {
             targets[position].decidedAt = min(now, targets[position].decidedAt)
         } else if let position = members.firstIndex(where: { $0.name == name }) {
             (members[position].downSince, members[position].changedAt) = (isDown ? now : nil, now)
+            if !isDown { members[position].isStopped = false }
         }
         // A story makes its changes between two rounds.
-        if isCalm { record() }
+        if isCalm, site == nil { record() }
     }
 
     /// Takes a target that is up off the list.
@@ -147,12 +159,15 @@ struct DeliverySimulation {
     func sender(_ node: Int) -> AlertSender {
         var sender = AlertSender(clusterName: "c", clusterID: "1f", member: "n\(node)", url: "http://n\(node)")
         sender.alertmanagers = ["one", "two"]
-        (sender.hold, sender.sendsWarnings) = (.milliseconds(Self.hold), sendsWarnings)
+        (sender.hold, sender.sendsWarnings) = (.milliseconds(holds.usualMilliseconds), sendsWarnings)
         return sender
     }
 
     private mutating func commitRound() {
-        if !isCalm {
+        if site != nil {
+            if !isCalm { disturbSite() }
+            runSite()
+        } else if !isCalm {
             disturb()
             disturbList()
             disturbPeople()
@@ -214,6 +229,7 @@ struct DeliverySimulation {
     private mutating func elect(_ node: Int) {
         if leader == nil, let gap = Unwatched(from: wall(leaderSince), to: wall(now)) { unwatched.append(gap) }
         (leader, leaderSince, electionAt, term) = (node, now, nil, term + 1)
+        probers.planner = RosterPlanner(leadingSince: instant)
         check { $0.elected(in: $1) }
     }
 
@@ -251,7 +267,7 @@ struct DeliverySimulation {
                 }
             }
             (row.state, row.isUp, row.sample) = (one.downSince == nil ? .up : .down, one.downSince == nil, sample)
-            row.downReason = one.downSince == nil ? nil : .refused
+            row.downReason = one.downSince == nil ? nil : one.isStopped ? .stopped : .refused
             (row.since, row.sinceWall) = (time(one.changedAt), wall(one.changedAt))
             rows[NodeID(UInt64(number + 1))] = row
         }
@@ -273,7 +289,7 @@ struct DeliverySimulation {
 
     private mutating func start(_ request: DeliveryRequest, from node: Int) {
         check { $0.started(request, by: node, in: $1) }
-        if case .post(let postings) = request.action { checkStory { $0.posted(postings.map(\.alert), in: $1) } }
+        if site == nil, case .post(let postings) = request.action { checkStory { $0.posted(postings.map(\.alert), in: $1) } }
         let condition = servers[request.alertmanager].condition
         var flight = Flight(request: request, node: node, boot: nodes[node].boot, term: leader == node ? term : 0, timesOutAt: now + 10_000)
         let isLost = nodes[node].isCutOff && !nodes[node].isRefused || condition == .loses && chance(once: 4)

@@ -22,7 +22,7 @@ struct NotifierModel {
 
     private struct Route {
         let receiver: String
-        let key: [String]
+        var key: [String]
         let wait: Int64
         var interval: Int64 = 60_000
         var repeats: Int64 = 14_400_000
@@ -38,6 +38,8 @@ struct NotifierModel {
     var bug: PlantedBug?
     /// The integration of each receiver.
     var integrations = ["pager": "slack", "tickets": "slack", "heartbeat": "webhook"]
+    /// The teams that have routes of their own.
+    var owners: [String] = []
     /// The receivers that respond with status 404.
     var failing: Set<String> = []
     private(set) var silences: [Silence] = []
@@ -79,7 +81,8 @@ struct NotifierModel {
     mutating func take(_ posted: AlertmanagerModel.Stored, at now: Int64) {
         var stored = posted
         stored.alert = planted(posted.alert)
-        let route = Self.route(of: stored.alert)
+        var route = Self.route(of: stored.alert)
+        if owners.contains(stored.alert["team"]) { route.key.append(stored.alert["team"]) }
         if !groups.contains(where: { $0.route.key == route.key }) { groups.append(Group(route: route, flushAt: now + route.wait)) }
         guard let position = groups.firstIndex(where: { $0.route.key == route.key }) else { return }
         groups[position].alerts = groups[position].alerts.filter { $0.alert.labels != stored.alert.labels } + [stored]

@@ -24,7 +24,8 @@ struct ReceiptChecks {
         hasPagerFailed = hasPagerFailed || world.servers.allSatisfy { $0.model.notifier.failing.contains("pager") }
         var stored: [String: Int64] = [:]
         for (position, server) in world.servers.enumerated() where server.condition != .stopped {
-            for alert in server.model.firing(at: world.clock(of: position)).map(\.alert) {
+            // The warning has the slower route of warnings, and `OwnerChecks` follows it.
+            for alert in server.model.firing(at: world.clock(of: position)).map(\.alert) where alert["alertname"] != OwnerChecks.waiting {
                 expect(alert.name != .pagesFailing || hasPagerFailed, "pages are said to fail", world)
                 let name = alert.name == .noLeader ? alert["alertname"] : alert.who
                 let subject = (world.targets + world.members).first { $0.name == name }

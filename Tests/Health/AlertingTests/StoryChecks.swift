@@ -27,6 +27,10 @@ struct StoryChecks {
     private var former: (subjects: [DeliverySimulation.Subject], at: Int64)?
     /// When a maintenance or an ancestor's alert last stood in the way of a page.
     private var excusedAt: [String: Int64] = [:]
+    /// The targets whose parent was down at the last look.
+    private var behind: Set<String> = []
+    /// Until when a target may wait for its own parent, and its targets with it.
+    private var waitsUntil: [String: Int64] = [:]
     private var massIncidents: Set<Int64> = []
     private var counted = [0, 0]
 
@@ -94,13 +98,11 @@ struct StoryChecks {
         expect(isRight, "the history of \(subject.name) has \(String(describing: told)), and not \(truth)", world)
     }
 
-    /// Each lasting outage pages, or has an ancestor that did.
+    /// Each lasting outage pages in time, unless it waits for an ancestor. `OwnerChecks` sees to it that no such wait mutes it.
     private mutating func lookAtPage(
         _ before: DeliverySimulation.Subject, _ subject: DeliverySimulation.Subject, since start: Int64, _ world: DeliverySimulation
     ) {
         let name = subject.name
-        let ancestors = Array(sequence(first: subject) { one in world.targets.first { $0.name == one.parent } }.dropFirst())
-            .prefix { $0.isCritical && $0.downSince != nil && !$0.isInMaintenance }
         guard !subject.isInMaintenance else {
             excusedAt[name] = world.now
             return expect(subject.page == nil, "\(name) pages in maintenance", world)
@@ -110,23 +112,51 @@ struct StoryChecks {
             return expect(subject.page?.member == page.member, "the page of \(name) does not last", world)
         }
         let excused = excusedAt[name] ?? -1
+        let parent: DeliverySimulation.Subject? = Self.parent(of: subject, world)
+        // How long it has gone on working after the verdict of a parent that is still down.
+        let outlived: Int64 = parent.flatMap { Self.verdict(of: $0, world) }.map { (Self.verdict(of: subject, world) ?? start) - $0 } ?? 0
         guard subject.page == nil else {
             if excused > start { reached.insert(subject.interruptedAt > start ? .pagedAfterMaintenance : .pagedAfterParent) }
-            let isBehindParent = ancestors.prefix(1).contains { parent in
-                guard let began = parent.downSince, parent.interruptedAt < 0, parent.decidedAt < world.now else { return false }
-                return parent.page != nil && start - began <= 300_000
-            }
-            return expect(world.now - start >= DeliverySimulation.hold && !isBehindParent, "\(name) pages without need", world)
+            let isBehindParent: Bool = parent.map { Self.verdict(of: $0, world) != nil && ($0.page != nil || $0.isInMaintenance) } ?? false
+            let isNeedless: Bool = isBehindParent && outlived <= 60_000 && before.interruptedAt < 0 && parent?.editedAt ?? 0 < start
+            return expect(world.now - start >= DeliverySimulation.hold && !isNeedless, "\(name) pages without need", world)
         }
         if subject.moves > before.moves { reached.insert(.movedInHold) }
-        if ancestors.contains(where: { $0.page != nil }) {
-            if world.now - start > DeliverySimulation.hold { reached.insert(.waitedBehindParent) }
-            // Its hold begins again only once it has data.
-            return excusedAt[name] = world.now + 4_000
+        var limit: Int64 = Self.hold(of: subject, world)
+        var decidedAt: Int64 = subject.decidedAt
+        if let parent {
+            // It waits for a probe of its ancestors, and then for one of itself.
+            decidedAt = sequence(first: subject) { Self.parent(of: $0, world) }.map { $0.decidedAt + 2_000 }.max() ?? 0
+            let isBehind: Bool = Self.verdict(of: parent, world) != nil && outlived <= 62_000
+            let parentWaits: Bool = world.now < waitsUntil[parent.name] ?? 0
+            // Its hold begins again when the parent recovers, and only once both have data.
+            if isBehind, parent.page != nil || parent.isInMaintenance || parentWaits {
+                if world.now - start > DeliverySimulation.hold { reached.insert(.waitedBehindParent) }
+                excusedAt[name] = world.now + 4_000
+            } else if !isBehind, behind.contains(name) {
+                excusedAt[name] = world.now + 4_000
+            }
+            if isBehind { behind.insert(name) } else { behind.remove(name) }
+            if isBehind { limit += 60_000 }
         }
+        let deadline: Int64 = max(max(start, (excusedAt[name] ?? -1) + 1_000) + limit, decidedAt)
+        if parent != nil { waitsUntil[name] = deadline }
+        expect(world.now < deadline, "the page of \(name) is late", world)
+    }
+
+    /// Only a critical one withholds pages.
+    private static func parent(of subject: DeliverySimulation.Subject, _ world: DeliverySimulation) -> DeliverySimulation.Subject? {
+        world.targets.first { $0.name == subject.parent && $0.isCritical && $0.isListed }
+    }
+
+    /// The time of the verdict, while a target is shown as down. It may have come in maintenance, before the outage began.
+    private static func verdict(of subject: DeliverySimulation.Subject, _ world: DeliverySimulation) -> Int64? {
+        world.position(of: subject).map { world.recorder.roster.rows[$0] }.flatMap { $0.isUp == false ? Int64($0.since.milliseconds) : nil }
+    }
+
+    private static func hold(of subject: DeliverySimulation.Subject, _ world: DeliverySimulation) -> Int64 {
         let isFlapping = world.position(of: subject).map { world.recorder.roster.rows[$0].isFlapping(at: world.time(world.now)) } ?? false
-        let limit = (isFlapping ? 300_000 : DeliverySimulation.hold) + (ancestors.isEmpty ? 0 : 60_000)
-        expect(world.now < max(max(start, excused + 1_000) + limit, subject.decidedAt), "the page of \(name) is late", world)
+        return isFlapping ? 300_000 : DeliverySimulation.hold
     }
 
     private mutating func lookAtSilences(_ world: DeliverySimulation) {
