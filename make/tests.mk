@@ -1,7 +1,7 @@
 # Tests that wait for minutes, or need other versions of programs and libraries.
 
 .PHONY: test-plain test-prometheus3 test-receivers test-findings test-conditions test-c-ares test-notifications test-outage test-tokens
-.PHONY: test-stores test-fallbacks
+.PHONY: test-stores test-fallbacks test-waits
 
 # SwiftPM as it is used without this file: no flags, and none of the variables above that change the build.
 ## runs plain `swift build` and `swift test`
@@ -34,6 +34,13 @@ test-receivers: servers test-bundle .build-prometheus3/usr/bin/promtool $(PYTHON
 test-findings: test-tools $(PYTHON_READY)
 	@$(if $(BINARY),,$(call build,--product quorum-exporter $(QUICK)))
 	$(PYTHON) -B -m pytest -q --tb=short --binary=$(or $(BINARY),$(DEBUG)/quorum-exporter) Tests/App/Acceptance/check_findings.py
+
+# A quarter of an hour, because the nodes and the routes keep their default times.
+## follows dead gateways and reboots to a receiver (root)
+test-waits: servers $(PYTHON_READY)
+	@$(if $(BINARY),,$(call build,--product quorum-exporter $(QUICK)))
+	$(PYTHON) -B -m pytest -q --tb=short --binary=$(or $(BINARY),$(DEBUG)/quorum-exporter) \
+		Tests/App/Acceptance/check_page_waits.py Tests/App/Acceptance/check_large_site.py
 
 # Ten minutes, because an address is visited once a minute.
 ## fails single addresses of names (root)

@@ -1,0 +1,56 @@
+"""A gateway with 10,000 targets behind it dies and returns. For `make test-waits`; it needs root."""
+
+import json
+import time
+from contextlib import ExitStack
+from pathlib import Path
+
+from alertmanagers import Alertmanager, Webhook
+from network import Host, Network, ip
+from programs import Cluster, eventually
+
+BEHIND, OTHERS = 10_000, 1_500
+
+
+def addresses(prefix: str, count: int) -> list[str]:
+    return [f"{prefix}.{number // 250}.{number % 250 + 1}" for number in range(count)]
+
+
+def test_only_the_gateway_pages(network: Network, cleanup: ExitStack, tmp_path: Path, binary: Path) -> None:
+    gateway = Host(cleanup, network, 7)
+    gateway.ip("route add local 10.7.0.0/16 dev lo")
+    ip(f"route add 10.7.0.0/16 via {gateway.address}")
+    (tmp_path / "targets.json").write_text(json.dumps([
+        {"targets": [gateway.address], "labels": {"member": "gateway"}},
+        {"targets": addresses("10.7", BEHIND), "labels": {"quorum_depends_on": "gateway"}},
+        # So many respond throughout that no prober is isolated.
+        {"targets": addresses("127.1", OTHERS)}]))
+    webhook = Webhook(cleanup)
+    alertmanager = Alertmanager(cleanup, tmp_path / "alertmanager", webhook, changes={})
+    cluster = Cluster(cleanup, tmp_path, binary, "--watch.file=icmp=targets.json", f"--alert.alertmanager={alertmanager.url}")
+    posted: set[str] = set()
+
+    def look() -> None:
+        posted.update(alert["labels"]["member"] for alert in alertmanager.alerts("QuorumServerDown"))
+
+    def wait_for(state: str, count: int) -> None:
+        def check() -> None:
+            look()
+            assert json.loads(cluster.get(f"/api/v1/targets?state={state}&limit=1"))["total"] == count
+        eventually(check, seconds=300, pause=2)
+
+    def switch(is_on: bool) -> None:
+        with gateway.visit():
+            Path("/proc/sys/net/ipv4/icmp_echo_ignore_all").write_text("0" if is_on else "1")
+
+    wait_for("up", 1 + BEHIND + OTHERS)
+    switch(is_on=False)
+    wait_for("down", 1 + BEHIND)
+    webhook.wait_for("firing", "QuorumServerDown", "gateway")
+    switch(is_on=True)
+    wait_for("up", 1 + BEHIND + OTHERS)
+    webhook.wait_for("resolved", "QuorumServerDown", "gateway")
+    time.sleep(10)
+    look()
+    assert len(posted - {"gateway"}) == 0
+    assert webhook.statuses("QuorumServerDown") == ["firing", "resolved"]
