@@ -16,7 +16,7 @@ MUTANTS ?=
 
 # Half an hour and more: each bug is built and run. MUTANTS="01 07" for some.
 ## plants bugs, and shows which checker finds each
-mutants:
+mutants: servers
 	@$(call require,$(BUILD_PACKAGES) patch)
 	nice Tests/Laboratory/Mutants/run $(MUTANTS)
 
