@@ -1,6 +1,6 @@
 # Long searches for faults.
 
-.PHONY: simulate mutants fuzz test-fuzzers soak test-leaks
+.PHONY: simulate test-nights mutants fuzz test-fuzzers soak test-leaks
 
 EVENTS ?= 1e7
 STATE ?=
@@ -11,6 +11,15 @@ simulate:
 	@$(call require,$(BUILD_PACKAGES))
 	$(BUILD_RELEASE) --product quorum-simulator
 	.build-release/release/quorum-simulator --events $(EVENTS) $(if $(STATE),--state $(STATE))
+
+NIGHTS ?= 9011 9012 9013 9014 plain gateways reboots
+
+# 25 minutes, mostly waiting: four nights play at a time.
+## plays outages, edits and restarts on real nodes: NIGHTS="SEED CASE" (root)
+test-nights: servers $(PYTHON_READY)
+	@$(call require,iproute2 nftables util-linux mount)
+	@$(if $(BINARY),,$(call build,--product quorum-exporter $(QUICK)))
+	$(PYTHON) -B Tests/Laboratory/Nights/nights.py play $(or $(BINARY),$(DEBUG)/quorum-exporter) $(NIGHTS)
 
 MUTANTS ?=
 

@@ -1,0 +1,124 @@
+"""The only excuses for a violation: the limits that CONTRIBUTING.md states under "Needless notifications", by their names there."""
+from collections.abc import Callable
+from typing import NamedTuple
+
+from .outlets import histories
+from .pages import Mention, Violation, mentions
+from .plan import TARGETS
+from .truth import GROUP_INTERVAL, PEER_WAITS, Night, Span, touch, widened
+
+REPEATS: tuple[str, ...] = ("duplicate/page", "duplicate/resolve")
+OUTDATED: tuple[str, ...] = ("duplicate/reopened", "false/over", "false/no-leader")
+SAVE_INTERVAL: float = 15  # Alertmanager's `--data.maintenance-interval`
+FEW_SECONDS: float = 15  # a post of the leader, and the waits of the peers
+
+
+class Limit(NamedTuple):
+    rules: tuple[str, ...]  # the beginnings of the rules that it can excuse
+    applies: Callable[[Night, Violation], bool]
+
+
+def of_mention(condition: Callable[[Night, Mention], bool]) -> Callable[[Night, Violation], bool]:
+    return lambda night, violation: bool(violation.mention and condition(night, violation.mention))
+
+
+def has_returned(spans: list[Span], ways: tuple[str, ...], time: float, within: float) -> bool:
+    return any(span.how in ways and 0 <= time - span.end <= within for span in spans)
+
+
+def earlier(night: Night, mention: Mention, within: float) -> list[Mention]:
+    """What its receiver has just been told about the same thing."""
+    return [other for other in mentions(night) if 0 < mention.time - other.time <= within
+            and (other.hook["receiver"], other.name, other.who) == (mention.hook["receiver"], mention.name, mention.who)]
+
+
+def is_copy_of_peer(night: Night, mention: Mention, within: float) -> bool:
+    """Whether other Alertmanagers have sent it, and this one has not."""
+    senders = {other.hook["node"] for other in earlier(night, mention, within) if other.fires == mention.fires}
+    return bool(senders) and mention.hook["node"] not in senders
+
+
+def returning_machine(night: Night, mention: Mention) -> bool:
+    """While an outage's alert fires, an Alertmanager before 0.30 is not reloaded, and retries until its group's next turn."""
+    spans = night.spans("machine", mention.hook["node"])
+    if mention.name == "QuorumReceiverFailing":
+        return has_returned(spans, ("cut",), mention.time, 600)
+    failures = [Span(outage.start, outage.up_by) for who in TARGETS for outage in night.outages[who]]
+    within = GROUP_INTERVAL + PEER_WAITS if touch(failures, mention.time - GROUP_INTERVAL, mention.time) else FEW_SECONDS
+    return has_returned(spans, ("cut", "freeze"), mention.time, within)
+
+
+def split_peers(night: Night, violation: Violation) -> bool:
+    """Either side may repeat the other's notification, but only the side without the leader is outdated."""
+    if violation.rule in ("false/over", "false/no-leader"):
+        return bool(violation.mention and violation.mention.is_apart(night))
+    return touch(widened((span for span in night.absences if span.how == "split"), 0, GROUP_INTERVAL), violation.time, violation.time)
+
+
+def refusing_receiver(night: Night, mention: Mention) -> bool:
+    has_refused = touch(night.spans("receiver", mention.hook["receiver"]), mention.time - GROUP_INTERVAL, mention.time)
+    return has_refused and is_copy_of_peer(night, mention, GROUP_INTERVAL)
+
+
+def simultaneous_peers(night: Night, mention: Mention) -> bool:
+    return has_returned(night.absences, ("power", "kill"), mention.time, 2 * GROUP_INTERVAL) and is_copy_of_peer(night, mention, 3)
+
+
+def repeated_resolve(night: Night, mention: Mention) -> bool:
+    start = min(other.outage.start if other.outage else 0 for other in mentions(night) if other.hook is mention.hook)
+    return touch(night.absences, start, mention.time)
+
+
+def restarted_peer(night: Night, mention: Mention) -> bool:
+    has_restarted = any(0 <= mention.time - span.end <= 2 * GROUP_INTERVAL for span in night.absences)
+    return mention.fires and has_restarted and any(not other.fires for other in earlier(night, mention, FEW_SECONDS))
+
+
+def unsaved_notification(night: Night, violation: Violation) -> bool:
+    """Only a repetition must follow soon after the restart. A lost resolve stays lost."""
+    killed = [span for span in night.absences if span.how in ("power", "kill")]
+    gaps = [gap for gap in night.blind if touch(killed, gap.start, gap.start + 1)]
+    own = [mention for mention in mentions(night) if mention.who == violation.who]
+    if violation.rule in REPEATS:
+        gaps = [gap for gap in gaps if gap.start < violation.time < gap.end + GROUP_INTERVAL]
+    else:
+        gaps = [gap for gap in gaps if sum(touch([span], gap.start + 1, gap.start + 1) for span in killed) == 3]
+        own = [mention for mention in own if violation.mention and mention.outage is violation.mention.outage][:1]
+    return any(0 < gap.start - mention.time < SAVE_INTERVAL for gap in gaps for mention in own)
+
+
+def changed_label(night: Night, mention: Mention) -> bool:
+    return touch(night.edits(mention.who, "label", "module"), mention.time - 2 * GROUP_INTERVAL, mention.time)
+
+
+def unmuted(night: Night, mention: Mention) -> bool:
+    group = [other.who for other in mentions(night) if other.hook is mention.hook and other.fires]
+    return any(touch(night.spans("silence", who) + night.excused(who), mention.time - 2 * GROUP_INTERVAL, mention.time) for who in group)
+
+
+def replaced_target(night: Night, violation: Violation) -> bool:
+    """The cluster has taken it for a new target if its history begins after the rename."""
+    who = violation.who
+    return night.is_replaced(who) and all(entry.start > night.edits(who, "rename")[0].start for entry in histories(night).get(who, []))
+
+
+LIMITS: dict[str, Limit] = {
+    "returning-machine": Limit(REPEATS + OUTDATED + ("false/in-", "false/receiver"), of_mention(returning_machine)),
+    "split-peers": Limit(REPEATS + OUTDATED, split_peers),
+    "refusing-receiver": Limit(REPEATS, of_mention(refusing_receiver)),
+    "simultaneous-peers": Limit(REPEATS, of_mention(simultaneous_peers)),
+    "repeated-resolve": Limit(("duplicate/resolve",), of_mention(repeated_resolve)),
+    "restarted-peer": Limit(("duplicate/reopened", "false/over", "lost/resolve"), of_mention(restarted_peer)),
+    "unsaved-notification": Limit(REPEATS + ("lost/resolve", "left/open-page"), unsaved_notification),
+    "unpaged-resolve": Limit(("duplicate/unpaged",), lambda night, violation: True),
+    "changed-label": Limit(("duplicate/other-alert",), of_mention(changed_label)),
+    "unmuted": Limit(REPEATS, of_mention(unmuted)),
+    "replaced-target": Limit(
+        ("late/page", "false/outcome-removed", "false/in-", "duplicate/reopened", "duplicate/other-alert", "disagree/events-"),
+        replaced_target),
+}
+
+
+def excuse(night: Night, violation: Violation) -> str | None:
+    names = (name for name, limit in LIMITS.items() if violation.rule.startswith(limit.rules) and limit.applies(night, violation))
+    return next(names, None)

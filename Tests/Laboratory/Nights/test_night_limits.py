@@ -1,0 +1,61 @@
+"""The oracle of the nights excuses the stated limits, and nothing beside them. The recordings here are made up."""
+
+import re
+from datetime import UTC, datetime
+
+import pytest
+from night import pages
+from night.limits import LIMITS
+from night.oracle import violations
+from night.truth import Night, Record
+from programs import ROOT
+
+
+def did(time: float, verb: str, who: str, how: str) -> Record:
+    return {"t": time, "kind": "did", "verb": verb, "who": who, "how": how}
+
+
+def away(name: str, how: str, start: float, end: float) -> list[Record]:
+    return [did(start, "machine", name, how), did(end, "machine", name, "up")]
+
+
+def told(time: float, node: str, status: str) -> Record:
+    """A notification about the outage of t00."""
+    since, up = (datetime.fromtimestamp(seconds, UTC).isoformat() for seconds in (5, 205))
+    annotations = {"summary": "t00 is down", "cause": "connection refused", "outcome": "recovered", "up_since": up}
+    labels = {"alertname": "QuorumServerDown", "member": "t00", "reason": "refused", "since": since}
+    alert = {"status": status, "fingerprint": "1", "labels": labels, "annotations": annotations}
+    return {"t": time, "kind": "hook", "receiver": "db", "node": node, "status": 200, "body": {"groupKey": "db", "alerts": [alert]}}
+
+
+def excuses(*records: Record) -> set[str | None]:
+    """Of a night in which t00 is down for 200 s, pages and resolves."""
+    usual = [{"t": 0, "kind": "begin", "has_gateways": False, "stopped_for": "5m"}, {"t": 900, "kind": "end"},
+             did(0, "target", "t00", "refused"), told(60, "a", "firing"), did(200, "target", "t00", "up"), told(240, "a", "resolved")]
+    night = Night(sorted([*usual, *records], key=lambda record: record["t"]))
+    return {limit for one, limit in violations(night, [pages.repetitions, pages.claims]).items()}
+
+
+def test_the_limits_are_those_that_the_contributors_page_names() -> None:
+    section = (ROOT / "CONTRIBUTING.md").read_text().split("### Needless notifications")[1].split("\n#")[0]
+    assert re.findall(r"(?m)^\| `([\w-]+)` \|", section) == list(LIMITS)
+
+
+@pytest.mark.parametrize(("limit", "cause", "within", "beyond"), [
+    ("returning-machine", away("b", "cut", 50, 400), told(405, "b", "firing"), told(405, "c", "firing")),
+    ("returning-machine", away("b", "freeze", 50, 400), told(405, "b", "firing"), told(430, "b", "firing")),
+    ("split-peers", away("b", "split", 50, 100), told(65, "b", "firing"), told(170, "b", "firing")),
+    ("refusing-receiver", [did(30, "receiver", "db", "503"), did(59, "receiver", "db", "up")], told(65, "b", "firing"),
+     told(65, "a", "firing")),
+    ("simultaneous-peers", away("b", "power", 10, 50), told(61, "b", "firing"), told(70, "b", "firing")),
+    ("repeated-resolve", away("b", "reboot", 250, 260), told(300, "a", "resolved"), told(245, "a", "resolved")),
+    ("restarted-peer", away("b", "reboot", 220, 230), told(245, "c", "firing"), told(300, "c", "firing")),
+    ("unsaved-notification", [deed for name in "abc" for deed in away(name, "power", 70, 80)], told(120, "a", "firing"),
+     told(180, "a", "firing")),
+    ("unmuted", [did(65, "silence", "t00", "off"), did(70, "silence", "t00", "up")], told(120, "a", "firing"), told(195, "a", "firing")),
+])
+def test_a_limit_excuses_only_what_follows_its_cause(limit: str, cause: list[Record], within: Record, beyond: Record) -> None:
+    assert excuses(*cause) == set()
+    assert excuses(*cause, within) == {limit}
+    assert None in excuses(*cause, beyond)
+    assert None in excuses(within)
