@@ -1,14 +1,28 @@
 # Tests of upgrades, packages and deployments.
 
-.PHONY: check-release former-source test-upgrade former-package test-package test-openssl test-deploy
+.PHONY: check-release release-suites former-source test-upgrade former-package test-package test-openssl test-deploy
 
 # These would prove nothing if they skipped what root may not do.
-check-release test-package test-deploy test-findings test-fallbacks test-arm64: QUORUM_STRICT := 1
+test-package test-deploy test-nights test-findings test-fallbacks test-arm64: QUORUM_STRICT := 1
 
-# Each runs even if an earlier one has failed.
-## runs what must pass before a release (root)
-check-release:
-	$(MAKE) --keep-going lint-workflows test-fuzzers test-upgrade test-package test-openssl test-deploy simulate test-plain
+# The suites that guard a promise. Those about pages come early.
+SUITES := lint-workflows test test-waits test-nights test-receivers test-upgrade simulate test-outage test-findings test-notifications
+SUITES += test-stores test-prometheus3 test-fallbacks test-tokens test-conditions test-package test-openssl test-deploy test-fuzzers
+SUITES += test-plain
+
+# A result counts only for these values.
+SUITE_SETTINGS := FORMER FORMER_BINARY FORMER_PACKAGE EVENTS STATE NIGHTS FUZZ
+
+# Each runs even if an earlier one has failed. Without root, they would skip tests.
+## runs what must pass before a release, and resumes a stopped run (root)
+check-release: $(PYTHON_READY)
+	@[ "$$(id -u)" = 0 ] || { echo "check-release needs root." >&2; exit 1; }
+	@[ -z "$(BINARY)" ] || { echo "check-release proves the sources, so it takes no BINARY." >&2; exit 1; }
+	@exec $(PYTHON) -B Tests/Laboratory/Release/run.py --settings "$(foreach name,$(SUITE_SETTINGS),$(name)=$($(name)))" $(SUITES)
+
+# As JSON, for the workflow.
+release-suites:
+	@echo '["$(SUITES)"]' | sed 's/ /", "/g'
 
 # The last commit that users may run. Before you change a format, name the commit before your change.
 FORMER ?= 55dd5ec

@@ -1,0 +1,130 @@
+"""Runs make targets one after the other, and ends with a table of their results. For `make check-release`.
+
+A suite that has passed on the same sources and settings is not run again, so a stopped run resumes. Exits with 1 unless all have passed.
+"""
+
+import argparse
+import hashlib
+import json
+import os
+import re
+import signal
+import subprocess
+import sys
+import time
+from contextlib import suppress
+from pathlib import Path
+from typing import NamedTuple
+
+FOLDER: Path = Path(".build-check-release")
+LIMIT_SECONDS: float = 5 * 3600  # A suite that hangs is ended then.
+CLEANUP_SECONDS: float = 60
+# `make -i` or pytest's `-k` would let a suite pass without its tests. Variables of make's command line are in the environment too.
+UNINHERITED: tuple[str, ...] = ("MAKEFLAGS", "MFLAGS", "PYTEST_ADDOPTS")
+# pytest and Swift Testing exit with 0 after these last lines.
+NOTHING_RAN: re.Pattern[str] = re.compile(
+    r"^(=+ )?\d+ skipped(, \d+ (deselected|warnings?))* in [\d.]+s|Test run with 0 tests|No matching test cases were run", re.MULTILINE)
+
+
+class Result(NamedTuple):
+    outcome: str
+    seconds: float
+    sources: str
+
+
+def fingerprint(settings: str) -> str:
+    """Of all files that git does not ignore, committed or not."""
+    digest = hashlib.sha256(settings.encode())
+    names = subprocess.check_output(["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"]).split(b"\0")
+    for name in sorted(set(names)):
+        if os.path.isfile(name):
+            content = hashlib.sha256(Path(os.fsdecode(name)).read_bytes()).digest()
+            digest.update(b"\0".join([name, b"%d" % os.access(name, os.X_OK), content]))
+    return digest.hexdigest()[:12]
+
+
+def recorded(suite: str, sources: str) -> Result:
+    with suppress(OSError, ValueError, TypeError):
+        result = Result(**json.loads((FOLDER / f"{suite}.json").read_text()))
+        if result.sources == sources:
+            return result
+    return Result("not run", 0, sources)
+
+
+def record(suite: str, result: Result) -> None:
+    (FOLDER / f"{suite}.json").write_text(json.dumps(result._asdict()))
+
+
+def make(suite: str, log: Path) -> int | None:
+    """Returns make's status, or None after the time limit. The output goes through a file, which a leftover process cannot hold up."""
+    environment = {name: value for name, value in os.environ.items() if name not in UNINHERITED} | {"QUORUM_STRICT": "1"}
+    deadline = time.monotonic() + LIMIT_SECONDS
+    with open(log, "wb") as output, open(log, "rb") as written:
+        process = subprocess.Popen(["make", "--no-print-directory", suite], env=environment, stdin=subprocess.DEVNULL, stdout=output,
+                                   stderr=output, start_new_session=True)
+        try:
+            while process.returncode is None and time.monotonic() < deadline:
+                with suppress(subprocess.TimeoutExpired):
+                    process.wait(0.5)
+                sys.stdout.buffer.write(written.read())
+                sys.stdout.buffer.flush()
+            return process.returncode
+        finally:
+            stop(process)
+
+
+def stop(process: subprocess.Popen[bytes]) -> None:
+    """SIGINT comes first, so that the tests end their nodes and remove their namespaces."""
+    with suppress(ProcessLookupError, subprocess.TimeoutExpired, KeyboardInterrupt):
+        os.killpg(process.pid, signal.SIGINT)
+        process.wait(CLEANUP_SECONDS)
+    with suppress(ProcessLookupError):
+        os.killpg(process.pid, signal.SIGKILL)
+
+
+def run(suite: str, settings: str, sources: str) -> None:
+    log, began, outcome = FOLDER / f"{suite}.log", time.monotonic(), "stopped"
+    record(suite, Result(outcome, 0, sources))
+    try:
+        status = make(suite, log)
+        if fingerprint(settings) != sources:
+            outcome = "not run"  # It has seen a mix of two versions.
+            print(f"The sources changed during {suite}, so its result does not count.")
+        elif status != 0:
+            outcome = "TIMED OUT" if status is None else "FAILED"
+        else:
+            outcome = "SKIPPED" if NOTHING_RAN.search(log.read_text(errors="replace")) else "passed"
+    finally:
+        record(suite, Result(outcome, time.monotonic() - began, sources))
+
+
+def report(suites: list[str], sources: str) -> bool:
+    results = {suite: recorded(suite, sources) for suite in suites}
+    print(f"\n{'suite':<20} {'result':<16} duration")
+    for suite, result in results.items():
+        minutes, seconds = divmod(round(result.seconds), 60)
+        print(f"{suite:<20} {result.outcome:<16} {'-' if result.outcome == 'not run' else f'{minutes} min {seconds} s'}")
+    passed = sum(result.outcome == "passed" for result in results.values())
+    print(f"{passed} of {len(suites)} suites have passed on the sources {sources}. The logs are in {FOLDER}.")
+    return passed == len(suites)
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--settings", default="", help="whatever changes the suites besides the sources")
+    parser.add_argument("suites", nargs="+")
+    arguments = parser.parse_args()
+    for number in signal.SIGINT, signal.SIGTERM, signal.SIGHUP:
+        signal.signal(number, signal.default_int_handler)
+    FOLDER.mkdir(exist_ok=True)
+    with suppress(KeyboardInterrupt):
+        for suite in arguments.suites:
+            sources = fingerprint(arguments.settings)
+            if recorded(suite, sources).outcome != "passed":
+                print(f"== make {suite}", flush=True)
+                run(suite, arguments.settings, sources)
+    return 0 if report(arguments.suites, fingerprint(arguments.settings)) else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())

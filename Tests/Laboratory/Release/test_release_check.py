@@ -1,0 +1,105 @@
+"""The runner of `make check-release`, with a real make in a repository whose suites take no time."""
+
+import json
+import os
+import re
+import signal
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+from programs import ROOT, eventually
+
+RUNNER: list[str | Path] = [sys.executable, "-B", Path(__file__).with_name("run.py")]
+MAKEFILE: str = f"""
+good other:
+\techo $@ >>.build-runs
+fickle:
+\t[ -e .build-repaired ]
+strict:
+\t[ "$$QUORUM_STRICT" = 1 ]
+editing:
+\techo >>source
+slow:
+\t[ -e .build-repaired ] || {{ echo $$$$ >.build-pid; exec sleep 150; }}
+skipping partly:
+\t{sys.executable} -B -m pytest -q -p no:cacheprovider $@.py
+"""
+SKIPPED_TEST: str = "import pytest\ndef test_skipped(): pytest.skip()\n"
+
+
+@pytest.fixture
+def clone(tmp_path: Path) -> Path:
+    files = {"Makefile": MAKEFILE, ".gitignore": ".build*\n", "source": "1\n", "skipping.py": SKIPPED_TEST,
+             "partly.py": SKIPPED_TEST + "def test_other(): pass\n"}
+    for name, text in files.items():
+        (tmp_path / name).write_text(text)
+    subprocess.run("git init --quiet && git add --all", shell=True, cwd=tmp_path, check=True)
+    return tmp_path
+
+
+def table(output: str) -> dict[str, str]:
+    return dict(re.findall(r"(?m)^(\S+) +(.*?) +(?:\d+ min \d+ s|-)$", output.split("\nsuite ")[-1]))
+
+
+def check(clone: Path, *arguments: str, **variables: str) -> tuple[int, dict[str, str]]:
+    done = subprocess.run([*RUNNER, *arguments], cwd=clone, env=os.environ | variables, capture_output=True, text=True, timeout=150)
+    return done.returncode, table(done.stdout)
+
+
+def runs(clone: Path) -> list[str]:
+    return (clone / ".build-runs").read_text().split()
+
+
+def test_suites_run_after_a_failure_and_only_the_failed_one_runs_again(clone: Path) -> None:
+    assert check(clone, "good", "fickle", "other") == (1, {"good": "passed", "fickle": "FAILED", "other": "passed"})
+    (clone / ".build-repaired").touch()
+    assert check(clone, "good", "fickle", "other") == (0, {"good": "passed", "fickle": "passed", "other": "passed"})
+    assert runs(clone) == ["good", "other"]
+
+
+def test_a_result_counts_only_for_its_sources_and_settings(clone: Path) -> None:
+    check(clone, "good")
+    for number, change in enumerate(["echo 2 >source", "touch untracked", "chmod +x source", "rm source"], start=2):
+        subprocess.run(change, shell=True, cwd=clone, check=True)
+        check(clone, "good")
+        assert len(runs(clone)) == number, change
+    check(clone, "--settings", "EVENTS=1", "good")
+    assert len(runs(clone)) == 6
+
+
+def test_an_edit_during_the_run_voids_the_results_so_far(clone: Path) -> None:
+    assert check(clone, "good", "editing", "other") == (1, {"good": "not run", "editing": "not run", "other": "passed"})
+
+
+def test_a_suite_that_skips_all_its_tests_does_not_pass(clone: Path) -> None:
+    assert check(clone, "skipping", "partly") == (1, {"skipping": "SKIPPED", "partly": "passed"})
+
+
+def test_the_caller_cannot_make_a_suite_lenient(clone: Path) -> None:
+    assert check(clone, "fickle", "strict", MAKEFLAGS="i", QUORUM_STRICT="") == (1, {"fickle": "FAILED", "strict": "passed"})
+
+
+@pytest.mark.parametrize("number", [signal.SIGINT, signal.SIGTERM])
+def test_a_stopped_run_ends_its_suite_and_resumes_there(clone: Path, number: signal.Signals) -> None:
+    def sleeper() -> Path:
+        found = Path("/proc") / ((clone / ".build-pid").read_text().strip() or "none")
+        assert (found / "comm").read_text() == "sleep\n"
+        return found
+
+    with subprocess.Popen([*RUNNER, "good", "slow", "other"], cwd=clone, stdout=subprocess.PIPE, text=True) as runner:
+        process = eventually(sleeper, pause=0.05)
+        runner.send_signal(number)
+        assert table(runner.communicate(timeout=150)[0]) == {"good": "passed", "slow": "stopped", "other": "not run"}
+    assert runner.returncode == 1 and not process.exists()
+    (clone / ".build-repaired").touch()
+    assert check(clone, "good", "slow", "other")[0] == 0
+    assert runs(clone) == ["good", "other"]
+
+
+def test_each_suite_of_the_release_is_a_make_target_with_a_recipe() -> None:
+    environment = {"PATH": os.environ["PATH"]}
+    suites = json.loads(subprocess.check_output(["make", "--silent", "release-suites"], cwd=ROOT, env=environment))
+    targets = re.findall(r"(?m)^  (\S+)", subprocess.check_output(["make", "help"], cwd=ROOT, env=environment, text=True))
+    assert "test-nights" in suites and set(suites) - set(targets) == set()
