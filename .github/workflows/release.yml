@@ -8,8 +8,8 @@ permissions:
   contents: read
 
 jobs:
-  test:
-    uses: ./.github/workflows/test.yml
+  check:
+    uses: ./.github/workflows/check-release.yml
 
   build:
     strategy:
@@ -41,7 +41,7 @@ jobs:
           if-no-files-found: error
 
   publish:
-    needs: [test, build]
+    needs: [check, build]
     runs-on: ubuntu-24.04
     timeout-minutes: 20
     permissions:
@@ -58,6 +58,8 @@ jobs:
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/download-artifact@v8
         with:
+          # Not the logs that an earlier attempt of a suite has left.
+          pattern: "{amd64,arm64}"
           path: .build-files
           merge-multiple: true
       - run: make publish TAG="$GITHUB_REF_NAME"
