@@ -3,7 +3,7 @@
 .PHONY: check-release release-suites former-source test-upgrade former-package test-package test-openssl test-deploy
 
 # These would prove nothing if they skipped what root may not do.
-test-package test-deploy test-nights test-findings test-fallbacks test-arm64: QUORUM_STRICT := 1
+test-package test-deploy test-nights test-waits test-findings test-fallbacks test-arm64: QUORUM_STRICT := 1
 
 # The suites that guard a promise. Those about pages come early.
 SUITES := lint-workflows test test-waits test-nights test-receivers test-upgrade simulate test-outage test-findings test-notifications
