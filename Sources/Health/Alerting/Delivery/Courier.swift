@@ -96,11 +96,16 @@ struct Courier: Sendable {
     /// The next read comes at once, and lists everything.
     mutating func readAgain() { (listedAt, read.dueAt) = (nil, nil) }
 
+    /// For how long Alertmanager has had this cluster's alerts without a restart. Nil while that is not known.
+    func uptime(at now: MonotonicInstant) -> Duration? {
+        clock.flatMap { oldestStart?.age(at: $0.time(0, from: now)) }.map { .milliseconds($0) + Self.interval }
+    }
+
     /// An Alertmanager that has run since a page was posted has had its resolve, or else it would still list the alert.
     ///
     /// - Parameter wall: the cluster's clock.
     mutating func recall(_ pages: [PastOutages.Page], wall: WallTime, at now: MonotonicInstant) {
-        let running: Duration? = clock.flatMap { oldestStart?.age(at: $0.time(0, from: now)) }.map { .milliseconds($0) + Self.interval }
+        let running: Duration? = uptime(at: now)
         let resolves: [(alert: Alert, isOwed: Bool)] = pages.map { page in
             (page.alert, running.map { $0 < .milliseconds(page.postedAt.age(at: wall)) } ?? true)
         }

@@ -107,6 +107,9 @@ public struct Delivery: Sendable {
         else {
             return
         }
+        // An Alertmanager that has run since a page closed has had its resolve, and one is enough to tell the receivers.
+        let uptime: Duration = couriers.compactMap { $0.uptime(at: now) }.max() ?? .zero
+        let recalled: [PastOutages.Page] = decision.recalled.filter { $0.earlyEnd.map { $0 > uptime } ?? true }
         for position in couriers.indices {
             for one in decision.found {
                 couriers[position].poster.outbox.hold(one.alerts, haveArrived: one.alertmanager == position, at: now)
@@ -114,7 +117,7 @@ public struct Delivery: Sendable {
             if decision.isNews || couriers[position].poster.outbox.hasUndecided {
                 couriers[position].poster.outbox.update(firing, at: now, ending: leader.rules.finalResolve)
             }
-            if let wall = leader.rules.annotator.view.wallTime { couriers[position].recall(decision.recalled, wall: wall, at: now) }
+            if let wall = leader.rules.annotator.view.wallTime { couriers[position].recall(recalled, wall: wall, at: now) }
         }
     }
 

@@ -12,6 +12,9 @@ struct PastOutages: Sendable {
         let alert: Alert
         /// When a leader first posted it.
         let postedAt: WallTime
+        /// How long ago it closed, if its incident has gone on for long afterwards. Its group may still fire, and would tell a repeated
+        /// resolve again.
+        var earlyEnd: Duration?
     }
 
     /// From the last round until a survivor has paged that there is no leader.
@@ -33,7 +36,9 @@ struct PastOutages: Sendable {
         waiting.removeAll { known.position(of: Self.identity(of: $0.alert)) != nil }
         let resolves: [Alert?] = waiting.map { rules.finalResolve($0.alert) }
         defer { waiting = zip(waiting, resolves).filter { $1 == nil }.map(\.0) }
-        return zip(waiting, resolves).compactMap { page, resolve in resolve.map { Page(alert: $0, postedAt: page.postedAt) } }
+        return zip(waiting, resolves).compactMap { page, resolve in
+            resolve.map { Page(alert: $0, postedAt: page.postedAt, earlyEnd: page.earlyEnd) }
+        }
     }
 
     /// All alerts about a member or the quorum share a group, so any of them closes it.
@@ -68,22 +73,26 @@ struct PastOutages: Sendable {
         let ends: [(incident: WallTime, at: ClusterTime)] =
             (closed.map { ($0.details.incident, $0.closedAt) } + firing.map { ($0.incident, time) })
             .sorted { ($0.0, $1.1) < ($1.0, $0.1) }
-        // Those that ended long before the last one of their incident have had their notification.
-        func mayBeOwed(_ incident: WallTime, closedAt: ClusterTime) -> Bool {
+        func earlyEnd(in incident: WallTime, closedAt: ClusterTime) -> Duration? {
             let last: ClusterTime = ends.position(of: incident, by: \.incident).map { ends[$0].at } ?? closedAt
-            return .milliseconds(last.millisecondsSince(closedAt)) <= Outbox.resolvesLast
+            let isEarly: Bool = .milliseconds(last.millisecondsSince(closedAt)) > Outbox.resolvesLast
+            return isEarly ? .milliseconds(time.millisecondsSince(closedAt)) : nil
         }
-        let pages: [Page] = closed.filter { mayBeOwed($0.details.incident, closedAt: $0.closedAt) }.compactMap { one in
+        let pages: [Page] = closed.compactMap { one in
             guard let page = one.details.page else { return nil }
             let position: Int? = view.roster.position(of: TargetID(UInt32(truncatingIfNeeded: one.owner)))
             let (target, title): (Target, String) =
                 position.map { (view.roster.targets[$0], rules.annotator.titles[$0]) } ?? (page.subject, page.subject.name)
-            return Page(alert: sender.serverDown(target, title, one.details, page), postedAt: page.dueAt)
+            return Page(
+                alert: sender.serverDown(target, title, one.details, page), postedAt: page.dueAt,
+                earlyEnd: earlyEnd(in: one.details.incident, closedAt: one.closedAt))
         }
         return pages
             + (view.uptime?.massFailures ?? []).compactMap { mass in
-                guard let closedAt = mass.closedAt, mayBeOwed(mass.incident, closedAt: closedAt) else { return nil }
-                return Page(alert: sender.mostServersDown([], mass).setting(["description": nil]), postedAt: mass.incident)
+                guard let closedAt = mass.closedAt else { return nil }
+                return Page(
+                    alert: sender.mostServersDown([], mass).setting(["description": nil]), postedAt: mass.incident,
+                    earlyEnd: earlyEnd(in: mass.incident, closedAt: closedAt))
             }
     }
 }
