@@ -6,19 +6,23 @@ extension AlertmanagerClient {
     private struct Status: Decodable {
         let cluster: Cluster?
         let config: Configuration?
+        let versionInfo: Build?
 
         struct Cluster: Decodable {
             let name: String?
             let peers: [Peer]?
         }
         struct Peer: Decodable { let name: String }
+        struct Build: Decodable { let version: String? }
         struct Configuration: Decodable { let original: String }
     }
 
     package mutating func inspect(_ sender: AlertSender, targets: [Target]) async -> Inspection {
         let counters: Result<NotificationCounters, Failure> = await counters()
-        let (gossip, routing): (Gossip?, Routing?) = await status()
-        return Inspection(counters: counters, roles: routing?.roles(for: sender, targets: targets), gossip: gossip)
+        let (gossip, routing, version): (Gossip?, Routing?, String?) = await status()
+        var inspection: Inspection = Inspection(counters: counters, roles: routing?.roles(for: sender, targets: targets), gossip: gossip)
+        inspection.version = version
+        return inspection
     }
 
     package mutating func counters() async -> Result<NotificationCounters, Failure> {
@@ -31,17 +35,17 @@ extension AlertmanagerClient {
     }
 
     /// Each part is nil if it cannot be read.
-    package mutating func status() async -> (gossip: Gossip?, routing: Routing?) {
+    package mutating func status() async -> (gossip: Gossip?, routing: Routing?, version: String?) {
         let status: Status
         do {
             status = try await read(Status.self, "/api/v2/status")
         } catch {
-            return (nil, nil)
+            return (nil, nil, nil)
         }
         let name: String = status.cluster?.name ?? ""
         return (
             name.isEmpty ? nil : Gossip(name: name, peers: status.cluster?.peers?.map(\.name) ?? []),
-            status.config.flatMap { Routing(configuration: $0.original) }
+            status.config.flatMap { Routing(configuration: $0.original) }, status.versionInfo?.version
         )
     }
 }

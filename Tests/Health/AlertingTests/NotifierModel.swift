@@ -36,6 +36,7 @@ struct NotifierModel {
     }
 
     var bug: PlantedBug?
+    var version: String?
     /// The integration of each receiver.
     var integrations = ["pager": "slack", "tickets": "slack", "heartbeat": "webhook"]
     /// The teams that have routes of their own.
@@ -62,10 +63,12 @@ struct NotifierModel {
         }
         let counters = NotificationCounters(metrics: Array(lines.joined(separator: "\n").utf8))
         let receivers = integrations.sorted { $0.key < $1.key }.map { Routing.Receiver(name: $0, integrations: [$1]) }
-        return Inspection(
+        var inspection: Inspection = Inspection(
             counters: counters.map { .success($0) } ?? .failure(DeliveryFailure(text: "no counters")),
             roles: ReceiverRoles(
                 all: receivers, paging: ["pager"], owners: [], switches: ["heartbeat"], pageWait: .seconds(5), pageInterval: .seconds(60)))
+        inspection.version = version
+        return inspection
     }
 
     func firing(at now: Int64) -> [Alert] { groups.flatMap(\.alerts).filter { $0.endsAt > now }.map(\.alert) }

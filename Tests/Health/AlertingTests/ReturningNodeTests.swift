@@ -65,8 +65,31 @@ struct ReturningNodeTests {
         #expect(reloaded == expected && world.violations == [])
     }
 
+    @Test(arguments: [(nil, false), ("0.9.1", false), ("0.29.0", false), ("0.30.0-rc.0", true), ("1.0.0", true)] as [(String?, Bool)])
+    func anOldAlertmanagerIsReloadedOnlyOnceNoOutageFires(version: String?, isReloadedAtOnce: Bool) {
+        var world: DeliverySimulation = paged()
+        func reloads(within seconds: Int) -> [Int] {
+            (0..<seconds).flatMap { _ -> [Int] in
+                world.wait(1)
+                let now: MonotonicInstant = world.instant
+                return world.nodes[0].delivery.reloads(at: now)
+            }
+        }
+        world.servers[1].model.notifier.version = version
+        for (condition, seconds) in [(DeliverySimulation.Condition.stopped, Int64(60)), (.healthy, 0)] {
+            world.wait(30)
+            (world.servers[1].condition, world.servers[1].changedAt) = (condition, world.now)
+            world.wait(seconds)
+        }
+        let during: [Int] = reloads(within: 25)
+        world.set("t0", isDown: false)
+        let after: [Int] = reloads(within: 25)
+        #expect([during, after] == (isReloadedAtOnce ? [[1], []] : [[], [1]]))
+    }
+
     @Test func noAlertmanagerIsReloadedWhileThePagerFails() {
         var world: DeliverySimulation = paged()
+        world.servers[1].model.notifier.version = "0.30.0"
         world.set("pager", isBroken: true)
         for (condition, seconds) in [(DeliverySimulation.Condition.stopped, 120), (.healthy, 30)] {
             (world.servers[1].condition, world.servers[1].changedAt) = (condition, world.now)

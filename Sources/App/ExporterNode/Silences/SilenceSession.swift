@@ -84,7 +84,7 @@ struct SilenceSession {
             return one
         }
         // A proxy may hide the status, which has the configuration. A second copy of a silence does no harm.
-        (one.gossip, one.routing) = await one.client.status()
+        (one.gossip, one.routing, _) = await one.client.status()
         return one
     }
 }

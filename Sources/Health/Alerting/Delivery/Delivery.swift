@@ -138,6 +138,9 @@ public struct Delivery: Sendable {
     public mutating func reloads(at now: MonotonicInstant) -> [Int] {
         guard isConfirmed(at: now), leader?.hasJudgedAll == true else { return [] }
         return couriers.indices.filter { position in
+            // The absence is kept meanwhile, because the outage of the machine that has returned ends in a moment.
+            let hasOutage: Bool = couriers[position].poster.outbox.records.contains { $0.isFiring && $0.alert.name?.isOutage == true }
+            guard !hasOutage || receivers.sites[position].reloadsWholeGroups else { return false }
             guard let absence = couriers[position].takeEndedAbsence(), now - absence.upperBound < Self.staleCopiesLast else { return false }
             // After a reload, a hanging page may pass for a leftover, which would let the heartbeat go on.
             let others: [ReceiverSite] = couriers.indices.filter { $0 != position }.map { receivers.sites[$0] }

@@ -4,6 +4,8 @@ public struct Inspection: Equatable, Sendable {
     public let roles: ReceiverRoles?
     /// Also nil when it is set up without peers.
     public let gossip: Gossip?
+    /// Such as `0.25.0`.
+    public var version: String?
 
     public init(counters: Result<NotificationCounters, DeliveryFailure>, roles: ReceiverRoles? = nil, gossip: Gossip? = nil) {
         (self.counters, self.roles, self.gossip) = (counters, roles, gossip)

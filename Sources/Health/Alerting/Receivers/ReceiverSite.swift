@@ -3,7 +3,8 @@ import StatusDocuments
 
 /// What a node knows of the receivers of one Alertmanager.
 struct ReceiverSite: Sendable {
-    /// These two are the last that could be read.
+    /// These three are the last that could be read.
+    private var version: String?
     private(set) var counters: NotificationCounters?
     private(set) var roles: ReceiverRoles?
     private(set) var unread: Trouble?
@@ -19,6 +20,7 @@ struct ReceiverSite: Sendable {
     /// - Parameter isSteady: whether Alertmanager has been taking posts, so that a failed read is no restart.
     mutating func take(_ inspection: Inspection, isSteady: Bool, at now: MonotonicInstant) {
         roles = inspection.roles ?? roles
+        version = inspection.version ?? version
         switch inspection.counters {
         case .failure(let cause):
             unread = Trouble(cause.text, since: now, after: unread)
@@ -35,6 +37,15 @@ struct ReceiverSite: Sendable {
     mutating func inherit(_ note: StreakNote, writtenAt: MonotonicInstant) {
         let position: Int = place(of: note.key)
         histories[position].inherit(since: writtenAt + .seconds(-Int64(note.firstAge)), lastAt: writtenAt + .seconds(-Int64(note.lastAge)))
+    }
+
+    /// Whether a reload loads all alerts before it notifies. Before 0.30 it can flush a group that has only its resolved alerts yet,
+    /// which closes the pager's incident. An unknown version counts as an old one.
+    ///
+    /// Source: Alertmanager, issue 3407 and pull request 4705.
+    var reloadsWholeGroups: Bool {
+        let numbers: [Int] = (version ?? "").split(separator: ".").prefix(2).map { Int($0) ?? 0 }
+        return !numbers.lexicographicallyPrecedes([0, 30])
     }
 
     /// Long enough for the next attempt of a page that was refused.
