@@ -49,7 +49,7 @@ extension AlertAnnotator {
     func resolved(_ alert: Alert) -> Alert {
         let end: Ending? = view.clusterTime == nil ? nil : ending(of: alert)
         return withLastCause(alert).setting([
-            "waiting_targets": nil,
+            "waiting_targets": nil, "waiting_names": nil,
             "page_url": Self.timelineURL(of: alert), "outcome": end?.outcome.rawValue, "resolution": end?.text,
             "up_since": end?.upSince?.alertLabel,
             "duration": end?.seconds.map { Words.span(seconds: Double($0)) }, "duration_seconds": end?.seconds.map { String($0) },

@@ -71,6 +71,7 @@ struct AlertAnnotator: Sendable {
             "failed_group": group?.name, "failed_group_size": group.map { String($0.size) },
             "failed_group_all": group?.isAllDown == true ? "true" : nil,
             "waiting_targets": waiting[index].isEmpty ? nil : String(waiting[index].count),
+            "waiting_names": waiting[index].isEmpty ? nil : Words.first(of: waiting[index].lazy.map { [titles] in titles[$0].plain }),
         ])
     }
 

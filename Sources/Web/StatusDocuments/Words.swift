@@ -27,6 +27,12 @@ public enum Words {
         return names.prefix(limit).joined(separator: ", ") + " and \(names.count - limit) more"
     }
 
+    /// The first five titles, shortened, and how many more there are.
+    public static func first(of titles: some Collection<String>) -> String {
+        let shown: [String] = titles.prefix(5).map { shortened($0) }
+        return list(shown + (titles.count > shown.count ? ["\(number(titles.count - shown.count)) more"] : []))
+    }
+
     /// At most 40 characters: a longer title loses its middle.
     public static func shortened(_ title: String) -> String { title.count > 40 ? "\(title.prefix(27))…\(title.suffix(12))" : title }
 

@@ -169,8 +169,9 @@ import Testing
         try night.wait(30)
         var items = night.rules.firing.map { ChatMessage.Item($0, isFiring: true) }
         for (index, count) in ["18", "1"].enumerated() { items[index].annotations["waiting_targets"] = count }
+        items[0].annotations["waiting_names"] = "a, b and 16 more"
         let lines = try ChatMessage(items).lines
-        #expect(lines.contains("18 targets are down behind t00, without a page of their own."))
+        #expect(lines.contains("18 targets are down behind t00, without a page of their own: a, b and 16 more."))
         #expect(lines.contains("1 target is down behind t06, without a page of its own."))
     }
 
