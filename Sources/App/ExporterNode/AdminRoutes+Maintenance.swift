@@ -76,10 +76,11 @@ extension AdminRoutes {
         }
         let member = named(name)
         guard case .failure(let refusal) = member, let name, !name.isEmpty else { return member.map { .member($0) } }
-        let roster = driver.snapshot.view.roster
+        let view: ClusterHealthView = driver.snapshot.view
+        let roster = view.roster
         guard !roster.targets.isEmpty else { return .failure(refusal) }
         let titles: TargetTitles = TargetTitles(roster.targets)
-        let meant: [Int] = titles.positions(meantBy: name)
+        let meant: [Int] = titles.positions(meantBy: name, in: view)
         if meant.count == 1 { return .success(.targets([roster.targets[meant[0]].name], title: titles.all[meant[0]])) }
         let message =
             titles.ambiguity(of: name, meant) ?? refusal.document.message + "; no target has this name either; " + titles.advice(for: name)

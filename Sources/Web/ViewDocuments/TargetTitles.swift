@@ -58,6 +58,21 @@ package struct TargetTitles: Sendable {
         }
     }
 
+    /// The same, and a renamed target also by the name that its alert has. That name outlasts the alert for as long as the history
+    /// keeps the closed page, so that `maintenance off` takes what `maintenance on` took.
+    package func positions(meantBy text: String, in view: ClusterHealthView) -> [Int] {
+        let meant: [Int] = positions(meantBy: text)
+        if meant.contains(where: { targets[$0].name == text }) { return meant }
+        let masked: String = Redaction.text(text)
+        func fits(_ outage: Outage.Details) -> Bool { outage.page.map { Redaction.text($0.subject.name) == masked } ?? false }
+        let renamed: [Int] = OpenOutages(undecided: view).targets.filter {
+            $0.details.page?.subject.name != targets[$0.position].name && fits($0.details)
+        }.map(\.position)
+        guard renamed.isEmpty else { return renamed }
+        guard meant.isEmpty, let closed = view.uptime?.targets.closedPages.last(where: { fits($0.details) }) else { return meant }
+        return view.roster.position(of: TargetID(UInt32(truncatingIfNeeded: closed.owner))).map { [$0] } ?? []
+    }
+
     /// Why a text that fits these targets is refused; nil for fewer than two.
     package func ambiguity(of text: String, _ positions: [Int]) -> String? {
         guard positions.count > 1 else { return nil }

@@ -32,7 +32,7 @@ struct TimelineRoute: Sendable {
         do throws(BadRequest) {
             query = try Self.query(request)
             if let text = query.subject, !view.rows.contains(where: { $1.name == text }) {
-                let meant: [Int] = titles.positions(meantBy: text)
+                let meant: [Int] = titles.positions(meantBy: text, in: view)
                 if let ambiguity = titles.ambiguity(of: text, meant) { throw BadRequest(text: ambiguity) }
                 query.subject = meant.first.map { view.roster.targets[$0].name } ?? text
                 if meant.isEmpty { advice = "No target or node is called \"\(Redaction.text(text))\" now; \(titles.advice(for: text))" }

@@ -24,7 +24,7 @@ extension WebRoutes {
         let (view, freshness) = (snapshot.view, freshness(of: snapshot))
         var document: TargetDetailDocument
         let titles: TargetTitles = documents.titleCache.titles(of: view.roster)
-        let meant: [Int] = view.rows.contains { $1.name == name } ? [] : titles.positions(meantBy: name)
+        let meant: [Int] = view.rows.contains { $1.name == name } ? [] : titles.positions(meantBy: name, in: view)
         if meant.count == 1, let position = meant.first {
             let (id, asksProbers) = (view.roster.rows[position].id, request.queryValue("probers") != "false")
             let probers: [NodeID] = view.probers(ofTargetAt: position).voters
