@@ -83,7 +83,7 @@ def test_a_member_that_dies_again_pages_again_and_each_of_its_alerts_can_be_sile
 
     kill(1)
     output = silence("c")
-    assert "The next outage pages again." in output and "comes only 4 h 0 min after the last one: by 2" in output
+    assert "The next outage pages again." in output and "repeat_interval of 4 h 0 min has passed since the last one.\n" in output
     expect_silenced(names, [names])
     cluster.start("c")
 
@@ -97,5 +97,6 @@ def test_a_member_that_dies_again_pages_again_and_each_of_its_alerts_can_be_sile
         assert silence(what).startswith("QuorumProbersMissing: silenced")
         expect_silenced(names[1:], [names[1:]])
         ended, reminder = cluster.succeed("alerts", "unsilence", what).splitlines()
-        assert ended == "ended the silence of QuorumProbersMissing" and "comes only 4 h 0 min after the last one: by 2" in reminder
+        assert ended == "ended the silence of QuorumProbersMissing"
+        assert reminder.endswith("may come at once, or only when the route's repeat_interval of 4 h 0 min has passed since the last one.")
         expect_silenced([], [])

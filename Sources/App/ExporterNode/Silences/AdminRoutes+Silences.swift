@@ -93,9 +93,7 @@ extension AdminRoutes {
         }
         var notes: [String] = Self.notes(onSilencing: alerts)
         let interval: Duration? = session.alertmanagers.compactMap { $0.routing?.repeatInterval(of: alerts) }.max()
-        if let end = ends.first {
-            notes.append("If it still fires when the silence ends, the " + Self.reminder(after: end, of: seconds, repeatInterval: interval))
-        }
+        notes.append("If it still fires when the silence ends, the " + Self.reminder(afterSeconds: seconds, repeatInterval: interval))
         if alerts.contains(where: { $0.name == .pagesFailing }) {
             notes.append("Nothing retries the pager now, so run 'alerts test' after the repair.")
         }
@@ -120,13 +118,13 @@ extension AdminRoutes {
             + (lasting.isEmpty ? [] : [quiet])
     }
 
-    /// The end of a silence is no news to Alertmanager, which repeats by the time of the last notification.
-    private static func reminder(after end: Timestamp, of seconds: Int64, repeatInterval: Duration?) -> String {
-        let start: String = "next notification comes"
-        guard let interval = repeatInterval?.components.seconds else { return "\(start) once the route's repeat_interval has passed." }
-        guard interval > seconds else { return "\(start) within the route's group_interval." }
-        let latest: Timestamp = Timestamp(milliseconds: end.milliseconds + (interval - seconds) * 1_000)
-        return "\(start) only \(Words.span(seconds: Double(interval))) after the last one: by \(latest)."
+    /// The end of a silence is no news to Alertmanager, which repeats by the time of its group's last notification. Its API tells
+    /// neither that time nor whether the alert was in that notification, so this names no time of day.
+    private static func reminder(afterSeconds seconds: Int64, repeatInterval: Duration?) -> String {
+        let interval: Int64? = repeatInterval?.components.seconds
+        if let interval, interval <= seconds { return "next notification comes within the route's group_interval." }
+        let span: String = interval.map { " of \(Words.span(seconds: Double($0)))" } ?? ""
+        return "next notification may come at once, or only when the route's repeat_interval\(span) has passed since the last one."
     }
 
     private static func names(of alerts: [Alert]) -> String { Words.list(Set(alerts.map { $0.labels["alertname"] }).sorted()) }
@@ -159,12 +157,9 @@ extension AdminRoutes {
     }
 
     private static func notes(onUnsilencing alerts: [Alert], _ session: SilenceSession) -> [String] {
-        guard !alerts.isEmpty, let now = session.alertmanagers.first(where: { $0.error == nil })?.now else { return [] }
+        guard !alerts.isEmpty else { return [] }
         let interval: Duration? = session.alertmanagers.compactMap { $0.routing?.repeatInterval(of: alerts) }.max()
-        return [
-            "The cause of \(names(of: alerts)) remains. The "
-                + reminder(after: Timestamp(milliseconds: now), of: 0, repeatInterval: interval)
-        ]
+        return ["The cause of \(names(of: alerts)) remains. The " + reminder(afterSeconds: 0, repeatInterval: interval)]
     }
 
     private func silenceText(_ name: String, _ given: String?) throws -> String {
