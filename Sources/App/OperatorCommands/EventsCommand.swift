@@ -11,8 +11,8 @@ public struct EventsCommand: ParsableCommand {
     public static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "events", abstract: "Shows what happened: what each prober saw, verdicts, alerts and commands.",
         discussion: """
-            Merges the records of all nodes that respond, and needs no quorum. A time is a duration before now, such as 12h, or 03:00, \
-            yesterday, "yesterday 22:00", 2027-03-01, "2027-03-01 03:00" or RFC 3339. \
+            Merges the records of all nodes that respond, and needs no quorum. A time is a duration before now, such as 12h or \
+            "2 hours ago", or 03:00, yesterday, "yesterday 22:00", 2027-03-01, "2027-03-01 03:00" or RFC 3339. \
             A time of day in --until is the first one after --since. Local time is that of this machine, or of TZ.
             """)
 
@@ -77,7 +77,9 @@ public struct EventsCommand: ParsableCommand {
 
     private static func time(_ text: String, of flag: String, now: Int64, ending start: Timestamp? = nil) throws -> Timestamp {
         if let exact = Timestamp(text) { return exact }
-        if let ago = DurationText.parse(text) { return Timestamp(milliseconds: now - Int64(min(ago / .milliseconds(1), Double(now)))) }
+        if let ago = DurationText.parse(text) ?? StartTime.secondsAgo(text).map({ .seconds($0) }) {
+            return Timestamp(milliseconds: now - Int64(min(ago / .milliseconds(1), Double(now))))
+        }
         do throws(StartTime.Refusal) {
             let zone: ZoneRules? = ZoneRules.local(environment: ProcessInfo.processInfo.environment)
             let seconds: Int64 = try StartTime.parsePast(text, zone: zone, now: now / 1_000, ending: start.map { $0.milliseconds / 1_000 })

@@ -47,6 +47,34 @@ public enum StartTime {
         return zone.instants(showing: shown).first { $0 > start ?? .min } ?? shown - zone.offset(at: shown - 86_400).seconds
     }
 
+    /// Reads a time before now as journalctl and git do: `2 hours ago`, `1h 30min ago`, `2.weeks.ago`, `-2h` or `now`.
+    public static func secondsAgo(_ text: String) -> Int64? {
+        var rest: Substring = text.lowercased()[...]
+        if rest == "now" { return 0 }
+        rest = rest.hasSuffix("ago") ? rest.dropLast(3) : rest.dropFirst(rest.hasPrefix("-") ? 1 : 0)
+        func take(while fits: (Character) -> Bool) -> Substring {
+            let part: Substring = rest.prefix(while: fits)
+            rest = rest.dropFirst(part.count).drop { " .,".contains($0) }
+            return part
+        }
+        var total: Double = 0
+        repeat {
+            let number: Substring = take { $0.isNumber || $0 == "." }
+            let count: Double? = number.isEmpty ? (["a", "an"].contains(take(while: \.isLetter)) ? 1 : nil) : Double(number)
+            let word: String = String(take(while: \.isLetter))
+            guard let count, let unit = units.first(where: { $0.words.contains(word) }) else { return nil }
+            total += count * unit.seconds
+        } while !rest.isEmpty
+        return Int64(exactly: total.rounded())
+    }
+
+    /// Source: systemd.time(7), whose month has 30.44 days.
+    private static let units: [(words: [String], seconds: Double)] = [
+        (["s", "sec", "secs", "second", "seconds"], 1), (["m", "min", "mins", "minute", "minutes"], 60),
+        (["h", "hr", "hrs", "hour", "hours"], 3_600), (["d", "day", "days"], 86_400), (["w", "week", "weeks"], 604_800),
+        (["month", "months"], 2_629_800), (["y", "year", "years"], 31_557_600),
+    ]
+
     /// The time as if it were in UTC, and the offset if the text has one.
     private typealias Parts = (written: Int64, east: Int64?, hasDate: Bool)
 

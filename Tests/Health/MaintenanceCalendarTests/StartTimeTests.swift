@@ -26,6 +26,13 @@ func seconds(_ text: String) -> Int64 { (Timestamp(text + ":00Z")?.milliseconds 
         #expect([since, until] == row.suffix(2).map(seconds))
     }
 
+    @Test func aTimeBeforeNowIsReadAsJournalctlAndGitDo() {
+        let texts: [String] = ["2 hours ago", "2.hours.ago", "-2h", "1h 60min ago", "An hour ago", "1.5 days ago", "1 week, 2 days", "now"]
+        #expect(texts.map(StartTime.secondsAgo) == [7_200, 7_200, 7_200, 7_200, 3_600, 129_600, 777_600, 0])
+        let others: [String] = ["", "ago", "2 ago", "hours ago", "in 2 hours", "+2h", "02:00", "today", "2027-03-01", "9e99 days ago"]
+        #expect((others + [String(repeating: "9", count: 400) + "h"]).compactMap(StartTime.secondsAgo) == [])
+    }
+
     @Test func aTimeOfDayIsTheNextOne() {
         #expect(start("02:00") == "Mon 2027-01-11 02:00 CET (+01:00)")
         #expect(start("2:00") == "Mon 2027-01-11 02:00 CET (+01:00)")
