@@ -34,18 +34,22 @@ extension TimelineDocument {
         return repeated
     }
 
+    /// All lines of a finding that has ended before any node could alert. Nodes word a finding by what each knows, and one that restarts
+    /// sees it begin again, so it can have several starts and several ends.
     private var briefFindings: [Int] {
-        var (starts, brief): ([String: [Int]], [Int]) = ([:], [])
+        var episodes: [String: [[Int]]] = [:]
         for (position, event) in events.enumerated() where event.has(.finding) {
             guard let key = event["finding"] else { continue }
-            guard event.text.hasPrefix(RecordedEvent.resolvedPrefix) else {
-                starts[key, default: []].append(position)
-                continue
-            }
-            // After a restart, a node sees only the end of a long finding, which then has a second start.
-            if let start = starts.removeValue(forKey: key), start.count == 1, event["brief"] != nil { brief += start + [position] }
+            let beginsAnother: Bool = episodes[key]?.last?.last.map { events[$0].endsFinding && !event.endsFinding } ?? true
+            let former: [Int]? = beginsAnother ? nil : episodes[key]?.popLast()
+            episodes[key, default: []].append((former ?? []) + [position])
         }
-        return brief
+        return episodes.values.joined().flatMap { episode in
+            let dues: [Int] = episode.filter { events[$0]["due"] != nil }
+            let ends: [Event] = episode.map { events[$0] }.filter(\.endsFinding)
+            let isBrief: Bool = dues.isEmpty && !ends.isEmpty && ends.allSatisfy { $0["brief"] != nil }
+            return isBrief ? episode : dues
+        }
     }
 
     private var handoverMoments: [Int] {
@@ -65,6 +69,8 @@ extension TimelineDocument.Event {
 
     /// By its text, because version 0.5.0 records no `state`.
     fileprivate var isResolve: Bool { text.hasSuffix(RecordedEvent.alertResolved) }
+
+    fileprivate var endsFinding: Bool { text.hasPrefix(RecordedEvent.resolvedPrefix) }
 
     fileprivate func has(_ kind: RecordedEvent.Kind) -> Bool { self.kind == kind.rawValue }
 

@@ -25,6 +25,7 @@ public struct FindingTracker: Sendable {
 
     public struct Changes: Equatable, Sendable {
         public var began: [Finding] = []
+        public var becameDue: [Finding] = []
         public var ended: [Finding] = []
     }
 
@@ -80,7 +81,10 @@ public struct FindingTracker: Sendable {
                 changes.began.append(finding)
             }
             let hold: UInt64 = max(scaled(row.holdSeconds), row.settlingSeconds * 1_000)
-            if row.alert != nil, !finding.isExplained, let start = entry.unexplainedSince, age(start) >= hold { entry.isDue = true }
+            if row.alert != nil, !entry.isDue, !finding.isExplained, let start = entry.unexplainedSince, age(start) >= hold {
+                entry.isDue = true
+                changes.becameDue.append(finding)
+            }
             entries.append(entry)
         }
         for var entry in former where entry.hasSettled || entry.isDue {

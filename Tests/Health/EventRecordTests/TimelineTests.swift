@@ -68,6 +68,18 @@ struct TimelineTests {
         #expect(lines(["a": finding(brief: "true"), "b": finding(brief: nil)]).count == 2)
     }
 
+    @Test(arguments: [false, true]) func `a finding that nodes word differently, and see again after a restart, is routine`(wasDue: Bool) {
+        func event(_ text: String, _ mark: String = "", at second: Int64) -> RecordedEvent {
+            RecordedEvent(.finding, text, fields: ["finding": "peers", mark: "true"], at: second * 1_000)
+        }
+        let due: [RecordedEvent] = wasDue ? [event("due to alert: of a", "due", at: 30)] : []
+        let found: [String] = lines([
+            "a": [event("of a", at: 0)] + due + [event("of a and b", at: 100), event("resolved: of a", "brief", at: 200)],
+            "b": [event("of b", at: 1), event("resolved: of b", "brief", at: 201), event("of b", at: 900)],
+        ])
+        #expect(found.map { $0.prefix { $0 != " " } } == (wasDue ? ["0", "1", "100", "200", "201", "900"] : ["900"]))
+    }
+
     @Test func `a night of flapping is summarised, counts every change, and ends with the last`() {
         var (damper, kept): (FlapDamper, [RecordedEvent]) = (FlapDamper(), [])
         for second in stride(from: Int64(0), to: 28_800, by: 5) {

@@ -66,4 +66,11 @@ extension RecordedEvent {
             .finding, of: finding.member.isEmpty ? [] : [finding.member], (hasEnded ? Self.resolvedPrefix : "") + finding.phrase,
             fields: ["finding": finding.key, "brief": isBrief ? "true" : nil], at: SystemClock.wall().milliseconds)
     }
+
+    /// The finding has lasted for long enough to alert. Its end cannot tell that once the node has restarted.
+    init(due finding: Finding) {
+        self.init(
+            .finding, of: finding.member.isEmpty ? [] : [finding.member], "due to alert: " + finding.phrase,
+            fields: ["finding": finding.key, "due": "true"], at: SystemClock.wall().milliseconds)
+    }
 }

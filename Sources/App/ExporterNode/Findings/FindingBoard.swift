@@ -55,7 +55,7 @@ final class FindingBoard: Sendable {
         let ends: [RecordedEvent] = changes.ended.map {
             RecordedEvent($0, hasEnded: true, isBrief: $0.row.alert != nil && !due.contains($0))
         }
-        events?.add(changes.began.map { RecordedEvent($0, hasEnded: false) } + ends)
+        events?.add(changes.began.map { RecordedEvent($0, hasEnded: false) } + changes.becameDue.map { RecordedEvent(due: $0) } + ends)
         for finding in changes.began { logger.log(level: finding.row.level.logged, finding.phrase, metadata: ["finding": finding.key]) }
         for finding in changes.ended { logger.info("resolved: \(finding.phrase)", metadata: ["finding": finding.key]) }
     }
