@@ -65,6 +65,9 @@ public struct Alert: Equatable, Sendable {
     /// When its outage began. In a mass failure, the label `since` is the incident's start.
     var start: String? { annotations.value(of: "down_since") ?? labels.value(of: "since") }
 
+    /// When the page of its outage became due, by the leader's clock, rounded down to a second.
+    public var dueSince: WallTime? { WallTime(alertLabel: annotations["due_since"]) }
+
     var startWall: WallTime? { start.flatMap(WallTime.init(alertLabel:)) }
 
     /// The alert of one outage, which Alertmanager tells from those of others. An empty text adds no label.

@@ -40,6 +40,7 @@ extension Routing.Route {
         (receiver, continues) = (node["receiver"]?.word ?? receiver, node["continue"]?.boolean ?? false)
         (groupWait, repeatInterval) = (node["group_wait"]?.duration ?? groupWait, node["repeat_interval"]?.duration ?? repeatInterval)
         (groupInterval, children) = (node["group_interval"]?.duration ?? groupInterval, [])
+        groupBy = node["group_by"]?.items.map(\.word) ?? groupBy
         let inherited: Routing.Route = self
         for item in node["routes"]?.items ?? [] {
             guard let child = Routing.Route(item, inheriting: inherited) else { return nil }

@@ -5,12 +5,21 @@ import StatusDocuments
 /// Tells once that an alert or its resolve was accepted, however often it is renewed, and at however many Alertmanagers.
 package struct AlertEvents: Sendable {
     /// By the hash of an alert's labels.
-    private var known: [Int: (isFiring: Bool, postedAt: Int64)] = [:]
+    private var known: [Int: Posted] = [:]
     /// Accepted alerts whose event waits for the next read, which names their receivers.
     private var unread: [Int: (alert: Alert, at: Int64)] = [:]
     /// What was last told of a firing alert. Only one Alertmanager counts, because its peers learn of a silence at different times.
     private var states: [Int: (state: State, alertmanager: Int)] = [:]
+    /// The last that could be read. Alertmanagers that differ are a finding.
+    private var routing: Routing?
+    private var waits: GroupWaits = GroupWaits()
     private var prunedAt: Int64 = 0
+
+    private struct Posted {
+        let isFiring: Bool
+        var postedAt: Int64
+        let groups: [Routing.Group]
+    }
 
     private enum State: String {
         case active, silenced, inhibited, resolved
@@ -32,10 +41,13 @@ package struct AlertEvents: Sendable {
             }
         } else if case .listed(let alerts) = outcome, !known.isEmpty {
             events = alerts.flatMap { read($0, from: request.alertmanager, at: now) }
+        } else if case .inspected(let inspection) = outcome {
+            routing = inspection.routing ?? routing
         }
         if abs(now - prunedAt) > Self.memoryMilliseconds {
             (known, prunedAt) = (known.filter { now - $0.value.postedAt < Self.memoryMilliseconds }, now)
             states = states.filter { [known] in known[$0.key] != nil }
+            waits.keep(only: Set(known.values.flatMap(\.groups).map(\.key)))
         }
         return events + release(acceptedBefore: now - Self.readWaitMilliseconds)
     }
@@ -47,9 +59,15 @@ package struct AlertEvents: Sendable {
 
     private mutating func accepted(_ alert: Alert, isFiring: Bool, at now: Int64) -> [RecordedEvent] {
         let identity: Int = Self.identity(alert)
-        guard known.updateValue((isFiring, now), forKey: identity)?.isFiring != isFiring else { return [] }
-        states[identity] = nil
-        guard isFiring else { return told(identity, listed: nil) + [Self.event(alert, RecordedEvent.alertResolved, .resolved, at: now)] }
+        known[identity]?.postedAt = now
+        guard known[identity]?.isFiring != isFiring else { return [] }
+        let groups: [Routing.Group] = (isFiring ? routing?.groups(of: alert) : known[identity]?.groups) ?? []
+        (known[identity], states[identity]) = (Posted(isFiring: isFiring, postedAt: now, groups: groups), nil)
+        guard isFiring else {
+            let fate: String = waits.leave(groups, with: alert, at: now) ? "ended too soon to notify anybody, and was " : ""
+            return told(identity, listed: nil) + [Self.event(alert, fate + RecordedEvent.alertResolved, .resolved, at: now)]
+        }
+        waits.join(groups, with: alert, at: now)
         unread[identity] = (alert, now)
         return []
     }

@@ -6,6 +6,7 @@ public struct Inspection: Equatable, Sendable {
     public let gossip: Gossip?
     /// Such as `0.25.0`.
     public var version: String?
+    public var routing: Routing?
 
     public init(counters: Result<NotificationCounters, DeliveryFailure>, roles: ReceiverRoles? = nil, gossip: Gossip? = nil) {
         (self.counters, self.roles, self.gossip) = (counters, roles, gossip)

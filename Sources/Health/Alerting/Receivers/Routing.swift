@@ -3,14 +3,16 @@ public import ClusterHealth
 /// The routes and receivers of one Alertmanager.
 ///
 /// Source: Alertmanager, dispatch/route.go.
-public struct Routing: Sendable {
+public struct Routing: Equatable, Sendable {
     private let root: Route
     private let receivers: [Receiver]
 
     /// With the settings that it inherits.
-    public struct Route: Sendable {
+    public struct Route: Equatable, Sendable {
         public var filter: LabelFilter = LabelFilter()
         public var receiver: String = ""
+        /// The names of labels, or `...` for all.
+        public var groupBy: [String] = []
         public var groupWait: Duration = .seconds(30)
         public var groupInterval: Duration = .seconds(300)
         public var repeatInterval: Duration = .seconds(4 * 3_600)
@@ -71,6 +73,14 @@ public struct Routing: Sendable {
         func isCounted(by key: NotificationCounters.Key) -> Bool { integrations.contains(key.integration) && name == key.receiver ?? name }
     }
 
+    /// Alerts that share their notifications.
+    public struct Group: Sendable {
+        /// Groups of different routes may have the same one.
+        public let key: String
+        public let wait: Duration
+        public let interval: Duration
+    }
+
     /// The list does not tell these labels of an alert. It keeps its `member` and `address` through an edit.
     private static let outageLabels: [String] = ["member", "address", "reason", "since", "incident", "probers"]
 
@@ -79,6 +89,15 @@ public struct Routing: Sendable {
     /// The longest time between two notifications about one of these alerts, if nothing changes.
     public func repeatInterval(of alerts: [Alert]) -> Duration? {
         alerts.flatMap { root.leaves(for: $0.labels) }.filter(notifies).map(\.repeatInterval).max()
+    }
+
+    /// The groups through which an alert notifies somebody.
+    public func groups(of alert: Alert) -> [Group] {
+        root.leaves(for: alert.labels).filter(notifies).map { route in
+            let labels: [Target.Label] = alert.labels.filter { route.groupBy.contains($0.name) || route.groupBy == ["..."] }
+            let key: String = ([route.receiver] + labels.map { "\($0.name)=\($0.value)" }).joined(separator: "\0")
+            return Group(key: key, wait: route.groupWait, interval: route.groupInterval)
+        }
     }
 
     /// What it does with this cluster's alerts.

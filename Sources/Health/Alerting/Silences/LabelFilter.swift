@@ -3,7 +3,7 @@ public import ClusterHealth
 /// The matchers of a silence or a route, ready to be applied.
 ///
 /// Source: Alertmanager, pkg/labels/matcher.go. A pattern has to match the whole value, and a missing label is empty.
-public struct LabelFilter: Sendable {
+public struct LabelFilter: Equatable, Sendable {
     private(set) var tests: [Test] = []
 
     /// Makes the test of a pattern in Go's syntax, or nil if it is invalid. The library for that is not pure.
@@ -27,6 +27,8 @@ public struct LabelFilter: Sendable {
             return Test(matcher: matcher, literals: literals, pattern: literals == nil ? compile("^(?:\(matcher.value))$") : nil)
         }
     }
+
+    public static func == (lhs: LabelFilter, rhs: LabelFilter) -> Bool { lhs.tests.map(\.matcher) == rhs.tests.map(\.matcher) }
 
     public func matches(_ labels: [Target.Label]) -> Bool { tests.allSatisfy { $0.accepts(labels[$0.matcher.name]) } }
 }
