@@ -16,7 +16,7 @@ public struct EventRow: Sendable {
     /// Summarises a mass outage. The rows keep the order of their first events.
     public static func rows(of batch: [RecordedEvent]) -> [EventRow] {
         // An event that was held back can be minutes older than its batch.
-        let groups: [String: [Int]] = Dictionary(grouping: batch.indices) { "\(batch[$0].at / 2_000) \(batch[$0].likeness)" }
+        let groups: [String: [Int]] = Dictionary(grouping: batch.indices) { "\(batch[$0].at / 2_000) \(batch[$0].crowdLikeness)" }
         let parts: [[Int]] = groups.values.flatMap { positions in
             let isCrowd: Bool = Set(positions.map { batch[$0].subjects }).count >= crowd
             return isCrowd ? [positions] : positions.map { [$0] }

@@ -36,7 +36,7 @@ public struct FlapDamper: Sendable {
     private static let maximumSummaries: Int = 6
     private static let topics: [RecordedEvent.Kind: String] = [
         .probeFailed: "probe", .probeSucceeded: "probe", .down: "state", .up: "state", .state: "state", .warning: "warning",
-        .alert: "alert", .addressFailed: "address", .addressSucceeded: "address",
+        .alert: "alert", .addressFailed: "address", .addressSucceeded: "address", .wait: "wait",
     ]
 
     public init() {}

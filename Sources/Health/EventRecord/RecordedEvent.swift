@@ -37,6 +37,8 @@ public struct RecordedEvent: Codable, Equatable, Sendable {
         public static let up: Kind = Kind(rawValue: "up")
         /// Any other state.
         public static let state: Kind = Kind(rawValue: "state")
+        /// Why the page of an outage is not due.
+        public static let wait: Kind = Kind(rawValue: "wait")
         public static let warning: Kind = Kind(rawValue: "warning")
         public static let maintenance: Kind = Kind(rawValue: "maintenance")
         public static let member: Kind = Kind(rawValue: "member")
@@ -82,6 +84,9 @@ public struct RecordedEvent: Codable, Equatable, Sendable {
 
     /// Events that have the same one can be told as one.
     var likeness: String { "\(kind.rawValue) \(summary)" }
+
+    /// Events that have the same one can share a line. A parent shares none with the targets behind it, where its name would be lost.
+    var crowdLikeness: String { fields[Parents.field].map { "\($0) \(likeness)" } ?? likeness }
 
     /// This event and later ones that are like it, with what they have in common.
     ///

@@ -58,7 +58,7 @@ public struct Timeline {
             // Version 0.5.0 words the same decision with another detail.
             let detail: String = event.kind == .up ? "" : event.detail
             // The probers of a crowd each meet its targets in another order.
-            let content: [String] = [event.likeness] + (event.count >= Self.crowd ? [] : [detail] + event.subjects)
+            let content: [String] = event.count >= Self.crowd ? [event.crowdLikeness] : [event.likeness, detail] + event.subjects
             let track: [String] = [node] + event.subjects
             let known: Int? = byContent[content].flatMap { position in
                 let isNear: Bool = event.at - lines[position].event.at < Self.agreement(about: event)
@@ -92,7 +92,7 @@ public struct Timeline {
     private static func folded(_ events: [RecordedEvent]) -> [RecordedEvent] {
         var (groups, open): ([[Int]], [String: Int]) = ([], [:])
         for (position, event) in events.enumerated() {
-            let group: Int? = open[event.likeness].flatMap { group in
+            let group: Int? = open[event.crowdLikeness].flatMap { group in
                 let isNear: Bool = event.at - events[groups[group][0]].at <= crowdMilliseconds
                 return isNear && !groups[group].contains { events[$0].subjects == event.subjects } ? group : nil
             }
@@ -100,7 +100,7 @@ public struct Timeline {
             if let group, !standsAlone {
                 groups[group].append(position)
             } else {
-                open[event.likeness] = standsAlone ? nil : groups.count
+                open[event.crowdLikeness] = standsAlone ? nil : groups.count
                 groups.append([position])
             }
         }

@@ -15,6 +15,8 @@ public struct ViewStory: Sendable {
     private var undated: [RecordedEvent] = []
     /// As `ViewChanges.movedWhileDown`.
     private var movedWhileDown: Set<TargetID> = []
+    /// Those of the last step, if that was news.
+    private var waits: PageWaits?
 
     /// - Parameter toldThrough: that of the node's former process, if it is known.
     public init(node: String, toldThrough: LogIndex?) { (self.node, self.toldThrough) = (node, toldThrough) }
@@ -25,12 +27,15 @@ public struct ViewStory: Sendable {
     /// Takes the view after an entry. The first view gives no events, and one that skips entries is a snapshot.
     public mutating func events(at index: LogIndex, _ view: ClusterHealthView, isReplay: Bool) -> [RecordedEvent] {
         defer { self.last = (index, view) }
+        let formerWaits: PageWaits? = waits.take()
         guard let last, index > last.index, isNews(index, isReplay: isReplay) else { return [] }
         let time: Int64 = view.wallTime?.milliseconds ?? 0
         var events: [RecordedEvent]
         if index == last.index.next {
             let changes: ViewChanges = ViewChanges(from: last.view, to: view, movedWhileDown: movedWhileDown)
             (events, movedWhileDown) = (changes.events, changes.movedWhileDown)
+            waits = PageWaits(view)
+            events += waits?.events(since: formerWaits ?? PageWaits(last.view), in: view, at: time) ?? []
             if view.membership != last.view.membership { undated += exchange(&events, with: []) }
         } else {
             events = [RecordedEvent(.gap, "node \(node) has no record of the decisions during its absence, up to here", at: time)]

@@ -1,3 +1,5 @@
+import ClusterHealth
+import RaftCore
 import StatusDocuments
 import Testing
 
@@ -30,6 +32,29 @@ struct TimelineTests {
     @Test func `a rack is one line, and a later failure has its own time`() {
         let rack: [RecordedEvent] = (1...7).map { failure("x", of: "r\($0)", at: $0) } + [failure("x", at: 47)]
         #expect(lines(["a": rack, "b": Array(rack.dropFirst())]) == ["1 ab r1, r2, r3, r4, r5 and 2 more: x", "47 ab db: x"])
+    }
+
+    @Test(arguments: [8, 30]) func `parents come first, and share no line with the targets behind them`(count: Int) {
+        func target(_ name: String, behind parent: String) -> Target {
+            Target(name: name, address: "\(name):1", labels: [Target.Label(name: Dependencies.label, value: parent)])
+        }
+        var change: RosterChange = RosterChange()
+        change.added =
+            (0..<count).map { target("db\($0 + 10)", behind: "host\($0 % 4)") } + (0..<4).map { target("host\($0)", behind: "uplink") }
+            + [target("uplink", behind: "")]
+        var round: HealthRound = HealthRound(
+            clusterTime: ClusterTime(milliseconds: 1), wallTime: WallTime(milliseconds: 1), ruleVersion: 0, settings: VerdictSettings())
+        round.roster = RosterRound(change: change)
+        var view: ClusterHealthView = ClusterHealthView()
+        _ = view.apply(round)
+        var parents: Parents = Parents()
+        let marked: [RecordedEvent] = parents.marking(change.added.map { RecordedEvent(.down, of: [$0.name], "down", at: 0) }, in: view.roster)
+        let events: [RecordedEvent] = EventRow.rows(of: marked).map(\.event)
+        let expected: [String] = [
+            "0 ab uplink is down", "0 ab host0, host1, host2 and host3 are down",
+            "0 ab db10, db11, db12, db13, db14 and \(count - 5) more are down",
+        ]
+        #expect(lines(["a": events, "b": events]) == expected)
     }
 
     @Test func `each node's start and stop has its own line, and only a handover hides the lack of a leader`() {

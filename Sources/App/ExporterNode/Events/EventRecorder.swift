@@ -15,6 +15,7 @@ actor EventRecorder: Service {
     /// Nil until the record has said which entries it has. The inbox waits meanwhile.
     private var applied: AppliedEvents?
     private var damper: FlapDamper = FlapDamper()
+    private var parents: Parents = Parents()
     private var log: EventLog
 
     /// Every so many seconds it looks after the file, also without events.
@@ -70,6 +71,7 @@ actor EventRecorder: Service {
         let (content, now): (EventInbox.Content, Int64) = (inbox.take(), SystemClock.steadyMilliseconds)
         var events: [RecordedEvent] = content.probes.map { RecordedEvent($0.result, of: $0.target, by: $0.way) } + content.events
         for step in content.steps { events += applied?.events(of: step) ?? [] }
+        if let roster = applied?.story.last?.view.roster { events = parents.marking(events, in: roster) }
         record(events.filter { damper.admits($0, at: now) }, lost: content.dropped)
     }
 

@@ -58,7 +58,7 @@ public struct Dependencies: Equatable, Sendable {
     }
 
     /// How many ancestors a target has.
-    func depth(of position: Int) -> Int { isEmpty ? 0 : depths[position] }
+    public func depth(of position: Int) -> Int { isEmpty ? 0 : depths[position] }
 }
 
 extension Target {

@@ -1,0 +1,43 @@
+import ClusterHealth
+
+/// Why the targets that are down in one view do not page, where neither their state nor the usual hold says it.
+struct PageWaits: Sendable {
+    private var waits: [TargetID: Wait] = [:]
+
+    private struct Wait: Equatable {
+        let reason: PageWait
+        var parent: TargetID?
+        var isParentInMaintenance: Bool = false
+    }
+
+    /// - Complexity: O(open outages × log targets)
+    init(_ view: ClusterHealthView) {
+        let open: OpenOutages = OpenOutages(undecided: view)
+        for item in open.targets {
+            guard let reason = item.details.wait else { continue }
+            let id: TargetID = view.roster.rows[item.position].id
+            switch reason {
+            case .flapping, .duplicate: waits[id] = Wait(reason: reason)
+            case .dependency:
+                // The wait for a probe, of the parent or after its recovery, is over in a moment.
+                guard let parent = open.awaitedParent(of: item.position, in: view) else { continue }
+                waits[id] = Wait(reason: reason, parent: view.roster.rows[parent.position].id, isParentInMaintenance: parent.isInMaintenance)
+            case .hold, .maintenance, .noData, .recovering, .stopped: break
+            }
+        }
+    }
+
+    /// An event for each wait that has begun.
+    ///
+    /// - Parameter view: the one that this was made from.
+    func events(since former: PageWaits, in view: ClusterHealthView, at time: Int64) -> [RecordedEvent] {
+        func name(_ id: TargetID) -> String { view.roster.position(of: id).map { view.roster.targets[$0].name } ?? "" }
+        return waits.filter { former.waits[$0.key] != $0.value }.sorted { $0.key < $1.key }.map { id, wait in
+            let own: String = wait.reason == .flapping ? "a flapping target waits five minutes" : "the former name alerts"
+            let state: String = wait.isParentInMaintenance ? "in maintenance" : "down"
+            return RecordedEvent(
+                .wait, of: [name(id)], wait.parent == nil ? "no page yet, because \(own)" : "no page yet, because a parent is \(state)",
+                detail: wait.parent.map { ": \(name($0))" } ?? "", fields: ["wait": wait.reason.rawValue], at: time)
+        }
+    }
+}

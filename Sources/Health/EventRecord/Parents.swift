@@ -1,0 +1,34 @@
+public import ClusterHealth
+
+/// Marks the events of the targets on which others depend, so that a timeline shows them first and apart.
+public struct Parents: Sendable {
+    private var targets: [Target] = []
+    /// How many ancestors each parent has, by its name in the record.
+    private var depths: [String: Int] = [:]
+
+    static let field: String = "parent_depth"
+    private static let kinds: [RecordedEvent.Kind] = [.probeFailed, .probeSucceeded, .down, .up]
+
+    public init() {}
+
+    /// The same events, with the parents' first.
+    ///
+    /// - Complexity: O(events), unless the list has changed.
+    public mutating func marking(_ events: [RecordedEvent], in roster: Roster) -> [RecordedEvent] {
+        // Arrays that share their storage compare in constant time.
+        if targets != roster.targets {
+            let parents: Set<Int> = Set(roster.targets.indices.compactMap(roster.dependencies.parent(of:)))
+            let named: [(String, Int)] = parents.map { (RecordedEvent.key(roster.targets[$0].name), roster.dependencies.depth(of: $0)) }
+            depths = Dictionary(named, uniquingKeysWith: min)
+        }
+        targets = roster.targets
+        guard !depths.isEmpty else { return events }
+        let marked: [(depth: Int?, event: RecordedEvent)] = events.map { event in
+            guard event.count == 1, Self.kinds.contains(event.kind), let depth = depths[event.subjects[0]] else { return (nil, event) }
+            var event: RecordedEvent = event
+            event.fields[Self.field] = String(depth)
+            return (depth, event)
+        }
+        return marked.indices.sorted { (marked[$0].depth ?? .max, $0) < (marked[$1].depth ?? .max, $1) }.map { marked[$0].event }
+    }
+}
