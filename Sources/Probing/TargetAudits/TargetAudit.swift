@@ -3,6 +3,7 @@ package import ClusterHealth
 import DocumentFiles
 package import Findings
 package import ProbeKinds
+import StatusDocuments
 import ViewDocuments
 import WatchList
 
@@ -30,6 +31,7 @@ package struct TargetAudit {
         var advice: [(name: String, text: String)] = targets.filter(checksARedirect).map { ($0.name, Self.redirectAdvice) }
         advice += targets.flatMap { target in misfits(of: target).map { (target.name, $0) } }
         advice += unread.flatMap { target in target.labels.compactMap(SettingLabel.advice).map { (target.name, $0) } }
+        advice += parentsThatNeverPage
         return [
             Finding(.labelIgnored, lines: Self.lines(causes), count: names.count, names: names),
             Finding(.labelIgnored, lines: PublicSelection(targets).warnings),
@@ -43,8 +45,15 @@ package struct TargetAudit {
     package static func brokenDependencies(among all: [Target]) -> Finding? {
         let dependencies: Dependencies = Dependencies(all)
         let start: String = "the label \(Dependencies.label) is ignored, because"
+        // Each hint takes a pass over all targets, so only the first few names get one.
+        let missing: ArraySlice<String> = Set(dependencies.orphans.compactMap { all[$0].parentName }).sorted().prefix(5)
+        let titles: TargetTitles = TargetTitles(missing.isEmpty ? [] : all)
+        let hints: [String: String] = Dictionary(uniqueKeysWithValues: missing.map { ($0, hint(about: $0, among: all, titles)) })
         let causes: [(name: String, text: String)] =
-            dependencies.orphans.map { (all[$0].name, "\(start) no target is called \((all[$0].parentName ?? "").quoted)") }
+            dependencies.orphans.map { position in
+                let parent: String = all[position].parentName ?? ""
+                return (all[position].name, "\(start) no target is called \(parent.quoted)\(hints[parent] ?? "")")
+            }
             + dependencies.cyclic.map { (all[$0].name, "\(start) it leads back to the target itself") }
         return Finding(.labelIgnored, lines: lines(causes), count: causes.count, names: causes.map(\.name).sorted())
     }
@@ -59,6 +68,27 @@ package struct TargetAudit {
             Finding(.targetsUnknown, of: UnknownCause.other.rawValue, lines: local),
             Finding(.entryIgnored, lines: modules.invalidAddresses(among: targets)),
         ]
+    }
+
+    /// Continues the sentence about a parent that does not exist.
+    private static func hint(about parent: String, among all: [Target], _ titles: TargetTitles) -> String {
+        let meant: [String] = titles.positions(meantBy: parent).prefix(3).map { all[$0].name.quoted }
+        guard meant.isEmpty else { return "; the label takes the parent's name, so write \(Words.list(meant, joinedBy: "or"))" }
+        let words: [Substring] = parent.split { ",; ".contains($0) }
+        let namesSeveral: Bool = parent.contains(",") || words.prefix(3).count { word in all.contains { $0.name == word } } > 1
+        if namesSeveral { return "; a target can have only one parent" }
+        let hosts: [String] = all.lazy.filter { $0.address.hasPrefix(parent + ":") }.prefix(3).map(\.name.quoted)
+        let near: [String] = hosts.isEmpty ? NearestName.of(parent, among: all.map(\.name)).map { [$0.quoted] } ?? [] : hosts
+        return near.isEmpty ? "" : "; did you mean \(Words.list(near, joinedBy: "or"))?"
+    }
+
+    private var parentsThatNeverPage: [(name: String, text: String)] {
+        let dependencies: Dependencies = Dependencies(targets)
+        return targets.indices.compactMap { position in
+            guard let parent = dependencies.parent(of: position).map({ targets[$0] }), !parent.isCritical else { return nil }
+            let cause: String = "the parent \(parent.name.quoted) does not page, because of its label severity"
+            return (targets[position].name, "\(cause), so the targets that depend on it page as usual")
+        }
     }
 
     private static let redirectAdvice: String =

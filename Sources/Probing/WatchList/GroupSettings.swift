@@ -52,7 +52,8 @@ struct GroupSettings {
             case .list, .map:
                 let joined: String = entry.value.elements.compactMap(\.text).joined(separator: ",")
                 let example: String = joined.isEmpty || ![nil, .status].contains(check) ? "" : ", as in \(joined.quoted)"
-                notes.refuse(entry.value.place, "the label \(entry.key.quoted) has several values; allowed: one text" + example)
+                let allowed: String = entry.key == Dependencies.label ? "only one parent, as a text" : "one text" + example
+                notes.refuse(entry.value.place, "the label \(entry.key.quoted) has several values; allowed: \(allowed)")
             }
         }
         return texts
@@ -68,9 +69,10 @@ struct GroupSettings {
             let isTight: Bool = Int(first.place.column) == Int(entry.value.place.column) + text.unicodeScalars.count + 1
             let whole: String = ([text] + bare.map(\.key)).joined(separator: isTight ? "," : ", ")
             let isMistypedLabel: Bool = Target.Check(rawValue: entry.key) != .json && first.key.contains(where: ":=".contains)
-            let advice: String =
-                isMistypedLabel
-                ? "a label needs a colon and a space" : "if the label \(entry.key.quoted) goes on behind the comma, write \(whole.quoted)"
+            let cure: String =
+                entry.key == Dependencies.label
+                ? "a target can have only one parent" : "if the label \(entry.key.quoted) goes on behind the comma, write \(whole.quoted)"
+            let advice: String = isMistypedLabel ? "a label needs a colon and a space" : cure
             let finding: String = "the key \(first.key.quoted) has no value; \(advice)"
             // The part of a condition before a comma is no valid one, and its error would hide this.
             if Target.Check(rawValue: entry.key) == .json { notes.refuse(first.place, finding) } else { notes.ignore(first.place, finding) }

@@ -129,3 +129,15 @@ def test_a_store_that_cannot_be_looked_at_is_not_ignored(check, tmp_path):
     (tmp_path / "loop").symlink_to("loop")
     assert check(group("team: db"), "--strict", "--storage.path=loop")[0] == 2
     assert check(group("team: db"), "--strict", "--storage.path=modules.yml/store")[0] == 0
+
+
+@pytest.mark.parametrize(("parent", "severity", "status", "words"), [
+    ("Main gateway", "critical", 2, 'so write "gateway-7"'), ("'192.0.2.1:22'", "critical", 2, 'so write "gateway-7"'),
+    ("192.0.2.1", "critical", 2, 'did you mean "gateway-7"?'), ("gatway-7", "critical", 2, 'did you mean "gateway-7"?'),
+    ("[gateway-7, other]", "critical", 2, "only one parent"), ("'gateway-7,other'", "critical", 2, "only one parent"),
+    ("gateway-7, other", "critical", 2, "only one parent"), ("gateway-7", "warning", 0, 'the parent "gateway-7" does not page'),
+])
+def test_a_parent_that_withholds_nothing_gets_its_cure(check, parent, severity, status, words):
+    gateway = group(f"member: gateway-7, quorum_title: Main gateway, severity: {severity}", "192.0.2.1:22")
+    found, output = check(gateway + group(f"quorum_depends_on: {parent}"), "--strict")
+    assert found == status and json.dumps(words)[1:-1] in json.dumps(output), output

@@ -85,5 +85,5 @@ extension Target {
     var routingLabels: [Label] { labels.filter { !$0.isSetting } }
 
     /// Whether the bundled routes page for it.
-    var isCritical: Bool { !labels.contains { $0.name == "severity" && ["warning", "info", "none"].contains($0.value) } }
+    public var isCritical: Bool { !labels.contains { $0.name == "severity" && ["warning", "info", "none"].contains($0.value) } }
 }
