@@ -31,7 +31,19 @@ extension AdminRoutes {
         let outcome = await driver.request(chosen.command(maintenance), within: budget(of: request))
         let end = view.end(of: maintenance).map { " until \(Timestamp(milliseconds: $0.milliseconds))" } ?? ""
         let note: String = note(onMaintaining: chosen, in: view).map { "; " + $0 } ?? ""
-        return try answer(outcome, done: "\(chosen.name) \(chosen.isPlural ? "are" : "is") in maintenance\(end)\(note)")
+        let behind: String = Self.dependents(in: view.roster, of: chosen.targetNames)
+        return try answer(outcome, done: "\(chosen.name) \(chosen.isPlural ? "are" : "is") in maintenance\(end)\(behind)\(note)")
+    }
+
+    /// Continues the response with the number of other targets that depend on these. Empty for none.
+    static func dependents(in roster: Roster, of names: Set<String>) -> String {
+        let chosen: [Int] = roster.targets.indices.filter { names.contains(roster.targets[$0].name) }
+        let behind: [Int] = roster.dependencies.descendants(of: chosen)
+        guard !behind.isEmpty else { return "" }
+        let who: String = behind.count == 1 ? "1 target depends" : "\(Words.number(behind.count)) targets depend"
+        let doAllWait: Bool = behind.compactMap(roster.dependencies.parent(of:)).allSatisfy { roster.targets[$0].isCritical }
+        let effect: String = ", and \(behind.count == 1 ? "does" : "do") not page while \(chosen.count == 1 ? "it" : "a parent") is down"
+        return "; \(who) on \(chosen.count == 1 ? "it" : "them")\(doAllWait ? effect : "")"
     }
 
     var notCaughtUp: HTTPError {
@@ -48,6 +60,13 @@ extension AdminRoutes {
             switch self {
             case .member(let member): member.name
             case .targets(let names, let title): names.count == 1 ? title ?? names[0] : "\(Words.number(names.count)) targets"
+            }
+        }
+
+        var targetNames: Set<String> {
+            switch self {
+            case .member: []
+            case .targets(let names, _): Set(names)
             }
         }
 

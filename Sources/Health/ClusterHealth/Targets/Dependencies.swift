@@ -46,15 +46,16 @@ public struct Dependencies: Equatable, Sendable {
         Array(sequence(first: position, next: parent(of:)).dropFirst().prefix(Self.mostAncestors))
     }
 
-    /// The positions of the targets that depend on one, directly or in a chain, ascending.
+    /// The positions of the targets that depend on some others, directly or in a chain, ascending. Those others are left out.
     ///
     /// - Complexity: O(targets × log targets)
-    public func descendants(of position: Int) -> [Int] {
+    public func descendants(of positions: [Int]) -> [Int] {
+        let chosen: [Int] = positions.sorted()
         var isBelow: [Bool] = parents.map { _ in false }
         for other in parents.indices.sorted(by: { depths[$0] < depths[$1] }) {
-            if let parent = parents[other] { isBelow[other] = parent == position || isBelow[parent] }
+            if let parent = parents[other] { isBelow[other] = chosen.position(of: parent) != nil || isBelow[parent] }
         }
-        return parents.indices.filter { isBelow[$0] }
+        return parents.indices.filter { isBelow[$0] && chosen.position(of: $0) == nil }
     }
 
     /// How many ancestors a target has.
