@@ -21,7 +21,8 @@ struct PageWaits: Sendable {
             case .dependency:
                 // The wait for a probe, of the parent or after its recovery, is over in a moment.
                 guard let parent = open.awaitedParent(of: item.position, in: view) else { continue }
-                waits[id] = Wait(reason: reason, parent: view.roster.rows[parent.position].id, isParentInMaintenance: parent.isInMaintenance)
+                waits[id] = Wait(
+                    reason: reason, parent: view.roster.rows[parent.position].id, isParentInMaintenance: parent.isInMaintenance)
             case .hold, .maintenance, .noData, .recovering, .stopped: break
             }
         }

@@ -26,7 +26,8 @@ struct AlertEventTests {
             let alert: Alert = Alert(
                 labels: [Target.Label](["alertname": "QuorumServerDown", "member": post.member, "incident": post.incident]),
                 annotations: [Target.Label](["due_since": WallTime(milliseconds: (post.due ?? post.second) * 1_000).alertLabel]))
-            let posting: Posting = Posting(alert, startsAt: WallTime(milliseconds: 0), endsAt: WallTime(milliseconds: post.isFiring ? 1 : 0))
+            let posting: Posting = Posting(
+                alert, startsAt: WallTime(milliseconds: 0), endsAt: WallTime(milliseconds: post.isFiring ? 1 : 0))
             let request: DeliveryRequest = DeliveryRequest(alertmanager: 0, action: .post([posting]), number: 0)
             return events.events(after: request, .accepted(date: nil), at: post.second * 1_000)
         }.filter { $0.summary.contains("too soon to notify") }.flatMap(\.subjects)

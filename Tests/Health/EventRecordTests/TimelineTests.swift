@@ -48,7 +48,8 @@ struct TimelineTests {
         var view: ClusterHealthView = ClusterHealthView()
         _ = view.apply(round)
         var parents: Parents = Parents()
-        let marked: [RecordedEvent] = parents.marking(change.added.map { RecordedEvent(.down, of: [$0.name], "down", at: 0) }, in: view.roster)
+        let marked: [RecordedEvent] = parents.marking(
+            change.added.map { RecordedEvent(.down, of: [$0.name], "down", at: 0) }, in: view.roster)
         let events: [RecordedEvent] = EventRow.rows(of: marked).map(\.event)
         let expected: [String] = [
             "0 ab uplink is down", "0 ab host0, host1, host2 and host3 are down",
