@@ -177,25 +177,6 @@ struct DeliveryStoryTests {
         }
     }
 
-    @Test(arguments: [false, true]) func aResolveThatNoAlertmanagerHasHadOutlastsItsLeader(hasOneRun: Bool) {
-        calm { world in
-            for name in ["t0", "t1"] { world.set(name, isDown: true, for: 1) }
-            world.wait(30)
-            let away: [Int] = hasOneRun ? [0] : [0, 1]
-            for position in away {
-                world.servers[position].model.restart()
-                (world.servers[position].condition, world.servers[position].changedAt) = (.stopped, world.now)
-            }
-            world.set("t0", isDown: false, for: 320)
-            for node in world.nodes.indices { world.restart(node) }
-            world.wait(30)
-            for position in away { (world.servers[position].condition, world.servers[position].changedAt) = (.healthy, world.now) }
-            world.wait(200)
-            let resolved: [Alert] = world.servers.flatMap { $0.model.notifier.sent }.flatMap(\.resolved).filter { $0.name == .serverDown }
-            #expect(resolved.map { $0["member"] } == away.map { _ in "t0" })
-        }
-    }
-
     /// No post fails, so only the start of the heartbeat shows the restart, and this leader has never read an earlier one.
     @Test(arguments: [DeliverySimulation.Condition.refusesReads, .hasSlowReads])
     func aResolveOutlastsAQuickRestartBeforeTheLeadersFirstRead(condition: DeliverySimulation.Condition) {

@@ -30,6 +30,24 @@ struct ReturningNodeTests {
         #expect(firing(.receiverFailing, in: world).count == 1 && world.violations == [])
     }
 
+    @Test(arguments: [[0, 1], [0]]) func aResolveThatNoAlertmanagerHasHadOutlastsItsLeader(away: [Int]) {
+        var world: DeliverySimulation = paged()
+        world.set("t1", isDown: true)
+        world.wait(30)
+        for position in away {
+            world.servers[position].model.restart()
+            (world.servers[position].condition, world.servers[position].changedAt) = (.stopped, world.now)
+        }
+        world.set("t0", isDown: false)
+        world.wait(320)
+        for node in world.nodes.indices { world.restart(node) }
+        world.wait(30)
+        for position in away { (world.servers[position].condition, world.servers[position].changedAt) = (.healthy, world.now) }
+        world.wait(200)
+        let resolved: [Alert] = world.servers.flatMap { $0.model.notifier.sent }.flatMap(\.resolved).filter { $0.name == .serverDown }
+        #expect(resolved.map { $0["member"] } == away.map { _ in "t0" } && world.violations == [])
+    }
+
     @Test func aStandInSaysThatItsNewsIsOld() {
         var world: DeliverySimulation = paged()
         world.wait(30)
