@@ -1729,7 +1729,7 @@ groups:
             {{ if eq $labels.reason "silent" }}the probe timed out
             {{- else if eq $labels.reason "refused" }}connection refused
             {{- else if eq $labels.reason "closed" }}connection closed without a response
-            {{- else if eq $labels.reason "unreachable" }}no route to host
+            {{- else if eq $labels.reason "unreachable" }}host unreachable
             {{- else if eq $labels.reason "name not found" }}its DNS name does not exist
             {{- else if eq $labels.reason "name server silent" }}the DNS lookup failed
             {{- else if eq $labels.reason "certificate" }}its certificate is not valid

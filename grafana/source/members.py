@@ -22,7 +22,7 @@ WORDS = {**dict(enumerate(STATES.values())), NO_DATA: ("◌ no verdict", "purple
 LAGGING_SECONDS = 10
 # As in the alert QuorumMemberBehind.
 BEHIND_SECONDS = 60
-REASONS = {"refused": "connection refused", "silent": "timed out", "closed": "connections closed", "stopped": "shut down gracefully"}
+REASONS = {"refused": "connection refused", "silent": "timed out", "closed": "connections closed", "stopped": "shut down"}
 USAGE = {
     "unit": "percentunit", "min": 0, "max": 1, "custom.displayMode": "basic",
     "thresholds": thresholds({0: "green", 0.8: "orange", 0.95: "red"}).build(),

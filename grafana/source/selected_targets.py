@@ -13,13 +13,12 @@ from selection import GRAPHED, MOST_GRAPHED, STEADY, in_state, maybe_unknown, se
 from targets import NONE_LISTED, SOME_UNKNOWN, none_down
 
 REASONS = {
-    "refused": "connection refused", "silent": "timed out", "closed": "connection closed without a response",
-    "unreachable": "no route to the host", "name server silent": "DNS timed out", "certificate": "invalid certificate",
-    "no HTTP": "the response is not HTTP",
+    "refused": "connection refused", "silent": "timed out", "closed": "connection closed", "unreachable": "host unreachable",
+    "name server silent": "DNS timed out", "certificate": "certificate not valid", "no HTTP": "no HTTP response",
 }
 # Worst first.
 WARNINGS = {
-    "partial": "lost by some probers", "unreliable": "unreliable", "slow": "slow", "fallback": "needs a fallback",
+    "partial": "lost by some probers", "unreliable": "unreliable", "slow": "slow", "fallback": "up only through a fallback",
     "certificate": "certificate expiring",
 }
 LATENCY = "quorum_target_latency_seconds"

@@ -127,6 +127,7 @@ struct WebRoutes: Sendable {
         let alerting: AlertingFacts? = facts.deliveries?.facts
         (view.decisions.delivers, view.decisions.sendsWarnings) = (alerting?.delivers ?? false, facts.sendsWarnings ?? false)
         view.decisions.dueFindings = facts.findings.tracker.due
+        view.isProbed = facts.watcher.isProbed
         return view
     }
 

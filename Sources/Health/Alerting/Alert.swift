@@ -1,6 +1,6 @@
 public import ClusterHealth
 import Findings
-import StatusDocuments
+public import StatusDocuments
 
 /// An alert as Alertmanager keeps it. Its labels are its identity.
 public struct Alert: Equatable, Sendable {
@@ -10,19 +10,13 @@ public struct Alert: Equatable, Sendable {
     /// The label `alertname`, and that of `subjectLabel`. A cluster has at most one alert for each pair.
     let subject: Subject
 
-    /// What the cluster sends, beside the alerts of findings.
+    /// What the cluster sends, beside the alerts of `WarningRow` and of findings.
     public enum Name: String, Sendable, CaseIterable {
         case mostServersDown = "QuorumMostServersDown"
         case nodeDown = "QuorumNodeDown"
         case serverDown = "QuorumServerDown"
         case serversUnwatched = "QuorumServersUnwatched"
         case probersMissing = "QuorumProbersMissing"
-        case serverFlapping = "QuorumServerFlapping"
-        case serverUnreliable = "QuorumServerUnreliable"
-        case serverSlow = "QuorumServerSlow"
-        case serverPartial = "QuorumServerPartial"
-        case serverFallback = "QuorumServerFallback"
-        case certificateEnds = "QuorumServerCertificateEnds"
         case noLeader = "QuorumNoLeader"
         case pagesFailing = "QuorumPagesFailing"
         case pagesAtRisk = "QuorumPagesAtRisk"
@@ -59,8 +53,11 @@ public struct Alert: Equatable, Sendable {
 
     public var name: Name? { Name(rawValue: subject.name) }
 
+    /// Nil unless it is a warning about a target.
+    public var warning: WarningRow? { WarningRow.all.first { $0.alert == subject.name } }
+
     /// Whether it lasts until somebody resolves it. The others expire.
-    public var isLasting: Bool { name.map { $0 != .heartbeat && $0 != .test } ?? (finding != nil) }
+    public var isLasting: Bool { name.map { $0 != .heartbeat && $0 != .test } ?? (warning != nil || finding != nil) }
 
     /// When its outage began. In a mass failure, the label `since` is the incident's start.
     var start: String? { annotations.value(of: "down_since") ?? labels.value(of: "since") }

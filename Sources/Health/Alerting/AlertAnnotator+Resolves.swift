@@ -37,14 +37,6 @@ extension AlertAnnotator {
     /// The window in which changes count for flapping.
     private static let repetitionMilliseconds: Int64 = 600_000
 
-    /// The alerts about warnings, each with what a target is when it has ended.
-    private static let warnings: [(name: Alert.Name, kind: TargetWarnings, relief: String)] = [
-        (.serverUnreliable, .unreliable, "is no longer unreliable"), (.serverSlow, .slow, "is no longer slow"),
-        (.serverPartial, .partial, "is no longer lost by some probers"),
-        (.certificateEnds, .certificate, "no longer has a certificate warning"),
-        (.serverFallback, .fallback, "no longer has a fallback warning"),
-    ]
-
     /// The same labels, with the annotations of the alert's end. It has none where the view says nothing about it.
     func resolved(_ alert: Alert) -> Alert {
         let end: Ending? = view.clusterTime == nil ? nil : ending(of: alert)
@@ -87,8 +79,8 @@ extension AlertAnnotator {
         if alert.name == .serverDown { return ending(ofTarget: alert) }
         if alert.name == .nodeDown { return ending(ofMember: alert) }
         if alert.name == .mostServersDown { return endingOfMost }
-        guard let warning = Self.warnings.first(where: { $0.name == alert.name }) else { return nil }
-        return ending(ofWarning: alert, warning.kind, relief: warning.relief)
+        guard let warning = alert.warning else { return nil }
+        return warning.standsInForPage ? ending(ofTarget: alert) : ending(ofWarning: alert, warning)
     }
 
     private func ending(ofTarget alert: Alert) -> Ending {
@@ -102,8 +94,11 @@ extension AlertAnnotator {
             if hasFailedRepeatedly(row, history) { end.text += " (it has failed repeatedly, so its next page may wait five minutes)" }
             return end
         }
-        let isSame: Bool = isAboutPresentOutage(alert)
-        if isSame, present?.page != nil { return Ending(.down, "\(name) is still down, and now alerts with other labels") }
+        let isPage: Bool = alert.name == .serverDown
+        let isSame: Bool = isPage ? isAboutPresentOutage(alert) : present?.since.alertLabel == alert.start
+        if isSame, present?.page != nil {
+            return Ending(.down, "\(name) is still down, and now \(isPage ? "alerts with other labels" : "pages")")
+        }
         if states[position] == .maintenance {
             return hasData
                 ? Ending(.maintenance, "\(name) is in maintenance, but still down")
@@ -140,7 +135,8 @@ extension AlertAnnotator {
         return Ending(.recovered, "All targets are up")
     }
 
-    private func ending(ofWarning alert: Alert, _ kind: TargetWarnings, relief: String) -> Ending? {
+    private func ending(ofWarning alert: Alert, _ row: WarningRow) -> Ending? {
+        guard let relief = row.relief, let kind = TargetWarnings.kinds.first(where: { $0.label == row.kind })?.kind else { return nil }
         let name: String = title(of: alert)
         guard let position = position(of: alert) else { return Ending(.removed, "\(name) was removed from the targets") }
         let isRaised: Bool = view.roster.warnings.item(of: view.roster.rows[position].id)?.kinds.contains(kind) ?? false

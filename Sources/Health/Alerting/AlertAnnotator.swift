@@ -1,4 +1,5 @@
 import ClusterHealth
+import Findings
 import RaftCore
 import StatusDocuments
 
@@ -81,7 +82,7 @@ struct AlertAnnotator: Sendable {
         _ alert: Alert, of target: Target, first: String, _ present: PresentCause?, certificateExpiry: WallTime? = nil, isOver: Bool = false
     ) -> Alert {
         guard present != nil || first == "certificate" || first != alert.labels["reason"] else { return alert }
-        var (cause, advice): (String, String) = AlertSender.words(for: present?.reason ?? first, of: target)
+        var (cause, advice): (String, String?) = (CauseRow.ofTarget(first).clause, nil)
         if let host = present?.host { advice = "The target redirects to \(host.plain), so check that server." }
         if present == .responding { advice = "It has failed repeatedly, so it is up only after more probes in a row have succeeded." }
         if let text = present?.text(first: first, isOver: isOver) {
@@ -90,18 +91,21 @@ struct AlertAnnotator: Sendable {
             cause = "its certificate expired \(OwnProbes.text(seconds: now.milliseconds / 1_000 - expiry.milliseconds / 1_000)) ago"
             advice = "Renew it."
         }
-        guard let former = alert.annotations.value(of: "cause"), former != cause else { return alert }
         // The alert carries the words for its resolve, because the view may know no last cause by then.
-        let past: String? = present?.text(first: first, isOver: true)?.plain
+        let past: String? = present?.text(first: first, isOver: true).flatMap { $0.plain == cause ? nil : $0.plain }
+        guard let former = alert.annotations.value(of: "cause"), (former, alert.annotations["past_cause"]) != (cause, past ?? "") else {
+            return alert
+        }
         return alert.setting([
-            "cause": cause, "summary": summary(of: alert, cause: cause), "description": advice, "past_cause": past == cause ? nil : past,
+            "cause": cause, "summary": summary(of: alert, cause: cause), "past_cause": past,
+            "description": advice ?? AlertSender.advice(for: present?.reason ?? first, of: target),
         ])
     }
 
     /// Of a target's alert. A target that has left keeps the address of its label.
     func summary(of alert: Alert, cause: String) -> String {
         let address: String = position(of: alert).map { view.roster.targets[$0].address } ?? alert.labels["address"]
-        return AlertSender.summary(alert.annotations.value(of: "title") ?? title(of: alert), at: address, cause: cause)
+        return DueAlert.summary(alert.annotations.value(of: "title") ?? title(of: alert), at: address, cause: cause).plain
     }
 
     /// A target that has left keeps the title of its alert.

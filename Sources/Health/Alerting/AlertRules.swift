@@ -1,7 +1,8 @@
 public import ClusterHealth
+import Findings
 import RaftCore
 
-/// Turns views into alerts, as `rules/quorum.rules.yml` does with scrapes. `BothPathsTests` compares the two.
+/// Turns the `DueList` of each view into alerts, as the rules do with scrapes. `BothPathsTests` compares the two.
 ///
 ///     rules.adopt(alertsThatAlertmanagerHas)
 ///     rules.evaluate(view, titles: titles)
@@ -43,8 +44,11 @@ public struct AlertRules: Sendable {
         guard let time = view.clusterTime else { return entries = [] }
         let (overview, former): (RosterOverview, [Alert]) = (RosterOverview(view.roster, at: time), firing)
         annotator.observe(view, overview, OpenOutages(view, holds: PageHolds(usual: sender.hold)), titles: titles)
-        var all: [Entry] = members(view, tolerance: tolerance) + targets(view, overview, titles)
-        all += warnings.evaluate(view, overview, titles: titles, probes: probes, reports: reports, former: former).map { Entry(alert: $0) }
+        let due: DueList = DueList(
+            view, overview, annotator.outages, titles: titles, isProbed: { probes(view.roster.rows[$0].id, view.roster.targets[$0]) != nil },
+            firesAlready: { held($0, $1, about: $2) != nil }, listsWaitingPages: sender.isImmediate)
+        var all: [Entry] = members(due, view, tolerance: tolerance) + targets(due, view, overview)
+        all += warnings.evaluate(due, view, probes: probes, reports: reports, former: former).map { Entry(alert: $0) }
         all += findings.evaluate(view, at: time, former: former).map { Entry(alert: $0) }
         entries = all.sorted { $0.alert.precedes($1.alert) }
         annotator.blameGroups(overview, firing: firing)
@@ -84,36 +88,34 @@ public struct AlertRules: Sendable {
     }
 
     /// The alert that fires about an outage which has begun beside an earlier version. It fires on, whatever the history says of its page.
-    private func held(_ name: Alert.Name, _ member: String, about outage: Outage.Details) -> Alert? {
-        guard outage.isAssumed, let alert = entry(name, member)?.alert, annotator.isAboutPresentOutage(alert) else { return nil }
-        return alert
+    private func held(_ name: String, _ member: String, about outage: Outage.Details) -> Alert? {
+        guard outage.isAssumed, let alert = entry(about: Alert.Subject(name: name, member: member))?.alert else { return nil }
+        return annotator.isAboutPresentOutage(alert) ? alert : nil
     }
 
-    private func members(_ view: ClusterHealthView, tolerance known: Int?) -> [Entry] {
+    private func members(_ due: DueList, _ view: ClusterHealthView, tolerance known: Int?) -> [Entry] {
         let voters: [MemberRow] = view.rows.map(\.value).filter { $0.role == .voter }
         let tolerance: Int = min(known ?? .max, max(0, voters.count { $0.isUp != false } - (voters.count / 2 + 1)))
-        return view.rows.compactMap { id, row in
-            // The successor of a replaced member inherits its outage only with the next round.
-            guard let outage = annotator.outages.members[id] else { return row.state == .unknown ? entry(.nodeDown, row.name) : nil }
-            let held: Alert? = held(.nodeDown, row.name, about: outage)
-            guard row.state != .maintenance, outage.page != nil || held != nil || sender.isImmediate else { return nil }
-            let since: String = held?.labels["since"] ?? (view.identifiesOutages ? outage.since.alertLabel : "")
-            return Entry(alert: sender.nodeDown(Target(name: row.name, address: row.address), outage, since: since, tolerance: tolerance))
+        // The successor of a replaced member inherits its outage only with the next round.
+        let successors: [Entry] = view.rows.compactMap { id, row in
+            row.state == .unknown && annotator.outages.members[id] == nil ? entry(.nodeDown, row.name) : nil
         }
+        return successors
+            + due.members.map { down in
+                let held: Alert? = held(DueAlert.nodeDown, down.member.name, about: down.outage)
+                let since: String = held?.labels["since"] ?? (view.identifiesOutages ? down.outage.since.alertLabel : "")
+                return Entry(alert: sender.nodeDown(down.member, down.outage, since: since, tolerance: tolerance))
+            }
     }
 
-    private func targets(_ view: ClusterHealthView, _ overview: RosterOverview, _ titles: [String]) -> [Entry] {
-        var alerting: [(item: OpenOutages.Item, entry: Entry)] = []
-        for item in annotator.outages.targets where overview.states[item.position] != .maintenance {
-            let (outage, target, title): (Outage.Details, Target, String) = (
-                item.details, view.roster.targets[item.position], titles[item.position]
-            )
-            let page: Outage.Page = outage.page ?? Outage.Page(of: target, since: outage.since, dueAt: outage.since)
-            let held: Alert? = held(.serverDown, page.subject.name, about: outage)
-            guard outage.page != nil || held != nil || sender.isImmediate else { continue }
-            let source: (Target, String, WallTime, Target) = (target, title, outage.isAssumed ? outage.since : page.dueAt, page.subject)
-            let former: Entry? = entry(.serverDown, page.subject.name).flatMap { $0.source.map { $0 == source } == true ? $0 : nil }
-            alerting.append((item, former ?? Entry(alert: sender.serverDown(target, title, outage, page, held: held), source: source)))
+    private func targets(_ due: DueList, _ view: ClusterHealthView, _ overview: RosterOverview) -> [Entry] {
+        let alerting: [(item: OpenOutages.Item, entry: Entry)] = due.targets.map { down in
+            let (outage, page): (Outage.Details, Outage.Page) = (down.item.details, down.page)
+            let target: Target = view.roster.targets[down.item.position]
+            let source: (Target, String, WallTime, Target) = (target, down.title, outage.isAssumed ? outage.since : page.dueAt, page.subject)
+            if let former = entry(.serverDown, page.subject.name), former.source.map({ $0 == source }) == true { return (down.item, former) }
+            let held: Alert? = held(DueAlert.serverDown, page.subject.name, about: outage)
+            return (down.item, Entry(alert: sender.serverDown(target, down.title, outage, page, held: held), source: source))
         }
         guard let mass = massFailure(view, overview, alerting: alerting.map(\.item)) else { return alerting.map(\.entry) }
         let newestFirst: [Alert] = alerting.sorted { $0.item.details.since > $1.item.details.since }.map(\.entry.alert)

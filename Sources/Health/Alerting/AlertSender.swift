@@ -1,4 +1,5 @@
 public import ClusterHealth
+import Findings
 import RaftCore
 import StatusDocuments
 
@@ -60,15 +61,25 @@ public struct AlertSender: Equatable, Sendable {
         _ name: Alert.Name, _ own: KeyValuePairs<String, String?>, listed: [Target.Label] = [],
         texts: KeyValuePairs<String, String?> = KeyValuePairs()
     ) -> Alert {
-        alert(named: name.rawValue, runbook: name == .test ? nil : name.rawValue, own, listed: listed, texts: texts)
+        alert(named: name.rawValue, runbook: name == .test ? nil : name.rawValue, [Target.Label](own), listed: listed, texts: texts)
+    }
+
+    /// - Parameters:
+    ///   - held: the alert so far. It keeps the labels that it began with, except for those by which it is routed.
+    ///   - settings: those of the target's labels that `due` leaves out.
+    func alert(
+        _ due: DueAlert, settings: [Target.Label] = [], continuing held: Alert? = nil, texts: KeyValuePairs<String, String?>
+    ) -> Alert {
+        let own: [Target.Label] = held.map { held in due.own.map { Target.Label(name: $0.name, value: held.labels[$0.name]) } } ?? due.own
+        return alert(
+            named: due.name, runbook: due.name, own + [Target.Label](["member": due.member, "severity": due.severity]),
+            listed: (due.listed + settings).continuing(held), texts: texts)
     }
 
     func alert(
-        named name: String, runbook: String?, _ own: KeyValuePairs<String, String?>, listed: [Target.Label] = [],
-        texts: KeyValuePairs<String, String?>
+        named name: String, runbook: String?, _ own: [Target.Label], listed: [Target.Label] = [], texts: KeyValuePairs<String, String?>
     ) -> Alert {
-        var all: [Target.Label] = [Target.Label](own)
-        all += [Target.Label](["alertname": name, "sender": "cluster", Self.clusterIDLabel: clusterID])
+        var all: [Target.Label] = own + [Target.Label](["alertname": name, "sender": "cluster", Self.clusterIDLabel: clusterID])
         let taken: [String] = all.map(\.name) + ["cluster", "job", "instance"]
         for var label in listed where label.name != "severity" {
             if taken.contains(label.name) {
@@ -86,13 +97,12 @@ public struct AlertSender: Equatable, Sendable {
     }
 }
 
-extension Target {
-    /// The labels for an alert, without checks. One that fires keeps the settings that it began with, because other labels would make
-    /// it another alert.
-    func labels(continuing alert: Alert?) -> [Label] {
-        guard let alert else { return withoutChecks.labels }
-        func isKept(_ label: Label) -> Bool { label.isSetting && label.name != AlertSender.clusterIDLabel }
-        return (labels.filter { !isKept($0) } + alert.labels.filter(isKept)).sorted { $0.name < $1.name }
+extension [Target.Label] {
+    /// An alert that fires keeps the settings that it began with, because other labels would make it another alert.
+    fileprivate func continuing(_ alert: Alert?) -> [Target.Label] {
+        guard let alert else { return self }
+        func isKept(_ label: Target.Label) -> Bool { label.isSetting && label.name != AlertSender.clusterIDLabel }
+        return filter { !isKept($0) } + alert.labels.filter(isKept)
     }
 }
 
@@ -185,9 +195,5 @@ extension WallTime {
     /// In milliseconds: 0 for a later time, and at most a year, so that a wrong clock overflows nothing.
     func age(at now: WallTime) -> Int64 { min(max(0, now.milliseconds &- milliseconds), 365 * 86_400_000) }
 
-    /// Such as `2026-03-01 12:30:05 UTC`. Later times sort later.
-    var alertLabel: String {
-        let text: String = Timestamp(milliseconds: milliseconds).description
-        return "\(text.prefix(10)) \(text.dropFirst(11).prefix(8)) UTC"
-    }
+    var alertLabel: String { DueAlert.label(self) }
 }

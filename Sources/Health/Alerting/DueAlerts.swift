@@ -1,6 +1,7 @@
 public import ClusterHealth
 import Findings
 import RaftCore
+import StatusDocuments
 
 /// The alerts that a view gives cause for: what `AlertRules` makes of it when it waits for nothing. So every node can tell what a silence
 /// covers, without the cost of listing alerts.
@@ -22,8 +23,8 @@ public struct DueAlerts: Sendable {
         var rules: AlertRules = AlertRules(immediate)
         rules.evaluate(view, titles: view.roster.targets.map(\.name))
         let ofView: [Alert] = rules.firing.map { alert in
-            let isOwn: Bool = sender.sendsWarnings && alert.finding?.row.isPosted(in: view) ?? view.supportsWarningAlerts
-            return isOwn || alert.isCritical || alert.name?.isOutage == true ? alert : sender.fromRules(alert.subject.name, like: alert)
+            guard alert.name == nil, let posting = alert.warning?.posting ?? alert.finding.flatMap(DueAlert.init)?.posting else { return alert }
+            return posting.applies(in: view, sendsWarnings: sender.sendsWarnings) ? alert : sender.fromRules(alert.subject.name, like: alert)
         }
         self.init(ofView + listed, sender: sender)
         annotator = rules.annotator

@@ -31,17 +31,14 @@ struct FindingRules: Sendable {
 extension AlertSender {
     /// Nil for a finding that is only shown.
     fileprivate func alert(about finding: Finding) -> Alert? {
-        guard let name = finding.row.alert else { return nil }
-        let own: KeyValuePairs<String, String?> =
-            name == FindingRow.sharedAlert
-            ? [
-                "severity": "warning", "kind": finding.kind.rawValue, "subject": finding.subject, "finding": finding.key,
-                "member": finding.member,
-            ] : ["severity": "warning", Alert.subjectLabel(of: name): finding.subject]
+        guard let due = DueAlert(finding), let name = finding.row.alert else { return nil }
+        let own: [Target.Label] =
+            name == due.name
+            ? due.own + [Target.Label](["member": due.member]) : [Target.Label(name: Alert.subjectLabel(of: name), value: finding.subject)]
         return alert(
-            named: name, runbook: finding.kind.runbook, own,
+            named: name, runbook: finding.kind.runbook, own + [Target.Label](["severity": due.severity]),
             texts: [
-                "title": finding.member, "summary": "Cluster \(title): \(finding.phrase)".plain, "description": finding.detail.plain,
+                "title": finding.member, "summary": "Cluster \(title): \(due.summary)".plain, "description": finding.detail.plain,
                 "page_url": url + "/",
             ])
     }

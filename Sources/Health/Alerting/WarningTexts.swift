@@ -1,78 +1,56 @@
-import ClusterHealth
+public import ClusterHealth
+import Findings
 import RaftCore
 import StatusDocuments
 
-// The labels and texts of the alerts of `WarningRules`: those of `rules/quorum.rules.yml`, with the figures that the leader has.
+// What the alerts of `WarningRules` add to a `DueAlert`, such as the figures that the leader has.
 extension AlertSender {
     struct WarningFacts {
         let raisedAt: WallTime
         let now: WallTime
         let probes: OwnProbes?
         let losses: [(prober: String, reason: String)]
+        /// Of a target that waits for its parent.
+        let downSince: WallTime?
     }
 
     /// - Parameter held: the alert so far, whose start and settings stay.
-    func warning(_ name: Alert.Name, _ target: Target, _ title: String, _ facts: WarningFacts, continuing held: Alert?) -> Alert {
-        let title: String = title.plain
+    func warning(_ warning: DueList.Warning, _ facts: WarningFacts, continuing held: Alert?) -> Alert {
+        let (due, row): (DueAlert, WarningRow) = (DueAlert(warning), warning.row)
         let raisedAt: String = held?.annotations.value(of: "raised_at") ?? facts.raisedAt.alertLabel
-        let day: Substring = raisedAt.prefix(11)
-        let since: String = "since \(facts.now.alertLabel.hasPrefix(day) ? "" : day)\(raisedAt.dropFirst(11).prefix(5)) UTC"
-        var figure: String?
-        let (summary, advice): (String, String)
-        switch name {
-        case .serverSlow:
-            figure = facts.probes?.slowness
-            summary = "\(title) is slow\(figure.map { ": " + $0 } ?? ""), \(since)"
-            advice = "Most of its responses take too long, from most probers. The status page shows which phase is slow."
-        case .serverUnreliable:
-            figure = facts.probes?.failures
-            summary = "\(title) is unreliable\(figure.map { ": " + $0 } ?? ""), \(since)"
-            advice = "Its probes fail again and again, from most probers. The status page has the last failures."
-        case .serverPartial where !facts.losses.isEmpty:
+        let measured: String? = facts.probes?.summary(row, of: due.title, at: facts.now)
+        var (summary, advice): (String, String) = (measured ?? due.summary, row.advice)
+        if !facts.losses.isEmpty {
             let losses: [String] = facts.losses.map { "\($0.prober) (\(Words.reason($0.reason)))" }
-            summary = "\(title) fails from prober\(losses.count == 1 ? "" : "s") \(Words.list(losses)), \(since)"
+            summary = "\(due.title) fails from prober\(losses.count == 1 ? "" : "s") \(Words.list(losses))"
             advice = "The other probers reach it. Check the network from there, and whether the target blocks that address."
-        case .serverPartial:
-            summary = "\(title) is lost by some probers, \(since)"
-            advice = "The others reach it, so check the network between them. The status page shows what each prober gets."
-        case .serverFallback:
-            summary = "\(title) \(facts.probes?.fallback ?? "is up only through a fallback")"
-            advice = "Some of its users may get errors. The status page has the last result of each address."
-        case .certificateEnds:
-            summary = facts.probes?.expiry(of: title, at: facts.now) ?? "The certificate of \(title) expires soon, or has expired"
-            advice = "Clients that verify it refuse an expired certificate. Renew it."
-        default:
-            summary = "\(title) is flapping"
-            advice = """
-                Does its service exit again and again, or does its network lose packets?
-                QuorumServerDown waits until it has been down for five minutes.
-                """
         }
-        let severity: String = target.labels.value(of: "severity") ?? ""
+        if ["slow", "unreliable", "partial"].contains(row.kind) {
+            let day: Substring = raisedAt.prefix(11)
+            summary += ", since \(facts.now.alertLabel.hasPrefix(day) ? "" : day)\(raisedAt.dropFirst(11).prefix(5)) UTC"
+            if measured != nil { advice += "\nThe figure is from prober \(member)." }
+        }
         return alert(
-            name, ["member": target.name, "severity": ["info", "none"].contains(severity) ? severity : "warning"],
-            listed: target.labels(continuing: held),
+            due, settings: warning.target.withoutChecks.labels.filter(\.isSetting), continuing: held,
             texts: [
-                "title": title.plain, "summary": summary.plain,
-                "description": figure == nil ? advice : "\(advice)\nThe figure is from prober \(member).",
-                "page_url": pageURL(of: target), "raised_at": name == .serverFlapping ? nil : raisedAt,
+                "title": due.title.plain, "summary": summary.plain, "description": advice, "page_url": pageURL(of: warning.target),
+                "raised_at": row.relief == nil ? nil : raisedAt, "down_since": facts.downSince?.alertLabel,
             ])
     }
 
-    /// It has no `member`, so the alerts about one site share a notification.
-    func probersMissing(_ loss: ProberLoss, titles: [String]) -> Alert {
+    func probersMissing(_ due: DueAlert) -> Alert {
         alert(
-            .probersMissing, ["probers": loss.probers, "severity": "critical"],
+            due,
             texts: [
-                "summary": "No data on \(loss.titles { titles[$0] }): \(loss.missing)".plain, "page_url": url + "/?state=unknown",
+                "summary": String(Words.sentence(due.summary).dropLast()).plain, "page_url": url + "/?state=unknown",
                 "description": """
-                The label quorum_probers is "\(loss.probers.plain)", and too few of these nodes can vote. A failure now is not noticed.
+                The label quorum_probers is "\(due.own["probers"].plain)", and too few of these nodes can vote. A failure now is not noticed.
                 Restore the probers, or change the label.
                 """,
             ])
     }
 
-    func serversUnwatched(_ view: ClusterHealthView) -> Alert {
+    func serversUnwatched(_ due: DueAlert, _ view: ClusterHealthView) -> Alert {
         let probers: [String] = view.rows.compactMap { node, row in
             guard row.role == .voter else { return nil }
             return (row.isUp == false ? "down" : view.roster.warnings.probers[node]?.words).map { "\(row.name) is \($0)" }
@@ -82,11 +60,18 @@ extension AlertSender {
             ? "Too few probers are ready" + (probers.isEmpty ? "." : ": \(probers.sorted().joined(separator: ", ")).")
             : "Most targets are unknown, because too few probers get a result. The log of each node says why."
         return alert(
-            .serversUnwatched, ["severity": "critical"],
+            due,
             texts: [
-                "summary": "Cluster \(title) has no data about its targets", "page_url": url + "/",
+                "summary": "Cluster \(title) has \(due.summary)", "page_url": url + "/",
                 "description": "\(cause)\nA target that fails now is not noticed.",
             ])
+    }
+}
+
+extension TargetWarnings {
+    /// The summary of each warning's alert, in the order of `labels`, without its start.
+    public func summaries(of title: String, probes: OwnProbes?, at now: WallTime) -> [String] {
+        labels.compactMap(WarningRow.of).map { probes?.summary($0, of: title, at: now) ?? $0.summary(of: title) }
     }
 }
 
@@ -96,7 +81,17 @@ extension ProberTrouble {
 
 // A majority raises a warning, and the leader may be outside it. So each figure is nil unless it supports the warning.
 extension OwnProbes {
-    fileprivate var slowness: String? {
+    fileprivate func summary(_ row: WarningRow, of title: String, at now: WallTime) -> String? {
+        switch row.kind {
+        case "slow": slowness.map { "\(row.summary(of: title)): \($0)" }
+        case "unreliable": failures.map { "\(row.summary(of: title)): \($0)" }
+        case "certificate": expiry(of: title, at: now)
+        case "fallback": fallback.map { "\(title) \($0)" }
+        default: nil
+        }
+    }
+
+    private var slowness: String? {
         guard let median = recent.latency, let limit = thresholds.slowAbove, median > limit else { return nil }
         // Rounded up, so that it stays above the limit.
         let unit: Int64 = median < .seconds(1) ? 1 : 100
@@ -104,13 +99,13 @@ extension OwnProbes {
         return "median \(Self.text(milliseconds: milliseconds)), above \(Self.text(milliseconds: limit.wholeNanoseconds / 1_000_000))"
     }
 
-    fileprivate var failures: String? {
+    private var failures: String? {
         let failed: Int = recent.codes.count { $0 < 0 }
         guard let limit = thresholds.unreliableFailures, failed * 3 >= limit else { return nil }
         return "\(failed) of \(recent.codes.count { $0 != 0 }) probes failed"
     }
 
-    fileprivate func expiry(of title: String, at now: WallTime) -> String? {
+    private func expiry(of title: String, at now: WallTime) -> String? {
         guard let one = certificates?.expiring(by: thresholds, at: now) else { return nil }
         let left: Int64 = one.expiry - now.milliseconds / 1_000
         let server: String = one.host.map { "\($0), to which \(title) redirects," } ?? title

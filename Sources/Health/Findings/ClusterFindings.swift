@@ -121,7 +121,7 @@ extension ClusterHealthView {
 
     /// Whether `QuorumServersUnwatched` is due, whichever voter leads. Every leader probes a target without named probers within its
     /// interval, so a finding waits no longer than that for an alert that does not come.
-    public var isUnwatched: Bool {
+    var isUnwatched: Bool {
         guard let time = clusterTime else { return false }
         return lacksMostData(
             RosterOverview(roster, at: time), besides: proberLosses, isDown: { roster.rows[$0].isUp == false },

@@ -1,4 +1,4 @@
-public import ClusterHealth
+import ClusterHealth
 
 extension ClusterHealthView {
     /// Whether `QuorumServersUnwatched` is due: too few probers are ready, or most targets are unknown.
@@ -10,9 +10,7 @@ extension ClusterHealthView {
     ///   - isDown: whether the target at a position alerts as down.
     ///   - isProbed: whether a probe of the target at a position has ended. The view does not tell that before the first verdict.
     /// - Complexity: O(targets × log targets) while most targets are unknown.
-    public func lacksMostData(_ overview: RosterOverview, besides losses: [ProberLoss], isDown: (Int) -> Bool, isProbed: (Int) -> Bool)
-        -> Bool
-    {
+    func lacksMostData(_ overview: RosterOverview, besides losses: [ProberLoss], isDown: (Int) -> Bool, isProbed: (Int) -> Bool) -> Bool {
         guard !roster.rows.isEmpty else { return false }
         if roster.isBlind { return losses.isEmpty || losses.reduce(0) { $0 + $1.positions.count } < overview.count(.unknown) }
         let half: Int = (roster.rows.count - overview.count(.maintenance)) / 2

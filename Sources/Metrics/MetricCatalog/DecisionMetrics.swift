@@ -36,9 +36,9 @@ extension Catalog {
             }),
         .gauge(
             "quorum_alert_due", help: "The view's cluster time, for each alert that is due, with that alert's labels; absent otherwise",
-            Series(labels: DueAlert.commonLabels) { view in
+            Series(labels: DueAlert.seriesLabels) { view in
                 guard let seconds = view.clusterSeconds else { return [] }
-                return view.dueAlerts.map { Sample($0.labels(url: view.facts.decisions.url), .unsigned(seconds)) }
+                return view.dueAlerts.map { Sample($0.labels(view.facts), .unsigned(seconds)) }
             }),
         .gauge(
             "quorum_view_cluster_time_seconds",
@@ -50,6 +50,38 @@ extension Catalog {
 extension ScrapedView {
     var openOutages: OpenOutages { OpenOutages(facts.view, holds: facts.decisions.holds) }
 
+    fileprivate var dueAlerts: [DueAlert] {
+        let (view, roster): (ClusterHealthView, Roster) = (facts.view, facts.view.roster)
+        guard let time = view.clusterTime else { return [] }
+        let titles: [String] = facts.targetTitles.count == roster.targets.count ? facts.targetTitles : roster.targets.indices.map(title)
+        let due: DueList = DueList(
+            view, RosterOverview(roster, at: time), openOutages, titles: titles, isProbed: { facts.isProbed(roster.rows[$0].id) })
+        return due.alerts(in: view) + facts.decisions.dueFindings.compactMap(DueAlert.init)
+    }
+
     /// Whole seconds, because some stores round values with many digits.
     fileprivate var clusterSeconds: UInt64? { facts.view.clusterTime.map { $0.milliseconds / 1_000 } }
+}
+
+extension DueAlert {
+    /// The rules drop those that begin with `quorum_`, so these may change while the alert fires.
+    fileprivate static let seriesLabels: [String] = [
+        "alertname", "severity", "member", "quorum_posted", "quorum_summary", "quorum_display_name", "quorum_url",
+    ]
+
+    /// A target's label that has the name of one of ours gets the prefix `exported_`, as in the cluster's own alerts.
+    fileprivate func labels(_ facts: ViewFacts) -> Labels {
+        let decisions: DecisionFacts = facts.decisions
+        let isPosted: Bool = decisions.delivers && posting.applies(in: facts.view, sendsWarnings: decisions.sendsWarnings)
+        let url: String = decisions.url.hasSuffix("/") ? String(decisions.url.dropLast()) : decisions.url
+        let values: [String] = [name, severity, member, isPosted ? "true" : "", summary, title, url]
+        var all: [(name: String, value: String)] = zip(Self.seriesLabels, values).map { (name: $0, value: $1) }
+        all += own.map { (name: $0.name, value: $0.value) }
+        for label in listed where label.name != "severity" {
+            var name: String = label.name
+            while all.contains(where: { $0.name == name }) { name = "exported_" + name }
+            all.append((name, label.value))
+        }
+        return Labels(all)
+    }
 }

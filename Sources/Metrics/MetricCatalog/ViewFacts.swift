@@ -17,6 +17,8 @@ public struct ViewFacts: Sendable {
     /// Of targets that are probed by HTTPS.
     public var targetCertificates: [TargetCertificate] = []
     public var decisions: DecisionFacts = DecisionFacts()
+    /// Whether a probe of a target has ended on this node. A target that only waits for its first probe does not lack data.
+    public var isProbed: @Sendable (TargetID) -> Bool = { _ in true }
 
     /// The most members of a cluster whose link matrix is exported unless a flag says otherwise.
     public static let defaultLinkMatrixMaximumMembers = 32

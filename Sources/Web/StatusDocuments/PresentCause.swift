@@ -44,15 +44,3 @@ public struct PresentCause: Equatable, Sendable {
         return "first \(Words.failure(first)), \(last)\(place ?? "")"
     }
 }
-
-extension Words {
-    /// A value of the label `reason`, in words that can stand alone.
-    public static func failure(_ label: String) -> String {
-        switch label {
-        case "refused", "closed": "connection \(label)"
-        case "unreachable": "host unreachable"
-        case "certificate": "certificate not valid"
-        default: reason(label)
-        }
-    }
-}

@@ -13,14 +13,7 @@ public struct WarningDocument: Codable, Equatable, Sendable {
     }
 
     /// A kind in words, which follow a target's title.
-    public static func words(_ kind: String) -> String {
-        switch kind {
-        case "partial": "lost by some probers"
-        case "certificate": "certificate expiring"
-        case "fallback": "up only through a fallback"
-        default: kind
-        }
-    }
+    public static func words(_ kind: String) -> String { WarningRow.of(kind: kind)?.phrase ?? kind }
 
     /// Such as `Slow: shop, api and 4 more.` Long titles lose their middle, so that all kinds fit on a phone.
     var sentence: String {
@@ -29,14 +22,5 @@ public struct WarningDocument: Codable, Equatable, Sendable {
         return Words.sentence("\(WarningDocument.words(kind)): \(shown.joined(separator: ", "))\(more)")
     }
 
-    var runbook: String? {
-        switch kind {
-        case "unreliable": "QuorumServerUnreliable"
-        case "slow": "QuorumServerSlow"
-        case "partial": "QuorumServerPartial"
-        case "certificate": "QuorumServerCertificateEnds"
-        case "fallback": "QuorumServerFallback"
-        default: nil
-        }
-    }
+    var runbook: String? { WarningRow.of(kind: kind)?.alert }
 }

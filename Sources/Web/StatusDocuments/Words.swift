@@ -36,11 +36,6 @@ public enum Words {
     /// At most 40 characters: a longer title loses its middle.
     public static func shortened(_ title: String) -> String { title.count > 40 ? "\(title.prefix(27))…\(title.suffix(12))" : title }
 
-    /// A value of the label `reason`, as the page says it.
-    public static func reason(_ label: String) -> String {
-        label == "silent" ? "timed out" : label == "name server silent" ? "DNS timed out" : label
-    }
-
     /// A phrase with a capital letter and a full stop.
     public static func sentence(_ phrase: String) -> String { phrase.prefix(1).uppercased() + phrase.dropFirst() + "." }
 

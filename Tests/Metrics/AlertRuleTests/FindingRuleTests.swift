@@ -1,5 +1,6 @@
 import Alerting
 import Findings
+import StatusDocuments
 import Testing
 
 struct FindingRuleTests {
@@ -8,7 +9,7 @@ struct FindingRuleTests {
             "AllTargetsGone", "NoTargets", "NodeNotScraped", "NoView", "ViewStale", "TwoLeaders", "MixedClusters", "Watchdog",
         ]
         let ofRates = ["LeaderFlapping", "LogLinesDropped", "ProberOverloaded", "ServersNotProbed"]
-        let posted = Alert.Name.allCases.map(\.rawValue) + FindingKind.allCases.compactMap(\.row.alert)
+        let posted = Alert.Name.allCases.map(\.rawValue) + WarningRow.all.map(\.alert) + FindingKind.allCases.compactMap(\.row.alert)
         let left = try RulesFile.ours().alerts.map(\.name).filter { !posted.contains($0) }
         #expect(left.sorted() == (ofScraping + ofRates + ["AtRisk", "Unwatched"]).map { "Quorum" + $0 }.sorted())
     }

@@ -31,6 +31,8 @@ extension TargetWatcher {
 
     var presentCauses: (TargetID) -> PresentCause? { { [measurements] id in measurements?.result(of: id)?.presentCause } }
 
+    var isProbed: @Sendable (TargetID) -> Bool { { [measurements] id in measurements?.result(of: id) != nil } }
+
     /// The measurements as they are now, for the figures in alerts.
     var ownProbes: OwnProbes.Lookup {
         { [measurements, thresholds = settings.thresholds] id, target in

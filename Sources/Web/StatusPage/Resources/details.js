@@ -1,7 +1,7 @@
 "use strict";
 // The events that the view has, and the tables behind "Raft details".
 
-const reasons = { refused: "connection refused", closed: "connections closed", silent: "timed out", stopped: "stopped on purpose" };
+const reasons = { refused: "connection refused", closed: "connections closed", silent: "timed out", stopped: "shut down" };
 
 function eventText(names, { from, to, reason }) {
   const be = names.length > 1 ? "are" : "is";

@@ -16,8 +16,8 @@ const warningTexts = {
   fallback: "It is up only through a fallback.",
 };
 const targetReasons = {
-  ...reasons, closed: "connection closed", unreachable: "host unreachable", "name server silent": "the DNS lookup timed out",
-  certificate: "the certificate is not valid", "no HTTP": "the response is not HTTP",
+  ...reasons, closed: "connection closed", unreachable: "host unreachable", "name server silent": "DNS timed out",
+  certificate: "certificate not valid", "no HTTP": "no HTTP response",
 };
 
 const problemFeed = new Feed(10_000, () => {

@@ -1,16 +1,15 @@
 import Alerting
 import ClusterHealth
 import Foundation
+import StatusDocuments
 import TestSupport
 import Testing
 
 /// The cluster's own alerts against the rules, on the same timelines.
 struct BothPathsTests {
     private static let ofOutages: [Alert.Name] = [.serverDown, .mostServersDown, .nodeDown, .serversUnwatched, .probersMissing]
-    private static let names: [String] = (ofOutages + ofWarnings).map(\.rawValue) + ["QuorumProberImpaired", "QuorumMemberStatusUnknown"]
-    private static let ofWarnings: [Alert.Name] = [
-        .serverFlapping, .serverUnreliable, .serverSlow, .serverPartial, .serverFallback, .certificateEnds,
-    ]
+    private static let names: [String] =
+        ofOutages.map(\.rawValue) + WarningRow.all.map(\.alert) + ["QuorumProberImpaired", "QuorumMemberStatusUnknown"]
 
     /// The rules tell only the outages of targets apart.
     private static func ownLabels(of alert: Alert) -> [String] {
@@ -95,7 +94,7 @@ struct BothPathsTests {
         let firing: [Int: [Alert]] = try alerts(in: timeline)
         #expect(firing[190]?.count == 8 && firing[530]?.count == 9)
         let changed: [Alert]? = firing[190]?.filter { old in firing[530]?.contains { $0.labels == old.labels } != true }
-        #expect(changed?.map(\.name) == [.serverFlapping], "only a new owner makes a new alert")
+        #expect(changed?.map(\.warning?.kind) == ["flapping"], "only a new owner makes a new alert")
         var checks: [String] = ["    promql_expr_test:"]
         for seconds in [190, 530] {
             checks += [#"      - expr: ALERTS{cluster="demo"}"#, "        eval_time: \(seconds)s", "        exp_samples:"]

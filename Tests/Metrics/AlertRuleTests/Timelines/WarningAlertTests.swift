@@ -1,5 +1,7 @@
 import Alerting
 import ClusterHealth
+import Findings
+import StatusDocuments
 import Testing
 
 /// What only the cluster's own alerts have: the flag, the versions, and figures.
@@ -68,6 +70,14 @@ struct WarningAlertTests {
             leader.world.olderMembers = older
             #expect(try leader.summaries(at: seconds).count == count)
         }
+    }
+
+    @Test func `only the warning that stands in for a page needs no flag, and it needs all members`() throws {
+        var world: World = World(voters: ["a", "b", "c"])
+        let upgraded: ClusterHealthView = try #require(try world.view(at: 0, after: nil)).0
+        #expect(WarningRow.all.filter { $0.posting.applies(in: upgraded, sendsWarnings: false) }.map(\.kind) == ["waiting"])
+        world.olderMembers = ["c"]
+        #expect(!WarningRow.waiting.posting.applies(in: try #require(try world.view(at: 0, after: nil)).0, sendsWarnings: true))
     }
 
     @Test(arguments: [(0, 30), (30, 120), (3_600, 120)])

@@ -1,0 +1,112 @@
+public import ClusterHealth
+import RaftCore
+import Redaction
+public import StatusDocuments
+
+/// What an alert is, whichever way it leaves. Each outlet adds the labels that only it has.
+public struct DueAlert: Sendable {
+    public let name: String
+    public let severity: String
+    public var member: String = ""
+    /// Its further labels, which no label of a target replaces.
+    public var own: [Target.Label] = []
+    /// The labels of its target.
+    public var listed: [Target.Label] = []
+    /// Of its target.
+    public var title: String = ""
+    /// Why a target or member is down now. The label `reason` keeps the first cause.
+    public var cause: String = ""
+    /// It has no figures, because each change begins another series. About a target it is a sentence, and otherwise a phrase.
+    public let summary: String
+    public var posting: Posting = Posting()
+
+    /// When a cluster that delivers alerts posts this one.
+    public struct Posting: Sendable {
+        /// Whether it takes `--alert.warnings`.
+        var isOptional: Bool = false
+        /// The `FeatureLevel` from which a leader continues and resolves the alert.
+        var level: UInt32 = 0
+
+        public func applies(in view: ClusterHealthView, sendsWarnings: Bool) -> Bool {
+            (sendsWarnings || !isOptional) && view.member(below: level) == nil
+        }
+    }
+
+    public static let nodeDown: String = "QuorumNodeDown"
+    public static let serverDown: String = "QuorumServerDown"
+    static let unwatched: DueAlert = DueAlert(name: "QuorumServersUnwatched", severity: "critical", summary: "no data about its targets")
+
+    /// - Parameter written: the target's present address. The label keeps the one that the outage began at.
+    public static func summary(_ title: String, at written: String, cause: String) -> String {
+        let address: String = Redaction.text(written)
+        let isAddress: Bool = title.contains("://") || title == address || title.hasPrefix(address + " (")
+        return "\(isAddress ? title : "\(title) at \(address)") is down: \(cause)"
+    }
+
+    /// Such as `2026-03-01 12:30:05 UTC`. Later times sort later.
+    public static func label(_ time: WallTime) -> String {
+        let text: String = Timestamp(milliseconds: time.milliseconds).description
+        return "\(text.prefix(10)) \(text.dropFirst(11).prefix(8)) UTC"
+    }
+}
+
+extension DueAlert {
+    public init(member: String, _ outage: Outage.Details) {
+        let cause: String = CauseRow.ofMembers.first { $0.reason == outage.lastReason ?? outage.reason }?.clause ?? ""
+        self.init(
+            name: Self.nodeDown, severity: "critical", member: member, cause: cause,
+            summary: "member \(member) is down\(cause.isEmpty ? "" : ": ")\(cause)")
+    }
+
+    /// - Parameter target: as it is now, for the texts.
+    public init(_ target: Target, _ title: String, _ outage: Outage.Details, _ page: Outage.Page) {
+        let present: PresentCause? = PresentCause(agreed: outage.lastReason, respondsAgain: outage.respondsAgain, own: nil)
+        let cause: String = present?.text(first: outage.reason) ?? CauseRow.ofTarget(outage.reason).clause
+        let own: [Target.Label] = [
+            Target.Label(name: "address", value: Redaction.text(page.subject.address)), Target.Label(name: "reason", value: outage.reason),
+            Target.Label(name: "since", value: Self.label(page.since)), Target.Label(name: "incident", value: Self.label(outage.incident)),
+        ]
+        self.init(
+            name: Self.serverDown, severity: page.subject.severity, member: page.subject.name, own: own, listed: page.subject.labels,
+            title: title, cause: cause, summary: Self.summary(title, at: target.address, cause: cause))
+    }
+
+    /// It has no `member`, so the alerts about one site share a notification.
+    init(_ loss: ProberLoss, titles: [String]) {
+        self.init(
+            name: "QuorumProbersMissing", severity: "critical", own: [Target.Label(name: "probers", value: loss.probers)],
+            summary: "no data on \(loss.titles { titles[$0] }): \(loss.missing)")
+    }
+
+    /// Without the target's settings: the view does not keep those that a warning began with, and an edited one would restart the alert.
+    public init(_ warning: DueList.Warning) {
+        let severity: String = warning.target.severity
+        self.init(
+            name: warning.row.alert, severity: ["info", "none"].contains(severity) ? severity : "warning", member: warning.target.name,
+            listed: warning.target.labels.filter { !$0.isSetting }, title: warning.title,
+            summary: warning.row.summary(of: warning.title) + (warning.parent.map { " " + $0 } ?? ""), posting: warning.row.posting)
+    }
+
+    /// Under the name that all kinds share. Nil for a finding that is only shown.
+    public init?(_ finding: Finding) {
+        let row: FindingRow = finding.row
+        guard row.alert != nil else { return nil }
+        let own: [Target.Label] = [
+            Target.Label(name: "kind", value: finding.kind.rawValue), Target.Label(name: "subject", value: finding.subject),
+            Target.Label(name: "finding", value: finding.key),
+        ]
+        self.init(
+            name: FindingRow.sharedAlert, severity: "warning", member: finding.member, own: own, summary: finding.phrase,
+            posting: Posting(isOptional: true, level: row.postedFrom))
+    }
+}
+
+extension WarningRow {
+    public var posting: DueAlert.Posting {
+        DueAlert.Posting(isOptional: !standsInForPage, level: standsInForPage ? FeatureLevel.waits : FeatureLevel.warningAlerts)
+    }
+}
+
+extension Target {
+    fileprivate var severity: String { labels.first { $0.name == "severity" && !$0.value.isEmpty }?.value ?? "critical" }
+}

@@ -1,0 +1,114 @@
+public import ClusterHealth
+import RaftCore
+public import StatusDocuments
+
+/// All that a view makes due about members and targets. The cluster's posts and `quorum_alert_due` both render this list.
+///
+///     let due = DueList(view, overview, outages, titles: titles, isProbed: { _ in true })
+///     for alert in due.alerts { print(alert.name, alert.summary) }
+///
+/// Outages have outlasted their holds. The other items are listed from their start, and each outlet waits for them.
+/// An item makes its labels and texts only when asked, because the leader lists thousands of outages each second.
+public struct DueList: Sendable {
+    /// Ascending by name.
+    public private(set) var members: [MemberDown] = []
+    /// Ascending by position, as are the warnings.
+    public private(set) var targets: [TargetDown] = []
+    public private(set) var losses: [DueAlert] = []
+    /// `QuorumServersUnwatched`.
+    public private(set) var unwatched: DueAlert?
+    public private(set) var warnings: [Warning] = []
+
+    public struct MemberDown: Sendable {
+        public let member: Target
+        public let outage: Outage.Details
+    }
+
+    public struct TargetDown: Sendable {
+        public let item: OpenOutages.Item
+        public let title: String
+        /// The outage's, or the one that it would get now.
+        public let page: Outage.Page
+    }
+
+    public struct Warning: Sendable {
+        public let row: WarningRow
+        public let position: Int
+        public let target: Target
+        public let title: String
+        /// Of a target that waits, such as `gateway, which is down too`.
+        public let parent: String?
+    }
+
+    /// Decides by the name of the alert and by its label `member`.
+    public typealias OutageTest = (_ alert: String, _ member: String, Outage.Details) -> Bool
+
+    /// - Parameters:
+    ///   - titles: at the positions of the targets.
+    ///   - isProbed: whether a probe of the target at a position has ended on this node.
+    ///   - firesAlready: whether an earlier version has sent the alert of an outage that has no page. Such an outage is due.
+    ///   - listsWaitingPages: also lists the outages whose pages are not due yet.
+    /// - Complexity: O(targets), with a small constant for the healthy ones.
+    public init(
+        _ view: ClusterHealthView, _ overview: RosterOverview, _ open: OpenOutages, titles: [String], isProbed: (Int) -> Bool,
+        firesAlready: OutageTest = { _, _, _ in false }, listsWaitingPages: Bool = false
+    ) {
+        for (id, row) in view.rows where row.state != .maintenance {
+            guard let outage = open.members[id], !members.contains(where: { $0.member.name == row.name }),
+                outage.page != nil || listsWaitingPages || firesAlready(DueAlert.nodeDown, row.name, outage)
+            else { continue }
+            members.append(MemberDown(member: Target(name: row.name, address: row.address), outage: outage))
+        }
+        members.sort { $0.member.name < $1.member.name }
+        var paging: [Int] = []
+        for item in open.targets where overview.states[item.position] != .maintenance {
+            let (outage, target): (Outage.Details, Target) = (item.details, view.roster.targets[item.position])
+            let pages: Bool = outage.page != nil || firesAlready(DueAlert.serverDown, target.name, outage)
+            if pages { paging.append(item.position) }
+            guard pages || listsWaitingPages else { continue }
+            let page: Outage.Page = outage.page ?? Outage.Page(of: target, since: outage.since, dueAt: outage.since)
+            targets.append(TargetDown(item: item, title: titles[item.position], page: page))
+        }
+        func pages(_ position: Int) -> Bool { paging.position(of: position) != nil }
+        let lost: [ProberLoss] = overview.count(.unknown) > 0 ? view.proberLosses : []
+        losses = lost.filter { !$0.isPlanned }.map { DueAlert($0, titles: titles) }
+        unwatched = view.lacksMostData(overview, besides: lost, isDown: pages, isProbed: isProbed) ? DueAlert.unwatched : nil
+        warnings = Self.warnings(view, overview, open, titles: titles, pages: pages)
+    }
+
+    /// - Parameter view: the one that the list was made of.
+    public func alerts(in view: ClusterHealthView) -> [DueAlert] {
+        let outages: [DueAlert] =
+            members.map { DueAlert(member: $0.member.name, $0.outage) }
+            + targets.map { DueAlert(view.roster.targets[$0.item.position], $0.title, $0.item.details, $0.page) }
+        return outages + losses + (unwatched.map { [$0] } ?? []) + warnings.map(DueAlert.init)
+    }
+
+    private static func warnings(
+        _ view: ClusterHealthView, _ overview: RosterOverview, _ open: OpenOutages, titles: [String], pages: (Int) -> Bool
+    ) -> [Warning] {
+        guard let time = view.clusterTime else { return [] }
+        var found: [Warning] = []
+        let (states, raised): ([TargetState], [TargetWarnings]) = (overview.states, overview.warnings)
+        for position in states.indices where states[position] != .maintenance && (states[position] != .up || !raised[position].isEmpty) {
+            func add(_ row: WarningRow, parent: String? = nil) {
+                let target: Target = view.roster.targets[position]
+                found.append(Warning(row: row, position: position, target: target, title: titles[position], parent: parent))
+            }
+            if !pages(position) {
+                if view.roster.rows[position].isFlapping(at: time) { add(.flapping) }
+                if open.details(at: position)?.hasWaitedLong == true { add(.waiting, parent: parent(of: position, view, open, titles)) }
+            }
+            if !raised[position].isEmpty { for row in raised[position].labels.compactMap(WarningRow.of) { add(row) } }
+        }
+        return found
+    }
+
+    /// A parent that has just recovered, or that is being probed, is only named.
+    private static func parent(of position: Int, _ view: ClusterHealthView, _ open: OpenOutages, _ titles: [String]) -> String {
+        guard let awaited = open.awaitedParent(of: position, in: view) else {
+            return view.roster.dependencies.parent(of: position).map { titles[$0] } ?? "its former parent"
+        }
+        return "\(titles[awaited.position]), which is \(awaited.isInMaintenance ? "in maintenance" : "down too")"
+    }
+}

@@ -1,0 +1,52 @@
+/// The words for one value of the label `reason`. `WordsTests` holds the rules, the status page and the dashboards to them.
+public struct CauseRow: Sendable {
+    public let reason: String
+    /// For lists and tables.
+    public let phrase: String
+    /// What follows "is down:" in a notification.
+    public let clause: String
+    /// Nil where only the service's own log can tell more.
+    public var advice: String?
+
+    /// Any other reason reads well as it is.
+    public static let ofTargets: [CauseRow] = [
+        CauseRow(
+            reason: "silent", phrase: "timed out", clause: "the probe timed out",
+            advice: "Check the machine and the network, including a shared uplink of the probers."),
+        CauseRow(reason: "refused", phrase: "connection refused", clause: "connection refused", advice: "Start the service."),
+        CauseRow(reason: "closed", phrase: "connection closed", clause: "connection closed without a response"),
+        CauseRow(
+            reason: "unreachable", phrase: "host unreachable", clause: "host unreachable",
+            advice: "Check the routes and the network, including a shared uplink of the probers."),
+        CauseRow(
+            reason: "name not found", phrase: "name not found", clause: "its DNS name does not exist",
+            advice: "Check the name in the list, and then DNS."),
+        CauseRow(
+            reason: "name server silent", phrase: "DNS timed out", clause: "the DNS lookup failed",
+            advice: "Check the DNS resolvers of the nodes."),
+        CauseRow(
+            reason: "certificate", phrase: "certificate not valid", clause: "its certificate is not valid",
+            advice: "Renew it, correct the address in the list, or install its CA on the nodes.\n`curl` on a node says which."),
+        CauseRow(reason: "no HTTP", phrase: "no HTTP response", clause: "its response is not HTTP", advice: "Check the address in the list."),
+    ]
+
+    public static let ofMembers: [CauseRow] = [
+        CauseRow(reason: "silent", phrase: "timed out", clause: "heartbeats timed out"),
+        CauseRow(reason: "refused", phrase: "connection refused", clause: "connection refused"),
+        CauseRow(reason: "closed", phrase: "connections closed", clause: "its connections closed"),
+        CauseRow(reason: "stopped", phrase: "shut down", clause: "it was shut down"),
+    ]
+
+    public static func ofTarget(_ reason: String) -> CauseRow {
+        ofTargets.first { $0.reason == reason }
+            ?? CauseRow(reason: reason, phrase: reason, clause: reason.hasPrefix("status ") ? "it responds with \(reason)" : reason)
+    }
+}
+
+extension Words {
+    /// A value of the label `reason`, in words that can stand alone.
+    public static func failure(_ label: String) -> String { CauseRow.ofTarget(label).phrase }
+
+    /// The same for narrow columns: the label itself, unless it says "silent".
+    public static func reason(_ label: String) -> String { label.hasSuffix("silent") ? failure(label) : label }
+}

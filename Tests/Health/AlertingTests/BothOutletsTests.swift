@@ -1,0 +1,114 @@
+import Alerting
+import ClusterHealth
+import Exposition
+import MetricCatalog
+import RaftCore
+import Testing
+
+/// The cluster's posts against the series of `quorum_alert_due`, for the same view.
+struct BothOutletsTests {
+    private var world: OutageWorld = OutageWorld(
+        Target("gateway"), Target("db", behind: "gateway", ["team": "db"]), Target("shop", ["severity": "info", "reason": "own"]))
+
+    private func series(of view: ClusterHealthView, isProbed: Bool = true) -> [[Target.Label]] {
+        var facts: ViewFacts = ViewFacts(view: view, term: Term(1), index: LogIndex(1), tracking: ViewFacts.LeaderTracking(leader: NodeID(1)))
+        facts.decisions.delivers = true
+        facts.isProbed = { _ in isProbed }
+        guard case .gauge(let samples)? = Catalog.viewFamilies(facts).first(where: { $0.name == "quorum_alert_due" })?.points else {
+            return []
+        }
+        return samples.map { $0.labels.pairs.map { Target.Label(name: $0.name, value: $0.value) } }
+    }
+
+    /// The summaries of the alerts about targets, after checking that both outlets have the same.
+    private func summaries() -> [String] {
+        func identity(_ labels: [Target.Label]) -> [String] {
+            labels.filter { !$0.isSetting && $0.name != "sender" && !$0.value.isEmpty }.map { "\($0.name)=\($0.value)" }.sorted()
+        }
+        let due: [[Target.Label]] = series(of: world.view).sorted { ($0["alertname"], $0["member"]) < ($1["alertname"], $1["member"]) }
+        let posted: [Alert] = world.rules.firing
+        #expect(due.map(identity) == posted.map { identity($0.labels) })
+        #expect(due.map { $0["quorum_summary"] } == posted.map { $0.annotations["summary"] })
+        #expect(due.allSatisfy { $0["quorum_posted"] == "true" })
+        return due.map { $0["quorum_summary"] }
+    }
+
+    @Test mutating func theSummaryFollowsThePresentCauseAndTheLabelKeepsTheFirst() {
+        world.decide(TargetProblem(reason: "certificate"), ["shop"])
+        world.wait(until: 40)
+        #expect(summaries() == ["shop at shop:22 is down: its certificate is not valid"])
+        world.see("shop", .fails(reason: "refused"))
+        #expect(summaries() == ["shop at shop:22 is down: first certificate not valid, now connection refused"])
+        #expect(world.pages == ["shop 30"] && series(of: world.view).map { $0["reason"] } == ["certificate"])
+    }
+
+    @Test mutating func aMembersSummaryHasItsPresentCause() {
+        world.commit { $0.decisions[NodeID(1)] = HealthRound.Decision(state: .down, downReason: .closed) }
+        world.wait(until: 40)
+        world.commit { $0.decisions[NodeID(1)] = HealthRound.Decision(state: .down, downReason: .silent) }
+        #expect(series(of: world.view).map { $0["quorum_summary"] } == ["member m is down: heartbeats timed out"])
+        #expect(world.rules.firing.map { $0.annotations["summary"] } == ["Member m of cluster c is down: heartbeats timed out"])
+    }
+
+    @Test(arguments: [true, false]) mutating func targetsThatOnlyWaitForTheirFirstProbeLackNoData(isProbed: Bool) {
+        world.edit((0..<20).map { Target("new\($0)") })
+        var rules: AlertRules = AlertRules(OutageWorld.sender)
+        let probes: OwnProbes? = isProbed ? OwnProbes(recent: RecentProbes(), certificates: nil, thresholds: WarningThresholds()) : nil
+        for second: Int64 in [1, 130] {
+            world.wait(until: second)
+            rules.evaluate(world.view, titles: world.view.roster.targets.map(\.name)) { _, _ in probes }
+        }
+        let expected: [String] = isProbed ? ["QuorumServersUnwatched"] : []
+        #expect(rules.firing.map { $0.labels["alertname"] } == expected)
+        #expect(series(of: world.view, isProbed: isProbed).map { $0["alertname"] } == expected)
+    }
+
+    @Test mutating func aTargetThatWaitsLongIsPostedAtOnceWithoutTheFlagAndKeepsItsLabels() throws {
+        world.decide(.silent, ["gateway", "db"])
+        world.wait(until: 299)
+        #expect(summaries() == ["gateway at gateway:22 is down: the probe timed out"])
+        world.wait(until: 300)
+        #expect(summaries().last == "db is down behind gateway, which is down too")
+        let first: Alert = try #require(world.rules.firing.last)
+        #expect(["alertname", "severity", "team"].map { first.labels[$0] } == ["QuorumServerWaiting", "warning", "db"] && first.isLasting)
+        world.maintain("gateway", until: 1_000)
+        #expect(summaries() == ["db is down behind gateway, which is in maintenance"])
+        #expect(world.rules.firing.map(\.labels) == [first.labels])
+    }
+
+    @Test(arguments: [
+        ("recovers", "db recovered after 5 min 10 s"), ("pages", "db is still down, and now pages"),
+        ("maintenance", "db is in maintenance, but still down"), ("leaves", "db was removed from the targets"),
+    ])
+    mutating func aNewLeaderContinuesTheWarningAndSaysWhyItEnds(event: String, resolution: String) throws {
+        world.decide(.silent, ["gateway", "db"])
+        world.wait(until: 310)
+        let warning: Alert = try #require(world.rules.firing.last)
+        var successor: AlertRules = AlertRules(OutageWorld.sender)
+        successor.adopt(world.rules.firing)
+        successor.evaluate(world.view, titles: world.view.roster.targets.map(\.name))
+        #expect(successor.firing.contains(warning))
+        switch event {
+        case "recovers": world.decide(nil, ["gateway", "db"])
+        case "pages": world.decide(nil, ["gateway"])
+        case "maintenance": world.maintain("db", until: 1_000)
+        default: world.edit([Target("gateway")])
+        }
+        world.wait(until: 500)
+        successor.evaluate(world.view, titles: world.view.roster.targets.map(\.name))
+        #expect(!successor.firing.contains { $0.labels == warning.labels })
+        #expect(successor.resolved(warning).annotations["resolution"] == resolution)
+    }
+
+    @Test mutating func silencingTheParentLeavesTheWarning() {
+        world.decide(.silent, ["gateway", "db"])
+        world.wait(until: 310)
+        let due: DueAlerts = DueAlerts(world.view, sender: OutageWorld.sender)
+        let names: [[String]] = ["gateway", "db"].map { name in
+            FiringAlerts(world.rules.firing, in: SilenceScope([name], in: world.view), due: due, silences: []) { _ in nil }.chosen.map {
+                $0.labels["alertname"]
+            }
+        }
+        #expect(names == [["QuorumServerDown"], ["QuorumServerWaiting"]])
+    }
+}
