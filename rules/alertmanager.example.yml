@@ -26,7 +26,7 @@ route:
       repeat_interval: 4h
       routes: &owners
         # Targets whose list gives them a lower severity.
-        - matchers: [severity=~"warning|info|none"]
+        - matchers: [severity=~"warning|info|none", alertname!="QuorumServerWaiting"]
           receiver: tickets
           repeat_interval: 1d
         # Add a route for each owner, by any label of the target list. Each owner gets one group for each incident.
@@ -38,6 +38,10 @@ route:
       group_wait: 7s
       group_interval: 1m
       repeat_interval: 4h
+      routes: *owners
+    # Targets that have waited five minutes for a parent. This warning stands in for their pages, so it has the same owners.
+    - matchers: [alertname="QuorumServerWaiting", severity="warning"]
+      receiver: tickets
       routes: *owners
     # QuorumNodeDown has said it already, or the voter is in maintenance.
     - matchers: [alertname="QuorumAtRisk"]
@@ -106,11 +110,11 @@ inhibit_rules:
     equal: [quorum_cluster_id]
   # The rules keep quiet about mere consequences. These cover warnings that began before their cause was known.
   - source_matchers: [alertname=~"QuorumNoLeader|QuorumViewStale|QuorumNoView|QuorumAllTargetsGone|QuorumMixedClusters"]
-    target_matchers: [alertname=~"Quorum.+", alertname!~"QuorumServerDown|QuorumMostServersDown", severity="warning"]
+    target_matchers: [alertname=~"Quorum.+", alertname!~"QuorumServerDown|QuorumServerWaiting|QuorumMostServersDown", severity="warning"]
     equal: [cluster, job]
   - source_matchers: [alertname=~"QuorumNodeDown|QuorumServerDown"]
     # Before Alertmanager 0.30, thousands of alerts that match both sides of a rule make it slow.
-    target_matchers: [alertname=~"Quorum.+", alertname!="QuorumServerDown", severity="warning"]
+    target_matchers: [alertname=~"Quorum.+", alertname!~"QuorumServerDown|QuorumServerWaiting", severity="warning"]
     equal: [cluster, job, member]
   - source_matchers: [alertname="QuorumServersUnwatched"]
     target_matchers: [alertname=~"QuorumResolverFailing|QuorumProberImpaired|QuorumProberOverloaded|QuorumServersNotProbed"]

@@ -1,4 +1,5 @@
 import DocumentFiles
+import StatusDocuments
 
 /// `rules/alertmanager.example.yml` with its receivers and owners filled in. It is edited as lines, so that its comments stay.
 ///
@@ -32,7 +33,9 @@ struct AlertmanagerRoutes: Sendable {
     /// Alertmanager saves which notifications it has sent only this often, and at an orderly stop. Without that, it sends no resolve.
     static let savingFlag: String = "--data.maintenance-interval=15s"
 
-    private static let targetWarnings: String = #"alertname=~"QuorumServer(Flapping|Unreliable|Slow|Partial|CertificateEnds|Fallback)""#
+    private static let targetWarnings: String =
+        #"alertname=~"QuorumServer(\#(WarningRow.all.map { $0.alert.trimmingPrefix("QuorumServer") }.joined(separator: "|")))""#
+    private static let waiting: String = #"alertname="\#(WarningRow.waiting.alert)""#
     /// It follows the route of targets with a lower severity.
     private static let ownersHeading: String = "# Add a route for each owner"
     private static let maximumDestinations: Int = 16
@@ -152,7 +155,10 @@ struct AlertmanagerRoutes: Sendable {
             if line.hasPrefix(start) { return [start + YAMLValue.text(named(String(line.dropFirst(start.count)))).flow] }
             if line.hasSuffix(Self.ownersExample) {
                 return [line.replacing(" receiver: ", with: " receiver: " + prefix)]
-                    + owners.map { indent + $0.line(receiver: named($0.name)) }
+                    + owners.flatMap { owner -> [String] in
+                        let waiting: String = owner.line(receiver: named(owner.warningsReceiver), alsoMatching: [Self.waiting])
+                        return ((owner.warnings == nil ? [] : [waiting]) + [owner.line(receiver: named(owner.name))]).map { indent + $0 }
+                    }
             }
             guard line.hasPrefix(indent + Self.ownersHeading), !warned.isEmpty else { return [line] }
             let children: [String] = warned.map { "\(indent)    " + $0.line(receiver: named($0.warningsReceiver)) }

@@ -41,6 +41,22 @@ import Testing
         #expect(try receivers(in: merged, of: Array(alerts.suffix(3))) == ["quorum-pager", "quorum-007", "quorum-no"])
     }
 
+    @Test(.needs("amtool")) func aTargetThatWaitsReachesItsOwnersWarningsOrElseItsPages() throws {
+        let pager: [Receiver] = [try Receiver("pagerduty:key")]
+        let routes: AlertmanagerRoutes = try AlertmanagerRoutes(
+            pages: pager,
+            owners: [
+                try OwnerRoute(name: "db", matchers: ["team=db"], receivers: pager),
+                try OwnerRoute(name: "rack", matchers: ["rack=r7"], receivers: pager, warnings: [try Receiver("https://chat.example/")]),
+            ])
+        let alerts: [[String]] = [
+            ["severity=warning", "team=db", "rack=r7"], ["severity=warning", "rack=r7"], ["severity=warning"], ["severity=info", "team=db"],
+            ["severity=info", "rack=r7"],
+        ].map { ["alertname=QuorumServerWaiting"] + $0 }
+        #expect(try receivers(in: routes.whole, of: alerts) == ["db", "rack-warnings", "tickets", "tickets", "rack-warnings"])
+        #expect(try receivers(in: routes.whole, of: [Self.page + ["rack=r7"]]) == ["rack"])
+    }
+
     @Test(arguments: ["team", "team=", "=db", "a=b,c=d", #"team="db"#, "team=d\nb", "team==db", "1=2"])
     func aBadMatcherIsRefused(text: String) {
         #expect(throws: SetupError.self) { try OwnerRoute(name: "db", matchers: [text], receivers: []) }

@@ -22,6 +22,12 @@ struct ChatMessage {
             self.isFiring = isFiring
         }
 
+        init(labels: [String: String], annotations: [String: String], isFiring: Bool) {
+            self.labels = labels
+            self.annotations = annotations
+            self.isFiring = isFiring
+        }
+
         /// As Prometheus and version 0.2.0 send it.
         var bare: Item {
             var item: Item = self
