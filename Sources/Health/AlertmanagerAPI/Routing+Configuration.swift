@@ -22,6 +22,11 @@ extension Routing {
                 name: receiver["name"]?.word ?? "", integrations: names(used), skippingResolves: names(skipping), items: names(items))
         }
         self.init(root: route, receivers: receivers)
+        // A rule that cannot be read ends the list, so that the others keep their numbers.
+        for rule in root["inhibit_rules"]?.items ?? [] {
+            guard let source = LabelFilter(rule, prefix: "source_"), let target = LabelFilter(rule, prefix: "target_") else { break }
+            inhibitRules.append(InhibitRule(source: source, target: target, equal: rule["equal"]?.items.map(\.word) ?? []))
+        }
     }
 }
 
@@ -29,14 +34,8 @@ extension Routing.Route {
     /// Nil for a matcher that cannot be read, because a guess could name the wrong receiver.
     fileprivate init?(_ node: ListNode, inheriting parent: Routing.Route) {
         self = parent
-        var matchers: [Silence.Matcher] = ["match", "match_re"].flatMap { key in
-            (node[key]?.entries ?? []).map { Silence.Matcher(name: $0.key, value: $0.value.word, isRegex: key == "match_re") }
-        }
-        for item in node["matchers"]?.items ?? [] {
-            guard let matcher = Silence.Matcher(written: item.word) else { return nil }
-            matchers.append(matcher)
-        }
-        filter = LabelFilter(matchers, compile: LabelFilter.re2)
+        guard let own = LabelFilter(node) else { return nil }
+        filter = own
         (receiver, continues) = (node["receiver"]?.word ?? receiver, node["continue"]?.boolean ?? false)
         (groupWait, repeatInterval) = (node["group_wait"]?.duration ?? groupWait, node["repeat_interval"]?.duration ?? repeatInterval)
         (groupInterval, children) = (node["group_interval"]?.duration ?? groupInterval, [])
@@ -75,6 +74,18 @@ extension Silence.Matcher {
 }
 
 extension LabelFilter {
+    /// The matchers of a route, or of one side of an inhibit rule. Nil if one cannot be read.
+    fileprivate init?(_ node: ListNode, prefix: String = "") {
+        var matchers: [Silence.Matcher] = ["match", "match_re"].flatMap { key in
+            (node[prefix + key]?.entries ?? []).map { Silence.Matcher(name: $0.key, value: $0.value.word, isRegex: key == "match_re") }
+        }
+        for item in node[prefix + "matchers"]?.items ?? [] {
+            guard let matcher = Silence.Matcher(written: item.word) else { return nil }
+            matchers.append(matcher)
+        }
+        self.init(matchers, compile: LabelFilter.re2)
+    }
+
     package static let re2: Compiler = { pattern in
         do {
             let expression: RegularExpression = try RegularExpression(pattern)

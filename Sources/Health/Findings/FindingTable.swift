@@ -22,6 +22,7 @@ public enum FindingKind: String, CaseIterable, Sendable {
     case alertmanagerFailing = "alertmanager_failing"
     case alertsUnconfirmed = "alerts_unconfirmed"
     case alertmanagerPeers = "alertmanager_peers"
+    case outagesInhibited = "outages_inhibited"
     case alertSettingsDiffer = "alert_settings_differ"
     case sourceStale = "source_stale"
     case listRefused = "list_refused"
@@ -163,6 +164,11 @@ extension Finding {
             FindingRow(
                 scope: .cluster, title: "The Alertmanagers are no peers, so each sends every notification.", inquiry: askFirstName,
                 holdSeconds: 900, lingeringSeconds: 120, explainedBy: [.alertmanagerFailing, .linkBroken])
+        case .outagesInhibited:
+            FindingRow(
+                scope: .cluster, title: "An inhibit rule of Alertmanager lets one dead target mute the outages of others.",
+                advice: "Add `member` to the rule's list `equal`.", inquiry: askFirstName, postedFrom: FeatureLevel.waits,
+                lingeringSeconds: 120)
         case .alertSettingsDiffer:
             FindingRow(
                 scope: .cluster, title: "The leader does not send alerts with the settings of \(Words.list(names)).",

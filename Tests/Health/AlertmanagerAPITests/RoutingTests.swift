@@ -65,6 +65,28 @@ struct RoutingTests {
         #expect(routing.roles(for: sender, targets: others + owned).owners == ["batch", "db", "night", "pager"])
     }
 
+    @Test(arguments: [
+        ("[alertname, dev, instance]", "severity", "warning", true), ("[alertname, dev, instance, member]", "severity", "warning", false),
+        ("[alertname, dev, instance]", "severity", "critical", false), ("[alertname, instance]", "quorum_depends_on", "gateway", false),
+        ("[instance]", "quorum_depends_on", "gateway", true), ("[instance]", "team", "db", false), ("[rack]", "severity", "warning", false),
+    ])
+    func `an inhibit rule is reported if it mutes a listed target for an unrelated one`(
+        equal: String, label: String, value: String, isReported: Bool
+    ) throws {
+        let text: String = """
+            route: {receiver: pager}
+            receivers: []
+            inhibit_rules:
+            - {source_matchers: ['role="switch"'], target_matchers: ['severity="warning"']}
+            - {source_match_re: {severity: ".+"}, target_match_re: {severity: ".+"}}
+            - {source_match: {severity: critical}, target_matchers: ['severity="warning"'], equal: \(equal)}
+            """
+        let labels: [Target.Label] = [Target.Label(name: label, value: value), Target.Label(name: "rack", value: "r7")]
+        let routing: Routing = try #require(Routing(configuration: text))
+        let roles: ReceiverRoles = routing.roles(for: sender, targets: [Target(name: "t", address: "t:22", labels: labels)])
+        #expect(roles.mutingRule == (isReported ? 2 : nil))
+    }
+
     @Test(arguments: ["", "[", "route: {}", "{route: {routes: [{matchers: [a]}]}, receivers: []}"])
     func `a configuration that cannot be read names no receiver`(text: String) { #expect(Routing(configuration: text) == nil) }
 

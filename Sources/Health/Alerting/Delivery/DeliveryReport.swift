@@ -21,6 +21,8 @@ public struct DeliveryReport: Equatable, Sendable {
     public let missingPeers: [Int]
     /// Of its configuration, which has secrets. It is only for comparing.
     public let configurationHash: String?
+    /// As in `ReceiverRoles`.
+    let mutingRule: Int?
 
     /// One miss may be a restart.
     private static let missesOfAFailure: Int = 2
@@ -55,6 +57,7 @@ public struct DeliveryReport: Equatable, Sendable {
         (failingReceivers, missingPeers) = (site.failing, receivers.missingPeers(at: position, now))
         integrations =
             ((site.counters == nil ? [] : site.roles?.all.flatMap(\.integrations) ?? []) + failingReceivers.map(\.integration)).distinct
+        mutingRule = site.roles?.mutingRule
         countersError = error == nil ? site.unread?.lasting(at: now) : nil
         configurationHash = site.unread == nil ? site.counters?.configurationHash : nil
     }

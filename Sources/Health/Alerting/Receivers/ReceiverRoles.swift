@@ -9,6 +9,8 @@ public struct ReceiverRoles: Equatable, Sendable {
     /// The longest `group_wait` of the default pagers, and the longest `group_interval` of any page.
     let pageWait: Duration
     let pageInterval: Duration
+    /// The position of an inhibit rule by which one target's page mutes the outages of unrelated ones.
+    var mutingRule: Int?
 
     public init(all: [Routing.Receiver], paging: [String], owners: [String], switches: [String], pageWait: Duration, pageInterval: Duration)
     {

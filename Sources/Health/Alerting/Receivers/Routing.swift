@@ -6,6 +6,7 @@ public import ClusterHealth
 public struct Routing: Equatable, Sendable {
     private let root: Route
     private let receivers: [Receiver]
+    public var inhibitRules: [InhibitRule] = []
 
     /// With the settings that it inherits.
     public struct Route: Equatable, Sendable {
@@ -82,7 +83,7 @@ public struct Routing: Equatable, Sendable {
     }
 
     /// The list does not tell these labels of an alert. It keeps its `member` and `address` through an edit.
-    private static let outageLabels: [String] = ["member", "address", "reason", "since", "incident", "probers"]
+    static let outageLabels: [String] = ["member", "address", "reason", "since", "incident", "probers"]
 
     public init(root: Route, receivers: [Receiver]) { (self.root, self.receivers) = (root, receivers) }
 
@@ -111,9 +112,11 @@ public struct Routing: Equatable, Sendable {
         let switches: [String] =
             root.leaves(for: sender.heartbeat.labels).map(\.receiver)
             + root.leaves(for: watchdog).map(\.receiver).filter { $0 != root.receiver }
-        return ReceiverRoles(
+        var roles: ReceiverRoles = ReceiverRoles(
             all: receivers, paging: paging.map(\.receiver), owners: owning.map(\.receiver).distinct, switches: switches,
             pageWait: paging.map(\.groupWait).max() ?? .zero, pageInterval: (paging + owning).map(\.groupInterval).max() ?? .zero)
+        roles.mutingRule = inhibitRules.firstIndex { $0.mutesUnrelated(targets, sender) }
+        return roles
     }
 
     /// One page for each kind of target that the routes tell apart.

@@ -1,0 +1,37 @@
+import ClusterHealth
+import StatusDocuments
+
+/// One of an Alertmanager's `inhibit_rules`.
+///
+/// Source: Alertmanager, inhibit/inhibit.go.
+public struct InhibitRule: Sendable {
+    private let source: LabelFilter
+    private let target: LabelFilter
+    private let equal: [String]
+
+    public init(source: LabelFilter, target: LabelFilter, equal: [String]) {
+        self.source = source
+        self.target = target
+        self.equal = equal
+    }
+
+    /// Whether the page of any target mutes the news that one of these is down, because neither alert has the labels of `equal`.
+    ///
+    /// A rule that asks for a label of the list, or for one of an outage, relates two targets on purpose.
+    func mutesUnrelated(_ targets: [Target], _ sender: AlertSender) -> Bool {
+        let page: [Target.Label] = sender.alert(.serverDown, ["member": "another", "severity": "critical"]).labels
+        guard source.matches(page), !equal.contains(where: Routing.outageLabels.contains) else { return false }
+        let isPageTarget: Bool = target.matches(page)
+        func mutes(_ name: String, severity: String, of listed: Target) -> Bool {
+            let own: [Target.Label] = [Target.Label](["member": listed.name, "severity": severity])
+            let labels: [Target.Label] = sender.alert(named: name, runbook: nil, own, listed: listed.labels, texts: [:]).labels
+            // Two alerts that both match both sides do not mute each other.
+            return target.matches(labels) && equal.allSatisfy { labels[$0] == page[$0] } && !(isPageTarget && source.matches(labels))
+        }
+        return targets.contains { listed in
+            let severity: String = listed.labels["severity"]
+            if !severity.isEmpty, mutes(Alert.Name.serverDown.rawValue, severity: severity, of: listed) { return true }
+            return listed.parentName != nil && mutes(WarningRow.waiting.alert, severity: "warning", of: listed)
+        }
+    }
+}
