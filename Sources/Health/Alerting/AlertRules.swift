@@ -45,7 +45,8 @@ public struct AlertRules: Sendable {
         let (overview, former): (RosterOverview, [Alert]) = (RosterOverview(view.roster, at: time), firing)
         annotator.observe(view, overview, OpenOutages(view, holds: PageHolds(usual: sender.hold)), titles: titles)
         let due: DueList = DueList(
-            view, overview, annotator.outages, titles: titles, isProbed: { probes(view.roster.rows[$0].id, view.roster.targets[$0]) != nil },
+            view, overview, annotator.outages, titles: titles,
+            isProbed: { probes(view.roster.rows[$0].id, view.roster.targets[$0]) != nil },
             firesAlready: { held($0, $1, about: $2) != nil }, listsWaitingPages: sender.isImmediate)
         var all: [Entry] = members(due, view, tolerance: tolerance) + targets(due, view, overview)
         all += warnings.evaluate(due, view, probes: probes, reports: reports, former: former).map { Entry(alert: $0) }
@@ -112,8 +113,12 @@ public struct AlertRules: Sendable {
         let alerting: [(item: OpenOutages.Item, entry: Entry)] = due.targets.map { down in
             let (outage, page): (Outage.Details, Outage.Page) = (down.item.details, down.page)
             let target: Target = view.roster.targets[down.item.position]
-            let source: (Target, String, WallTime, Target) = (target, down.title, outage.isAssumed ? outage.since : page.dueAt, page.subject)
-            if let former = entry(.serverDown, page.subject.name), former.source.map({ $0 == source }) == true { return (down.item, former) }
+            let source: (Target, String, WallTime, Target) = (
+                target, down.title, outage.isAssumed ? outage.since : page.dueAt, page.subject
+            )
+            if let former = entry(.serverDown, page.subject.name), former.source.map({ $0 == source }) == true {
+                return (down.item, former)
+            }
             let held: Alert? = held(DueAlert.serverDown, page.subject.name, about: outage)
             return (down.item, Entry(alert: sender.serverDown(target, down.title, outage, page, held: held), source: source))
         }

@@ -23,8 +23,11 @@ public struct DueAlerts: Sendable {
         var rules: AlertRules = AlertRules(immediate)
         rules.evaluate(view, titles: view.roster.targets.map(\.name))
         let ofView: [Alert] = rules.firing.map { alert in
-            guard alert.name == nil, let posting = alert.warning?.posting ?? alert.finding.flatMap(DueAlert.init)?.posting else { return alert }
-            return posting.applies(in: view, sendsWarnings: sender.sendsWarnings) ? alert : sender.fromRules(alert.subject.name, like: alert)
+            guard alert.name == nil, let posting = alert.warning?.posting ?? alert.finding.flatMap(DueAlert.init)?.posting else {
+                return alert
+            }
+            return posting.applies(in: view, sendsWarnings: sender.sendsWarnings)
+                ? alert : sender.fromRules(alert.subject.name, like: alert)
         }
         self.init(ofView + listed, sender: sender)
         annotator = rules.annotator

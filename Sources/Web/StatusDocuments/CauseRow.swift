@@ -27,7 +27,8 @@ public struct CauseRow: Sendable {
         CauseRow(
             reason: "certificate", phrase: "certificate not valid", clause: "its certificate is not valid",
             advice: "Renew it, correct the address in the list, or install its CA on the nodes.\n`curl` on a node says which."),
-        CauseRow(reason: "no HTTP", phrase: "no HTTP response", clause: "its response is not HTTP", advice: "Check the address in the list."),
+        CauseRow(
+            reason: "no HTTP", phrase: "no HTTP response", clause: "its response is not HTTP", advice: "Check the address in the list."),
     ]
 
     public static let ofMembers: [CauseRow] = [

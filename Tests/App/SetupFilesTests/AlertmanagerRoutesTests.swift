@@ -50,7 +50,8 @@ import Testing
                 try OwnerRoute(name: "rack", matchers: ["rack=r7"], receivers: pager, warnings: [try Receiver("https://chat.example/")]),
             ])
         let alerts: [[String]] = [
-            ["severity=warning", "team=db", "rack=r7"], ["severity=warning", "rack=r7"], ["severity=warning"], ["severity=info", "team=db"],
+            ["severity=warning", "team=db", "rack=r7"], ["severity=warning", "rack=r7"], ["severity=warning"],
+            ["severity=info", "team=db"],
             ["severity=info", "rack=r7"],
         ].map { ["alertname=QuorumServerWaiting"] + $0 }
         #expect(try receivers(in: routes.whole, of: alerts) == ["db", "rack-warnings", "tickets", "tickets", "rack-warnings"])

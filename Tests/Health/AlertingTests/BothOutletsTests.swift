@@ -11,7 +11,8 @@ struct BothOutletsTests {
         Target("gateway"), Target("db", behind: "gateway", ["team": "db"]), Target("shop", ["severity": "info", "reason": "own"]))
 
     private func series(of view: ClusterHealthView, isProbed: Bool = true) -> [[Target.Label]] {
-        var facts: ViewFacts = ViewFacts(view: view, term: Term(1), index: LogIndex(1), tracking: ViewFacts.LeaderTracking(leader: NodeID(1)))
+        var facts: ViewFacts = ViewFacts(
+            view: view, term: Term(1), index: LogIndex(1), tracking: ViewFacts.LeaderTracking(leader: NodeID(1)))
         facts.decisions.delivers = true
         facts.isProbed = { _ in isProbed }
         guard case .gauge(let samples)? = Catalog.viewFamilies(facts).first(where: { $0.name == "quorum_alert_due" })?.points else {

@@ -120,7 +120,8 @@ import Testing
         let found: [Alert] = warnings.map { Alert(labels: $0, annotations: []) }
         let scope: SilenceScope = SilenceScope(["shop"], in: ClusterHealthView())
         #expect(FiringAlerts(found, in: scope, due: due(warnings), silences: [], compile: compile).chosen == found.reversed())
-        #expect(covered(try silence(["alertname=QuorumServerSlow", "member=shop", "replica=a"]), warnings).map(\.warning?.kind) == ["slow"])
+        #expect(
+            covered(try silence(["alertname=QuorumServerSlow", "member=shop", "replica=a"]), warnings).map(\.warning?.kind) == ["slow"])
     }
 
     @Test func `the silence of a member's alert without a start covers none that has one`() throws {

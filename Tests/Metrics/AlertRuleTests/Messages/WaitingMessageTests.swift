@@ -6,7 +6,9 @@ import Testing
 @Suite(.needs("amtool")) struct WaitingMessageTests {
     private func items(_ numbers: Range<Int>, behind parent: String, outcome: String? = nil) -> [ChatMessage.Item] {
         numbers.map { number in
-            var texts: [String: String] = ["summary": "\(WarningRow.waiting.summary(of: "t\(number)")) \(parent)", "description": "Advice."]
+            var texts: [String: String] = [
+                "summary": "\(WarningRow.waiting.summary(of: "t\(number)")) \(parent)", "description": "Advice.",
+            ]
             texts["outcome"] = outcome
             texts["resolution"] = outcome.map { "t\(number) is \($0)" }
             return ChatMessage.Item(
