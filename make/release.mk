@@ -25,7 +25,7 @@ release-suites:
 	@echo '["$(SUITES)"]' | sed 's/ /", "/g'
 
 # The last commit that users may run. Before you change a format, name the commit before your change.
-FORMER ?= 55dd5ec
+FORMER ?= 7f2a6357
 FORMER_FOLDER = .build-former/$(shell git rev-parse --verify --quiet $(FORMER)^0)
 
 # A finished program takes the place of FORMER, for example the installed one.

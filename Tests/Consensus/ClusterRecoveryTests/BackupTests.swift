@@ -77,6 +77,16 @@ import WireFormat
         #expect(view.unplannedElections == 1 && view.electionCause(in: Term(3)) == .leaderExited && view.uptime != nil)
     }
 
+    /// Release 0.6.0 made it.
+    @Test func aReleasedBackupOpensWithTheDetailsOfItsOutages() throws {
+        let view: ClusterHealthView = try BackupFile.decode(try Self.fixture("backup-7f2a6357.txt")).view
+        let outages: [String] = OpenOutages(undecided: view).targets.map {
+            "\(view.roster.targets[$0.position].name) \($0.details.wait?.rawValue ?? "pages"): \($0.details.lastReason ?? "")"
+        }
+        #expect(outages.sorted() == ["behind dependency: refused", "changed pages: status 500", "gateway pages: refused"])
+        #expect(view.uptime?.targets.closedPages.map(\.details.page?.subject.name) == ["returned"])
+    }
+
     @Test func aRecoveredClusterHasOneVoterANewIdentityAndAllData() throws {
         let state = try BackupFile.decode(bytes)
         let former = try #require(state.view.membership)

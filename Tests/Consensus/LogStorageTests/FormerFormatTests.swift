@@ -183,6 +183,21 @@ import Zlib
         #expect(view.unplannedElections == 1 && view.electionCause(in: Term(3)) == .leaderExited && view.uptime != nil)
     }
 
+    /// With a backup likewise. Release 0.6.0 was killed while two targets paged, and one waited behind its gateway.
+    @Test func aStoreWithOutagesOpensWithTheirPagesWaitsAndCauses() throws {
+        let view: ClusterHealthView = try lastView(in: "store-7f2a6357.gz.txt")
+        let outages: [String] = OpenOutages(undecided: view).targets.map { item in
+            let state: String = item.details.page == nil ? item.details.wait?.rawValue ?? "" : "pages"
+            return "\(view.roster.targets[item.position].name) \(state): \(item.details.reason), \(item.details.lastReason ?? "")"
+        }
+        #expect(view.keepsOutageDetails)
+        #expect(
+            outages.sorted() == [
+                "behind dependency: refused, refused", "changed pages: status 503, status 500", "gateway pages: refused, refused",
+            ])
+        #expect(view.uptime?.targets.closedPages.map(\.details.page?.subject.name) == ["returned"])
+    }
+
     @Test(.enabled(if: ProcessInfo.processInfo.environment["QUORUM_WRITE_FIXTURES"] != nil, "only with QUORUM_WRITE_FIXTURES=version"))
     func thePresentBuildsStoreIsWrittenDown() async throws {
         let version = try #require(ProcessInfo.processInfo.environment["QUORUM_WRITE_FIXTURES"])

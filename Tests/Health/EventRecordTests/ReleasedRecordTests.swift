@@ -5,19 +5,19 @@ import Zlib
 @testable import EventRecord
 
 struct ReleasedRecordTests {
-    /// The code of release 0.5.0 wrote it and was killed, so the events are in the write-ahead log.
-    @Test func `a released record opens with all its events and responses`() throws {
+    /// The node that wrote the fixture was killed, so the events are in the write-ahead log.
+    private func events(of commit: String, at now: Int64) throws -> [RecordedEvent] {
         let directory: URL = FileManager.default.temporaryDirectory.appending(path: "record-\(UUID())")
         try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true)
         defer { try? FileManager.default.removeItem(at: directory) }
         for suffix in ["", "-wal"] {
             let fixture: URL = URL(filePath: #filePath).deletingLastPathComponent().appending(
-                path: "Fixtures/events\(suffix)-55dd5ec.gz.txt")
+                path: "Fixtures/events\(suffix)-\(commit).gz.txt")
             let packed: Data = try #require(Data(base64Encoded: try Data(contentsOf: fixture), options: .ignoreUnknownCharacters))
             try Data(try gunzip([UInt8](packed), maximumCount: 1 << 20)).write(to: directory.appending(path: "events.sqlite" + suffix))
         }
         var file: RecordFile = RecordFile(directory: directory.path, retentionMilliseconds: 1 << 40, maximumBytes: 4 << 20)
-        file.write([], now: 1_798_618_600_000)
+        file.write([], now: now)
         var (query, events): (EventQuery, [RecordedEvent]) = (EventQuery(), [])
         for _ in 0..<20 {
             let page: EventPage = file.page(query, names: nil)
@@ -25,10 +25,26 @@ struct ReleasedRecordTests {
             guard let older = page.older else { break }
             query.until = older
         }
-        #expect(file.problem == nil && events.count == 11)
+        #expect(file.problem == nil)
+        return events
+    }
+
+    /// The code of release 0.5.0 wrote it.
+    @Test func `a released record opens with all its events and responses`() throws {
+        let events: [RecordedEvent] = try events(of: "55dd5ec", at: 1_798_618_600_000)
+        #expect(events.count == 11)
         #expect(events.filter { $0.kind == .down }.map(\.summary).sorted() == ["down: connection refused", "down: status 503"])
         #expect(events.contains { $0.subjects == ["bad", "dead", "good"] })
         #expect(events.count { $0.response?.last == "frozen" } == 2)
+    }
+
+    /// Release 0.6.0 wrote it.
+    @Test func `a released record opens with a changed cause and a recovery`() throws {
+        let events: [RecordedEvent] = try events(of: "7f2a6357", at: 1_798_668_010_000)
+        #expect(events.count == 14)
+        #expect(events.filter { $0.subjects == ["changed"] }.map(\.summary).sorted() == ["down: status 503", "status 500", "status 503"])
+        #expect(events.filter { $0.kind == .up }.map(\.detail) == [", after 5 s"])
+        #expect(events.contains { $0.subjects == ["changed"] && $0.response?.last == "frozen" })
     }
 
     /// Stored events have no other sign of their meaning.
