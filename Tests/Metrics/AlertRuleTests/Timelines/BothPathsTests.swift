@@ -144,7 +144,7 @@ struct BothPathsTests {
 
     /// The cluster knows settings by their prefix, and PromQL only by name.
     @Test func theRulesKeepEverySetting() throws {
-        let paths: [String] = ["Probing/WatchList", "Probing/TargetAudits", "Web/ViewDocuments", "App/ExporterNode/Watching"].flatMap {
+        let paths: [String] = ["Probing/WatchList", "App/TargetAudits", "Web/ViewDocuments", "App/ExporterNode/Watching"].flatMap {
             Repository.paths(below: "Sources/" + $0, ending: ".swift")
         }
         let settings: Set<Substring> = Set(try paths.flatMap { try Repository.text($0).matches(of: #/"(quorum_\w+)"/#).map(\.1) })
