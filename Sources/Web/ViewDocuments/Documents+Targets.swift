@@ -126,7 +126,10 @@ extension Documents {
         item.title = titles.title(at: position)
         item.cause = failure.flatMap { view.presentCause(ofTargetAt: position, own: explainer?.causes()(row.id))?.text(first: $0.reason) }
         item.page = page(ofTargetAt: position, view, titles, dependents: dependents[position]?.count)
-        if !overview.warnings[position].isEmpty { item.warnings = overview.warnings[position].labels }
+        if case let warnings = overview.warnings[position], !warnings.isEmpty {
+            item.warnings = warnings.labels
+            item.warningText = view.wallTime.flatMap { explainer?.text(of: warnings, target, id: row.id, at: $0) }
+        }
         explainer?.explain(&item, target, id: row.id, isProbedHere: view.roster.isProbed(at: position, by: own.name))
         if isUp == nil, let loss = losses.first(where: { $0.positions.position(of: position) != nil }) {
             (item.detail, item.phases) = ("too few probers: \(loss.missing)", nil)

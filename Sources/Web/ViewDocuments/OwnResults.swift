@@ -11,5 +11,8 @@ package protocol OwnResults: Sendable {
     /// Which of its checks have no effect, and why; nil when all have one.
     func ignoredChecks(of target: Target) -> String?
 
+    /// A sentence for each of a target's warnings, as its alert says it.
+    func text(of warnings: TargetWarnings, _ target: Target, id: TargetID, at now: WallTime) -> String
+
     func explain(_ document: inout TargetDocument, _ target: Target, id: TargetID, isProbedHere: Bool)
 }

@@ -89,6 +89,7 @@ def test_the_page_is_amber_and_its_first_screen_has_every_cause(page, name, size
     browser.value("document.querySelector('#findings summary').click()")
     browser.wait(text("#findings"), re.compile("Unreliable: Web shop.*Slow: http.*probers: branch.*expiring: www"))
     browser.wait(f"{each('#targets .note')}.length", 4)
+    assert "The certificate of this target expires" in browser.value(text("#targets"))
     browser.wait(f"{each('.cells [data-mark=warning]')}.length", 4)
     browser.wait(f"{each('#ranked tr')}.length", 10)
     assert browser.value("document.body.dataset.level") == "warning"
@@ -101,11 +102,17 @@ def test_the_page_is_amber_and_its_first_screen_has_every_cause(page, name, size
 def test_a_target_has_each_probers_last_probes_and_last_failure(page, name, size, theme):
     browser, url = page
     browser.open(url + "?target=Web+shop", size, theme)
-    browser.wait(text("#banner"), re.compile("Web shop is up, with a warning.*Unreliable", re.S))
+    browser.wait(text("#banner"), re.compile("Web shop is up, with a warning.*This target is unreliable", re.S))
     browser.wait(text("#probers li:first-child"), re.compile(r"Latency, 0 to.* of the last \d+ probes failed.*Last failure.*500", re.S))
     assert browser.value(f"{each('#probers li:first-child [data-probe=failure]')}.length") >= 5
     assert browser.value("document.documentElement.scrollWidth") == size[0]
     browser.picture(name)
+
+
+def test_a_warning_has_the_words_and_figures_of_its_alert(cluster):
+    targets = cluster.targets("a")
+    assert targets["www"]["warning_text"] == "The certificate of this target expires in 5 days."
+    assert re.fullmatch(r"This target is slow: median [\d.]+ s, above 1 s\.", targets[SLOW]["warning_text"])
 
 
 def test_the_list_sorts(page, cluster):

@@ -1,3 +1,4 @@
+import Alerting
 import ClusterHealth
 import ProbeKinds
 import ProbeRuntime
@@ -18,6 +19,10 @@ struct TargetExplainer: OwnResults {
         var checked: TargetModules = TargetModules(modules.current)
         let causes: [String] = checked.ignoredChecks(of: target)
         return causes.isEmpty ? nil : Words.sentence(causes.joined(separator: "; "))
+    }
+
+    func text(of warnings: TargetWarnings, _ target: Target, id: TargetID, at now: WallTime) -> String {
+        warnings.summaries(of: "this target", probes: watcher.ownProbes(id, target), at: now).map(Words.sentence).joined(separator: " ")
     }
 
     func explain(_ document: inout TargetDocument, _ target: Target, id: TargetID, isProbedHere: Bool) {

@@ -1,7 +1,7 @@
 "use strict";
 // The page of one target or node, at `?target=NAME`. Its banner says why it is down, since when, from where and how often.
 /* global $, el, say, patch, span, ago, moment, plural, milliseconds, sentence, reasonText, phaseText, maintenance, targetStates, stateOf */
-/* global titleOf, warningText, shownLabels, Feed, answer, clusterNow, banner, signs, silence, patience, drawHistory, plannedTime */
+/* global titleOf, shownLabels, Feed, answer, clusterNow, banner, signs, silence, patience, drawHistory, plannedTime */
 /* global silenceLines, showStory */
 /* exported subject, requestSubject */
 
@@ -50,10 +50,12 @@ function verdict({ target, stale, blind, kind, probers, hint, history, fallback 
   const lead = kind === "node" ? "Since" : target.up ? "Up since" : "Down since";
   const cause = blind && kind === "target" ? "too few probers are ready" : target.cause || reasonText(target.reason) || target.detail;
   const predicate = stateOf(target) === "warning" ? `up, ${word}` : word;
+  // The node that is asked may reach all addresses, or be no prober of the target.
+  const otherProbers = fallback && !target.warning_text?.includes(" fails ") && fallback;
   const outages = history?.windows.map(({ uptime }) => uptime.outages);
   return [
     level, target.state === "unknown" ? `The state of ${title} is unknown.` : `${title} is ${predicate}.`, maintenance(target),
-    cause && sentence(cause), warningText(target), fallback, since && `${lead} ${since}`, target.page?.text, whence(probers), hint,
+    cause && sentence(cause), target.warning_text, otherProbers, since && `${lead} ${since}`, target.page?.text, whence(probers), hint,
     outages && `${plural(outages[0], "outage")} in 24 hours, ${outages[3]} in 90 days.`, ...silenceLines(target, now),
   ];
 }

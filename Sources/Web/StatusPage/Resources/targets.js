@@ -10,11 +10,6 @@ const targetStates = {
   flapping: { word: "flapping", level: "warning" }, warning: { word: "with a warning", level: "warning" },
   maintenance: { word: "in maintenance", level: "notice" }, up: { word: "up", level: "ok" },
 };
-const warningTexts = {
-  unreliable: "Unreliable: many of its probes fail.", slow: "Slow: most of its responses take too long.",
-  partial: "Partial: some probers have lost it.", certificate: "Its certificate expires soon, or has expired.",
-  fallback: "It is up only through a fallback.",
-};
 const targetReasons = {
   ...reasons, closed: "connection closed", unreachable: "host unreachable", "name server silent": "DNS timed out",
   certificate: "certificate not valid", "no HTTP": "no HTTP response",
@@ -132,7 +127,7 @@ function showTarget(row, target, now) {
   drawStrip(row.strip, target.last_day);
   say(row.note, [
     maintenance(target), state === "flapping" && "It goes up and down again and again.",
-    state === "maintenance" && target.reason && "It is down.", causeText(target), warningText(target),
+    state === "maintenance" && target.reason && "It is down.", causeText(target), target.warning_text,
     !row.box && target.page?.text, target.silences && "Silenced.",
   ].filter(Boolean).join(" "));
   say(row.numbers, [!isAddressInTitle(target) && target.address, phaseText(target.phases || [])].filter(Boolean).join(" · "));
@@ -152,7 +147,6 @@ function causeText({ reason, cause, detail: whole, address }) {
 const stateOf = ({ state, flapping, warnings }) => state !== "up" ? state : flapping ? "flapping" : warnings ? "warning" : state;
 const titleOf = target => target.title ?? target.name;
 const isAddressInTitle = target => titleOf(target) === target.address || titleOf(target).startsWith(`${target.address} (`);
-const warningText = ({ warnings = [] }) => warnings.map(kind => warningTexts[kind] || sentence(kind)).join(" ");
 /** Those that start with `quorum_` are settings. */
 const shownLabels = target => Object.entries(target.labels).filter(([name]) => !name.startsWith("quorum_"));
 const phaseText = phases => phases.map(phase => `${phase.name} ${milliseconds(phase.seconds)}`.replaceAll(" ", "\u00a0")).join(" · ");
