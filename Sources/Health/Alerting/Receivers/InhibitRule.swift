@@ -4,7 +4,7 @@ import StatusDocuments
 /// One of an Alertmanager's `inhibit_rules`.
 ///
 /// Source: Alertmanager, inhibit/inhibit.go.
-public struct InhibitRule: Sendable {
+public struct InhibitRule: Equatable, Sendable {
     private let source: LabelFilter
     private let target: LabelFilter
     private let equal: [String]
