@@ -28,10 +28,12 @@ public struct InhibitRule: Equatable, Sendable {
             // Two alerts that both match both sides do not mute each other.
             return target.matches(labels) && equal.allSatisfy { labels[$0] == page[$0] } && !(isPageTarget && source.matches(labels))
         }
+        let comparesNames: Bool = equal.contains("alertname")
         return targets.contains { listed in
             let severity: String = listed.labels["severity"]
-            if !severity.isEmpty, mutes(Alert.Name.serverDown.rawValue, severity: severity, of: listed) { return true }
-            return listed.parentName != nil && mutes(WarningRow.waiting.alert, severity: "warning", of: listed)
+            let isLower: Bool = !severity.isEmpty && severity != "critical"
+            if isLower, mutes(Alert.Name.serverDown.rawValue, severity: severity, of: listed) { return true }
+            return !comparesNames && listed.parentName != nil && mutes(WarningRow.waiting.alert, severity: "warning", of: listed)
         }
     }
 }
