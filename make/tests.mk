@@ -21,7 +21,8 @@ test-stores: .build-prometheus3/usr/bin/promtool .build-victoria/usr/bin/vmalert
 		$(PYTHON) -B -m pytest -q --tb=short --binary=$(or $(BINARY),$(DEBUG)/quorum-exporter) Tests/Metrics/Stores/check_*.py
 
 CHECK_RECEIVERS = $(PYTHON) -B -m pytest -q --binary=$(DEBUG)/quorum-exporter \
-	Tests/App/Acceptance/{test_receivers,test_notify_flag,test_receiver_failures,test_setup_routes,check_peers,check_receiver_faults}.py
+	Tests/App/Acceptance/{test_receivers,test_notify_flag,test_receiver_failures,test_setup_routes,check_peers,check_receiver_faults}.py \
+	Tests/App/Acceptance/check_returns.py
 
 # Most of its time goes to waiting: for seven peers, and for failures to last.
 ## tests each receiver with real Alertmanagers

@@ -2,6 +2,7 @@
 
 import json
 import os
+import time
 
 import pytest
 
@@ -62,13 +63,21 @@ def test_the_status_page_shows_targets_below_their_parent(site, cleanup):
 def test_a_renamed_gateway_keeps_its_alert_and_what_stays_dead_behind_it_pages(site):
     site.expect_alerts(("gateway", "gateway", "2"))
     assert "No alert yet: it depends on gateway." in site.cluster.run("watch", "show", "db").stdout
+    assert site.alertmanager.alerts("QuorumServerDown")[0]["annotations"]["waiting_names"] == "db and web"
+    assert "no page yet, because a parent is down: gateway" in site.cluster.succeed("events", "--target=db", "--since=2 hours ago")
+    planned = site.cluster.succeed("maintenance", "on", "gateway", "--at=" + time.strftime("%FT%TZ", time.gmtime(time.time() + 7200)),
+                                   "--for=1h", "--reason=later")
+    assert "; 3 targets depend on it, and do not page while it is down" in planned
     since = site.cluster.targets()["gateway"]["since"]
     site.targets["router"] = site.targets.pop("gateway")
     site.write_list("router")
     site.expect_alerts(("gateway", "router", "2"))
     site.cluster.wait_for({"router": "down", "db": "down", "web": "down", "mail": "up"})
     assert site.cluster.targets()["router"]["since"] == since
-    assert "2 targets wait behind it" in site.cluster.succeed("alerts", "silence", "router", "--for=1h", "--reason=on it")
+    assert json.loads(site.cluster.get("/api/v1/target?name=gateway"))["target"]["name"] == "router"
+    assert "router" in site.cluster.succeed("watch", "show", "gateway")
+    for name in "router", "gateway":
+        assert "2 targets wait behind it" in site.cluster.succeed("alerts", "silence", name, "--for=1h", "--reason=on it")
     site.targets["web"].start()
     site.expect_alerts(("gateway", "router", "1"))
     site.targets["router"].start()
@@ -82,6 +91,11 @@ def test_a_clean_shutdown_does_not_page(site):
     members = json.loads(fetch(f"http://{site.cluster.web['a']}/api/v1/status"))["members"]
     assert [member["page"]["reason"] for member in members if "page" in member] == ["stopped"]
     assert site.alertmanager.alerts("QuorumNodeDown") == []
+
+
+def test_maintenance_counts_the_targets_behind_a_parent(site):
+    assert "; 3 targets depend on it" in site.cluster.succeed("maintenance", "on", "router", "--for=1h", "--reason=move")
+    assert "depend" not in site.cluster.succeed("maintenance", "on", "mail", "--for=1h", "--reason=move")
 
 
 def test_a_missing_parent_is_a_finding(site):
