@@ -1,4 +1,4 @@
-"""Counts the instructions of a probe of a name with one address, beside an earlier release. Exits with 1 above 2 % more."""
+"""Counts a node's instructions for each probe of a name with one address, beside an earlier release. Exits with 1 above 2 % more."""
 
 import json
 import re
@@ -14,9 +14,9 @@ from pathlib import Path
 from network import Network
 from programs import Cluster
 
-TARGETS, INTERVAL = 500, 5
+TARGETS, INTERVAL, ROUNDS = 500, 5, 12
 CALLGRIND = ["SWIFT_BACKTRACE=enable=no", "valgrind", "--tool=callgrind", "--fair-sched=yes", "--callgrind-out-file=counts",
-             "--separate-threads=yes", "--compress-strings=no"]
+             "--compress-strings=no"]
 
 
 def accept(server):
@@ -26,7 +26,7 @@ def accept(server):
 
 
 def per_probe(binary):
-    """Of TCP targets, because their probes are the cheapest. They run on the scheduler's thread, so only that thread counts."""
+    """Of TCP targets, because their probes are the cheapest. All threads of the node count."""
     with ExitStack() as stack:
         directory = Path(stack.enter_context(tempfile.TemporaryDirectory()))
         network, names = Network(stack, directory), [f"s{number}.test" for number in range(TARGETS)]
@@ -40,11 +40,11 @@ def per_probe(binary):
             subprocess.run(["vgdb", f"--pid={node.running['a'].pid}", command], check=True, capture_output=True, timeout=60)
         time.sleep(2 * INTERVAL)
         control("zero")
-        time.sleep(4 * INTERVAL)
+        time.sleep(ROUNDS * INTERVAL)
         control("dump")
-        [counts] = [text for path in directory.glob("counts.1-*") if "ProberV5ended" in (text := path.read_text())]
+        counts = (directory / "counts.1").read_text()
         probes = sum(map(int, re.findall(r"^cfn=\S*ProberV5ended\S*tF\ncalls=(\d+)", counts, re.M)))
-        assert 3.5 * TARGETS < probes < 4.5 * TARGETS
+        assert abs(probes / TARGETS - ROUNDS) < 0.5, f"the node has not kept its interval: {probes} probes"
         return int(re.search(r"^totals: (\d+)", counts, re.M)[1]) / probes
 
 
