@@ -7,6 +7,7 @@ struct VisibleTextTests {
         ("word", "word"), ("<b class='a>b'>ü</b>", "ü"), ("<!-- <p>no</p> -->", ""), ("x &amp;&#x41;&#66;&what;", "x &AB&what;"),
         ("a<SCRIPT>if (a<b) '</p>'</Script >b", "a\nb"), ("1 <\n\t 2", "1 < 2"), ("a <p title=it's> <br/>b", "a\nb"),
         ("key:</th><td>value", "key: value"), ("key</td> <td><pre>value", "key: value"),
+        ("&Eacute;t&eacute;&yuml;&#150;&hellip;", "Étéÿ–…"), ("a<svg/>b<svg x='1' />c<svg>no</svg>d<script/>no</script>e", "a\nb\nc\nd\ne"),
     ]
 
     private func text(of page: [UInt8], limit: Int, _ random: inout RandomSource) -> [UInt8] {

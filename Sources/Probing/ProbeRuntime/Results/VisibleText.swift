@@ -11,7 +11,8 @@ public struct VisibleText: Sendable {
 
     private enum State {
         case text, name
-        case attributes(followsEquals: Bool)
+        /// With its last byte that is no space.
+        case attributes(last: Unicode.Scalar)
         case quoted(UInt8)
         case skipping(until: [UInt8])
     }
@@ -22,9 +23,6 @@ public struct VisibleText: Sendable {
     private static let inline: Set<String> = ["a", "b", "code", "em", "font", "i", "small", "span", "strong", "tt", "u", "wbr"]
     /// They stay on the line before, so that a value is masked by the name in the cell beside it.
     private static let cells: Set<String> = ["td", "/td", "th", "/th", "/dt", "dd"]
-    private static let entities: [String: Unicode.Scalar] = [
-        "amp": "&", "lt": "<", "gt": ">", "quot": "\"", "apos": "'", "nbsp": " ", "rsquo": "’", "ndash": "–", "mdash": "—", "middot": "·",
-    ]
 
     /// - Parameter limit: the most bytes of text to keep.
     public init(limit: Int) { self.limit = limit }
@@ -52,25 +50,27 @@ public struct VisibleText: Sendable {
             if bytes.count < limit { take(byte) }
         case .name:
             if scalar == ">" { return endTag() }
-            if isSpace { return state = .attributes(followsEquals: false) }
+            if isSpace || (scalar == "/" && !word.isEmpty) { return state = .attributes(last: scalar) }
             if word.count < Self.longestWord { word.append(lower) }
             if word.elementsEqual("!--".utf8) { state = .skipping(until: Array("-->".utf8)) }
-        case .attributes(let followsEquals):
-            if scalar == ">" { return endTag() }
-            if followsEquals, scalar == "\"" || scalar == "'" { return state = .quoted(byte) }
-            if !isSpace { state = .attributes(followsEquals: scalar == "=") }
-        case .quoted(let quote): if byte == quote { state = .attributes(followsEquals: false) }
+        case .attributes(let last):
+            if scalar == ">" { return endTag(closesItself: last == "/") }
+            if last == "=", scalar == "\"" || scalar == "'" { return state = .quoted(byte) }
+            if !isSpace { state = .attributes(last: scalar) }
+        case .quoted(let quote): if byte == quote { state = .attributes(last: scalar) }
         case .skipping(let end):
             if word.count >= Self.longestWord { word.removeFirst() }
             word.append(lower)
             guard lower == end.last, word.suffix(end.count).elementsEqual(end) else { return }
-            (state, word) = (scalar == ">" ? .text : .attributes(followsEquals: false), [])
+            (state, word) = (scalar == ">" ? .text : .attributes(last: scalar), [])
         }
     }
 
-    private mutating func endTag() {
+    private mutating func endTag(closesItself: Bool = false) {
         let name: String = String(decoding: word, as: UTF8.self)
-        state = Self.hidden.contains(name) ? .skipping(until: Array("</\(name)".utf8)) : .text
+        // Browsers ignore the slash in an element of HTML itself, such as a script.
+        let hidesContent: Bool = Self.hidden.contains(name) && !(closesItself && name == "svg")
+        state = hidesContent ? .skipping(until: Array("</\(name)".utf8)) : .text
         guard !Self.inline.contains(String(name.drop { $0 == "/" })) else { return }
         if bytes.last == UInt8(ascii: " ") { bytes.removeLast() }
         // Masking knows a value by the sign behind its name, on the same line.
@@ -88,10 +88,7 @@ public struct VisibleText: Sendable {
     /// - Returns: whether the text ends in an entity without its semicolon.
     private mutating func replaceEntity() -> Bool {
         guard let start = bytes.suffix(Self.longestWord).lastIndex(of: UInt8(ascii: "&")) else { return false }
-        let name: String = String(decoding: bytes[(start + 1)...], as: UTF8.self).lowercased()
-        let number: UInt32? =
-            name.hasPrefix("#x") ? UInt32(name.dropFirst(2), radix: 16) : name.hasPrefix("#") ? UInt32(name.dropFirst()) : nil
-        guard number != 0, let scalar = Self.entities[name] ?? number.flatMap({ Unicode.Scalar($0) }) else { return false }
+        guard let scalar = WesternText.entity(String(decoding: bytes[(start + 1)...], as: UTF8.self)) else { return false }
         bytes.replaceSubrange(start..., with: String(scalar).utf8)
         return true
     }
