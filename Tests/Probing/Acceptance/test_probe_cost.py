@@ -23,7 +23,8 @@ def response(body, coding=None, status=200):
 # The responses to a request for gzip. Other requests get the plain page.
 BROKEN = {"cut": response(PACKED[:-4], "gzip"), "corrupt": response(PAGE, "gzip"), "error": response(b"", status=500),
           "held-body": response(PACKED, "gzip")[:100], "held-head": b""}
-ASKED = BROKEN | {"page": response(PACKED, "gzip")}
+ASKED = BROKEN | {"page": response(PACKED, "gzip"), "undeclared": response(PACKED),
+                  "undeclared-inside": response(gzip.compress(PACKED), "gzip")}
 # The responses to any request.
 UNASKED = {"gzip": response(PACKED, "GZip"), "zlib": response(zlib.compress(PAGE), "deflate"), "mislabelled": response(PAGE, "gzip"),
            "deflate": response(zlib.compress(PAGE, wbits=-15), "deflate"), "trailing": response(PACKED + b"\n\n\n", "gzip"),
@@ -93,6 +94,12 @@ def test_only_the_built_in_probe_asks_for_gzip(probe, site):
 def test_labels_read_the_decoded_body(probe, path, module):
     assert f"the body of {len(PAGE)} bytes has the forbidden" in probe(path, "quorum_body_not=repairs", module).stdout
     assert probe(path, "quorum_json=body.rows[14999] == 14999", module).returncode == 0
+
+
+@pytest.mark.parametrize("path", ["undeclared", "undeclared-inside"])
+def test_a_forbidden_text_is_found_in_gzip_that_the_server_does_not_declare(probe, path):
+    assert f"the body of {len(PAGE)} bytes has the forbidden" in probe(path, "quorum_body_not=repairs").stdout
+    assert probe(path, "quorum_body_not=absent").returncode == 0
 
 
 def test_the_command_repeats_a_failed_request_without_gzip_and_reports_the_first_of_two_failures(probe, site):

@@ -61,7 +61,7 @@ final class ResponseCheck: ResponseHandler {
 
     func finish(_ transfer: HTTPTransfer, head: ResponseHead, failure: HTTPFailure?) {
         if let statusFailure { return transfer.fail(statusFailure) }
-        guard let coding = unaskedCoding, failure == nil, let content = transfer.body.content else {
+        guard failure == nil, let content = transfer.body.content, let coding = unaskedCoding ?? undeclaredCoding(of: content, head) else {
             return judge(transfer, head: head, failure: failure, decoded: nil)
         }
         let (limit, reserved): (Int, MemoryBudget.Reservation?) = (rules.bodyLimit ?? ResponseRules.defaultBodyLimit, reserved.take())
@@ -70,6 +70,14 @@ final class ResponseCheck: ResponseHandler {
         } then: { [self] decoded in
             judge(transfer, head: head, failure: nil, decoded: decoded)
         }
+    }
+
+    /// A server may compress a page and omit the header. A text that must occur then fails as in a browser, but a forbidden one would pass.
+    private func undeclaredCoding(of content: ResponseBody.Content, _ head: ResponseHead) -> ContentCoding? {
+        guard rules.content.onlyForbidsText, content.bytes.starts(with: [0x1F, 0x8B]) else { return nil }
+        let type: String = head.headers["Content-Type"]?.lowercased() ?? ""
+        let isDownload: Bool = ["application/gzip", "application/x-gzip", "application/octet-stream"].contains { type.hasPrefix($0) }
+        return isDownload ? nil : .gzip
     }
 
     private func judge(_ transfer: HTTPTransfer, head: ResponseHead, failure: HTTPFailure?, decoded: ContentCoding.Decoded?) {
