@@ -35,6 +35,11 @@ extension Prober {
     /// Empty for a target that is not on the list.
     public func recent(of target: TargetID) -> RecentProbes { ids.position(of: target).map { qualities[$0].recent } ?? RecentProbes() }
 
+    /// The expiring certificates of a target whose servers show different ones in turn.
+    public func alternatingCertificates(of target: TargetID) -> ShownCertificates? {
+        ids.position(of: target).flatMap { qualities[$0].certificate.alternating }
+    }
+
     /// Nil for a target that is reached.
     private func stage(at position: Int) -> TargetException.Stage? {
         guard !targets[position].isOwed, targets[position].noResultSince == nil else { return .unprobed }

@@ -17,15 +17,13 @@ struct TargetQuality: Sendable {
     private var counted: Int = 0
     private var lostSince: MonotonicInstant?
     private var hasFailedLast: Bool = false
-    private var expiringSeenAt: MonotonicInstant?
+    private(set) var certificate: CertificateMemory = CertificateMemory()
 
     private static let window: UInt64 = 1 << UInt64(RecentProbes.maximumCount) - 1
     /// A restart of the target is one run of failures, or two.
     private static let fewestRuns: Int = 3
     /// The median is above the limit with more than half. The gap to clearing keeps a target near the limit from flapping.
     private static let mostSlowWhenClear: Int = 3
-    /// Servers behind one address may show different certificates in turn.
-    private static let certificateMemory: Duration = .seconds(60)
 
     /// - Parameters:
     ///   - isExcused: maintenance or the prober's own network may be the cause of a failure.
@@ -84,9 +82,9 @@ struct TargetQuality: Sendable {
 
     private mutating func judgeCertificate(_ probe: ProbeFacts, isSuccess: Bool, at now: MonotonicInstant) {
         guard probe.certificates != nil || isSuccess || thresholds.certificateWithin == nil else { return }
-        if probe.certificates?.expiring(by: thresholds, at: probe.endedAt) != nil { expiringSeenAt = now }
-        let isExpiring: Bool = expiringSeenAt.map { now - $0 < TargetQuality.certificateMemory } ?? false
-        settled.set(.certificate, raises: isExpiring, clears: probe.knowsAllAddresses || thresholds.certificateWithin == nil)
+        certificate.record(probe, thresholds: thresholds, at: now)
+        let knowsAll: Bool = probe.knowsAllAddresses && certificate.isSure
+        settled.set(.certificate, raises: certificate.isExpiring, clears: knowsAll || thresholds.certificateWithin == nil)
     }
 
     private mutating func judgeFallback(_ isNeeded: Bool?) {

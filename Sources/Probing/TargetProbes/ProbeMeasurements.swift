@@ -131,6 +131,12 @@ public struct ProbeMeasurements: Sendable {
         }
         return hasChanged
     }
+
+    /// Takes certificates that the latest probe has not seen, although the target still shows them.
+    mutating func add(_ others: ShownCertificates, to target: TargetID) {
+        guard let position = ids.position(of: target), let known = entries[position].certificate else { return }
+        entries[position].certificate = (known.shown.joined(with: others), known.shownAt)
+    }
 }
 
 extension TargetTiming {

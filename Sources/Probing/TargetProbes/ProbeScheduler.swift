@@ -94,6 +94,8 @@ final class ProbeScheduler {
             for (target, latest) in ended {
                 results.statistics.count(latest.result)
                 if results.measurements.record(latest, recent: prober.recent(of: target), of: target) { changed.append((target, latest)) }
+                guard latest.result.certificates != nil, let others = prober.alternatingCertificates(of: target) else { continue }
+                results.measurements.add(others, to: target)
             }
         }
         if loop.now >= nextReport {

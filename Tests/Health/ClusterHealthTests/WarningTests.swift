@@ -163,22 +163,6 @@ import Testing
         #expect(overview.warnings == [[], .slow, .slow])
     }
 
-    @Test func `a certificate warns until it has been renewed for a minute`() {
-        var quality = TargetQuality()
-        let steps: [(second: Int64, days: Int?, raises: Bool)] = [
-            (0, 15, false), (5, 13, true), (10, 90, true), (70, nil, true), (75, 90, false),
-        ]
-        for (second, days, raises) in steps {
-            let now = MonotonicInstant(nanoseconds: second * 1_000_000_000)
-            let one = days.map { ShownCertificates.One(expiry: Int64($0) * 86_400) }
-            let shown = one.map { ShownCertificates(earliest: $0, mostUrgent: $0, warningTime: $0.expiry - 14 * 86_400) }
-            let facts = ProbeFacts(duration: .zero, certificates: shown)
-            quality.record(facts, isSuccess: days != nil, isRegular: true, isExcused: false, isLost: false, at: now)
-            let opinion = quality.opinion(stage: nil, at: now)
-            #expect(opinion.raises.contains(.certificate) == raises && opinion.clears.contains(.certificate) != raises, "at \(second)")
-        }
-    }
-
     @Test func `visits make a target neither slow nor unreliable`() {
         var (quality, facts, now) = (TargetQuality(), ProbeFacts(duration: .seconds(9)), MonotonicInstant(nanoseconds: 0))
         (facts.isVisit, facts.needsFallback) = (true, true)

@@ -26,6 +26,7 @@ extension TargetWatcher {
             (measurement.addresses, measurement.fallback) = (survey.addresses(at: SystemClock.moment().monotonic), survey.summary ?? "")
             measurement.show(survey.certificates)
         }
+        if measurement.certificateExpiry != nil { measurement.show(measurements.certificates(of: target)) }
         return measurement
     }
 

@@ -1,0 +1,46 @@
+import ClusterHealth
+import RaftCore
+
+/// Decides when a target's expiring certificate is gone. Servers behind one address may show it and its successor in turn, so one probe
+/// without it proves little.
+struct CertificateMemory: Sendable {
+    /// The latest certificates that were expiring, until they are gone.
+    private var expiring: ShownCertificates?
+    /// Of the latest certificates that were not expiring.
+    private var healthyExpiry: Int64?
+    /// The last probe with an expiring certificate, or else the first probe, and how many have had none since.
+    private var since: MonotonicInstant?
+    private var probesWithout: Int = 0
+    /// Whether the expiring certificate has come after one that lasts longer, which no plain renewal does.
+    private var takesTurns: Bool = false
+    /// False while a new prober has seen too few certificates to contradict the others.
+    private(set) var isSure: Bool = false
+
+    private static let afterRenewal: (probes: Int, time: Duration) = (10, .seconds(60))
+    /// One old server among ten escapes so many probes once in 500 times.
+    private static let afterTurns: (probes: Int, time: Duration) = (60, .seconds(600))
+    /// For a target that is probed rarely.
+    private static let longestWait: Duration = .seconds(86_400)
+
+    var isExpiring: Bool { expiring != nil }
+
+    /// The expiring certificates of a target that also shows others.
+    var alternating: ShownCertificates? { takesTurns ? expiring : nil }
+
+    mutating func record(_ probe: ProbeFacts, thresholds: WarningThresholds, at now: MonotonicInstant) {
+        if let shown = probe.certificates {
+            guard shown.expiring(by: thresholds, at: probe.endedAt) == nil else {
+                takesTurns = takesTurns || healthyExpiry.map { $0 > shown.earliest.expiry } == true
+                return (expiring, since, probesWithout, isSure) = (shown, now, 0, true)
+            }
+            healthyExpiry = shown.earliest.expiry
+        }
+        probesWithout = min(probesWithout + 1, Self.afterTurns.probes)
+        since = since ?? now
+        let needed: (probes: Int, time: Duration) = takesTurns ? Self.afterTurns : Self.afterRenewal
+        let isGone: Bool = now - (since ?? now) >= (probesWithout >= needed.probes ? needed.time : Self.longestWait)
+        isSure = isSure || isGone || healthyExpiry == nil
+        // A changed threshold takes effect at once.
+        if isGone || expiring?.expiring(by: thresholds, at: probe.endedAt) == nil { (expiring, takesTurns) = (nil, false) }
+    }
+}
