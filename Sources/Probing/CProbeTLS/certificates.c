@@ -59,7 +59,7 @@ quorum_term quorum_chain_term(const quorum_chain *chain, int count) {
         int64_t start = 0, expiry = 0;
         quorum_openssl_seconds(X509_get0_notBefore(one), &start);
         quorum_openssl_seconds(X509_get0_notAfter(one), &expiry);
-        int64_t warning_time = quorum_certificate_warning_time(start, expiry, WARNING_DAYS);
+        int64_t warning_time = quorum_certificate_warning_time(start, expiry, WARNING_DAYS, index > 0);
         if (index == 0 || expiry < term.expiry) term.expiry = expiry;
         if (index == 0 || warning_time < term.warning_time) term = (quorum_term){term.expiry, warning_time, expiry};
     }

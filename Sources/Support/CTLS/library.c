@@ -82,9 +82,9 @@ int quorum_openssl_seconds(const ASN1_TIME *time, int64_t *seconds) {
     return 1;
 }
 
-int64_t quorum_certificate_warning_time(int64_t not_before, int64_t not_after, int64_t usual_days) {
+int64_t quorum_certificate_warning_time(int64_t not_before, int64_t not_after, int64_t usual_days, int is_authority) {
     int64_t lifetime = not_after > not_before ? not_after - not_before : 0;
-    return not_after - (lifetime < 56 * 86400 ? lifetime / 4 : usual_days * 86400);
+    return not_after - (lifetime < 56 * 86400 ? lifetime / (is_authority ? 8 : 4) : usual_days * 86400);
 }
 
 int64_t quorum_openssl_earliest_expiry(const STACK_OF(X509) *certificates) {

@@ -12,8 +12,12 @@ public struct CertificateTerm: Equatable, Sendable {
     /// - Parameter warningDays: how early a certificate warns, unless it is short-lived.
     public init(chain: [CertificateDescription] = [], authorities: [CertificateDescription] = [], warningDays: Int64 = 30) {
         let all: [CertificateDescription] = chain + authorities.sorted { $0.notAfterSeconds < $1.notAfterSeconds }.suffix(1)
-        let warnings: [(Int64, Int64)] = all.map {
-            (quorum_certificate_warning_time($0.notBeforeSeconds, $0.notAfterSeconds, warningDays), $0.notAfterSeconds)
+        let warnings: [(Int64, Int64)] = all.enumerated().map { position, one in
+            // A self-signed certificate of a server often calls itself a CA.
+            let isAuthority: Int32 = position > 0 || chain.isEmpty ? 1 : 0
+            return (
+                quorum_certificate_warning_time(one.notBeforeSeconds, one.notAfterSeconds, warningDays, isAuthority), one.notAfterSeconds
+            )
         }
         expiry = all.map(\.notAfterSeconds).min() ?? 0
         (warningTime, warnedExpiry) = warnings.min { $0 < $1 } ?? (0, 0)

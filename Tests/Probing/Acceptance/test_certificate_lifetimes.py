@@ -35,7 +35,8 @@ def test_a_short_lived_certificate_warns_in_its_last_quarter(cleanup, start_clus
 
     login = site(80, 10)
     sites = {"fresh": site(4, 2), "set": site(4, 3), "late": site(5, 1), "long": site(75, 15), "ca": site(1, 5, [expiring]),
-             "renewed-ca": site(1, 5, [expiring, lasting]), "shop": site(1, 5, location=login)}
+             "renewed-ca": site(1, 5, [expiring, lasting]), "shop": site(1, 5, location=login),
+             "weekly-ca": site(1, 5, [root.issue(middle, 1, age=6)]), "overdue-ca": site(1, 5, [root.issue(middle, 3, age=25)])}
     labels = {"set": {"quorum_certificate_within": "14d"}}
     (tmp_path / "t.json").write_text(json.dumps([{"targets": [url], "labels": {"member": name, **labels.get(name, {})}}
                                                  for name, url in sites.items()]))
@@ -49,7 +50,8 @@ def test_a_short_lived_certificate_warns_in_its_last_quarter(cleanup, start_clus
 
     def check():
         assert sorted(alert["annotations"]["summary"] for alert in alertmanager.alerts("QuorumServerCertificateEnds")) == [
-            "A CA certificate of ca expires in 10 days", f"The certificate of {login[8:]}, to which shop redirects, expires in 10 days",
+            "A CA certificate of ca expires in 10 days", "A CA certificate of overdue-ca expires in 3 days",
+            f"The certificate of {login[8:]}, to which shop redirects, expires in 10 days",
             "The certificate of late expires in 24 hours", "The certificate of set expires in 3 days"]
         assert f"the certificate of {login[8:]}, after a redirect" in node.run("watch", "show", "shop").stdout
         status = node.get("/api/v1/status")

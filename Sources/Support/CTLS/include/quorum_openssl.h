@@ -41,7 +41,8 @@ int64_t quorum_openssl_earliest_expiry(const struct stack_st_X509 *certificates)
 
 /// When to warn of a certificate, in seconds since 1970: `usual_days` before it expires.
 /// One that lasts under 56 days is renewed later than that, so it warns when a quarter of its lifetime is left.
-int64_t quorum_certificate_warning_time(int64_t not_before, int64_t not_after, int64_t usual_days);
+/// Such a CA warns with an eighth left. Caddy renews its CA of seven days with a fifth left, and shows the old one for eight more hours.
+int64_t quorum_certificate_warning_time(int64_t not_before, int64_t not_after, int64_t usual_days, int is_authority);
 
 /// Use it instead of X509_verify_cert: it also refuses broken algorithms, such as MD5. Returns X509_V_OK or the error.
 int quorum_openssl_verify(struct x509_store_ctx_st *check);
