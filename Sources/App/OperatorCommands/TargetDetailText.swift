@@ -62,7 +62,8 @@ struct TargetDetailText {
             (prober.addresses ?? []).map { (one: ProberDocument.Address) -> [String] in
                 let result: String = one.reason.map { Words.failure($0) } ?? (one.ageSeconds == nil ? "not visited yet" : "success")
                 let age: String = one.ageSeconds.map { UptimeText.span($0) } ?? "-"
-                return [one.address, prober.name, result, age, one.certificateExpires?.description ?? "-"]
+                let name: String = one.address + (one.host.map { " of \($0.printable)" } ?? "")
+                return [name, prober.name, result, age, one.certificateExpires?.description ?? "-"]
             }
         }
         return table(["ADDRESS", "PROBER", "LAST RESULT", "AGE", "CERTIFICATE EXPIRES"], rows.sorted { $0[0] < $1[0] })

@@ -18,20 +18,23 @@ public struct TargetMeasurement: Equatable, Sendable {
     /// If all probes were like the latest one. Both are 0 without an estimate, as from an earlier version.
     public var requestsPerDay: UInt64 = 0
     public var bytesPerDay: UInt64 = 0
-    /// Only of a name that has several.
+    /// Only of the hosts that have several.
     public var addresses: [Address] = []
     /// Why the prober raises that warning, in words; empty when it does not.
     public var fallback: String = ""
 
     public struct Address: Equatable, Sendable {
         public var address: String
+        /// The name to which a redirect has led; empty for the target's own.
+        public var host: String
         /// Nil before the first result.
         public var ageMicroseconds: UInt64?
         /// Empty for a success.
         public var reason: String
         public var certificateExpiry: WallTime?
 
-        public init(_ address: String, ageMicroseconds: UInt64?, reason: String, certificateExpiry: WallTime?) {
+        public init(_ address: String, host: String = "", ageMicroseconds: UInt64?, reason: String, certificateExpiry: WallTime?) {
+            self.host = host
             (self.address, self.ageMicroseconds, self.reason, self.certificateExpiry) = (
                 address, ageMicroseconds, reason, certificateExpiry
             )
@@ -96,6 +99,7 @@ func wireMeasurement(_ measurement: TargetMeasurement, sequence: UInt64) -> Wire
     wire.addresses = measurement.addresses.prefix(TargetMeasurement.maximumAddresses).map { address in
         var one: WireMeasurementReply.Address = WireMeasurementReply.Address()
         (one.address, one.reason) = (cut(address.address, WireLimits.textBytes), cut(address.reason, WireLimits.textBytes))
+        one.host = cut(address.host, WireLimits.textBytes)
         if let age = address.ageMicroseconds { one.ageMicroseconds = age }
         if let expiry = address.certificateExpiry { one.certificateExpiryMilliseconds = expiry.milliseconds }
         return one
@@ -131,6 +135,7 @@ func readMeasurement(_ wire: WireMeasurementReply) throws(WireFormatError) -> Ta
         measurement.addresses.append(
             TargetMeasurement.Address(
                 try checkedText(one.address, field + ".addresses.address", limit: WireLimits.textBytes),
+                host: try checkedText(one.host, field + ".addresses.host", limit: WireLimits.textBytes),
                 ageMicroseconds: one.hasAgeMicroseconds ? one.ageMicroseconds : nil,
                 reason: try checkedText(one.reason, field + ".addresses.reason", limit: WireLimits.textBytes),
                 certificateExpiry: one.hasCertificateExpiryMilliseconds ? WallTime(milliseconds: one.certificateExpiryMilliseconds) : nil))

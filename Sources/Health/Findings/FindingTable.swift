@@ -17,6 +17,7 @@ public enum FindingKind: String, CaseIterable, Sendable {
     case proberImpaired = "prober_impaired"
     case proberNotReady = "prober_not_ready"
     case resolverFailing = "resolver_failing"
+    case ipv6Lost = "ipv6_lost"
     case proberUnknown = "prober_unknown"
     case labelsWaiting = "labels_waiting"
     case alertmanagerFailing = "alertmanager_failing"
@@ -144,6 +145,11 @@ extension Finding {
                 scope: .cluster, title: "The DNS resolver of \(Words.list(names)) fails.",
                 advice: "Targets are probed at their last known addresses, and those without one are unknown.",
                 alert: "QuorumResolverFailing", settlingSeconds: 30, lingeringSeconds: 30)
+        case .ipv6Lost:
+            FindingRow(
+                scope: .cluster, title: "The targets no longer respond to \(Words.list(names)) over IPv6.",
+                advice: "They work over IPv4. Check the IPv6 uplink of these probers, and any network that the targets share.",
+                settlingSeconds: 60, lingeringSeconds: 60)
         case .targetsUnknown:
             FindingRow(
                 scope: .cause, title: "\(Words.number(count)) \(count == 1 ? "target stays" : "targets stay") unknown: \(cause.words).",

@@ -81,6 +81,8 @@ public struct ProberDocument: Codable, Equatable, Sendable {
 
     public struct Address: Codable, Equatable, Sendable {
         public var address: String
+        /// The name to which a redirect has led; nil for the target's own.
+        public var host: String?
         /// `success`, `failure`, or `no_result` before its first visit.
         public var result: String
         public var reason: String?
@@ -88,12 +90,13 @@ public struct ProberDocument: Codable, Equatable, Sendable {
         public var certificateExpires: Timestamp?
 
         enum CodingKeys: String, CodingKey {
-            case address, result, reason
+            case address, host, result, reason
             case ageSeconds = "age_seconds"
             case certificateExpires = "certificate_expires"
         }
 
-        public init(_ address: String, reason: String?, ageSeconds: Double?, certificateExpires: Timestamp?) {
+        public init(_ address: String, host: String? = nil, reason: String?, ageSeconds: Double?, certificateExpires: Timestamp?) {
+            self.host = host
             (self.address, self.reason, self.ageSeconds, self.certificateExpires) = (address, reason, ageSeconds, certificateExpires)
             result = ageSeconds == nil ? "no_result" : reason == nil ? "success" : "failure"
         }

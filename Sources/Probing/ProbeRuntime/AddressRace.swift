@@ -2,41 +2,49 @@ import ClusterHealth
 import EventLoops
 import NameResolution
 
-/// Makes a built-in probe succeed when any address of the name does.
+/// Makes a built-in probe succeed when any address of the name does, and likewise for each name to which it is redirected.
 ///
-/// The address that won last time goes first, so a healthy target gets one probe. When it fails or is slow, all others are probed too.
-/// Whole probes race, not only connections, because a dead server behind a port forwarder still accepts.
+/// The addresses that won last time go first, so a healthy target gets one probe. When it fails or is slow, all others are probed too.
+/// Whole probes race, not only connections, because a dead server behind a port forwarder still accepts. Each further address gets one run,
+/// which repeats the way to its host. So the runs grow with the sum of the hosts' addresses, and not with their product.
 final class AddressRace {
     private let first: ProbeRun
-    private var waiting: [NetworkAddress]
+    /// The routes of the runs that have not begun.
+    private var waiting: [[Hop]] = []
+    /// Those whose addresses are in the race.
+    private var hosts: [String?] = []
     private var runs: [ProbeRun]
-    private var undecided: Int
-    private var best: ProbeResult?
     private var results: [ProbeResult] = []
     private var completion: ((ProbeResult) -> Void)?
 
     private static let maximumAddresses = 16
+    private static let maximumRuns: Int = 48
 
-    private init(first: ProbeRun, others: [NetworkAddress]) {
+    private init(first: ProbeRun) {
         self.first = first
-        (waiting, runs, undecided, completion) = (others, [first], others.count + 1, first.completion)
+        (runs, completion) = ([first], first.completion)
+        first.completion = ended
+        first.race = self
     }
 
-    /// Takes over the completion of a run, and returns the address that this run probes.
-    static func begin(with run: ProbeRun, among addresses: [NetworkAddress]) -> NetworkAddress {
-        var others = Array(addresses.prefix(maximumAddresses))
-        let own = others.remove(at: run.withLessons { $0.lastWinner }.flatMap(others.firstIndex) ?? 0)
-        let race = AddressRace(first: run, others: others)
-        run.completion = race.ended
+    /// Enters a host's other addresses into the race of a run. A new race takes over the run's completion.
+    ///
+    /// - Parameter own: where the run goes itself.
+    static func enter(_ addresses: [NetworkAddress], besides own: Hop, of run: ProbeRun) {
+        let race: AddressRace = run.race ?? AddressRace(first: run)
+        guard !race.hosts.contains(own.host) else { return }
+        race.hosts.append(own.host)
+        let room: Int = min(maximumAddresses - 1, maximumRuns - race.runs.count - race.waiting.count)
+        race.waiting += addresses.filter { $0 != own.address }.prefix(room).map { run.lookup.route + [Hop(host: own.host, address: $0)] }
         run.whenSlow(race.startOthers)
-        return own
     }
 
     /// Each has the whole timeout.
     private func startOthers() {
-        while completion != nil, let address = waiting.popLast() {
+        while completion != nil, let route = waiting.popLast() {
             let run = first.worker.makeRun(first.request, completion: ended)
-            (run.lookup.address, run.compression) = (address, first.compression)
+            (run.race, run.compression, run.lookup.given) = (self, first.compression, route)
+            run.lookup.address = route.first { $0.host == nil }?.address
             runs.append(run)
             run.start()
         }
@@ -44,16 +52,15 @@ final class AddressRace {
 
     private func ended(_ result: ProbeResult) {
         guard let completion else { return }
-        undecided -= 1
         results.append(result)
-        var chosen = best.flatMap { AddressRace.rank($0) >= AddressRace.rank(result) ? $0 : nil } ?? result
-        best = chosen
-        guard result.isSuccess || undecided == 0 || result.obstacle == .stopped else { return startOthers() }
+        let isLast: Bool = waiting.isEmpty && results.count == runs.count
+        guard result.isSuccess || isLast || result.obstacle == .stopped else { return startOthers() }
         self.completion = nil
+        var chosen: ProbeResult = results.max { AddressRace.rank($0) < AddressRace.rank($1) } ?? result
         first.withLessons { lessons in
-            if result.isSuccess { lessons.lastWinner = result.address }
-            for one in results {
-                if let address = one.address { lessons.survey?.record(one, of: .address(address), isUp: result.isSuccess) }
+            if result.isSuccess { lessons.lastWinners = result.route }
+            for one in results where !one.isSuccess {
+                for hop in one.judgedHops(beside: result) { lessons.survey?.record(one, of: .address(hop), isUp: result.isSuccess) }
             }
         }
         for run in runs { run.giveUp(.stopped) }
@@ -72,9 +79,10 @@ final class AddressRace {
 }
 
 extension ProbeRun {
-    /// Calls `body` when the run has had its head start, up to twice.
+    /// Calls `body` when the run's next connection has had its head start in vain, and when a quarter of its timeout is over.
     func whenSlow(_ body: @escaping () -> Void) {
-        schedule(after: min(request.connectTimeout / 4, Dialer.headStart)) { if !self.hasConnected { body() } }
-        schedule(after: request.timeout / 4, body)
+        schedule(after: min(request.connectTimeout / 4, Dialer.headStart)) { [connections] in if self.connections == connections { body() }
+        }
+        schedule(after: max(0, clockStart + request.timeout / 4 - loop.now), body)
     }
 }

@@ -26,6 +26,7 @@ public struct ProbeSettings: Sendable {
 /// What a group of probe threads shares.
 public final class ProbeEnvironment: Sendable {
     public let resolver: Resolver
+    public let ipv6: IPv6Watch = IPv6Watch()
     let userAgent: String
     let followsRedirects: Bool
     let allowsCompression: Bool

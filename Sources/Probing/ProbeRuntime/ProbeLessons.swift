@@ -1,12 +1,10 @@
-import NameResolution
-
 /// What the probes of one target pass on to its next ones. No lesson lasts while the probes fail, because it may be their cause.
 public struct ProbeLessons: Sendable {
     public var compression: CompressionChoice = CompressionChoice()
     /// Set once its body has not fitted into the memory for checks: the body's size, and since when it has not been checked.
     public var largeBody: (bytes: Int, since: ContinuousClock.Instant)?
     /// See `AddressRace`.
-    var lastWinner: NetworkAddress?
+    var lastWinners: [Hop] = []
     /// Nil while the target has no fallback.
     var survey: FallbackSurvey?
 }

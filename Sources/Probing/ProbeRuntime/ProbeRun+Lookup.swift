@@ -2,6 +2,8 @@ import ClusterHealth
 import EventLoops
 public import NameResolution
 public import ProbeOptions
+import RaftCore
+import Synchronization
 
 extension AddressChoice {
     /// What a module's options ask for.
@@ -18,6 +20,10 @@ extension ProbeRun {
         var firstHost: String?
         /// `AddressRace` sets it beforehand.
         var address: NetworkAddress?
+        /// The hops that `AddressRace` prescribes.
+        var given: [Hop] = []
+        /// Empty until a built-in probe looks up a second host.
+        var route: [Hop] = []
         var isWaiting = false
         /// They are looked up anew when the probe fails, because the target may have moved.
         var names: [String] = []
@@ -29,10 +35,10 @@ extension ProbeRun {
         begin("resolve")
         if lookup.began == nil {
             (lookup.began, lookup.firstHost) = (loop.now, host.host)
-            if let given = lookup.address { return use([given], then) }
+            if let given = lookup.address { return use([given], of: host.host, then) }
         }
         if let numeric = host.numeric {
-            guard case .only(let family) = choice, (family == .v6) != numeric.isIPv6 else { return use([numeric], then) }
+            guard case .only(let family) = choice, (family == .v6) != numeric.isIPv6 else { return use([numeric], of: host.host, then) }
             return resolved(.notFound, host.host, choice, then)
         }
         lookup.names.append(host.host)
@@ -54,7 +60,7 @@ extension ProbeRun {
         switch resolution {
         case .addresses(let found):
             let addresses: [NetworkAddress] = found.map(\.unmapped)
-            if case .any = choice { use(addresses, then) } else { use(Array(addresses.prefix(1)), then) }
+            if case .any = choice { use(addresses, of: host, then) } else { use(Array(addresses.prefix(1)), of: host, then) }
         case .notFound:
             let wanted = if case .only(let family) = choice { family == .v6 ? "IPv6 address" : "IPv4 address" } else { "address" }
             fail(TargetProblem(.nameNotFound), "\(host) has no \(wanted)")
@@ -62,21 +68,54 @@ extension ProbeRun {
         }
     }
 
-    private func use(_ addresses: [NetworkAddress], _ then: ([NetworkAddress]) -> Void) {
-        guard lookup.ended == nil else {
-            // A run stays at its address after a redirect from http to https, because its result counts for that address.
-            let staysPut: Bool = request.isBuiltIn && lookup.names.last == lookup.firstHost
-            return then(lookup.address.flatMap { staysPut && addresses.contains($0) ? [$0] : nil } ?? addresses)
-        }
+    private func use(_ addresses: [NetworkAddress], of name: String, _ then: ([NetworkAddress]) -> Void) {
+        guard lookup.ended == nil else { return then(request.isBuiltIn ? [follow(to: name, among: addresses)] : addresses) }
         lookup.ended = loop.now
-        if request.isBuiltIn, isScheduled, !lookup.names.isEmpty { request.survey(addresses, at: loop.now) }
-        if let visit {
-            guard let address = visit.begin(with: self, among: addresses) else { return giveUp(.stopped) }
-            lookup.address = address
-            return then([address])
-        }
-        let own = request.isBuiltIn && addresses.count > 1 ? [AddressRace.begin(with: self, among: addresses)] : addresses
+        if request.isBuiltIn, !lookup.names.isEmpty { survey(addresses, of: nil) }
+        let hasChoice: Bool = request.isBuiltIn && (addresses.count > 1 || visit != nil)
+        let own: [NetworkAddress] = hasChoice ? [choose(among: addresses, of: nil)] : addresses
         lookup.address = own.first
         then(own)
+    }
+
+    /// Extends the route of a built-in probe after a redirect.
+    private func follow(to name: String, among addresses: [NetworkAddress]) -> NetworkAddress {
+        let host: String? = name.lowercased() == lookup.firstHost?.lowercased() ? nil : name.lowercased()
+        if lookup.route.isEmpty, let first = lookup.address { lookup.route = [Hop(host: nil, address: first)] }
+        // A run stays at its address after a redirect from http to https, because its result counts for that address.
+        let fixed: Hop? = (lookup.route + lookup.given).first { $0.host == host && addresses.contains($0.address) }
+        if fixed == nil { survey(addresses, of: host) }
+        let address: NetworkAddress = fixed?.address ?? (addresses.count > 1 ? choose(among: addresses, of: host) : addresses[0])
+        lookup.route = lookup.route.filter { $0.host != host } + [Hop(host: host, address: address)]
+        return address
+    }
+
+    private func survey(_ addresses: [NetworkAddress], of host: String?) {
+        guard isScheduled else { return }
+        request.lessons.withLock { lessons in
+            guard lessons.survey != nil || addresses.count > 1 else { return }
+            let now: MonotonicInstant = MonotonicInstant(nanoseconds: loop.now)
+            if lessons.survey == nil { lessons.survey = FallbackSurvey(at: now) }
+            lessons.survey?.context = (lookup.firstHost?.lowercased() ?? "", worker.environment.ipv6)
+            lessons.survey?.keep(addresses, of: host, at: now)
+        }
+    }
+
+    /// The address that a visit wants, or else the one that won last time.
+    private func choose(among addresses: [NetworkAddress], of host: String?) -> NetworkAddress {
+        let wanted: [Hop] = (visit?.way.hop.map { [$0] } ?? []) + withLessons { $0.lastWinners }
+        let own: Hop = wanted.first { $0.host == host && addresses.contains($0.address) } ?? Hop(host: host, address: addresses[0])
+        if let visit { whenSlow(visit.startRescue) } else { AddressRace.enter(addresses, besides: own, of: self) }
+        return own.address
+    }
+
+    /// Tells the `IPv6Watch` of the hosts that have responded over IPv6.
+    func reportIPv6(of result: ProbeResult) {
+        // Another module may go through a proxy, or follow a redirect to any address.
+        let isDirect: Bool = request.isBuiltIn || dialled == lookup.address
+        guard isScheduled, isDirect, result.isSuccess else { return }
+        for hop in result.route where hop.address.isIPv6 {
+            worker.environment.ipv6.responded(hop, of: hop.host ?? lookup.firstHost?.lowercased() ?? "", at: result.ended)
+        }
     }
 }

@@ -47,12 +47,14 @@ public final class ProbeRun {
     var completion: ((ProbeResult) -> Void)?
     /// Set until the finish, if the run is the visit itself and not its rescue.
     var visit: Visit?
+    /// Set until the finish, once the run has met a host with several addresses.
+    var race: AddressRace?
     var sockets: [ProbeSocket] = []
     var lookup = Lookup()
     private var certificates: ShownCertificates?
     /// The timeouts count from here.
     var clockStart: Int64
-    var hasConnected = false
+    var connections: Int = 0
     var waitsForShared: Bool = false
 
     private var began: Int64
@@ -103,6 +105,7 @@ public final class ProbeRun {
     public var remaining: Duration { .nanoseconds(max(0, clockStart + request.timeout - loop.now)) }
     public var connectTimeout: Duration { .nanoseconds(request.connectTimeout) }
     var loop: IOLoop { worker.loop }
+    var hasConnected: Bool { connections > 0 }
 
     /// A value that is made once for all probes of a target, such as its parsed address. A target has room for one.
     public func prepared<Value: Sendable>(_ make: () -> Value) -> Value {
@@ -222,7 +225,9 @@ public final class ProbeRun {
             phases: phases)
         if reportsLookup { result.lookupDuration = lookup.began.map { .nanoseconds((lookup.ended ?? phaseBegan) - $0) } }
         (result.address, result.tls, result.certificates, result.metrics) = (lookup.address, tls, certificates, metrics)
-        (result.traffic, result.isBlemish, visit) = (traffic, isBlemish, nil)
+        (result.traffic, result.isBlemish, visit, race) = (traffic, isBlemish, nil, nil)
+        if !lookup.route.isEmpty { result.redirectedRoute = lookup.route }
+        if lookup.address?.isIPv6 == true || !lookup.route.isEmpty { reportIPv6(of: result) }
         if result.problem != nil || (errorResponse != nil && !isScheduled) { result.scene = scene }
         worker.environment.traffic.add(traffic)
         let completion = completion.take()

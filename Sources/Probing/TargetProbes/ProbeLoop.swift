@@ -146,6 +146,9 @@ public final class ProbeLoop: Sendable {
     /// Whether almost no target responds to this machine.
     public var isIsolated: Bool { results.withLock { $0.isIsolated } }
 
+    /// Whether the IPv6 addresses that used to work no longer respond to this machine.
+    public var hasLostIPv6: Bool { environment.ipv6.isLost(at: MonotonicInstant(nanoseconds: MonotonicClock.now)) }
+
     public var resolverHealth: ResolverHealth { environment.resolver.health }
 
     /// Runs a job on the scheduler's thread, if there is one.

@@ -70,7 +70,8 @@ extension ProberDocument {
         certificateNote = measurement.certificateNote.isEmpty ? nil : measurement.certificateNote
         let visited: [Address] = measurement.addresses.map { one in
             Address(
-                one.address, reason: one.reason.isEmpty ? nil : one.reason, ageSeconds: one.ageMicroseconds.map(seconds),
+                one.address, host: one.host.isEmpty ? nil : one.host, reason: one.reason.isEmpty ? nil : one.reason,
+                ageSeconds: one.ageMicroseconds.map(seconds),
                 certificateExpires: one.certificateExpiry.map { Timestamp(milliseconds: $0.milliseconds) })
         }
         addresses = visited.isEmpty ? nil : visited

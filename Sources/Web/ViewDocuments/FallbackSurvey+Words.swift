@@ -9,8 +9,9 @@ extension FallbackSurvey {
     /// What follows the target's title, such as `fails at 10.0.2.4 (status 503); 1 of 2 addresses works`. Nil when no way fails.
     package var summary: String? {
         func cause(_ entry: Entry) -> String { Words.failure(entry.problem?.label ?? "") }
-        let all: [(address: NetworkAddress, entry: Entry)] = byAddress.filter { !$0.entry.isOutOfReach }
-        let failing: [String] = all.filter { $0.entry.isFailing }.map { "\($0.address) (\(cause($0.entry)))" }
+        let hosts: [String?] = entries.filter(\.isFailing).compactMap(\.way.hop).map(\.host)
+        let all: [(hop: Hop, entry: Entry)] = byAddress.filter { !$0.entry.isOutOfReach && hosts.contains($0.hop.host) }
+        let failing: [String] = all.filter { $0.entry.isFailing }.map { "\($0.hop.words) (\(cause($0.entry)))" }
         guard !failing.isEmpty else {
             return entries.first(where: \.isFailing).map { "fails when asked for gzip, as browsers do (\(cause($0))); it works without" }
         }
@@ -22,16 +23,26 @@ extension FallbackSurvey {
     }
 
     package func addresses(at now: MonotonicInstant) -> [TargetMeasurement.Address] {
-        byAddress.map { address, entry in
+        byAddress.map { hop, entry in
             TargetMeasurement.Address(
-                address.description, ageMicroseconds: entry.ended.map { UInt64(clamping: (now - $0).wholeNanoseconds / 1_000) },
+                hop.address.description, host: hop.host ?? "",
+                ageMicroseconds: entry.ended.map { UInt64(clamping: (now - $0).wholeNanoseconds / 1_000) },
                 reason: entry.problem?.label ?? "",
                 certificateExpiry: entry.certificates.map { WallTime(milliseconds: $0.earliest.expiry * 1_000) })
         }
     }
 
-    private var byAddress: [(address: NetworkAddress, entry: Entry)] {
-        let all: [(address: NetworkAddress, entry: Entry)] = entries.compactMap { entry in entry.way.address.map { ($0, entry) } }
-        return all.sorted { $0.address.octets.lexicographicallyPrecedes($1.address.octets) }
+    /// The target's own host comes first.
+    private var byAddress: [(hop: Hop, entry: Entry)] {
+        let all: [(hop: Hop, entry: Entry)] = entries.compactMap { entry in entry.way.hop.map { ($0, entry) } }
+        return all.sorted { one, other in
+            guard one.hop.host == other.hop.host else { return one.hop.host ?? "" < other.hop.host ?? "" }
+            return one.hop.address.octets.lexicographicallyPrecedes(other.hop.address.octets)
+        }
     }
+}
+
+extension Hop {
+    /// Such as `10.0.2.4`, or `10.0.2.4 of www.shop.example` after a redirect.
+    package var words: String { address.description + (host.map { " of \($0)" } ?? "") }
 }

@@ -12,6 +12,7 @@ struct FallbackSurveyTests {
         var addresses: [UInt8] = [1, 2]
         /// By address, and at 0 for gzip.
         var problems: [UInt8: TargetProblem] = [:]
+        var prefix: [UInt8] = [10, 0, 0]
         var seconds: Int64 = 0
         var visits: [UInt8] = []
 
@@ -20,18 +21,24 @@ struct FallbackSurveyTests {
             var opinions: [Bool?] = []
             for _ in 0..<span / interval {
                 let now = MonotonicInstant(nanoseconds: seconds * 1_000_000_000)
-                let all = addresses.compactMap { NetworkAddress(octets: [10, 0, 0, $0]) }
-                let visit = survey.takeVisit(besides: all[0], at: now)
-                survey.keep(all, at: now)
+                let all = addresses.compactMap { NetworkAddress(octets: prefix + [$0]) }
+                let visit = survey.takeVisit(besides: [Hop(host: nil, address: all[0])], at: now)
+                survey.keep(all, of: nil, at: now)
                 var verdict = ProbeResult(outcome: .success)
-                (verdict.ended, verdict.isVisit) = (now, visit != nil)
-                survey.record(verdict, of: .address(all[0]), isUp: true)
+                (verdict.ended, verdict.address) = (now, all[0])
                 if let visit {
-                    var (result, key) = (verdict, UInt8(0))
-                    if let address = visit.address { key = address.octets[3] }
-                    if let problem = problems[key] { result.outcome = .failure(problem) }
-                    survey.record(result, of: visit, isUp: true, isVisit: true)
-                    visits.append(key)
+                    var result = verdict
+                    verdict.isVisit = visit.hop.map { all.contains($0.address) } ?? true
+                    if verdict.isVisit {
+                        let key: UInt8 = visit.hop?.address.octets.last ?? 0
+                        result.address = visit.hop?.address
+                        if let problem = problems[key] { result.outcome = .failure(problem) }
+                        if result.isSuccess, let hop = visit.hop, let context = survey.context {
+                            context.ipv6.responded(hop, of: context.name, at: now)
+                        }
+                        visits.append(key)
+                    }
+                    survey.record(visit: result, of: visit, verdict: verdict)
                 }
                 survey.conclude(verdict, avoidsGzip: problems[0] != nil)
                 if opinions.last != .some(survey.needsFallback) { opinions.append(survey.needsFallback) }
@@ -71,7 +78,8 @@ struct FallbackSurveyTests {
         var site = Site(addresses: [1, 2, 3], problems: [2: .refused, 3: TargetProblem(status: 503)])
         #expect(site.run(300) == [nil, true])
         site.addresses = [1, 2]
-        #expect(site.run(15) == [false])
+        #expect(site.run(840) == [true])
+        #expect(site.run(45).last == false)
     }
 
     @Test func `a stream that compression holds back is no failure`() {
@@ -90,7 +98,81 @@ struct FallbackSurveyTests {
             let opinions = site.run(30)
             #expect(!opinions.contains(true))
         }
-        #expect(site.survey.needsFallback == false && site.survey.entries.count == 3)
+        #expect(site.survey.needsFallback == false && site.survey.entries.count <= 31)
+    }
+
+    @Test(arguments: [(3, 4), (8, 10)] as [(Int, UInt8)], 0..<10 as Range<UInt64>)
+    func `a pool that DNS gives in parts warns once`(pool: (given: Int, size: UInt8), seed: UInt64) {
+        var site = Site(problems: [pool.size: TargetProblem(status: 503)])
+        var random = RandomSource(seed: seed)
+        var opinions: [Bool?] = []
+        for _ in 0..<240 {
+            site.addresses = Array(1...pool.size)
+            while site.addresses.count > pool.given {
+                site.addresses.remove(at: 1 + Int(random.number(below: UInt64(site.addresses.count - 1))))
+            }
+            opinions += site.run(15)
+        }
+        #expect(opinions.dropFirst(60).allSatisfy { $0 == true })
+    }
+
+    @Test func `an address in every other answer is visited`() {
+        var site = Site(problems: [3: TargetProblem(status: 503), 4: TargetProblem(status: 503)])
+        for turn in UInt8(0)..<40 {
+            site.addresses = [1, 3 + turn % 2]
+            _ = site.run(15)
+        }
+        #expect(site.survey.entries.count(where: \.isFailing) == 2)
+    }
+
+    @Test func `a name that is back to one address has no survey`() {
+        var site = Site()
+        _ = site.run(120)
+        site.addresses = [1]
+        _ = site.run(900)
+        #expect(site.survey.entries.isEmpty)
+    }
+
+    @Test(arguments: [1, 2, 3]) func `silence over IPv6 is the prober's only while no other name responds`(silent: Int) {
+        let watch: IPv6Watch = IPv6Watch()
+        var sites: [Site] = ["a", "b", "c"].map { name in
+            var site: Site = Site(prefix: [0x20, 1, 0x0D, 0xB8] + Array(repeating: 0, count: 11))
+            site.survey.context = (name, watch)
+            return site
+        }
+        /// - Returns: the sites that have raised the warning.
+        func run(minutes: Int) -> [Int] {
+            var raised: [Int] = []
+            for _ in 0..<4 * minutes { raised += sites.indices.filter { sites[$0].run(15) == [true] } }
+            return sites.indices.filter(raised.contains)
+        }
+        var isLost: Bool { watch.isLost(at: MonotonicInstant(nanoseconds: sites[0].seconds * 1_000_000_000)) }
+        #expect(run(minutes: 2).isEmpty)
+        for position in 0..<silent { sites[position].problems = [2: .silent] }
+        #expect(run(minutes: 30) == (silent == 3 ? [] : Array(0..<silent)))
+        #expect(isLost == (silent == 3))
+        for position in 1..<3 { sites[position].problems = [:] }
+        _ = run(minutes: 1)
+        #expect(run(minutes: 4) == [0])
+        #expect(!isLost)
+    }
+
+    @Test func `a failure counts against the last address that the successful run has avoided`() {
+        func result(_ outcome: ProbeResult.Outcome, _ route: [(String?, UInt8)]) -> ProbeResult {
+            var result: ProbeResult = ProbeResult(outcome: outcome)
+            result.redirectedRoute = route.compactMap { host, last in
+                NetworkAddress(octets: [10, 0, 0, last]).map { Hop(host: host, address: $0) }
+            }
+            return result
+        }
+        let cases: [(route: [(String?, UInt8)], blamed: [UInt8])] = [
+            ([(nil, 2)], [2]), ([(nil, 2), ("www", 4)], [4]), ([(nil, 2), ("www", 3)], [2]), ([(nil, 2), ("old", 9)], [2]),
+            ([(nil, 1), ("www", 3)], []),
+        ]
+        for (route, blamed) in cases {
+            let hops: [Hop] = result(.failure(.silent), route).judgedHops(beside: result(.success, [(nil, 1), ("www", 3)]))
+            #expect(hops.map { $0.address.octets[3] } == blamed)
+        }
     }
 
     @Test func `all addresses get their turn, and a long interval keeps ordinary probes`() {

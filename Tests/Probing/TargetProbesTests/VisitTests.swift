@@ -27,15 +27,17 @@ import Testing
         }
         let all = ["127.0.0.1", "127.0.0.9"].compactMap { NetworkAddress(numeric: $0) }
         let former = ProbeResult(outcome: .success)
-        request.survey(all, at: former.ended.nanoseconds - 60_000_000_000)
-        request.lessons.withLock { $0.lastWinner = all[0] }
+        let hops: [Hop] = all.map { Hop(host: nil, address: $0) }
+        var survey: FallbackSurvey = FallbackSurvey(at: MonotonicInstant(nanoseconds: former.ended.nanoseconds - 60_000_000_000))
+        survey.keep(all, of: nil, at: former.ended)
+        request.lessons.withLock { [survey] in ($0.survey, $0.lastWinners) = (survey, [hops[0]]) }
         _ = request.survey(after: former)
 
         let verdict = await probes.run(request)
         #expect(verdict.isSuccess && verdict.isVisit)
-        func visited() -> FallbackSurvey.Entry? { request.survey(after: verdict)?.entries.first { $0.way == .address(all[1]) } }
+        func visited() -> FallbackSurvey.Entry? { request.survey(after: verdict)?.entries.first { $0.way == .address(hops[1]) } }
         while visited()?.ended == nil { try await Task.sleep(for: .milliseconds(100)) }
-        let winner = request.lessons.withLock { $0.lastWinner }
-        #expect(visited()?.problem == Self.cases[index].1 && winner == all[0])
+        let winners = request.lessons.withLock { $0.lastWinners }
+        #expect(visited()?.problem == Self.cases[index].1 && winners == [hops[0]])
     }
 }

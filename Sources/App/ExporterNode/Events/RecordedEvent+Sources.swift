@@ -6,6 +6,7 @@ import NameResolution
 import ProbeHTTP
 import ProbeRuntime
 import StatusDocuments
+import ViewDocuments
 
 // The words for what a node's parts report.
 extension RecordedEvent {
@@ -37,7 +38,7 @@ extension RecordedEvent {
     init(_ result: ProbeResult, of target: String, by way: FallbackSurvey.Way?) {
         self.init(result, of: target)
         guard let way else { return }
-        let (probe, name): (RecordedEvent, String) = (self, way.address.map { "address \($0)" } ?? "gzip")
+        let (probe, name): (RecordedEvent, String) = (self, way.hop.map { "address \($0.words)" } ?? "gzip")
         self = RecordedEvent(
             result.isSuccess ? .addressSucceeded : .addressFailed, of: [target],
             result.isSuccess ? "\(name) works again" : "\(name) fails: \(probe.summary)", fields: probe.fields, at: probe.at)

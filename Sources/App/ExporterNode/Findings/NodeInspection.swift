@@ -30,6 +30,7 @@ struct NodeInspection: Sendable {
         if snapshot.caughtUp { found += sources.flatMap(findings) + strangeProbers(snapshot.view) }
         if !facts.reloader.state.successful { found.append(Finding(.reloadFailed, of: member)) }
         if facts.watcher.resolverHealth?.isFailing == true { found.append(Finding(.resolverFailing, names: [member])) }
+        if facts.watcher.hasLostIPv6 == true { found.append(Finding(.ipv6Lost, names: [member])) }
         if facts.watcher.facts?.isFit == false, !snapshot.view.roster.rows.isEmpty { found.append(Finding(.proberNotReady, of: member)) }
         facts.findings.report(found, from: "inspection")
         facts.findings.follow(snapshot, atMilliseconds: runningMilliseconds)

@@ -1525,6 +1525,7 @@ struct WireMeasurementReply: ProtobufMessage {
         private var _certificateExpiryMilliseconds: Int64?
         var certificateExpiryMilliseconds: Int64 { get { _certificateExpiryMilliseconds ?? 0 } set { _certificateExpiryMilliseconds = newValue } }
         var hasCertificateExpiryMilliseconds: Bool { _certificateExpiryMilliseconds != nil }
+        var host: String = ""
         var unknownFields: [UInt8] = []
         init() {}
         mutating func read(tag: UInt32, from reader: inout ProtobufReader) throws(MalformedProtobuf) -> Bool {
@@ -1533,6 +1534,7 @@ struct WireMeasurementReply: ProtobufMessage {
                 case 16: ageMicroseconds = try reader.uint64()
                 case 26: reason = try reader.string()
                 case 32: certificateExpiryMilliseconds = try reader.sint64()
+                case 42: host = try reader.string()
                 default: return false
             }
             return true
@@ -1542,6 +1544,7 @@ struct WireMeasurementReply: ProtobufMessage {
             if let value = _ageMicroseconds { writer.tag(16); writer.uint64(value) }
             if !reason.isEmpty { writer.tag(26); writer.string(reason) }
             if let value = _certificateExpiryMilliseconds { writer.tag(32); writer.sint64(value) }
+            if !host.isEmpty { writer.tag(42); writer.string(host) }
         }
     }
 

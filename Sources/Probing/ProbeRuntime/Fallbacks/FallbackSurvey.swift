@@ -1,13 +1,15 @@
 public import ClusterHealth
-public import NameResolution
+import NameResolution
 public import RaftCore
 
 /// What one prober knows of each way to a target. It chooses the next `Visit`, and says whether the target needs a fallback.
 public struct FallbackSurvey: Sendable {
-    /// In the order of their next visits. There are no addresses while the name has only one.
+    /// In the order of their next visits. A host that has had only one address of late has no entry.
     public private(set) var entries: [Entry] = []
     /// The ways that have begun to fail while the target was up, or have returned, for the record.
     public internal(set) var changes: [(way: Way, result: ProbeResult)] = []
+    /// The name of the target's own host, and what the other targets show about IPv6. Each lookup sets them.
+    var context: (name: String, ipv6: IPv6Watch)?
     private let began: MonotonicInstant
     private var nextVisit: MonotonicInstant
     /// Only an ordinary success is followed by a visit. So visits delay no confirmation, and a target with a long interval keeps
@@ -15,12 +17,17 @@ public struct FallbackSurvey: Sendable {
     private var mayVisit: Bool = false
     /// Once this prober has seen a cause of the warning, it no longer suspects the addresses that it has never seen working.
     private var hasSeenCause: Bool = false
+    /// The way that the last visit has not found in DNS. The next probe looks for it again.
+    private var missed: Way?
+    private var missesInARow: Int = 0
 
     public enum Way: Equatable, Sendable {
-        case address(NetworkAddress)
+        case address(Hop)
         case gzip
 
-        public var address: NetworkAddress? { if case .address(let address) = self { address } else { nil } }
+        public var hop: Hop? { if case .address(let hop) = self { hop } else { nil } }
+
+        func isTaken(by result: ProbeResult) -> Bool { hop.map(result.route.contains) ?? true }
     }
 
     public struct Entry: Sendable {
@@ -29,11 +36,16 @@ public struct FallbackSurvey: Sendable {
         public fileprivate(set) var ended: MonotonicInstant?
         public fileprivate(set) var problem: TargetProblem?
         public fileprivate(set) var certificates: ShownCertificates?
-        /// Whether its failure is the prober's own: it has no IPv6.
+        /// Whether its failure is the prober's own: it has no IPv6, or has lost it.
         public fileprivate(set) var isOutOfReach: Bool = false
         /// Whether it may be the cause of a warning from before this prober's start.
         fileprivate let isInherited: Bool
+        /// When DNS last gave the address.
+        fileprivate var givenAt: MonotonicInstant
+        /// Whether the address is in the latest answer, and the probes still pass its host.
+        fileprivate var isPresent: Bool = true
         fileprivate var workedAt: MonotonicInstant?
+        fileprivate var failingSince: MonotonicInstant?
         /// Whether its last result is a failure that customers would meet.
         fileprivate var isSuspect: Bool = false
         fileprivate var failedVisits: UInt8 = 0
@@ -49,10 +61,15 @@ public struct FallbackSurvey: Sendable {
     private static let visitsToWarn: UInt8 = 3
     private static let memory: Duration = .seconds(86_400)
     private static let absence: Duration = .seconds(3_600)
+    /// DNS may give only a part of a pool at a time. A little under a quarter of an hour, so that a warning ends within that time.
+    private static let addressMemory: Duration = .seconds(885)
+    /// Of the addresses that are not present, for a pool that changes with each answer.
+    private static let maximumAbsent: Int = 64
+    private static let maximumMisses: Int = 3
 
     init(at now: MonotonicInstant) { (began, nextVisit) = (now, now + Self.spacing) }
 
-    /// Of all present addresses.
+    /// Of all remembered addresses.
     public var certificates: ShownCertificates? {
         entries.reduce(nil) { all, entry in all?.joined(with: entry.certificates) ?? entry.certificates }
     }
@@ -67,18 +84,33 @@ public struct FallbackSurvey: Sendable {
     }
 
     /// Takes the result of a lookup.
-    mutating func keep(_ found: [NetworkAddress], at now: MonotonicInstant) {
-        let addresses: [NetworkAddress] = found.count > 1 ? found : []
-        entries.removeAll { entry in entry.way.address.map { !addresses.contains($0) } ?? false }
-        for address in addresses where !entries.contains(where: { $0.way == .address(address) }) {
-            entries.append(Entry(way: .address(address), isInherited: now == began))
+    mutating func keep(_ found: [NetworkAddress], of host: String?, at now: MonotonicInstant) {
+        var fresh: [NetworkAddress] = found
+        var isKnownHost: Bool = false
+        for position in entries.indices {
+            guard let hop = entries[position].way.hop, hop.host == host else { continue }
+            isKnownHost = true
+            let index: Int? = fresh.firstIndex(of: hop.address)
+            entries[position].isPresent = index != nil
+            guard let index else { continue }
+            fresh.remove(at: index)
+            entries[position].givenAt = now
         }
+        guard isKnownHost || found.count > 1 else { return }
+        let isInherited: Bool = now - began < Self.addressMemory
+        entries += fresh.map { Entry(way: .address(Hop(host: host, address: $0)), isInherited: isInherited, givenAt: now) }
     }
 
     /// The way with which the next probe begins, if a visit is due. A suspect goes first, so that many addresses do not delay its warning.
-    mutating func takeVisit(besides winner: NetworkAddress?, at now: MonotonicInstant) -> Way? {
-        guard mayVisit, now >= nextVisit else { return nil }
-        let others: [Int] = entries.indices.filter { entries[$0].way == .gzip || entries[$0].way.address != winner }
+    mutating func takeVisit(besides winners: [Hop], at now: MonotonicInstant) -> Way? {
+        guard mayVisit else { return nil }
+        if let way = missed.take() { return way }
+        guard now >= nextVisit else { return nil }
+        let others: [Int] = entries.indices.filter { position in
+            // Answers may alternate in step with the probes, so the latest one alone could hide an address from each visit.
+            let isExpected: Bool = entries[position].isPresent || now - entries[position].givenAt < Self.spacing
+            return isExpected && entries[position].way.hop.map(winners.contains) != true
+        }
         guard let position = others.last(where: { entries[$0].isSuspect && !entries[$0].isFailing }) ?? others.first else { return nil }
         let entry: Entry = entries.remove(at: position)
         entries.append(entry)
@@ -86,19 +118,30 @@ public struct FallbackSurvey: Sendable {
         return entry.way
     }
 
+    /// - Parameter verdict: of the probe that has begun with this visit.
+    mutating func record(visit result: ProbeResult, of way: Way, verdict: ProbeResult) {
+        let looksAgain: Bool = result.isSuccess && !way.isTaken(by: result) && missesInARow < Self.maximumMisses
+        (missed, missesInARow) = looksAgain ? (way, missesInARow + 1) : (nil, 0)
+        guard way.hop.map(result.judgedHops(beside: verdict).contains) ?? true else { return }
+        record(result, of: way, isUp: verdict.isSuccess, isVisit: true)
+    }
+
     /// - Parameter isUp: whether the probe as a whole has succeeded.
     mutating func record(_ result: ProbeResult, of way: Way, isUp: Bool, isVisit: Bool = false) {
         guard result.obstacle == nil, let position = entries.firstIndex(where: { $0.way == way }) else { return }
         var entry: Entry = entries[position]
+        entry.failingSince = result.isSuccess ? nil : entry.failingSince ?? result.ended
+        let culprit: IPv6Watch.Culprit = culprit(of: result, at: entry, isUp: isUp)
         (entry.ended, entry.problem) = (result.ended, result.problem)
         // A server that is away for a while comes back with the same certificate.
         let isAway: Bool = !result.isSuccess && entry.workedAt.map { result.ended - $0 < Self.absence } == true
         if way != .gzip { entry.certificates = result.certificates ?? (isAway ? entry.certificates : nil) }
-        entry.isOutOfReach = result.problem?.kind == .unreachable && way.address.map { $0.isIPv6 && !$0.isRoutable } == true
+        entry.isOutOfReach = culprit == .prober
         if result.isSuccess { entry.workedAt = result.ended }
         if isUp || result.isSuccess {
             entry.isSuspect = Self.counts(result, against: entry)
-            entry.failedVisits = entry.isSuspect ? min(entry.failedVisits + (isVisit ? 1 : 0), Self.visitsToWarn) : 0
+            let limit: UInt8 = culprit == .undecided && !entry.isFailing ? Self.visitsToWarn - 1 : Self.visitsToWarn
+            entry.failedVisits = entry.isSuspect ? min(entry.failedVisits + (isVisit ? 1 : 0), limit) : 0
             if entry.isInRecord ? result.isSuccess : entry.isSuspect {
                 entry.isInRecord.toggle()
                 changes.append((way, result))
@@ -110,11 +153,45 @@ public struct FallbackSurvey: Sendable {
 
     mutating func conclude(_ verdict: ProbeResult, avoidsGzip: Bool) {
         mayVisit = verdict.isSuccess && !verdict.isVisit
-        if verdict.problem?.kind == .nameNotFound, verdict.address == nil { keep([], at: verdict.ended) }
+        if verdict.problem?.kind == .nameNotFound, verdict.address == nil { keep([], of: nil, at: verdict.ended) }
+        if verdict.isSuccess { follow(verdict) }
+        forget(at: verdict.ended)
         guard verdict.isSuccess, avoidsGzip != entries.contains(where: { $0.way == .gzip }) else { return }
-        guard !avoidsGzip else { return entries.append(Entry(way: .gzip, isInherited: true)) }
+        guard !avoidsGzip else { return entries.append(Entry(way: .gzip, isInherited: true, givenAt: verdict.ended)) }
         record(verdict, of: .gzip, isUp: true)
         entries.removeAll { $0.way == .gzip }
+    }
+
+    /// Credits the addresses of a successful probe, and stops visiting the hosts to which it is no longer redirected.
+    private mutating func follow(_ verdict: ProbeResult) {
+        let route: [Hop] = verdict.route
+        for hop in route { record(verdict, of: .address(hop), isUp: true) }
+        for position in entries.indices {
+            guard let host = entries[position].way.hop?.host else { continue }
+            if !route.contains(where: { $0.host == host }) { entries[position].isPresent = false }
+        }
+    }
+
+    private mutating func forget(at now: MonotonicInstant) {
+        guard entries.contains(where: { !$0.isPresent }) else { return }
+        let spare: [Entry] = entries.filter { !$0.isPresent && !$0.isSuspect }.sorted { $0.givenAt > $1.givenAt }
+        let surplus: [Way] = spare.dropFirst(Self.maximumAbsent).map(\.way)
+        entries.removeAll { !$0.isPresent && (now - $0.givenAt >= Self.addressMemory || surplus.contains($0.way)) }
+        let hops: [Hop] = entries.compactMap(\.way.hop)
+        entries.removeAll { entry in entry.way.hop.map { own in hops.count { $0.host == own.host } == 1 } ?? false }
+    }
+
+    /// Whose fault a failure is. Only the silence of an IPv6 address can be the prober's.
+    private func culprit(of result: ProbeResult, at entry: Entry, isUp: Bool) -> IPv6Watch.Culprit {
+        guard let hop = entry.way.hop, hop.address.isIPv6, let kind = result.problem?.kind else { return .target }
+        let hasSentRequest: Bool = ["processing", "transfer"].contains(result.phases.last?.name)
+        guard kind == .unreachable || (kind == .silent && !hasSentRequest) else { return .target }
+        var culprit: IPv6Watch.Culprit = .target
+        if isUp, entry.workedAt != nil, let context, let since = entry.failingSince, let former = entry.ended {
+            culprit = context.ipv6.judgeSilence(
+                of: hop, of: hop.host ?? context.name, since: since, pause: result.ended - former, at: result.ended)
+        }
+        return kind == .unreachable && !hop.address.isRoutable ? .prober : culprit
     }
 
     private static func counts(_ result: ProbeResult, against entry: Entry) -> Bool {

@@ -1,15 +1,14 @@
 import EventLoops
-import NameResolution
 import RaftCore
 import Synchronization
 
-// A scheduled target has a `FallbackSurvey` only while its name has several addresses, or its probes avoid gzip.
+// A scheduled target has a `FallbackSurvey` only while one of its hosts has several addresses, or its probes avoid gzip.
 extension ProbeRequest {
     /// Takes over what the same target's probes have learned before an edit of its labels, or a reload of the modules.
     public func inherit(from former: ProbeRequest) {
         guard isBuiltIn, former.isBuiltIn, address == former.address else { return }
         let learned: ProbeLessons = former.lessons.withLock { $0 }
-        lessons.withLock { ($0.compression, $0.lastWinner, $0.survey) = (learned.compression, learned.lastWinner, learned.survey) }
+        lessons.withLock { ($0.compression, $0.lastWinners, $0.survey) = (learned.compression, learned.lastWinners, learned.survey) }
     }
 
     /// Call it with each verdict of a scheduled probe.
@@ -27,24 +26,17 @@ extension ProbeRequest {
         }
     }
 
-    func survey(_ addresses: [NetworkAddress], at nanoseconds: Int64) {
-        let now: MonotonicInstant = MonotonicInstant(nanoseconds: nanoseconds)
-        lessons.withLock { lessons in
-            if lessons.survey == nil, addresses.count > 1 { lessons.survey = FallbackSurvey(at: now) }
-            lessons.survey?.keep(addresses, at: now)
-        }
-    }
-
     func takeVisit(on loop: IOLoop) -> FallbackSurvey.Way? {
         lessons.withLock { lessons in
-            let winner: NetworkAddress? = lessons.lastWinner
-            return lessons.survey?.takeVisit(besides: winner, at: MonotonicInstant(nanoseconds: loop.now))
+            guard lessons.survey != nil else { return nil }
+            let winners: [Hop] = lessons.lastWinners
+            return lessons.survey?.takeVisit(besides: winners, at: MonotonicInstant(nanoseconds: loop.now))
         }
     }
 
-    func record(visit result: ProbeResult, of way: FallbackSurvey.Way, isUp: Bool) {
+    func record(visit result: ProbeResult, of way: FallbackSurvey.Way, verdict: ProbeResult) {
         lessons.withLock { lessons in
-            lessons.survey?.record(result, of: way, isUp: isUp, isVisit: true)
+            lessons.survey?.record(visit: result, of: way, verdict: verdict)
             if way == .gzip, result.isSuccess { lessons.compression = CompressionChoice() }
         }
     }

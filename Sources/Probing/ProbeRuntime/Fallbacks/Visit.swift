@@ -1,18 +1,16 @@
-import NameResolution
-
 /// A probe that begins with a way which the target's other probes avoid: another address, or gzip.
 ///
 /// When the visit fails or is slow, an ordinary probe gives the verdict, so a visit changes no state. The visit still runs to its own
 /// timeout, because an address that is merely slower has not failed.
 final class Visit {
-    private let way: FallbackSurvey.Way
+    let way: FallbackSurvey.Way
     private let request: ProbeRequest
     private let worker: ProbeWorker
     private var completion: ((ProbeResult) -> Void)?
     private var rescue: ProbeRun?
     /// The survey gets these two together, because a failure says nothing about one way while the whole target fails.
     private var own: ProbeResult?
-    private var isUp: Bool?
+    private var verdict: ProbeResult?
 
     private init(_ way: FallbackSurvey.Way, _ request: ProbeRequest, _ worker: ProbeWorker, _ completion: @escaping (ProbeResult) -> Void) {
         (self.way, self.request, self.worker, self.completion) = (way, request, worker, completion)
@@ -28,14 +26,7 @@ final class Visit {
         run.start()
     }
 
-    /// - Returns: the address to probe; nil when it has just left DNS.
-    func begin(with run: ProbeRun, among addresses: [NetworkAddress]) -> NetworkAddress? {
-        run.whenSlow(startRescue)
-        let wanted: NetworkAddress? = way.address ?? run.withLessons { $0.lastWinner }
-        return addresses.first { $0 == wanted } ?? (way == .gzip ? addresses.first : nil)
-    }
-
-    private func startRescue() {
+    func startRescue() {
         guard completion != nil, rescue == nil else { return }
         // A worker without a mailbox is shutting down.
         guard worker.mailbox != nil else { return decide(ProbeResult(.stopped)) }
@@ -54,15 +45,16 @@ final class Visit {
         guard let completion = completion.take() else { return }
         let running: ProbeRun? = rescue.take()
         running?.giveUp(.stopped)
-        isUp = result.isSuccess
-        record()
         var verdict: ProbeResult = result
-        verdict.isVisit = true
+        // A visit that has not found its address in DNS was an ordinary probe.
+        verdict.isVisit = own.map { !$0.isSuccess || way.isTaken(by: $0) } ?? true
+        self.verdict = verdict
+        record()
         completion(verdict)
     }
 
     private func record() {
-        guard let own, let isUp else { return }
-        request.record(visit: own, of: way, isUp: isUp)
+        guard let own, let verdict else { return }
+        request.record(visit: own, of: way, verdict: verdict)
     }
 }

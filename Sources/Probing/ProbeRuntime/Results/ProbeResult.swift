@@ -20,6 +20,8 @@ public struct ProbeResult: Sendable {
     public var lookupDuration: Duration?
     /// The address that the first lookup chose.
     public var address: NetworkAddress?
+    /// Empty unless a built-in probe has looked up a second host. See `route`.
+    var redirectedRoute: [Hop] = []
     /// Of the latest completed handshake.
     public var tls: TLSFacts?
     /// Refused ones count too.

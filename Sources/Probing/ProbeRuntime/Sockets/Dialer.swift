@@ -73,7 +73,7 @@ final class Dialer {
         }
         waiting = []
         for other in attempts where other !== socket { other.close() }
-        run.hasConnected = true
+        run.connections += 1
         if !run.speaksToProxy { run.dialled = socket.address }
         let connection = ProbeConnection(socket, error: code)
         connection.handle(events) { then(connection) }

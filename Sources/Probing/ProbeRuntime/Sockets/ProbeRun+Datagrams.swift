@@ -22,7 +22,7 @@ extension ProbeRun {
                 if count >= 0 { return receive(Array(worker.scratch[..<count])) }
                 if errno != EAGAIN { fail(SocketError(errno), at: address) }
             }
-            hasConnected = true
+            connections += 1
             sent()
             guard unsafe send(socket.descriptor, bytes, bytes.count, 0) >= 0 else { throw SocketError(errno, isIPv6: address.isIPv6) }
             traffic.sentBytes += bytes.count

@@ -34,7 +34,7 @@ extension ProbeRun {
             let code = unsafe address.withSocketAddress { unsafe Glibc.connect(socket.descriptor, $0, $1) == 0 ? 0 : errno }
             guard code == 0 else { return fail(TargetProblem(.unreachable), systemReason(code)) }
             try socket.watch(isStream: true)
-            hasConnected = true
+            connections += 1
             let connection = ProbeConnection(socket, error: 0)
             connection.handle(.write) { then(connection) }
         } catch {

@@ -82,9 +82,10 @@ function proberCard(prober, slowest) {
     ...prober.recent ? recentProbes(prober.recent, slowest) : [], prober.last_failure ? lastFailure(prober.last_failure) : null);
 }
 
-function addressLine({ address, reason, age_seconds: age, certificate_expires: expires }) {
+function addressLine({ address, host, reason, age_seconds: age, certificate_expires: expires }) {
   const result = age === undefined ? "not visited yet" : `${reasonText(reason) || "success"}, ${ago(1000 * age)}`;
-  return el("p", reason ? "cause" : "quiet", `${address}: ${result}${expires ? `; certificate until ${expires.slice(0, 10)}` : ""}`);
+  const name = host ? `${address} of ${host}` : address;
+  return el("p", reason ? "cause" : "quiet", `${name}: ${result}${expires ? `; certificate until ${expires.slice(0, 10)}` : ""}`);
 }
 
 /** A latency chart above a strip of the results, the newest on the right. All probers' charts end at `slowest`. */
