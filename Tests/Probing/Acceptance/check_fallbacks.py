@@ -23,7 +23,8 @@ FIRST, SECOND, STANDBY, DYING = (f"127.0.2.{number}" for number in range(1, 5))
 # Each of these redirects to its name with `www-` in front.
 BARE = {"bare-first": (FIRST,), "bare-second": (FIRST, SECOND), "bare-hanging": (FIRST,)}
 NAMES = BARE | dict.fromkeys(["shop", "muted", "rolling", "far", "hanging", "forged", "expiring"], (FIRST, SECOND)) | {
-    "standby": (FIRST, STANDBY), "dual": (FIRST, "2001:db8::1"), "dying": (FIRST, DYING), "packed": (FIRST,), "stream": (FIRST,)}
+    "standby": (FIRST, STANDBY), "dual": (FIRST, "2001:db8::1"), "dying": (FIRST, DYING), "packed": (FIRST,), "stream": (FIRST,),
+    "turns": (SECOND,)}
 SUMMARIES = {
     "shop": f"shop fails at {SECOND} (status 503); 1 of 2 addresses works", "forged": "certificate",
     "packed": "packed fails when asked for gzip, as browsers do (status 502)", "dying": f"{DYING} (connection refused)",
@@ -34,11 +35,14 @@ SUMMARIES = {
 # A second cluster watches these, because they take longer. A pool has so many addresses in each answer, and so many in all.
 POOLS = {"small-pool": (3, 4), "large-pool": (8, 10)}
 DUAL = {f"six-{number}": (FIRST, f"2001:db8:{number}::1") for number in range(1, 4)}
-WARNINGS = {name: ["fallback"] for name in SUMMARIES} | {"expiring": ["certificate"]}
+CERTIFICATES = dict.fromkeys(["expiring", "turns"], ["certificate"])
+WARNINGS = {name: ["fallback"] for name in SUMMARIES} | CERTIFICATES
 # A file HOST-ADDRESS.503 or .hangs makes one address of a site fail. Port 81 accepts, and never responds.
 NGINX = """daemon off; master_process off; pid nginx.pid; events {} http { access_log off; PATHS root .;
+    split_clients $connection $turn { 33% expiring.sites.test; * good; }
+    map $ssl_server_name $certificate { turns.sites.test $turn; default $ssl_server_name; }
     server { listen 127.0.2.1:443 ssl; ssl_certificate good.pem; ssl_certificate_key good.pem; return 200; }
-    server { listen 127.0.2.2:443 ssl; ssl_certificate $ssl_server_name.pem; ssl_certificate_key good.pem; return 200; }
+    server { listen 127.0.2.2:443 ssl; ssl_certificate $certificate.pem; ssl_certificate_key good.pem; return 200; }
     server { listen 127.0.2.1:80; listen 127.0.2.2:80; listen 8080; listen [::]:8080;
         set $way $host-$server_addr; set $asked $host-$http_accept_encoding;
         location /never { proxy_pass http://127.0.0.1:81; }
@@ -94,7 +98,7 @@ def world(stack, network, binary):
         (directory / f"{way}.503").touch()
     start_servers(stack, directory, names)
     listeners = [stack.enter_context(socket.create_server((address, 5432), backlog=4096)) for address in NAMES["dying"]]
-    urls = {name: f"http{'s' * (name in ['forged', 'expiring'])}://{name}.sites.test/" for name in NAMES}
+    urls = {name: f"http{'s' * (name in ['forged', *CERTIFICATES])}://{name}.sites.test/" for name in NAMES}
     urls |= {"dying": "dying.sites.test:5432", "changing": "http://changing.sites.test:8080/"}
     labels = {"muted": {"quorum_fallback_warning": "off"}} | dict.fromkeys(BARE, {"quorum_follow_redirects": "true"})
     (directory / "t.json").write_text(json.dumps([{"targets": [url], "labels": {"member": name, **labels.get(name, {})}}
@@ -158,7 +162,7 @@ def test_the_warning_begins_within_five_minutes_and_names_the_address(world):
         world.webhook.wait_for("firing", "QuorumServerFallback", name)
     for alert in world.alertmanager.alerts("QuorumServerFallback"):
         assert SUMMARIES[alert["labels"]["member"]] in alert["annotations"]["summary"]
-    expect_warnings(world.muted, {"expiring": ["certificate"]}, "m")
+    eventually(lambda: expect_warnings(world.muted, CERTIFICATES, "m"))
 
 
 def test_every_outlet_has_it(world, cleanup, tmp_path):
@@ -167,6 +171,8 @@ def test_every_outlet_has_it(world, cleanup, tmp_path):
     shown = cluster.succeed("watch", "show", "shop")
     assert re.search(rf"1 of 2 addresses works.*{FIRST} +c +success.*{SECOND} +c +status 503", shown, re.S)
     assert re.search(rf"{SECOND} of www-bare-second.sites.test +c +status 503", cluster.succeed("watch", "show", "bare-second"))
+    for alert in world.alertmanager.alerts("QuorumServerCertificateEnds"):
+        assert "expires in 5 days" in alert["annotations"]["summary"]
     scrape = cluster.get("/metrics", cluster.leader())
     assert scrape.count('kind="fallback"') == scrape.count('alertname="QuorumServerFallback"') == len(SUMMARIES)
     browser = Browser(cleanup, tmp_path)
