@@ -137,7 +137,7 @@ def world(stack, network, binary):
 def drop_ipv6(destination: str) -> None:
     """The routes stay."""
     rules = f"table ip6 uplink {{\n chain input {{\n type filter hook input priority 0\n ip6 daddr {destination} drop\n }}\n}}\n"
-    subprocess.run(["nft", "-f", "-"], input="flush ruleset\n" + rules, text=True, check=True)
+    subprocess.run(["nft", "-f", "-"], input="table ip6 uplink\ndelete table ip6 uplink\n" + rules, text=True, check=True)
 
 
 def results(cluster, name):
