@@ -33,7 +33,7 @@ CASES = {
     "plain": Case(".*", "t00 t01", 125, [
         *outage("t00", "refused", 0, 125), *outage("t01", "status 503", 0, 140), Step(40, "target", "t01", "silent")]),
     # t00 pages, and three targets wait behind it. t04 has worked without it. t10 is in maintenance, and t20 returns before t22.
-    "gateways": Case(".*", "t00 t04 t20 t22", 125, [
+    "gateways": Case(".*", "t00 t04 t20 t22", 225, [
         *outage("t00 t01 t02 t03", "refused", 0, 440), *outage("t04", "refused", 150, 320),
         Step(0, "maintenance", "t10", "off", 480), *outage("t10 t12", "refused", 15, 440),
         *outage("t20", "refused", 0, 110), *outage("t22", "refused", 0, 280)], has_gateways=True),

@@ -65,6 +65,7 @@ PLAIN: dict[str, Forgery] = {
 }
 GATEWAYS: dict[str, Forgery] = {
     "lost/warning": about(WAITING, "t12", later()),
+    "lost/warning-resolve": lambda record: [] if record.get("receiver") == "web" and record["body"]["status"] == "resolved" else [record],
     "late/warning": about(WAITING, "t01", later(90)),
     "false/waiting": about(WAITING, "t01", later(-120)),
     "false/waiting-owner": about(WAITING, "t01", replace('"receiver": "web"', '"receiver": "db"')),

@@ -245,7 +245,7 @@ def monitoring(night: Night) -> Iterator[Violation]:
             yield Violation("lost/no-leader", "", gap.start, "the survivor has not paged")
     last = {(hook["receiver"], hook["body"]["groupKey"]): hook for hook in notifications(night) if hook["receiver"] != "warnings"}
     for hook in last.values():
-        own = [mention for mention in firing if mention.hook is hook]
+        own = [mention for mention in firing if mention.hook is hook and mention.says["severity"] == "critical"]
         if own and night.end > night.deeds[-1]["t"] + 120 and not any(night.spans("silence", mention.who) for mention in own):
             yield own[0].breaks("left/open-page", "the pager's incident is never closed")
 

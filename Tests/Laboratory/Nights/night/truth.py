@@ -17,6 +17,7 @@ from .plan import MACHINES, TARGETS
 Record = dict[str, Any]
 
 HOLD, GROUP_WAIT, GROUP_INTERVAL, PEER_WAITS = 30, 22, 60, 10  # as `init` sets them
+WARNINGS_GROUP_WAIT, WARNINGS_GROUP_INTERVAL = 60, 300
 SLACK = 8  # for an election, a round and a busy machine
 WARM_UP = 15  # from the start of a majority until it probes and posts
 PARENT_PAUSE = 15  # between two extra probes of a parent

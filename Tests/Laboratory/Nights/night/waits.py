@@ -1,11 +1,14 @@
 """The oracle for targets behind a parent (outages.md, Gateways and hosts)."""
+import math
 import re
 from collections.abc import Iterator
 from itertools import chain
 
 from .pages import Mention, Violation, mentions
 from .plan import TARGETS
-from .truth import GROUP_INTERVAL, PEER_WAITS, WARNING_WAIT, Night, Outage, Span, after, key_of, touch, widened
+from .truth import (
+    PEER_WAITS, WARNING_WAIT, WARNINGS_GROUP_INTERVAL, WARNINGS_GROUP_WAIT, Night, Outage, Span, after, key_of, touch, widened,
+)
 
 WAITING: str = "QuorumServerWaiting"
 
@@ -31,8 +34,10 @@ def early_pages(night: Night) -> Iterator[Violation]:
 def warning_due(night: Night, outage: Outage) -> float:
     """By when an outage that goes on must have reached its owner. Nothing that the parent does moves this time."""
     hidden = night.blind + night.excused(outage.who)
-    muted = widened(night.spans("silence", outage.who), 12, 0) + night.spans("receiver", receiver_of_warning(outage.who))
-    return after(after(outage.down_by, WARNING_WAIT, hidden), GROUP_INTERVAL + PEER_WAITS, hidden + muted)
+    receiver, posted = receiver_of_warning(outage.who), after(outage.down_by, WARNING_WAIT, hidden)
+    muted = widened(night.spans("silence", outage.who), 12, 0) + night.spans("receiver", receiver)
+    is_update = any(m.name == WAITING and m.hook["receiver"] == receiver and m.time < posted + PEER_WAITS for m in mentions(night))
+    return after(posted, (WARNINGS_GROUP_INTERVAL if is_update else WARNINGS_GROUP_WAIT) + PEER_WAITS, hidden + muted)
 
 
 def warnings(night: Night) -> Iterator[Violation]:
@@ -51,6 +56,18 @@ def warnings(night: Night) -> Iterator[Violation]:
             yield Violation("lost/warning", outage.who, outage.start, f"down until {outage.end:.0f}, and neither a page nor a warning")
         elif told[0].time > due:
             yield told[0].breaks("late/warning", f"down since {outage.start:.0f}, and due by {due:.0f}")
+
+
+def resolves(night: Night) -> Iterator[Violation]:
+    """The warning's resolve comes with its group's next notification."""
+    for last in {mention.who: mention for mention in mentions(night) if mention.name == WAITING}.values():
+        outage = night.outage_at(last.who, last.time)
+        if not last.fires or not outage or night.spans("silence", last.who):
+            continue
+        obstacles = night.absences + night.spans("receiver", last.hook["receiver"])
+        turns = max(1, math.ceil((min(outage.up_by, night.end) - last.time) / WARNINGS_GROUP_INTERVAL))
+        if after(last.time, turns * WARNINGS_GROUP_INTERVAL + PEER_WAITS, obstacles) < night.end:
+            yield last.breaks("lost/warning-resolve", f"that is the last word, but it is up since {outage.end:.0f}")
 
 
 def claims(night: Night) -> Iterator[Violation]:
@@ -90,4 +107,4 @@ def claims_about(night: Night, mention: Mention) -> Iterator[Violation]:
         yield mention.breaks("false/waiting-state", f"{parent} is {'' if must_be else 'not '}in maintenance")
 
 
-CHECKS = (early_pages, warnings, claims)
+CHECKS = (early_pages, warnings, resolves, claims)
