@@ -140,7 +140,7 @@ def history_and_truth(night: Night) -> Iterator[Violation]:
             for entry in own[:1]:
                 gaps = widened(night.blind + night.edits(who), 2, 15) + maintenance
                 length = entry.end - entry.start
-                if entry.start > down_by or not outage.end - ROUNDING <= own[-1].end <= outage.up_by:
+                if entry.start > down_by or not night.earliest_end(outage) - ROUNDING <= own[-1].end <= outage.up_by:
                     yield Violation("history/times", who, outage.start, f"down until {outage.end:.0f}, and told as {entry}")
                 elif not length - sum(gap.overlap(*entry[:2]) for gap in gaps) - SLACK <= entry.seconds <= length + ROUNDING:
                     yield Violation("history/length", who, outage.start, f"told as {entry}")

@@ -213,6 +213,11 @@ class Night:
                                  after(start, detection, obstacles), after(end, recovery + 40 * is_repeated, obstacles), is_repeated))
         return result
 
+    def earliest_end(self, outage: Outage) -> float:
+        """A rolling restart ends when the node is seen ready, but the other nodes can reach it from its start."""
+        return max((deed["t"] for deed in self.all("did", verb="start", who=outage.who) if outage.start < deed["t"] < outage.end),
+                   default=outage.end)
+
     def outage_at(self, who: str, time: float) -> Outage | None:
         """The latest one that had begun. A label has only whole seconds."""
         return next((outage for outage in reversed(self.outages.get(who, [])) if outage.start <= time + 1), None)

@@ -157,6 +157,7 @@ class World:
                 self.did("machine", machine.name, "restart")
                 machine.stop(signal.SIGTERM, *services)
                 machine.install(self.setup)
+                self.did("start", machine.name)
                 machine.come_back()
                 wait_for("a ready node", machine.is_ready)
                 self.did("machine", machine.name, "up")
