@@ -19,7 +19,7 @@ from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 
 from alertmanagers import Alertmanager, Target
-from programs import HOST, bundled, eventually, serve
+from programs import HOST, ROOT, bundled, eventually, serve
 
 OWNER = {'# - {matchers: [team="db"], receiver: db-pager}': '- {matchers: [team="db"], receiver: db-pager}'}
 TIME = r"\d{4}-\d\d-\d\d \d\d:\d\d:\d\d UTC"
@@ -181,6 +181,17 @@ def test_the_link_to_a_target_works_without_its_token(cleanup, tmp_path, start_c
     message = next(text for _, text in chat.messages if text.startswith("Shop"))
     asked = re.search(r"Details: \S+\?target=(\S+)", message)[1]
     assert "s3cret" not in message and json.loads(node.get(f"/api/v1/target?name={asked}"))["target"]["name"] == name
+
+
+@pytest.mark.parametrize("part", ["quorum.link", "quorum.text"])
+def test_the_template_masks_a_token_in_the_link_of_a_rule(tmp_path, part: str) -> None:
+    link = "http://a/?target=http%3A%2F%2Fshop%2F%3Fapi_key%3D{}%26full%3D1"
+    alert = {"status": "firing", "labels": {"alertname": "QuorumServerDown", "member": "shop"},
+             "annotations": {"summary": "shop is down", "page_url": link.format("s3%2Fcret")}}
+    (tmp_path / "data.json").write_text(json.dumps({"alerts": [alert]}))
+    command = ["amtool", "template", "render", f"--template.glob={ROOT}/rules/alertmanager.tmpl", f"--template.data={tmp_path}/data.json",
+               f'--template.text={{{{ template "{part}" . }}}}']
+    assert link.format("xxxxx") in subprocess.check_output(command, text=True)
 
 
 @pytest.mark.parametrize("reason", ["silent", "unreachable", "refused", "closed", "status 503", "certificate", "name not found"])
