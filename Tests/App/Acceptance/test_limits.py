@@ -16,7 +16,9 @@ from programs import eventually
 
 def counted_user() -> list[str]:
     """The kernel does not limit root's threads."""
-    launcher = ["setpriv", f"--ruid={1_000_000 + os.getpid()}", "--bounding-set=-all", "--inh-caps=-all"] if os.geteuid() == 0 else []
+    if os.geteuid() != 0:
+        return []
+    launcher = ["setpriv", f"--reuid={1_000_000 + os.getpid()}", "--inh-caps=+dac_override", "--ambient-caps=+dac_override"]
     need(succeeds(*launcher, "true"), "needs to change its user")
     return launcher
 
@@ -38,12 +40,13 @@ def test_idle_clients_leave_descriptors_for_the_store_and_the_operator(start_clu
     # The oldest client gives way when no more may come, and this request is the last in the queue.
     assert clients[0].recv(1) == b"" and node.leader() == "a"
     assert len(os.listdir(f"/proc/{node.running['a'].pid}/fd")) < 224
-    assert node.run("maintenance", "on", "a", "--for=1m").returncode == 0
+    assert node.run("maintenance", "on", "a", "--for=1m", "--reason=test").returncode == 0
     assert "the limit of open files is only 256" in node.log()
 
 
 def test_a_running_node_says_that_it_lacks_threads(start_cluster: Callable, tmp_path: Path) -> None:
     launcher = counted_user()
+    tmp_path.chmod(0o777)
     (tmp_path / "list.yml").write_text("- targets: ['http://localhost:9/']")
     node = start_cluster(names="a", launcher=lambda name: launcher)
     eventually(node.leader, pause=0.1)

@@ -40,7 +40,7 @@ def test_a_stale_clone_does_not_advise_to_remove_its_original(start_cluster: Cal
     cluster.start("c")
     eventually(lambda: cluster.get("/-/ready", "c"), pause=0.1)
     for _ in range(3):
-        cluster.succeed("maintenance", "on", "c", "--for=1m", name="c")
+        cluster.succeed("maintenance", "on", "c", "--for=1m", "--reason=test", name="c")
     web, own = free_addresses(2)
     clone = start(cleanup, tmp_path, "clone", *cluster.command, "--cluster.member=c", "--storage.path=clone", "--admin.socket=clone.socket",
                   f"--web.listen-address={web}", f"--cluster.listen-address={own}", "--cluster.allow-plaintext")
