@@ -24,7 +24,7 @@ public struct InhibitRule: Equatable, Sendable {
         let isPageTarget: Bool = target.matches(page)
         func mutes(_ name: String, severity: String, of listed: Target) -> Bool {
             let own: [Target.Label] = [Target.Label](["member": listed.name, "severity": severity])
-            let labels: [Target.Label] = sender.alert(named: name, runbook: nil, own, listed: listed.labels, texts: [:]).labels
+            let labels: [Target.Label] = sender.alert(named: name, runbook: nil, own, listed: listed.labels, texts: KeyValuePairs()).labels
             // Two alerts that both match both sides do not mute each other.
             return target.matches(labels) && equal.allSatisfy { labels[$0] == page[$0] } && !(isPageTarget && source.matches(labels))
         }
