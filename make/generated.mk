@@ -28,11 +28,11 @@ scenarios: test-bundle
 
 SCREENSHOTS ?= screenshots
 
-# Some responses are made up, so that the page has a history to show. overview.png is the README's picture.
+# Some responses are made up, so that the page has a history to show. last-day.png is the README's picture.
 ## takes pictures of the status page
 screenshots: test-bundle $(PYTHON_READY)
 	@$(call require,python3 chromium)
 	SCREENSHOTS=$(abspath $(SCREENSHOTS)) $(RUN_TESTS) ScreenshotTests
 	SCREENSHOTS=$(abspath $(SCREENSHOTS)) $(PYTHON) -B -m pytest -q Tests/Web/Acceptance/test_status_page.py \
-		--binary=$(DEBUG)/quorum-exporter
+		Tests/Web/Acceptance/test_overview.py --binary=$(DEBUG)/quorum-exporter
 	@ls $(SCREENSHOTS)

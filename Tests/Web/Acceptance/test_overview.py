@@ -68,7 +68,7 @@ def test_marks_differ_without_colour_and_a_short_outage_is_visible(browser, site
     assert len({tuple(shape[1:]) for shape in shapes}) == 7
     assert min(shape[0] for shape in shapes) >= 2 and shapes[1][1] < shapes[2][1] < shapes[3][1] < shapes[4][1]
     assert browser.value("document.documentElement.scrollWidth") == size[0]
-    browser.picture(name, browser.value("$('slot-kinds').offsetTop + 40"))
+    browser.picture(name, browser.value("$('slot-kinds').offsetTop + 25"))
 
 
 def test_the_headline_counts_plans_and_timeline_follow_a_label(browser, site):
