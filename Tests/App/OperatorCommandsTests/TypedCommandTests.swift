@@ -107,17 +107,18 @@ import Testing
         #expect(node.asked == ["GET /api/v1/targets?limit=100"] && node.patience == ["5.0"])
     }
 
-    @Test func `a new list of servers is tried, then applied`() async throws {
+    @Test(arguments: [(["--timeout", "17"], ["17.0", "17.0", "17.0"]), ([], ["150.0", "150.0", "30.0"])])
+    func `a new list of servers is tried, then applied`(flags: [String], timeouts: [String]) async throws {
         try scratch.file("list.yml", "- targets: [db1:5432]\n- targets: [db2:5432]\n")
         let changes = TargetChangesDocument(added: 2, removed: 1, changed: 0)
         let answers: [String: any Encodable] = ["targets?dry-run=true": changes, "targets HTTP": ["message": "2 targets are active"]]
         let bodyBytes = try JSONEncoder().encode(WatchCommand.read([scratch.path + "/list.yml"], allowsEmpty: false).list).count
         let node = try AnsweringNode(at: socket, answers, requests: 3, bodyBytes: bodyBytes)
         let files = ["list.yml", "more-*.yml"].map { "tcp=" + scratch.path + "/" + $0 }
-        let lines = try await typed(["watch", "apply"] + files + ["--timeout", "17", "--admin.socket", socket])
+        let lines = try await typed(["watch", "apply"] + files + flags + ["--admin.socket", socket])
         #expect(lines == ["warning: \(files[1]): no file has this name", "adds 2, removes 1", "2 targets are active"])
         #expect(node.asked == ["GET /api/v1/targets/settings", "POST /api/v1/targets", "POST /api/v1/targets?dry-run=true"])
-        #expect(node.patience == ["17.0", "17.0", "17.0"])
+        #expect(node.patience.sorted() == timeouts)
     }
 
     @Test func `a node that would ignore a module is not sent one`() async throws {
