@@ -1,6 +1,7 @@
 import Alerting
 import ClusterHealth
 import Findings
+import RaftCore
 import StatusDocuments
 import Testing
 
@@ -72,12 +73,15 @@ struct WarningAlertTests {
         }
     }
 
-    @Test func `only the warning that stands in for a page needs no flag, and it needs all members`() throws {
-        var world: World = World(voters: ["a", "b", "c"])
-        let upgraded: ClusterHealthView = try #require(try world.view(at: 0, after: nil)).0
-        #expect(WarningRow.all.filter { $0.posting.applies(in: upgraded, sendsWarnings: false) }.map(\.kind) == ["waiting"])
-        world.olderMembers = ["c"]
-        #expect(!WarningRow.waiting.posting.applies(in: try #require(try world.view(at: 0, after: nil)).0, sendsWarnings: true))
+    @Test(arguments: [(FeatureLevel.waits, ["waiting"]), (FeatureLevel.waits - 1, [])])
+    func `only the warning that stands in for a page needs no flag, and it needs all members`(level: UInt32, posted: [String]) {
+        var row: MemberRow = MemberRow(name: "a", role: .voter, address: "a:10311", webURL: "")
+        row.sample = HealthSample(measuredAt: WallTime(milliseconds: 0), version: "", featureLevel: level)
+        var rows: NodeMap<MemberRow> = NodeMap()
+        rows[NodeID(1)] = row
+        let view: ClusterHealthView = ClusterHealthView(
+            membership: nil, rows: rows, clusterTime: nil, wallTime: nil, transitions: [], roster: Roster())
+        #expect(WarningRow.all.filter { $0.posting.applies(in: view, sendsWarnings: false) }.map(\.kind) == posted)
     }
 
     @Test(arguments: [(0, 30), (30, 120), (3_600, 120)])
