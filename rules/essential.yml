@@ -1,11 +1,9 @@
-# The essential alerts for quorum-exporter 0.6.0 or later. Load either this file or quorum.rules.yml; README.md compares the two.
-# Scrape every node, at least every 60 s.
+# The essential alerts for quorum-exporter 0.7.0. Load either this file or quorum.rules.yml; README.md compares the two.
+# Scrape every node of a cluster in one job, at least every 60 s.
 #
-# The leader decides what is due, with its holds, maintenance and dependencies. Each series of quorum_alert_due has the labels of one
-# alert, and the cluster's clock as its value. Most rules say: "the last sample of this series is as new as the newest view".
-#   [1h]            keeps an alert while no node serves a view.
-#   offset 20s      waits for a scrape that arrives in parts, as with remote write. So does keep_firing_for.
-#   quorum_posted   is "true" while the cluster posts the alert itself. These rules then only continue an outage that they have sent.
+# The leader decides what is due, with its holds, maintenance and dependencies, and exports each such alert as quorum_alert_due.
+# Most rules below are the same, and QuorumNodeDown explains them. quorum_posted is "true" while the cluster posts an alert itself.
+# The rules then start none, and continue only the outages that they have sent.
 
 groups:
   - name: quorum-essential
@@ -13,13 +11,19 @@ groups:
     rules:
       - alert: QuorumNodeDown
         expr: |
-          topk by (cluster, job, member) (1, last_over_time(quorum_alert_due{alertname="QuorumNodeDown", quorum_posted=""}[1h])
-            or last_over_time(quorum_alert_due{alertname="QuorumNodeDown", quorum_posted="true"}[1h])
-            and on (cluster, job, member) ALERTS{alertname="QuorumNodeDown"})
-          >= on (cluster, job) group_left () max by (cluster, job) (last_over_time(quorum_view_cluster_time_seconds[1h] offset 20s))
-        keep_firing_for: 20s
-        # An empty value drops a label. Add each scrape label that differs between your nodes, or a new leader restarts the alerts.
-        labels: &dropped {instance: "", pod: "", quorum_posted: "", quorum_summary: "", quorum_display_name: "", quorum_url: ""}
+          # It lasts while it was due in the last 75 s, which is enough for one scrape to arrive.
+          topk by (cluster, job, member) (1, last_over_time(quorum_alert_due{alertname="QuorumNodeDown"}[75s])
+            # It also lasts, for up to an hour, while its cluster has no view. The offset waits for a scrape that arrives in parts.
+            or last_over_time(quorum_alert_due{alertname="QuorumNodeDown"}[1h]) and on (cluster, instance)
+            (last_over_time(quorum_view_term[1h]) unless on (cluster, job) last_over_time(quorum_view_term[55s] offset 20s)))
+          # Its texts come from those series, and its labels from the next.
+          * on (cluster, job, member) group_right (quorum_summary, quorum_display_name, quorum_url)
+          # An active alert keeps its labels, because a new leader has other scrape labels. A new alert takes those of the leader.
+          topk by (cluster, job, member) (1, timestamp(ALERTS{alertname="QuorumNodeDown"}) > time() - 75
+            or on (cluster, job, member) last_over_time(quorum_alert_due{alertname="QuorumNodeDown", quorum_posted=""}[75s]))
+        # An empty value drops a label.
+        labels: &of_cluster {instance: "", pod: "", host: "", hostname: "", node: "", alias: "",
+          alertstate: "", quorum_posted: "", quorum_summary: "", quorum_display_name: "", quorum_url: ""}
         annotations: &cluster
           summary: "Cluster {{ or $labels.cluster $labels.job }}: {{ $labels.quorum_summary }}"
           description: "`quorum-exporter status` on a running node has the details."
@@ -28,124 +32,120 @@ groups:
 
       - alert: QuorumServerDown
         expr: |
-          topk by (cluster, job, member) (1, last_over_time(quorum_alert_due{alertname="QuorumServerDown", quorum_posted=""}[1h])
-            or last_over_time(quorum_alert_due{alertname="QuorumServerDown", quorum_posted="true"}[1h])
-            and on (cluster, job, member) ALERTS{alertname="QuorumServerDown"})
-          >= on (cluster, job) group_left () max by (cluster, job) (last_over_time(quorum_view_cluster_time_seconds[1h] offset 20s))
-        keep_firing_for: 20s
-        labels: *dropped
+          topk by (cluster, job, member) (1, last_over_time(quorum_alert_due{alertname="QuorumServerDown"}[75s])
+            or last_over_time(quorum_alert_due{alertname="QuorumServerDown"}[1h]) and on (cluster, instance)
+            (last_over_time(quorum_view_term[1h]) unless on (cluster, job) last_over_time(quorum_view_term[55s] offset 20s)))
+          * on (cluster, job, member, since, team) group_right (quorum_summary, quorum_display_name, quorum_url)
+          max without (instance, pod, alertstate, quorum_posted) (
+            topk by (cluster, job, member, since, team) (1, timestamp(ALERTS{alertname="QuorumServerDown"}) > time() - 75
+            # When a target's own labels change, its alert takes the new ones, and so reaches the new owner.
+            unless on (member) changes(max by (cluster, job, member) (quorum_target_routing_checksum)[2m:15s]) > 0
+            # A new alert drops these four labels if they are the leader's, and restores the target's, which Prometheus has renamed.
+            or on (cluster, job, member, since, team) label_replace(label_replace(label_replace(label_replace(
+              max without (host, hostname, node, alias) (
+                last_over_time(quorum_alert_due{alertname="QuorumServerDown", quorum_posted=""}[75s])
+                and on (instance, host, hostname, node, alias) last_over_time(quorum_view_term[75s]))
+              or on (cluster, job, instance, member, since, team)
+                last_over_time(quorum_alert_due{alertname="QuorumServerDown", quorum_posted=""}[75s]),
+              "host", "$1", "exported_host", "(.+)"), "hostname", "$1", "exported_hostname", "(.+)"),
+              "node", "$1", "exported_node", "(.+)"), "alias", "$1", "exported_alias", "(.+)")))
+        labels: {quorum_summary: "", quorum_display_name: "", quorum_url: ""}
         annotations: &target
           title: "{{ $labels.quorum_display_name }}"
           summary: "{{ $labels.quorum_summary }}"
           page_url: "{{ $labels.quorum_url }}/?target={{ urlquery $labels.member }}"
           runbook_url: "{{ $labels.quorum_url }}/runbooks#{{ toLower $labels.alertname }}"
 
+      # A warning that stands in for the page of a target whose gateway or host is down.
+      - alert: QuorumServerWaiting
+        expr: |
+          topk by (cluster, job, member) (1, last_over_time(quorum_alert_due{alertname="QuorumServerWaiting"}[75s])
+            or last_over_time(quorum_alert_due{alertname="QuorumServerWaiting"}[1h]) and on (cluster, instance)
+            (last_over_time(quorum_view_term[1h]) unless on (cluster, job) last_over_time(quorum_view_term[55s] offset 20s)))
+          * on (cluster, job, member) group_right (quorum_summary, quorum_display_name, quorum_url)
+          topk by (cluster, job, member) (1, timestamp(ALERTS{alertname="QuorumServerWaiting"}) > time() - 75
+            unless on (member) changes(max by (cluster, job, member) (quorum_target_routing_checksum)[2m:15s]) > 0
+            or on (cluster, job, member) label_replace(label_replace(label_replace(label_replace(
+              last_over_time(quorum_alert_due{alertname="QuorumServerWaiting", quorum_posted=""}[75s]),
+              "host", "$1", "exported_host", "(.+)"), "hostname", "$1", "exported_hostname", "(.+)"),
+              "node", "$1", "exported_node", "(.+)"), "alias", "$1", "exported_alias", "(.+)"))
+        labels: &of_target {instance: "", pod: "", alertstate: "", quorum_posted: "", quorum_summary: "", quorum_display_name: "",
+          quorum_url: ""}
+        annotations: *target
+
       # Targets without probers: those that name their probers, or most of all targets.
+      # Each `for` from here on includes the minute by which an alert outlasts its last sample.
       - alert: QuorumProbersMissing
         expr: |
-          topk by (cluster, job, probers) (1, last_over_time(quorum_alert_due{alertname="QuorumProbersMissing", quorum_posted=""}[1h])
-            or last_over_time(quorum_alert_due{alertname="QuorumProbersMissing", quorum_posted="true"}[1h])
-            and on (cluster, job, probers) ALERTS{alertname="QuorumProbersMissing"})
-          >= on (cluster, job) group_left () max by (cluster, job) (last_over_time(quorum_view_cluster_time_seconds[1h] offset 20s))
-        for: 90s
-        keep_firing_for: 20s
-        labels: *dropped
+          topk by (cluster, job, probers) (1, last_over_time(quorum_alert_due{alertname="QuorumProbersMissing"}[75s])
+            or last_over_time(quorum_alert_due{alertname="QuorumProbersMissing"}[1h]) and on (cluster, instance)
+            (last_over_time(quorum_view_term[1h]) unless on (cluster, job) last_over_time(quorum_view_term[55s] offset 20s)))
+          * on (cluster, job, probers) group_right (quorum_summary, quorum_display_name, quorum_url)
+          topk by (cluster, job, probers) (1, timestamp(ALERTS{alertname="QuorumProbersMissing"}) > time() - 75
+            or on (cluster, job, probers) last_over_time(quorum_alert_due{alertname="QuorumProbersMissing", quorum_posted=""}[75s]))
+        for: 150s
+        labels: *of_cluster
         annotations: *cluster
       - alert: QuorumServersUnwatched
         expr: |
-          topk by (cluster, job) (1, last_over_time(quorum_alert_due{alertname="QuorumServersUnwatched", quorum_posted=""}[1h])
-            or last_over_time(quorum_alert_due{alertname="QuorumServersUnwatched", quorum_posted="true"}[1h])
-            and on (cluster, job) ALERTS{alertname="QuorumServersUnwatched"})
-          >= on (cluster, job) group_left () max by (cluster, job) (last_over_time(quorum_view_cluster_time_seconds[1h] offset 20s))
-        for: 2m
-        keep_firing_for: 20s
-        labels: *dropped
+          topk by (cluster, job) (1, last_over_time(quorum_alert_due{alertname="QuorumServersUnwatched"}[75s])
+            or last_over_time(quorum_alert_due{alertname="QuorumServersUnwatched"}[1h]) and on (cluster, instance)
+            (last_over_time(quorum_view_term[1h]) unless on (cluster, job) last_over_time(quorum_view_term[55s] offset 20s)))
+          * on (cluster, job) group_right (quorum_summary, quorum_display_name, quorum_url)
+          topk by (cluster, job) (1, timestamp(ALERTS{alertname="QuorumServersUnwatched"}) > time() - 75
+            or on (cluster, job) last_over_time(quorum_alert_due{alertname="QuorumServersUnwatched", quorum_posted=""}[75s]))
+        for: 3m
+        labels: *of_cluster
         annotations: *cluster
 
-      # The warnings of targets.
-      - alert: QuorumServerFlapping
-        expr: |
-          topk by (cluster, job, member) (1, last_over_time(quorum_alert_due{alertname="QuorumServerFlapping", quorum_posted=""}[1h]))
-          >= on (cluster, job) group_left () max by (cluster, job) (last_over_time(quorum_view_cluster_time_seconds[1h] offset 20s))
-        for: 1m
-        labels: *dropped
-        annotations: *target
-      - alert: QuorumServerUnreliable
-        expr: |
-          topk by (cluster, job, member) (1, last_over_time(quorum_alert_due{alertname="QuorumServerUnreliable", quorum_posted=""}[1h]))
-          >= on (cluster, job) group_left () max by (cluster, job) (last_over_time(quorum_view_cluster_time_seconds[1h] offset 20s))
-        for: 1m
-        labels: *dropped
-        annotations: *target
-      - alert: QuorumServerSlow
-        expr: |
-          topk by (cluster, job, member) (1, last_over_time(quorum_alert_due{alertname="QuorumServerSlow", quorum_posted=""}[1h]))
-          >= on (cluster, job) group_left () max by (cluster, job) (last_over_time(quorum_view_cluster_time_seconds[1h] offset 20s))
-        for: 1m
-        labels: *dropped
-        annotations: *target
-      - alert: QuorumServerPartial
-        expr: |
-          topk by (cluster, job, member) (1, last_over_time(quorum_alert_due{alertname="QuorumServerPartial", quorum_posted=""}[1h]))
-          >= on (cluster, job) group_left () max by (cluster, job) (last_over_time(quorum_view_cluster_time_seconds[1h] offset 20s))
-        for: 1m
-        labels: *dropped
-        annotations: *target
-      - alert: QuorumServerFallback
-        expr: |
-          topk by (cluster, job, member) (1, last_over_time(quorum_alert_due{alertname="QuorumServerFallback", quorum_posted=""}[1h]))
-          >= on (cluster, job) group_left () max by (cluster, job) (last_over_time(quorum_view_cluster_time_seconds[1h] offset 20s))
-        for: 1m
-        labels: *dropped
-        annotations: *target
-      - alert: QuorumServerCertificateEnds
-        expr: |
-          topk by (cluster, job, member) (1, last_over_time(quorum_alert_due{alertname="QuorumServerCertificateEnds", quorum_posted=""}[1h]))
-          >= on (cluster, job) group_left () max by (cluster, job) (last_over_time(quorum_view_cluster_time_seconds[1h] offset 20s))
-        for: 1m
-        labels: *dropped
-        annotations: *target
-
-      # Problems of the monitoring itself. The label `kind` says which.
-      - alert: QuorumFinding
-        expr: |
-          topk by (cluster, job, finding) (1, last_over_time(quorum_alert_due{alertname="QuorumFinding", quorum_posted=""}[1h]))
-          >= on (cluster, job) group_left () max by (cluster, job) (last_over_time(quorum_view_cluster_time_seconds[1h] offset 20s))
-        keep_firing_for: 1m
-        labels: *dropped
-        annotations: *cluster
-
-      # The rest is what no leader can tell. `and up == 1` leaves out a dead node's last samples, which federation keeps visible.
+      # The rest of this group is what no leader can tell. `and up == 1` leaves out a dead node's last samples, which federation keeps.
       - alert: QuorumNoLeader
         # It starts when no node's log has grown between two scrapes, and stays until a node has a leader.
+        # Its link leads to a node that responds.
         expr: |
           (
             max by (cluster, job) (abs(idelta(quorum_raft_applied_index[5m])) and up == 1) == 0
             unless on (cluster, job) (quorum_alerts_delivering == 1 and up == 1)
-            or max by (cluster, job) (ALERTS{alertname="QuorumNoLeader", alertstate="firing"}) and on (cluster, job) up
+            or max by (cluster, job) (ALERTS{alertname="QuorumNoLeader", alertstate="firing"})
           )
+          * on (cluster, job) group_left (url, exported_url)
+            topk by (cluster, job) (1, 2 * quorum_web_info and on (cluster, job, instance) up == 1 or up)
           unless on (cluster, job) (quorum_raft_has_leader == 1 and up == 1)
         for: 20s
-        labels: {severity: critical}
+        labels: &linked {severity: critical, url: "", exported_url: ""}
         annotations:
           summary: Cluster {{ or $labels.cluster $labels.job }} has lost its quorum
           description: No new outage is noticed. Start the missing nodes, or restore the network. Do not empty a storage path.
+          runbook_url: "{{ with or $labels.exported_url $labels.url }}{{ reReplaceAll `/$` `` . }}/runbooks#quorumnoleader{{ end }}"
 
       - alert: QuorumNoView
-        # The comparison finds a cluster that was restored from a backup: the rules above take its views for old ones.
+        # A node knows a leader, but no view has arrived in the last 75 s.
         expr: |
-          max by (cluster, job) (max_over_time(quorum_raft_has_leader[90s]) == 1 and up == 1)
-          unless on (cluster, job) (quorum_view_term and up == 1)
-          or max by (cluster, job) (quorum_view_cluster_time_seconds)
-            < max by (cluster, job) (max_over_time(quorum_view_cluster_time_seconds[1h]))
+          max by (cluster, job) ((max_over_time(quorum_raft_has_leader[90s]) or quorum_raft_has_leader) == 1 and up == 1)
+          * on (cluster, job) group_left (url, exported_url)
+            topk by (cluster, job) (1, 2 * quorum_web_info and on (cluster, job, instance) up == 1 or up)
+          unless on (cluster, job) (quorum_view_term and last_over_time(quorum_view_term[75s]) and up == 1)
         for: 2m
         keep_firing_for: 1m
-        labels: {severity: critical}
+        labels: *linked
         annotations:
           summary: Prometheus gets no new view of cluster {{ or $labels.cluster $labels.job }}
           description: |-
             No new outage is noticed. Check that the leader is scraped, and that the nodes' disks are not full or hanging.
-            If you have just restored the cluster from a backup, give its scrape job another label `cluster`.
+            All nodes of a cluster must be in one scrape job, with the same label `cluster`.
+          runbook_url: "{{ with or $labels.exported_url $labels.url }}{{ reReplaceAll `/$` `` . }}/runbooks#quorumnoview{{ end }}"
+
+      - alert: QuorumMixedClusters
+        # The nodes name more than one cluster ID. Prometheus renames the label if the scrape job sets `id` too.
+        expr: |
+          count by (cluster, job) (group by (cluster, job, id) (
+            label_replace(last_over_time(quorum_cluster_info[75s]), "id", "$1", "exported_id", "(.+)"))) > 1
+        for: 2m
+        keep_firing_for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: Different clusters are scraped as {{ or $labels.cluster $labels.job }}
+          description: Give each cluster its own label `cluster`, or stop the node that has bootstrapped a cluster of its own.
 
       - alert: QuorumLeaderTooOld
         expr: max by (cluster, job) (quorum_view_term and up == 1) unless on (cluster, job) (quorum_view_cluster_time_seconds and up == 1)
@@ -159,11 +159,17 @@ groups:
       - alert: QuorumAllTargetsGone
         expr: |
           group by (cluster, job) (
-            last_over_time(quorum_build_info[1h]) or up{job=~".*quorum.*"} == 0
+            # A cluster of the last hour, unless it is now scraped under other labels.
+            last_over_time(quorum_cluster_info[1h])
+              unless on (id, exported_id) (quorum_cluster_info and on (cluster, job, instance) up == 1)
+            # A job that has our name and reaches nothing, or one that was a cluster and still has targets.
+            or max by (cluster, job) (up{job=~".*quorum.*"}) == 0
             or ALERTS{alertname="QuorumAllTargetsGone", alertstate="firing"} and on (cluster, job) up
           )
           unless on (cluster, job) (quorum_build_info and on (cluster, job, instance) up == 1)
-          or (absent_over_time(quorum_build_info[1h]) unless on () up{job=~".*quorum.*"})
+          # No job at all.
+          or absent_over_time(quorum_build_info[1h])
+            unless on () (up{job=~".*quorum.*"} or up and on (cluster, job) ALERTS{alertname="QuorumAllTargetsGone"})
         for: 70s
         labels: {severity: critical}
         annotations:
@@ -178,3 +184,78 @@ groups:
         annotations:
           summary: Notifications about quorum-exporter work
           description: This alert always fires. If it stops arriving, Prometheus, Alertmanager or the way between them is broken.
+
+  # The other warnings of targets, and problems of the monitoring itself, whose label `kind` says which.
+  - name: quorum-essential-warnings
+    interval: 30s
+    rules:
+      - alert: QuorumServerFlapping
+        expr: |
+          topk by (cluster, job, member) (1, last_over_time(quorum_alert_due{alertname="QuorumServerFlapping", quorum_posted=""}[75s])
+            or last_over_time(quorum_alert_due{alertname="QuorumServerFlapping", quorum_posted=""}[1h]) and on (cluster, instance)
+            (last_over_time(quorum_view_term[1h]) unless on (cluster, job) last_over_time(quorum_view_term[55s] offset 20s)))
+          * on (cluster, job, member) group_right (quorum_summary, quorum_display_name, quorum_url)
+          topk by (cluster, job, member) (1, timestamp(ALERTS{alertname="QuorumServerFlapping"}) > time() - 75
+            unless on (member) changes(max by (cluster, job, member) (quorum_target_routing_checksum)[2m:15s]) > 0
+            or on (cluster, job, member) last_over_time(quorum_alert_due{alertname="QuorumServerFlapping", quorum_posted=""}[75s]))
+        <<: &warning {for: 2m, labels: *of_target, annotations: *target}
+      - alert: QuorumServerUnreliable
+        expr: |
+          topk by (cluster, job, member) (1, last_over_time(quorum_alert_due{alertname="QuorumServerUnreliable", quorum_posted=""}[75s])
+            or last_over_time(quorum_alert_due{alertname="QuorumServerUnreliable", quorum_posted=""}[1h]) and on (cluster, instance)
+            (last_over_time(quorum_view_term[1h]) unless on (cluster, job) last_over_time(quorum_view_term[55s] offset 20s)))
+          * on (cluster, job, member) group_right (quorum_summary, quorum_display_name, quorum_url)
+          topk by (cluster, job, member) (1, timestamp(ALERTS{alertname="QuorumServerUnreliable"}) > time() - 75
+            unless on (member) changes(max by (cluster, job, member) (quorum_target_routing_checksum)[2m:15s]) > 0
+            or on (cluster, job, member) last_over_time(quorum_alert_due{alertname="QuorumServerUnreliable", quorum_posted=""}[75s]))
+        <<: *warning
+      - alert: QuorumServerSlow
+        expr: |
+          topk by (cluster, job, member) (1, last_over_time(quorum_alert_due{alertname="QuorumServerSlow", quorum_posted=""}[75s])
+            or last_over_time(quorum_alert_due{alertname="QuorumServerSlow", quorum_posted=""}[1h]) and on (cluster, instance)
+            (last_over_time(quorum_view_term[1h]) unless on (cluster, job) last_over_time(quorum_view_term[55s] offset 20s)))
+          * on (cluster, job, member) group_right (quorum_summary, quorum_display_name, quorum_url)
+          topk by (cluster, job, member) (1, timestamp(ALERTS{alertname="QuorumServerSlow"}) > time() - 75
+            unless on (member) changes(max by (cluster, job, member) (quorum_target_routing_checksum)[2m:15s]) > 0
+            or on (cluster, job, member) last_over_time(quorum_alert_due{alertname="QuorumServerSlow", quorum_posted=""}[75s]))
+        <<: *warning
+      - alert: QuorumServerPartial
+        expr: |
+          topk by (cluster, job, member) (1, last_over_time(quorum_alert_due{alertname="QuorumServerPartial", quorum_posted=""}[75s])
+            or last_over_time(quorum_alert_due{alertname="QuorumServerPartial", quorum_posted=""}[1h]) and on (cluster, instance)
+            (last_over_time(quorum_view_term[1h]) unless on (cluster, job) last_over_time(quorum_view_term[55s] offset 20s)))
+          * on (cluster, job, member) group_right (quorum_summary, quorum_display_name, quorum_url)
+          topk by (cluster, job, member) (1, timestamp(ALERTS{alertname="QuorumServerPartial"}) > time() - 75
+            unless on (member) changes(max by (cluster, job, member) (quorum_target_routing_checksum)[2m:15s]) > 0
+            or on (cluster, job, member) last_over_time(quorum_alert_due{alertname="QuorumServerPartial", quorum_posted=""}[75s]))
+        <<: *warning
+      - alert: QuorumServerFallback
+        expr: |
+          topk by (cluster, job, member) (1, last_over_time(quorum_alert_due{alertname="QuorumServerFallback", quorum_posted=""}[75s])
+            or last_over_time(quorum_alert_due{alertname="QuorumServerFallback", quorum_posted=""}[1h]) and on (cluster, instance)
+            (last_over_time(quorum_view_term[1h]) unless on (cluster, job) last_over_time(quorum_view_term[55s] offset 20s)))
+          * on (cluster, job, member) group_right (quorum_summary, quorum_display_name, quorum_url)
+          topk by (cluster, job, member) (1, timestamp(ALERTS{alertname="QuorumServerFallback"}) > time() - 75
+            unless on (member) changes(max by (cluster, job, member) (quorum_target_routing_checksum)[2m:15s]) > 0
+            or on (cluster, job, member) last_over_time(quorum_alert_due{alertname="QuorumServerFallback", quorum_posted=""}[75s]))
+        <<: *warning
+      - alert: QuorumServerCertificateEnds
+        expr: |
+          topk by (cluster, job, member) (1, last_over_time(quorum_alert_due{alertname="QuorumServerCertificateEnds", quorum_posted=""}[75s])
+            or last_over_time(quorum_alert_due{alertname="QuorumServerCertificateEnds", quorum_posted=""}[1h]) and on (cluster, instance)
+            (last_over_time(quorum_view_term[1h]) unless on (cluster, job) last_over_time(quorum_view_term[55s] offset 20s)))
+          * on (cluster, job, member) group_right (quorum_summary, quorum_display_name, quorum_url)
+          topk by (cluster, job, member) (1, timestamp(ALERTS{alertname="QuorumServerCertificateEnds"}) > time() - 75
+            unless on (member) changes(max by (cluster, job, member) (quorum_target_routing_checksum)[2m:15s]) > 0
+            or on (cluster, job, member) last_over_time(quorum_alert_due{alertname="QuorumServerCertificateEnds", quorum_posted=""}[75s]))
+        <<: *warning
+      - alert: QuorumFinding
+        expr: |
+          topk by (cluster, job, finding) (1, last_over_time(quorum_alert_due{alertname="QuorumFinding", quorum_posted=""}[75s])
+            or last_over_time(quorum_alert_due{alertname="QuorumFinding", quorum_posted=""}[1h]) and on (cluster, instance)
+            (last_over_time(quorum_view_term[1h]) unless on (cluster, job) last_over_time(quorum_view_term[55s] offset 20s)))
+          * on (cluster, job, finding) group_right (quorum_summary, quorum_display_name, quorum_url)
+          topk by (cluster, job, finding) (1, timestamp(ALERTS{alertname="QuorumFinding"}) > time() - 75
+            or on (cluster, job, finding) last_over_time(quorum_alert_due{alertname="QuorumFinding", quorum_posted=""}[75s]))
+        labels: *of_cluster
+        annotations: *cluster

@@ -5,6 +5,7 @@ tests:
   - interval: 15s
     input_series:
       - {series: 'quorum_view_cluster_time_seconds{job="j"}', values: 0+15x32}
+      - {series: 'quorum_view_term{job="j"}', values: 1x32}
       - {series: 'quorum_alert_due{job="j",alertname="QuorumServerSlow",member="web",quorum_posted="true"}', values: 0+15x32}
       - {series: 'quorum_alert_due{job="j",alertname="QuorumProbersMissing",probers="a"}', values: 0+15x16 stale}
       - {series: 'quorum_alert_due{job="j",alertname="QuorumServersUnwatched",severity="critical"}', values: 0+15x16 stale}
@@ -32,12 +33,3 @@ tests:
       - expr: sum by (alertname) (ALERTS{severity!="none",alertstate="firing"})
         eval_time: 7m
         exp_samples: [{labels: '{alertname="QuorumAllTargetsGone"}', value: 1}]
-
-  - name: a cluster that was restored from a backup says that its views do not count
-    interval: 15s
-    input_series:
-      - {series: 'quorum_view_cluster_time_seconds{job="j"}', values: 9000+15x4 0+15x16}
-    promql_expr_test:
-      - expr: sum by (alertname) (ALERTS{job="j",alertstate="firing"})
-        eval_time: 4m
-        exp_samples: [{labels: '{alertname="QuorumNoView"}', value: 1}]
