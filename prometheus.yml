@@ -1,8 +1,8 @@
 # Scrapes the three nodes that `quorum-exporter demo` starts. Copy it and change the targets for a cluster of your own.
 #
 # Three things matter for the rules and the dashboard:
-#   - every node is a target, not only the leader, because the leader changes;
-#   - no honor_labels, and no target label named `member`, because that label belongs to the metrics;
+#   - every node is a target of one job, not only the leader, because the leader changes;
+#   - no target label named `member`, because that label belongs to the metrics;
 #   - `cluster` is a target label, so that one job may scrape several clusters.
 
 global:

@@ -13,14 +13,17 @@
 # scrape configuration gives the nodes labels of their own, see the rule server:quorum_server_labels:checksum.
 #
 # ALERTS FROM THE CLUSTER. With --alert.alertmanager, the nodes post QuorumNoLeader, QuorumNodeDown, QuorumServerDown,
-# QuorumMostServersDown, QuorumServersUnwatched and QuorumProbersMissing themselves, and with --alert.warnings also the warnings of
-# targets and all findings. While they deliver, these rules start none of those, and end none early.
+# QuorumMostServersDown, QuorumServerWaiting, QuorumServersUnwatched and QuorumProbersMissing themselves, and with --alert.warnings also
+# the other warnings and all findings. While they deliver, these rules start none of those, and end none early.
 #
 # MISSING DATA RESOLVES NOTHING. Only the leader serves the view, so its `instance` changes, and at times there is none. The records drop
 # `instance`, and a record that reads itself holds its last value while the data is missing.
 #
 # OLD SAMPLES PROVE NOTHING. Behind federation, and after a restart of Prometheus, a series that has ended stays visible for five minutes.
 # The records instance:quorum_node:outdated and instance:quorum_servers:settled tell such samples from new ones.
+#
+# SCRAPE LABELS. Where the nodes have a label such as `role` or `state`, Prometheus renames the exporter's own to `exported_NAME`. So the
+# rules look for such labels under both names. A target's own `role` is `exported_role` already, and then ours gets a second prefix.
 #
 # Everything is grouped by `cluster, job`. One job may scrape several clusters when each has its own label `cluster`.
 
@@ -35,9 +38,9 @@ groups:
       - record: quorum:runbooks:info
         expr: |
           bottomk(1, max by (url) (
-            label_replace(quorum_web_info, "url", "$1/runbooks", "url", "(.*?)/?")
+            label_replace(label_replace(quorum_web_info, "url", "$1", "exported_url", "(.+)"), "url", "$1/runbooks", "url", "(.*?)/?")
             * on (cluster, job, instance) group_left ()
-            process_start_time_seconds
+            max by (cluster, job, instance) (process_start_time_seconds)
             unless on (cluster, job, instance) instance:quorum_node:outdated
           ))
 
@@ -50,13 +53,13 @@ groups:
       - record: job:quorum_page:info
         expr: |
           bottomk by (cluster, job) (1, max by (cluster, job, url) (
-            label_replace(
+            label_replace(label_replace(
               quorum_web_info and on (cluster, job, instance) quorum_raft_has_leader == 1
               unless on (cluster, job, instance) instance:quorum_node:outdated
               or on (cluster, job) quorum_web_info,
-              "url", "$1", "url", "(.*?)/?")
+              "url", "$1", "exported_url", "(.+)"), "url", "$1", "url", "(.*?)/?")
             * on (cluster, job, instance) group_left ()
-            process_start_time_seconds
+            max by (cluster, job, instance) (process_start_time_seconds)
             unless on (cluster, job, instance) instance:quorum_node:outdated
           ))
 
@@ -67,9 +70,23 @@ groups:
           or
           (job:quorum_job:seen and on (cluster, job) up)
 
-      # --- The same, for another hour after service discovery has lost them. Nothing is held beyond that.
+      # --- The same, for another hour after service discovery has lost them. Nothing is held beyond that, or for a cluster that is now
+      # scraped under other labels.
       - record: job:quorum_job:recent
-        expr: group by (cluster, job) (last_over_time(job:quorum_job:seen[1h]))
+        expr: |
+          group by (cluster, job) (last_over_time(job:quorum_job:seen[1h]))
+          unless on (cluster, job)
+          (last_over_time(quorum_cluster_info[1h]) and on (id, exported_id) quorum_cluster_info unless on (cluster, job) up)
+
+      # --- The cluster ID of each node, and how many different ones a job has.
+      - record: instance:quorum_cluster_info:latest
+        expr: |
+          group by (cluster, job, instance, id) (
+            label_replace(topk by (cluster, job, instance) (1, timestamp(quorum_cluster_info)), "id", "$1", "exported_id", "(.+)")
+            unless on (cluster, job, instance) instance:quorum_node:outdated
+          )
+      - record: job:quorum_cluster_ids:count
+        expr: count by (cluster, job) (group by (cluster, job, id) (instance:quorum_cluster_info:latest))
 
       # --- The member behind each scrape target, held while scrapes fail.
       - record: instance:quorum_node:member
@@ -79,12 +96,14 @@ groups:
           (instance:quorum_node:member and on (cluster, job, instance) up == 0)
 
       # --- The instance whose view counts: the one that serves the highest term. A deposed leader that still responds is not it.
+      # The terms of different clusters cannot be compared, so each of their views counts.
       - record: instance:quorum_view:newest
         expr: |
           group by (cluster, job, instance) (
-            quorum_view_term
-            == on (cluster, job) group_left ()
-            max by (cluster, job) (quorum_view_term)
+            (
+              quorum_view_term == on (cluster, job) group_left () max by (cluster, job) (quorum_view_term)
+              or quorum_view_term and on (cluster, job) job:quorum_cluster_ids:count > 1
+            )
             unless on (cluster, job, instance) (instance:quorum_node:outdated or quorum_raft_is_leader == 0)
           )
 
@@ -105,12 +124,14 @@ groups:
       - record: member:quorum_member_info:newest
         expr: |
           group by (cluster, job, member, role, address) (
-            quorum_member_info
+            label_replace(label_replace(quorum_member_info, "role", "$1", "exported_role", "(.+)"),
+              "address", "$1", "exported_address", "(.+)")
             and on (cluster, job, instance)
             (
               quorum_raft_applied_index
               == on (cluster, job) group_left ()
               max by (cluster, job) (quorum_raft_applied_index)
+              or instance:quorum_view:newest and on (cluster, job) job:quorum_cluster_ids:count > 1
             )
           )
           or on (cluster, job)
@@ -144,10 +165,10 @@ groups:
         expr: |
           (
             label_join(
-              up * on (cluster, job, instance) group_left (member) instance:quorum_node:member,
+              topk by (cluster, job, instance) (1, up) * on (cluster, job, instance) group_left (member) instance:quorum_node:member,
               "name", " at ", "member", "instance")
             or on (cluster, job, instance)
-            label_replace(up and on (cluster, job) job:quorum_job:seen, "name", "$1", "instance", "(.*)")
+            label_replace(topk by (cluster, job, instance) (1, up and on (cluster, job) job:quorum_job:seen), "name", "$1", "instance", "(.*)")
           )
           unless on (cluster, job, instance) instance:quorum_node:former
 
@@ -157,17 +178,17 @@ groups:
           label_replace(
             {__name__=~"quorum_(node_ready|place_fit|config_last_reload_successful|target_list_(differs|refused|held))"},
             "metric", "$1", "__name__", "(.*)")
-          * on (cluster, job, instance) group_left (member) quorum_node_info
+          * on (cluster, job, instance) group_left (member) group by (cluster, job, instance, member) (quorum_node_info)
           or
           label_replace(
             {__name__=~"quorum_((module|maintenance)_file_refused|(modules|maintenance_files|alert_settings)_differ|resolver_failing)"},
             "metric", "$1", "__name__", "(.*)")
-          * on (cluster, job, instance) group_left (member) quorum_node_info
+          * on (cluster, job, instance) group_left (member) group by (cluster, job, instance, member) (quorum_node_info)
           or
           label_replace(
             {__name__=~"quorum_((tls|web)_certificate_(expiry|warning)|replica_diverged)_timestamp_seconds"},
             "metric", "$1", "__name__", "(.*)")
-          * on (cluster, job, instance) group_left (member) quorum_node_info
+          * on (cluster, job, instance) group_left (member) group by (cluster, job, instance, member) (quorum_node_info)
           or on (cluster, job, instance)
           (instance:quorum_node_metric:last and on (cluster, job, instance) instance:quorum_node:up)
           or on (cluster, job)
@@ -177,7 +198,8 @@ groups:
       - record: source:quorum_target_source_stale:last
         expr: |
           max by (cluster, job, source) (
-            quorum_target_source_stale and on (cluster, job, instance) quorum_raft_has_leader == 1
+            label_replace(quorum_target_source_stale, "source", "$1", "exported_source", "(.+)")
+            and on (cluster, job, instance) quorum_raft_has_leader == 1
             unless on (cluster, job, instance) instance:quorum_node:outdated
           )
           or
@@ -200,24 +222,32 @@ groups:
       # --- Whether a member is reachable: 0 or 1, also in maintenance. Absent while unknown, and while no node serves the view.
       - record: member:quorum_member_up
         expr: |
-          max by (cluster, job, member) (
-            quorum_member_up{role!="target"} and on (cluster, job, instance) instance:quorum_view:newest
+          min by (cluster, job, member) (
+            quorum_member_up{role!="target",exported_role!="target",exported_exported_role!="target"}
+            and on (cluster, job, instance) instance:quorum_view:newest
+          )
+
+      # --- The state of each member, as a label.
+      - record: member:quorum_member_state:newest
+        expr: |
+          group by (cluster, job, member, state) (
+            label_replace(quorum_member_state{role!="target",exported_role!="target"} == 1, "state", "$1", "exported_state", "(.+)")
+            and on (cluster, job, instance) instance:quorum_view:newest
+            unless ignoring (state, exported_state)
+            timestamp(quorum_member_state{role!="target",exported_role!="target"})
+            < on (cluster, job, instance) group_left () instance:quorum_servers:settled
           )
 
       # --- The state as a number: 0 down, 1 up, 2 suspect, 3 maintenance, 4 unknown, 5 degraded. Absent while no node serves the view.
       - record: member:quorum_member_state:code
         expr: |
-          max by (cluster, job, member) (
-            (
-              0 * (quorum_member_state{state="down",role!="target"} == 1)
-              or 1 * (quorum_member_state{state="up",role!="target"} == 1)
-              or 2 * (quorum_member_state{state="suspect",role!="target"} == 1)
-              or 3 * (quorum_member_state{state="maintenance",role!="target"} == 1)
-              or 4 * (quorum_member_state{state="unknown",role!="target"} == 1)
-              or 5 * (quorum_member_state{state="degraded",role!="target"} == 1)
-            )
-            and on (cluster, job, instance) instance:quorum_view:newest
-            unless timestamp(quorum_member_state{role!="target"}) < on (cluster, job, instance) group_left () instance:quorum_servers:settled
+          min by (cluster, job, member) (
+            0 * member:quorum_member_state:newest{state="down"}
+            or 1 * member:quorum_member_state:newest{state="up"}
+            or 2 * member:quorum_member_state:newest{state="suspect"}
+            or 3 * member:quorum_member_state:newest{state="maintenance"}
+            or 4 * member:quorum_member_state:newest{state="unknown"}
+            or 5 * member:quorum_member_state:newest{state="degraded"}
           )
 
       # --- The same, with the last verdict held while no node serves the view. A member that was removed ends, after 15 s,
@@ -240,9 +270,9 @@ groups:
           (
             max by (cluster, job, member) (
               (
-                quorum_round_timestamp_seconds
+                max by (cluster, job, instance) (quorum_round_timestamp_seconds)
                 - on (cluster, job, instance) group_right ()
-                quorum_member_state_since_timestamp_seconds{role!="target"}
+                quorum_member_state_since_timestamp_seconds{role!="target",exported_role!="target"}
               )
               and on (cluster, job, instance) instance:quorum_view:newest
             )
@@ -262,9 +292,11 @@ groups:
       - record: member:quorum_member_stopped:held
         expr: |
           group by (cluster, job, member) (
-            quorum_page_waiting{reason="stopped"} and on (cluster, job, instance) instance:quorum_view:newest
+            (quorum_page_waiting{reason="stopped"} or quorum_page_waiting{exported_reason="stopped"})
+            and on (cluster, job, instance) instance:quorum_view:newest
             unless
-            timestamp(quorum_page_waiting{reason="stopped"}) < on (cluster, job, instance) group_left () instance:quorum_servers:settled
+            (timestamp(quorum_page_waiting{reason="stopped"}) or timestamp(quorum_page_waiting{exported_reason="stopped"}))
+            < on (cluster, job, instance) group_left () instance:quorum_servers:settled
           )
           or
           (member:quorum_member_stopped:held and member:quorum_member_down:seconds unless on (cluster, job) member:quorum_member_state:code)
@@ -353,27 +385,25 @@ groups:
       - record: member:quorum_member_flapping:newest
         expr: |
           max by (cluster, job, member) (
-            quorum_member_flapping{role!="target"} and on (cluster, job, instance) instance:quorum_view:newest
+            quorum_member_flapping{role!="target",exported_role!="target"} and on (cluster, job, instance) instance:quorum_view:newest
           )
 
-      # --- Why a member is down, in words.
+      # --- Why a member is down, and the same in words.
+      - record: member:quorum_member_down_info:newest
+        expr: |
+          group by (cluster, job, member, reason) (
+            label_replace(
+              quorum_member_down_info{role!="target",exported_role!="target",exported_exported_role!="target"},
+              "reason", "$1", "exported_reason", "(.+)")
+            and on (cluster, job, instance) instance:quorum_view:newest
+          )
       - record: member:quorum_member_down:reason
         expr: |
           group by (cluster, job, member, words) (
-            (
-              label_replace(
-                quorum_member_down_info{reason="refused",role!="target"}, "words", "connection refused", "", "")
-              or
-              label_replace(
-                quorum_member_down_info{reason="silent",role!="target"}, "words", "heartbeats timed out", "", "")
-              or
-              label_replace(
-                quorum_member_down_info{reason="closed",role!="target"}, "words", "its connections closed", "", "")
-              or
-              label_replace(
-                quorum_member_down_info{reason="stopped",role!="target"}, "words", "it was shut down", "", "")
-            )
-            and on (cluster, job, instance) instance:quorum_view:newest
+            label_replace(member:quorum_member_down_info:newest{reason="refused"}, "words", "connection refused", "", "")
+            or label_replace(member:quorum_member_down_info:newest{reason="silent"}, "words", "heartbeats timed out", "", "")
+            or label_replace(member:quorum_member_down_info:newest{reason="closed"}, "words", "its connections closed", "", "")
+            or label_replace(member:quorum_member_down_info:newest{reason="stopped"}, "words", "it was shut down", "", "")
           )
 
       # --- The total time without a view, as the cluster has recorded it.
@@ -459,7 +489,7 @@ groups:
           job:quorum_log:standstill == 1
           and on (cluster, job)
           min_over_time(job:quorum_raft_has_leader:max[35s]) == 1
-          or ignoring (alertname) alert:quorum_alerts:held{alertname="QuorumViewStale"}
+          or ignoring (alertname, severity) alert:quorum_alerts:held{alertname="QuorumViewStale"}
         labels:
           severity: critical
         annotations:
@@ -474,14 +504,14 @@ groups:
           group by (cluster, job) (quorum_build_info unless on (cluster, job, instance) instance:quorum_node:outdated)
           unless on (cluster, job) instance:quorum_view:newest
           unless on (cluster, job) job:quorum_log:standstill == 1
-          or ignoring (alertname) alert:quorum_alerts:held{alertname="QuorumNoView"}
+          or ignoring (alertname, severity) alert:quorum_alerts:held{alertname="QuorumNoView"}
         for: 2m
         labels:
           severity: critical
         annotations:
           summary: Prometheus does not see the members of cluster {{ or $labels.cluster $labels.job }}
           description: |-
-            The cluster works, but no node that Prometheus reaches serves the view.
+            The cluster works, but no node that Prometheus reaches serves the view. All its nodes must be in one scrape job.
             {{ with printf "count by (member) (quorum_raft_leader_info{cluster=%q,job=%q})" $labels.cluster $labels.job | query -}}
             {{ $leader := . | first | label "member" -}}
             The leader is {{ $leader }}
@@ -503,7 +533,7 @@ groups:
           unless on (cluster, job)
           (member:quorum_member:excused and on (cluster, job, member) member:quorum_member_info:newest{role="voter"})
           unless (job:quorum_findings:delivering unless on (cluster, job) ALERTS{alertname="QuorumNoSpare",alertstate="firing"})
-          or ignoring (alertname) alert:quorum_alerts:held{alertname="QuorumNoSpare"}
+          or ignoring (alertname, severity) alert:quorum_alerts:held{alertname="QuorumNoSpare"}
         for: 5m
         labels:
           severity: warning
@@ -522,7 +552,7 @@ groups:
           and job:quorum_voters:count > 2
           unless on (cluster, job)
           (member:quorum_member_stopped:held unless on (cluster, job) ALERTS{alertname="QuorumAtRisk",alertstate="firing"})
-          or ignoring (alertname) alert:quorum_alerts:held{alertname="QuorumAtRisk"}
+          or ignoring (alertname, severity) alert:quorum_alerts:held{alertname="QuorumAtRisk"}
         for: 3m
         labels:
           severity: warning
@@ -552,10 +582,10 @@ groups:
         # Leaders of one and the same cluster id. Two ids under one name are QuorumMixedClusters.
         expr: |
           count by (cluster, job, id) (
-            (quorum_raft_is_leader == 1 and min_over_time(quorum_raft_is_leader[3m]) == 1)
-            * on (cluster, job, instance) group_left (id) quorum_cluster_info
+            instance:quorum_cluster_info:latest
+            and on (cluster, job, instance) (quorum_raft_is_leader == 1 and min_over_time(quorum_raft_is_leader[3m]) == 1)
           ) > 1
-          or ignoring (alertname) alert:quorum_alerts:held{alertname="QuorumTwoLeaders"}
+          or ignoring (alertname, severity) alert:quorum_alerts:held{alertname="QuorumTwoLeaders"}
         for: 90s
         labels:
           severity: critical
@@ -568,8 +598,8 @@ groups:
 
       - alert: QuorumMixedClusters
         expr: |
-          count by (cluster, job) (count by (cluster, job, id) (quorum_cluster_info)) > 1
-          or ignoring (alertname) alert:quorum_alerts:held{alertname="QuorumMixedClusters"}
+          job:quorum_cluster_ids:count > 1
+          or ignoring (alertname, severity) alert:quorum_alerts:held{alertname="QuorumMixedClusters"}
         for: 2m
         labels:
           severity: critical
@@ -652,7 +682,7 @@ groups:
           unless on (cluster, job, member) member:quorum_member:excused
           unless on (cluster, job, member)
           (member:quorum_findings:delivering unless on (cluster, job, member) ALERTS{alertname="QuorumMemberFlapping",alertstate="firing"})
-          or ignoring (alertname) alert:quorum_alerts:held{alertname="QuorumMemberFlapping"}
+          or ignoring (alertname, severity) alert:quorum_alerts:held{alertname="QuorumMemberFlapping"}
         for: 1m
         labels:
           severity: warning
@@ -668,7 +698,7 @@ groups:
           unless on (cluster, job, member) member:quorum_member:excused
           unless on (cluster, job, member)
           (member:quorum_findings:delivering unless on (cluster, job, member) ALERTS{alertname="QuorumMemberBehind",alertstate="firing"})
-          or ignoring (alertname) alert:quorum_alerts:held{alertname="QuorumMemberBehind"}
+          or ignoring (alertname, severity) alert:quorum_alerts:held{alertname="QuorumMemberBehind"}
         for: 3m
         labels:
           severity: warning
@@ -706,7 +736,7 @@ groups:
           and on (cluster, job) last_over_time(instance:quorum_view:newest[2m])
           unless on (cluster, job, member)
           (member:quorum_findings:delivering unless on (cluster, job, member) ALERTS{alertname="QuorumNodeNotReady",alertstate="firing"})
-          or ignoring (alertname) alert:quorum_alerts:held{alertname="QuorumNodeNotReady"}
+          or ignoring (alertname, severity) alert:quorum_alerts:held{alertname="QuorumNodeNotReady"}
         for: 5m
         labels:
           severity: warning
@@ -794,7 +824,7 @@ groups:
           increase(quorum_log_dropped_lines_total[15m])
           * on (cluster, job, instance) group_left (member) instance:quorum_node:up
           > 0
-          or ignoring (alertname) alert:quorum_alerts:held{alertname="QuorumLogLinesDropped"}
+          or ignoring (alertname, severity) alert:quorum_alerts:held{alertname="QuorumLogLinesDropped"}
         labels:
           severity: warning
         annotations:
@@ -834,8 +864,10 @@ groups:
       - record: member:quorum_prober_warning:held
         expr: |
           group by (cluster, job, member, kind) (
-            quorum_prober_warning and on (cluster, job, instance) instance:quorum_view:newest
-            unless timestamp(quorum_prober_warning) < on (cluster, job, instance) group_left () instance:quorum_servers:settled
+            label_replace(
+              quorum_prober_warning and on (cluster, job, instance) instance:quorum_view:newest
+              unless timestamp(quorum_prober_warning) < on (cluster, job, instance) group_left () instance:quorum_servers:settled,
+              "kind", "$1", "exported_kind", "(.+)")
           )
           or
           (
@@ -872,7 +904,7 @@ groups:
         expr: |
           (increase(quorum_target_probes_overloaded_total[5m]) > 0)
           * on (cluster, job, instance) group_left (member) instance:quorum_node:up
-          or ignoring (alertname) alert:quorum_alerts:held{alertname="QuorumProberOverloaded"}
+          or ignoring (alertname, severity) alert:quorum_alerts:held{alertname="QuorumProberOverloaded"}
         for: 10m
         labels:
           severity: warning
@@ -919,14 +951,19 @@ groups:
 
       - alert: QuorumServersNotProbed
         expr: |
-          (sum without (result) (increase(quorum_target_probes_total{result=~"none|name server silent"}[10m])) > 0)
+          (
+            sum without (result, exported_result) (
+              increase(quorum_target_probes_total{result=~"none|name server silent"}[10m])
+              or increase(quorum_target_probes_total{exported_result=~"none|name server silent"}[10m])
+            ) > 0
+          )
           * on (cluster, job, instance) group_left (member) instance:quorum_node:up
           unless on (cluster, job, instance)
           (
             instance:quorum_prober:explained
             unless on (cluster, job, instance) ALERTS{alertname="QuorumServersNotProbed",alertstate="firing"}
           )
-          or ignoring (alertname) alert:quorum_alerts:held{alertname="QuorumServersNotProbed"}
+          or ignoring (alertname, severity) alert:quorum_alerts:held{alertname="QuorumServersNotProbed"}
         for: 15m
         labels:
           severity: warning
@@ -1084,13 +1121,18 @@ groups:
       - record: finding:quorum_finding:due
         expr: |
           group by (cluster, job, kind, subject, finding, member) (
-            quorum_finding_due and on (cluster, job, instance) quorum_raft_has_leader == 1
-            unless timestamp(quorum_finding_due) < on (cluster, job) group_left () max by (cluster, job) (instance:quorum_servers:settled)
+            label_replace(label_replace(label_replace(
+              quorum_finding_due and on (cluster, job, instance) quorum_raft_has_leader == 1
+              unless timestamp(quorum_finding_due) < on (cluster, job) group_left () max by (cluster, job) (instance:quorum_servers:settled),
+              "kind", "$1", "exported_kind", "(.+)"), "subject", "$1", "exported_subject", "(.+)"),
+              "finding", "$1", "exported_finding", "(.+)")
           )
           or
           (
             finding:quorum_finding:due and on (cluster, job, kind, subject)
-            (last_over_time(quorum_finding[90s]) and on (cluster, job, instance) max_over_time(quorum_raft_has_leader[90s]) == 1)
+            label_replace(label_replace(
+              last_over_time(quorum_finding[90s]) and on (cluster, job, instance) max_over_time(quorum_raft_has_leader[90s]) == 1,
+              "kind", "$1", "exported_kind", "(.+)"), "subject", "$1", "exported_subject", "(.+)")
           )
           or
           (
@@ -1113,8 +1155,10 @@ groups:
         annotations:
           summary: >-
             Cluster {{ or $labels.cluster $labels.job }}:
-            {{ with printf "last_over_time(quorum_finding_due{cluster=%q,job=%q,finding=%q}[5m])" $labels.cluster $labels.job $labels.finding
-            | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.finding }}{{ end }}
+            {{ with or
+            (printf "last_over_time(quorum_finding_due{cluster=%q,job=%q,finding=%q}[5m])" $labels.cluster $labels.job $labels.finding | query)
+            (printf "last_over_time(quorum_finding_due{cluster=%q,job=%q,exported_finding=%q}[5m])" $labels.cluster $labels.job
+            $labels.finding | query) }}{{ or (. | first | label "exported_summary") (. | first | label "summary") }}{{ else }}{{ $labels.finding }}{{ end }}
           description: |-
             `quorum-exporter status` has the details, and the runbook has a section on {{ $labels.kind }}.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumfinding{{ end }}'
@@ -1151,7 +1195,7 @@ groups:
         expr: |
           (job:quorum_job:recent unless on (cluster, job) up)
           or on ()
-          (absent(quorum_build_info) unless on () up{job=~".*quorum.*"})
+          (absent(quorum_build_info) unless on () (up{job=~".*quorum.*"} or job:quorum_job:seen))
         for: 5m
         labels:
           severity: critical
@@ -1170,7 +1214,8 @@ groups:
           (instance:quorum_node:up == 0 or member:quorum_node:untargeted)
           unless on (cluster, job, member) member:quorum_member:excused
           and on (cluster, job) last_over_time(instance:quorum_view:newest[2m])
-          or ignoring (alertname) (alert:quorum_alerts:held{alertname="QuorumNodeNotScraped"} unless on (cluster, job, instance) up == 1)
+          or ignoring (alertname, severity)
+          (alert:quorum_alerts:held{alertname="QuorumNodeNotScraped"} unless on (cluster, job, instance) up == 1)
         for: 5m
         labels:
           severity: warning
@@ -1191,25 +1236,31 @@ groups:
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumnodenotscraped{{ end }}'
 
       # --- Alerts from the cluster.
+      - record: instance:quorum_alertmanager_up:recent
+        expr: |
+          min by (cluster, job, instance, alertmanager) (
+            label_replace(last_over_time(quorum_alertmanager_up[2m]), "alertmanager", "$1", "exported_alertmanager", "(.+)")
+          )
       - alert: QuorumAlertmanagerFailing
         # A leader of version 0.4 warns only of its own failures. A machine that was shut down may have had the Alertmanager.
         expr: |
-          min by (cluster, job, alertmanager) (last_over_time(quorum_alertmanager_up[2m])) == 0
+          min by (cluster, job, alertmanager) (instance:quorum_alertmanager_up:recent) == 0
           unless
           (
-            group by (cluster, job, alertmanager) (last_over_time(quorum_alertmanager_up[2m]))
+            group by (cluster, job, alertmanager) (instance:quorum_alertmanager_up:recent)
             and on (cluster, job) member:quorum_member_stopped:held
             unless on (cluster, job, alertmanager) ALERTS{alertname="QuorumAlertmanagerFailing",alertstate="firing"}
           )
           unless on (cluster, job, alertmanager)
           (
-            quorum_alertmanager_up == 0 and on (cluster, job, instance) instance:quorum_servers:view
+            label_replace(quorum_alertmanager_up == 0, "alertmanager", "$1", "exported_alertmanager", "(.+)")
+            and on (cluster, job, instance) instance:quorum_servers:view
             and on (cluster, job) job:quorum_setup_warnings:delivering
             unless on (cluster, job, alertmanager) ALERTS{alertname="QuorumAlertmanagerFailing",alertstate="firing"}
           )
           unless on (cluster, job, alertmanager)
           (
-            last_over_time(quorum_alertmanager_up[2m]) and on (cluster, job) job:quorum_findings:delivering
+            instance:quorum_alertmanager_up:recent and on (cluster, job) job:quorum_findings:delivering
             unless on (cluster, job, alertmanager) ALERTS{alertname="QuorumAlertmanagerFailing",alertstate="firing"}
           )
         for: 5m
@@ -1224,12 +1275,14 @@ groups:
 
       - alert: QuorumAlertsUnconfirmed
         expr: |
-          min by (cluster, job, alertmanager) (last_over_time(quorum_alertmanager_confirmed[2m])) == 0
+          min by (cluster, job, alertmanager) (
+            label_replace(last_over_time(quorum_alertmanager_confirmed[2m]), "alertmanager", "$1", "exported_alertmanager", "(.+)")
+          ) == 0
           unless
-          min by (cluster, job, alertmanager) (last_over_time(quorum_alertmanager_up[2m])) == 0
+          min by (cluster, job, alertmanager) (instance:quorum_alertmanager_up:recent) == 0
           unless on (cluster, job, alertmanager)
           (
-            last_over_time(quorum_alertmanager_up[2m]) and on (cluster, job) job:quorum_findings:delivering
+            instance:quorum_alertmanager_up:recent and on (cluster, job) job:quorum_findings:delivering
             unless on (cluster, job, alertmanager) ALERTS{alertname="QuorumAlertsUnconfirmed",alertstate="firing"}
           )
         for: 5m
@@ -1281,13 +1334,16 @@ groups:
       - record: instance:quorum_servers:view
         expr: |
           group by (cluster, job, instance) (
-            quorum_view_term == on (cluster, job) group_left () max by (cluster, job) (quorum_view_term)
+            (
+              quorum_view_term == on (cluster, job) group_left () max by (cluster, job) (quorum_view_term)
+              or quorum_view_term and on (cluster, job) job:quorum_cluster_ids:count > 1
+            )
             unless on (cluster, job, instance) (instance:quorum_node:outdated or quorum_raft_is_leader == 0)
           )
 
-      # --- When that view was scraped.
+      # --- When that view was scraped, or the oldest of several.
       - record: job:quorum_view:scraped
-        expr: max by (cluster, job) (timestamp(quorum_view_term) and on (cluster, job, instance) instance:quorum_servers:view)
+        expr: min by (cluster, job) (timestamp(quorum_view_term) and on (cluster, job, instance) instance:quorum_servers:view)
 
       # --- The same as it was 15 s ago, because remote write may deliver a scrape in parts. A series of the view whose last sample is older
       # has ended. So `timestamp(…) >= instance:quorum_servers:settled` selects the series that the newest view has.
@@ -1324,7 +1380,13 @@ groups:
 
       # --- Present while the leader also warns of held lists, certificates and Alertmanagers. That needs version 0.4.0 on all members.
       - record: job:quorum_setup_warnings:delivering
-        expr: job:quorum_warnings:delivering == 1 unless on (cluster, job) quorum_build_info{version=~"0[.][0-3][.].*"}
+        expr: |
+          job:quorum_warnings:delivering == 1
+          unless on (cluster, job)
+          (
+            quorum_build_info{version=~"0[.][0-3][.].*",exported_version=""}
+            or quorum_build_info{exported_version=~"0[.][0-3][.].*"}
+          )
 
       # --- Whether too few probers are ready for a verdict. Held while no node serves the view.
       - record: job:quorum_servers:blind
@@ -1338,28 +1400,70 @@ groups:
             unless on (cluster, job) (quorum_view_term and on (cluster, job, instance) instance:quorum_servers:view)
           )
 
+      # --- When each target was last scraped as down, and those of the newest view. With honor_labels, a target's own `job` or `instance`
+      # replaces the node's, which the second operand puts back.
+      - record: server:quorum_member_down_info:scraped
+        expr: |
+          max without (role, exported_exported_role) (
+            label_replace(
+              timestamp(quorum_member_down_info{role="target"}) or timestamp(quorum_member_down_info{exported_role="target"})
+              or timestamp(quorum_member_down_info{exported_exported_role="target"}),
+              "exported_role", "", "exported_role", "target")
+          )
+      - record: server:quorum_member_down_info:newest
+        expr: |
+          topk by (cluster, job, member) (1,
+            (
+              server:quorum_member_down_info:scraped and on (cluster, job, instance) instance:quorum_servers:view
+              or
+              (server:quorum_member_down_info:scraped unless on (cluster, job, instance) quorum_build_info)
+              * on (cluster, member) group_left (job, instance)
+              topk by (cluster, member) (1, quorum_target_routing_checksum and on (cluster, job, instance) instance:quorum_servers:view) ^ 0
+            )
+            >= on (cluster, job, instance) group_left () instance:quorum_servers:settled
+          )
+
       # --- When each target that is down went down. Absent in maintenance. It precedes the counts, so that they are never older
       # when a scrape arrives between two rules.
       - record: server:quorum_server_down:newest
         expr: |
-          max without (instance, role) (
-            topk by (cluster, job, member) (1,
-              timestamp(quorum_member_down_info{role="target"}) >= on (cluster, job, instance) group_left () instance:quorum_servers:settled
+          max without (instance) (
+            (
+              # exported_reason and exported_address may be a target's own, so they count only where the nodes have those labels.
+              label_replace(label_replace(
+                server:quorum_member_down_info:newest and on (instance, reason, address) quorum_view_term,
+                "reason", "$1", "exported_reason", "(.+)"), "address", "$1", "exported_address", "(.+)")
+              or on (cluster, job, member) label_replace(
+                server:quorum_member_down_info:newest and on (instance, reason) quorum_view_term, "reason", "$1", "exported_reason", "(.+)")
+              or on (cluster, job, member) label_replace(
+                server:quorum_member_down_info:newest and on (instance, address) quorum_view_term,
+                "address", "$1", "exported_address", "(.+)")
+              or on (cluster, job, member) server:quorum_member_down_info:newest
             ) ^ 0
             * on (cluster, job, instance, member) group_left ()
-            quorum_member_state_since_timestamp_seconds{role="target"}
+            max by (cluster, job, instance, member) (
+              quorum_member_state_since_timestamp_seconds and on (member) server:quorum_member_down_info:newest
+            )
             unless on (cluster, job, member)
             timestamp(quorum_member_maintenance_info) >= on (cluster, job, instance) group_left () instance:quorum_servers:settled
           )
 
-      # --- Present while those are fewer than the view's own count, as when a scrape arrives in parts. No alert then ends for 15 s.
+      # --- The view's own counts.
+      - record: instance:quorum_targets:newest
+        expr: |
+          max by (cluster, job, instance, state) (
+            label_replace(quorum_targets, "state", "$1", "exported_state", "(.+)") and on (cluster, job, instance) instance:quorum_servers:view
+          )
+
+      # --- Present while fewer targets are down than the view counts, as when a scrape arrives in parts. No alert then ends for 15 s.
       - record: job:quorum_servers:incomplete
         expr: |
           group by (cluster, job) (
             instance:quorum_servers:view unless on (cluster, job, instance)
             (
-              quorum_targets{state="down"} == 0
-              or quorum_targets{state="down"} <= on (cluster, job) group_left () count by (cluster, job) (server:quorum_server_down:newest)
+              instance:quorum_targets:newest{state="down"} == 0
+              or instance:quorum_targets:newest{state="down"}
+              <= on (cluster, job) group_left () count by (cluster, job) (server:quorum_server_down:newest)
             )
           )
 
@@ -1367,7 +1471,7 @@ groups:
       - record: server:quorum_server_unknown:newest
         expr: |
           group by (cluster, job, instance, member) (
-            timestamp(quorum_member_state{state="unknown",role="target"})
+            (timestamp(quorum_member_state{state="unknown"}) or timestamp(quorum_member_state{exported_state="unknown"}))
             >= on (cluster, job, instance) group_left () instance:quorum_servers:settled
             and on (cluster, job, member) server:quorum_server_down:held
           )
@@ -1376,7 +1480,7 @@ groups:
       - record: job:quorum_servers:count
         expr: |
           sum by (cluster, job) (
-            max by (cluster, job, state) (quorum_targets{state!="maintenance"} and on (cluster, job, instance) instance:quorum_servers:view)
+            max by (cluster, job, state) (instance:quorum_targets:newest{state!="maintenance"})
           )
           or
           (job:quorum_servers:count and job:quorum_servers:blind)
@@ -1396,7 +1500,7 @@ groups:
         expr: |
           max by (cluster, job, state) (
             sum by (cluster, job, instance, state) (
-              quorum_targets{state=~"up|down"}
+              instance:quorum_targets:newest{state=~"up|down"}
               or label_replace(server:quorum_server_unknown:newest, "state", "down", "", "")
             )
             and on (cluster, job, instance) instance:quorum_servers:view
@@ -1425,7 +1529,7 @@ groups:
       - record: server:quorum_server_maintenance:recent
         expr: |
           0 * group by (cluster, job, member) (
-            timestamp(quorum_member_maintenance_info{role="target"})
+            (timestamp(quorum_member_maintenance_info{role="target"}) or timestamp(quorum_member_maintenance_info{exported_role="target"}))
             >= on (cluster, job, instance) group_left () instance:quorum_servers:settled
           )
           or
@@ -1481,7 +1585,10 @@ groups:
       - record: server:quorum_server_down:withheld
         expr: |
           group by (cluster, job, member) (
-            timestamp(quorum_page_waiting{reason=~"recovering|dependency"})
+            (
+              timestamp(quorum_page_waiting{reason=~"recovering|dependency"})
+              or timestamp(quorum_page_waiting{exported_reason=~"recovering|dependency"})
+            )
             >= on (cluster, job, instance) group_left () instance:quorum_servers:settled
             or
             server:quorum_server_down:newest != server:quorum_server_down:newest offset 15s
@@ -1515,7 +1622,7 @@ groups:
             (
               server:quorum_server_down:newest > on (cluster, job) group_left () (job:quorum_round_timestamp_seconds:newest - 300)
               and on (cluster, job, member)
-              timestamp(quorum_member_flapping{role="target"}) >= on (cluster, job, instance) group_left () instance:quorum_servers:settled
+              timestamp(quorum_member_flapping) >= on (cluster, job, instance) group_left () instance:quorum_servers:settled
             )
             unless on (cluster, job, member) server:quorum_server_maintenance:recent
             unless on (cluster, job, member) last_over_time(server:quorum_server_down:withheld[15s])
@@ -1545,7 +1652,8 @@ groups:
       - record: server:quorum_server_flapping:held
         expr: |
           group by (cluster, job, member) (
-            timestamp(quorum_member_flapping{role="target"}) >= on (cluster, job, instance) group_left () instance:quorum_servers:settled
+            (timestamp(quorum_member_flapping{role="target"}) or timestamp(quorum_member_flapping{exported_role="target"}))
+            >= on (cluster, job, instance) group_left () instance:quorum_servers:settled
             unless on (cluster, job, member) server:quorum_server_maintenance:recent == 0
           )
           or
@@ -1558,7 +1666,8 @@ groups:
       - record: server:quorum_server_warning:held
         expr: |
           group by (cluster, job, member, kind) (
-            timestamp(quorum_target_warning) >= on (cluster, job, instance) group_left () instance:quorum_servers:settled
+            label_replace(timestamp(quorum_target_warning), "kind", "$1", "exported_kind", "(.+)")
+            >= on (cluster, job, instance) group_left () instance:quorum_servers:settled
           )
           or
           (
@@ -1570,12 +1679,33 @@ groups:
       - record: probers:quorum_targets_without_probers:held
         expr: |
           max by (cluster, job, probers, missing, titles, planned) (
-            quorum_targets_without_probers and topk by (cluster, job, probers) (1,
-              timestamp(quorum_targets_without_probers) >= on (cluster, job, instance) group_left () instance:quorum_servers:settled)
+            label_replace(label_replace(label_replace(label_replace(
+              quorum_targets_without_probers and topk by (cluster, job, probers, exported_probers) (1,
+                timestamp(quorum_targets_without_probers) >= on (cluster, job, instance) group_left () instance:quorum_servers:settled),
+              "probers", "$1", "exported_probers", "(.+)"), "missing", "$1", "exported_missing", "(.+)"),
+              "titles", "$1", "exported_titles", "(.+)"), "planned", "$1", "exported_planned", "(.+)")
           )
           or
           (
             probers:quorum_targets_without_probers:held and on (cluster, job) job:quorum_job:recent
+            unless on (cluster, job) (quorum_view_term and on (cluster, job, instance) instance:quorum_servers:view)
+          )
+
+      # --- Targets that have waited long for their parent. Held like those. quorum_alert_due may have the target's own `job`.
+      - record: server:quorum_server_waiting:held
+        expr: |
+          group by (cluster, job, member) (
+            timestamp(quorum_page_waiting) >= on (cluster, job, instance) group_left () instance:quorum_servers:settled
+            unless on (cluster, job, member) server:quorum_server_maintenance:recent == 0
+          )
+          * on (cluster, member) group_left (quorum_summary)
+          topk by (cluster, member) (1,
+            timestamp(quorum_alert_due{alertname="QuorumServerWaiting"})
+            or timestamp(quorum_alert_due{exported_alertname="QuorumServerWaiting"})
+          ) ^ 0
+          or
+          (
+            server:quorum_server_waiting:held and on (cluster, job) job:quorum_job:recent
             unless on (cluster, job) (quorum_view_term and on (cluster, job, instance) instance:quorum_servers:view)
           )
 
@@ -1584,15 +1714,25 @@ groups:
         expr: |
           group by (cluster, job, member) (
             server:quorum_server_down:held or server:quorum_server_flapping:held or server:quorum_server_certificate:held
-            or server:quorum_server_warning:held
+            or server:quorum_server_warning:held or server:quorum_server_waiting:held
           )
 
-      # --- Their latest series with labels. Each selector reads all targets, so the rule below shares these two.
+      # --- Their latest series with labels. Each selector reads all targets, so the rule below shares these.
+      - record: server:quorum_member_up:scraped
+        expr: |
+          label_replace(
+            timestamp(quorum_member_up) and on (member) server:quorum_server:alerting, "exported_role", "", "exported_role", "target")
       - record: server:quorum_member_up:alerting
         expr: |
           topk by (cluster, job, member) (1,
-            timestamp(quorum_member_up{role="target"}) and on (cluster, job, member) server:quorum_server:alerting
-            and on (cluster, job, instance) instance:quorum_servers:view
+            (
+              server:quorum_member_up:scraped and on (cluster, job, instance) instance:quorum_servers:view
+              or
+              (server:quorum_member_up:scraped unless on (cluster, job, instance) quorum_build_info)
+              * on (cluster, member) group_left (job, instance)
+              topk by (cluster, member) (1, quorum_target_routing_checksum and on (cluster, job, instance) instance:quorum_servers:view) ^ 0
+            )
+            and on (cluster, job, member) server:quorum_server:alerting
           )
       - record: server:quorum_target_labels_checksum:alerting
         expr: |
@@ -1610,7 +1750,7 @@ groups:
       # `quorum_display_name` is for the texts. Each alert drops it, because a label that changes would restart the alert.
       - record: server:quorum_server_labels:checksum
         expr: |
-          max without (instance, role) (
+          max without (instance, role, exported_exported_role) (
             0 * server:quorum_member_up:alerting
             + on (cluster, job, instance, member) group_left (
               rack, exported_rack, team, exported_team, severity, exported_severity, zone, exported_zone, region, exported_region,
@@ -1638,7 +1778,7 @@ groups:
           or on (cluster, job, member)
           (server:quorum_server_labels:checksum and on (cluster, job, member) server:quorum_server:alerting)
           or on (cluster, job, member)
-          0 * group without (instance, role, address, reason) (
+          0 * group without (instance, role, exported_exported_role, address, reason) (
             server:quorum_member_up:alerting
             or on (cluster, job, member) server:quorum_server_down:newest and on (cluster, job, member) server:quorum_server:alerting
           )
@@ -1764,11 +1904,15 @@ groups:
             or
             job:quorum_servers:count > 2 * sum by (cluster, job) (
               state:quorum_servers:last or probers:quorum_targets_without_probers:held
-              or max by (cluster, job, subject) (quorum_finding{kind="targets_unknown",subject="token"})
+              or max by (cluster, job, subject) (
+                (quorum_finding{subject="token"} or quorum_finding{exported_subject="token"})
+                and (quorum_finding{kind="targets_unknown"} or quorum_finding{exported_kind="targets_unknown"})
+              )
             )
             and on (cluster, job)
             (
               increase(quorum_target_probes_total{result=~"none|name server silent"}[5m]) > 0
+              or increase(quorum_target_probes_total{exported_result=~"none|name server silent"}[5m]) > 0
               or ALERTS{alertname="QuorumServersUnwatched",alertstate="firing"}
             )
           )
@@ -1828,16 +1972,19 @@ groups:
         expr: |
           (
             max by (cluster, job, member) (
-              quorum_member_certificate_expiry_timestamp_seconds{role="target"} and on (cluster, job, instance) instance:quorum_servers:view
+              quorum_member_certificate_expiry_timestamp_seconds and on (cluster, job, instance) instance:quorum_servers:view
             )
             or server:quorum_server_certificate:held
           )
           and on (cluster, job, member) server:quorum_server_warning:held{kind="certificate"}
           or
           max by (cluster, job, member) (
-            quorum_member_certificate_expiry_timestamp_seconds{role="target"} < time() + 14 * 86400
+            quorum_member_certificate_expiry_timestamp_seconds < time() + 14 * 86400
             and on (cluster, job, instance)
-            (quorum_build_info{version=~"0[.][01][.].*"} and on (cluster, job, instance) instance:quorum_servers:view)
+            (
+              (quorum_build_info{version=~"0[.][01][.].*",exported_version=""} or quorum_build_info{exported_version=~"0[.][01][.].*"})
+              and on (cluster, job, instance) instance:quorum_servers:view
+            )
           )
           or
           (
@@ -1859,7 +2006,10 @@ groups:
             0 * server:quorum_server_labels:checksum
           )
           and on (cluster, job, member)
-          (server:quorum_server_warning:held or server:quorum_server_flapping:held or server:quorum_server_certificate:held)
+          (
+            server:quorum_server_warning:held or server:quorum_server_flapping:held or server:quorum_server_certificate:held
+            or server:quorum_server_waiting:held
+          )
 
       # --- Those that are left to these rules.
       - record: server:quorum_server_warning:undelivered
@@ -1871,6 +2021,30 @@ groups:
         expr: server:quorum_server_warning:labels + on (cluster, job, member) group_left () server:quorum_server_certificate:held
       - record: server:quorum_server_flapping:newest
         expr: server:quorum_server_warning:labels + on (cluster, job, member) group_left () server:quorum_server_flapping:held
+
+      - alert: QuorumServerWaiting
+        # It stands in for a page, so the cluster posts it even without --alert.warnings. A scrape that arrives in parts does not end it.
+        expr: |
+          server:quorum_server_warning:labels
+          + on (cluster, job, member) group_left (quorum_summary) server:quorum_server_waiting:held
+          unless on (cluster, job, member)
+          (
+            server:quorum_server_waiting:held and on (cluster, job) job:quorum_servers:delivering == 1
+            unless on (cluster, job, member) ALERTS{alertname="QuorumServerWaiting"}
+          )
+        keep_firing_for: 30s
+        labels:
+          severity: '{{ if eq $labels.severity "info" "none" }}{{ $labels.severity }}{{ else }}warning{{ end }}'
+          quorum_display_name: ""
+          quorum_summary: ""
+        annotations:
+          title: '{{ or $labels.quorum_display_name $labels.member }}'
+          summary: "{{ $labels.quorum_summary }}"
+          description: A target does not page while it waits for its parent. Make sure that somebody is restoring the parent.
+          runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumserverwaiting{{ end }}'
+          page_url: >-
+            {{ with printf "job:quorum_page:info{cluster=%q,job=%q}" $labels.cluster $labels.job | query -}}
+            {{ . | first | label "url" }}/?target={{ urlquery $labels.member }}{{ end }}
 
       - alert: QuorumServerFlapping
         expr: |
@@ -1942,9 +2116,12 @@ groups:
           title: '{{ or $labels.quorum_display_name $labels.member }}'
           summary: >-
             {{ or $labels.quorum_display_name $labels.member }} is lost by some probers
-            {{- range $at, $_ := printf "max by (from) (quorum_cluster_link_up{cluster=%q,job=%q,to=%q}) == 0"
-              $labels.cluster $labels.job $labels.member | query | sortByLabel "from" }}
-            {{- if $at }},{{ else }}:{{ end }} {{ .Labels.from }}{{ end }}
+            {{- range $at, $_ := or
+              (printf "max by (from, exported_from) (quorum_cluster_link_up{cluster=%q,job=%q,to=%q}) == 0"
+              $labels.cluster $labels.job $labels.member | query)
+              (printf "max by (from, exported_from) (quorum_cluster_link_up{cluster=%q,job=%q,exported_to=%q}) == 0"
+              $labels.cluster $labels.job $labels.member | query) | sortByLabel "from" }}
+            {{- if $at }},{{ else }}:{{ end }} {{ or (index .Labels "exported_from") .Labels.from }}{{ end }}
           description: The others reach it, so check the network between them. The status page shows what each prober gets.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumserverpartial{{ end }}'
           page_url: >-
