@@ -11,7 +11,7 @@ test-plain: test-tools $(PYTHON_READY)
 ## tests the rules with Prometheus 3
 test-prometheus3: .build-prometheus3/usr/bin/promtool test-bundle
 	@$(call require,python3)
-	PATH="$(abspath $(<D)):$$PATH" $(RUN_TESTS) '^AlertRuleTests\.|/ServerNotifications/'
+	QUORUM_SCRAPE_LABELS=1 PATH="$(abspath $(<D)):$$PATH" $(RUN_TESTS) '^AlertRuleTests\.|/ServerNotifications/'
 
 # A quarter of an hour, because the rules keep their real times.
 ## tests rules and dashboards behind remote write, federation and VictoriaMetrics

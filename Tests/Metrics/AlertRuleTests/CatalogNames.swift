@@ -59,7 +59,7 @@ struct Query {
         mistakes += records.filter { !known.contains($0) }.map { "no rule records \($0)" }
         for (name, labels) in matched {
             guard let entry = catalog.entry(ofSeries: name) else { continue }
-            let unknown = labels.map { String($0.trimmingPrefix("exported_")) }.filter {
+            let unknown = labels.map { String($0.trimmingPrefix(#/(exported_)+/#)) }.filter {
                 !entry.labels.contains($0) && !Query.targetLabels.contains($0)
             }
             mistakes += unknown.map { "\(name) has no label \($0)" }

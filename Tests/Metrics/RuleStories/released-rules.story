@@ -1,8 +1,9 @@
 # Users keep their copies of the rules when they upgrade the nodes.
 rules former-essential former-full essential full
 cluster a b c
+at 0 history
 at 0 up db web
-at 0 labels db team=db
+at 0 labels db team=db exported_role=primary exported_address=own
 at 60 down db
 at 60 kill c
 at 60 member-down c
@@ -12,7 +13,7 @@ at 380 up db
 at 380 revive c
 at 380 member-up c
 firing 160 ServerDown/db NodeDown/c
-count 160 1 ALERTS{team="db"}
+count 160 1 ALERTS{team="db",address="db:22",exported_role="primary",exported_address="own"}
 count 500 0 ALERTS{severity="critical"}
 former-essential,essential: starts ServerDown/db NodeDown/c
 former-full,full: starts ServerDown/db NodeDown/c AtRisk

@@ -52,7 +52,9 @@ extension World {
         var labels: [String: String] = target
         for (name, value) in exposed.labels where honorsLabels || !value.isEmpty {
             var name: String = name
-            while !honorsLabels, labels[name] != nil { name = "exported_" + name }
+            if !honorsLabels, target[name] != nil {
+                repeat { name = "exported_" + name } while labels[name] != nil || exposed[name] != nil
+            }
             labels[name] = value.isEmpty ? nil : value
         }
         return exposed.name + "{" + labels.map { $0.key + "=\"" + $0.value + "\"" }.sorted().joined(separator: ",") + "}"

@@ -1,0 +1,7 @@
+# The scrape job gets the label `cluster`.
+rules essential full
+minutes 8
+cluster a b c
+at 0 cluster-label
+at 60 cluster-label production
+starts
