@@ -10,13 +10,14 @@ from grafana_foundation_sdk.models import dashboard as model
 import variables
 from panels import DATASOURCE, Panel
 from promql import ORIGIN, apart
+from scrape_labels import tolerant
 
 
 class Event(model.AnnotationQuery):
     """An annotation with the fields of the Prometheus data source, which the SDK lacks."""
 
     def __init__(self, name: str, colour: str, query: str, title: str) -> None:
-        super().__init__(name, DATASOURCE, icon_color=colour, expr=apart(query))
+        super().__init__(name, DATASOURCE, icon_color=colour, expr=tolerant(apart(query)))
         self.title = title
 
     def to_json(self) -> dict[str, object]:

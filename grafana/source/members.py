@@ -6,7 +6,7 @@ from panels import (
 )
 from promql import (
     CLUSTER, MEMBER, NO_DATA, NODE, RESPONDING, RUNNING, STEPS, VIEW, WITHOUT_VIEW, apart, coded, complete, copied, current, current_view,
-    first, interrupted, labelled, latest, named, of_highest, series, view, when,
+    first, interrupted, labelled, latest, live, named, of_highest, series, view, when,
 )
 
 NOT_TARGET = 'role!="target"'
@@ -23,6 +23,10 @@ LAGGING_SECONDS = 10
 # As in the alert QuorumMemberBehind.
 BEHIND_SECONDS = 60
 REASONS = {"refused": "connection refused", "silent": "timed out", "closed": "connections closed", "stopped": "shut down"}
+WAITS = {
+    "hold": "for its hold", "dependency": "for its parent", "recovering": "it responds again", "flapping": "it is flapping",
+    "stopped": "it was shut down", "duplicate": "its twin pages", "no_data": "for data", "maintenance": "in maintenance",
+}
 USAGE = {
     "unit": "percentunit", "min": 0, "max": 1, "custom.displayMode": "basic",
     "thresholds": thresholds({0: "green", 0.8: "orange", 0.95: "red"}).build(),
@@ -47,6 +51,12 @@ def in_state(state: str) -> str:
 
 def behind(seconds: int = BEHIND_SECONDS) -> str:
     return f"({each('quorum_member_raft_lag_seconds')} > {seconds})"
+
+
+def waits(*matchers: str) -> str:
+    """Why the page of an outage is not due, in the label `wait`."""
+    reasons = copied(current_view("quorum_page_waiting", *matchers), "reason", "wait")
+    return f"topk by ({MEMBER}) (1, group by ({MEMBER}, wait) ({reasons}))"
 
 
 def heard() -> str:
@@ -98,6 +108,8 @@ def table() -> Panel:
     present = f"group by ({MEMBER}, url) {named(latest('quorum_web_info'))}"
     past = _last_seen(f"{nodes} * on ({NODE}) group_left (url) topk by ({NODE}) (1, {series('quorum_web_info')})", f"{MEMBER}, url")
     urls = f"topk by ({MEMBER}) (1, {present} or on ({MEMBER}) {past}) and on ({MEMBER}) {_ROWS}"
+    leading = f"group by ({MEMBER}) {named(live(series('quorum_raft_is_leader') + ' == 1'))} and {_ROWS}"
+    roles = f"{labelled(leading, 'leader', 'role')} or on ({MEMBER}) group by ({MEMBER}, role) {LISTED}"
     return listing(
         "Members",
         "The state is a majority's verdict. Without one, 'Why' and 'Since' tell what Prometheus and the remaining nodes see, "
@@ -107,8 +119,9 @@ def table() -> Panel:
                style={"mappings": mappings(words), "custom.displayMode": "color-background-solid", "custom.align": "left"}),
         Column("Member", label="member", style=link("Open its page", "${__data.fields.url:raw}")), CLUSTER_COLUMN,
         Column("Why", f"{_reasons()} and on ({MEMBER}) {_ROWS}", "reason", wording(REASONS), TEXT_WIDTH),
+        Column("Page waits", f"{waits(NOT_TARGET)} and on ({MEMBER}) {_ROWS}", "wait", wording(WAITS), 150),
         Column("Since", f"1000 * ({since})", style=SINCE, width=TIME_WIDTH),
-        Column("Role", f"topk by ({MEMBER}) (1, group by ({MEMBER}, role) {LISTED})", "role", width=90),
+        Column("Role", f"topk by ({MEMBER}) (1, {roles})", "role", width=90),
         Column("Term", f"max by ({MEMBER}) {named(series('quorum_raft_term'))} and {_ROWS}", width=80),
         Column("Lag", each("quorum_member_raft_lag_seconds"), width=110,
                style={"unit": "s", **coloured({0: "text", 5: "orange", BEHIND_SECONDS: "red"})}),

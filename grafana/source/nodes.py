@@ -1,5 +1,6 @@
 """Panels about how well the nodes work."""
 
+from grafana_foundation_sdk.builders.common import VizTextDisplayOptions
 from grafana_foundation_sdk.builders.timeseries import Panel as Graph
 
 from board import line
@@ -31,7 +32,7 @@ def leader() -> Panel:
         "Leader", "The member that the nodes follow, and its term. Without one, check that enough voters run and reach each other.",
         {with_origin("{{member}}"): apart(f"topk by ({CLUSTER}) (1, {terms}) or on ({CLUSTER}) {labelled(LEADERLESS, 'none')}")},
         {1: "blue"}, {0: ("no leader", "red")}, NAME_AND_VALUE,
-    ).unit("prefix:term ")
+    ).unit("prefix:term ").text(VizTextDisplayOptions().title_size(22).value_size(14))
 
 
 def failure_tolerance() -> Panel:

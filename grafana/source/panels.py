@@ -11,6 +11,7 @@ from grafana_foundation_sdk.models import dashboard as model
 from grafana_foundation_sdk.models.prometheus import PromQueryFormat, QueryEditorMode
 
 from promql import BOTH, NO_DATA, NO_TARGETS, ORIGIN, apart, copied
+from scrape_labels import tolerant
 
 Panel = stat.Panel | statetimeline.Panel | table.Panel | timeseries.Panel
 Kind = TypeVar("Kind", stat.Panel, statetimeline.Panel, table.Panel, timeseries.Panel)
@@ -194,7 +195,7 @@ def _lines(legend: str, query: str) -> prometheus.Dataquery:
 
 
 def _query(query: str) -> prometheus.Dataquery:
-    return prometheus.Dataquery().expr(query).editor_mode(QueryEditorMode.CODE).datasource(DATASOURCE)
+    return prometheus.Dataquery().expr(tolerant(query)).editor_mode(QueryEditorMode.CODE).datasource(DATASOURCE)
 
 
 def _legend(mode: common.LegendDisplayMode) -> options.VizLegendOptions:

@@ -1,14 +1,15 @@
 """Panels about the targets that the filters select."""
 
-from members import WORDS, worst_state
+from members import WAITS, WORDS, waits, worst_state
 from panels import (
-    CLUSTER_COLUMN, GREY, SINCE, TEXT_WIDTH, TIME_WIDTH, UPTIME, UPTIME_STEPS, Column, Panel, coloured, graph, link, listing, matrix,
+    CLUSTER_COLUMN, GREY, SINCE, TEXT_WIDTH, TIME_WIDTH, UPTIME, UPTIME_STEPS, Column, Panel, graph, link, listing, mappings, matrix,
     properties, tile, timeline, wording,
 )
 from promql import (
     MEMBER, NO_TARGETS, NODE, REPLICAS, TARGET, VIEW, WITHOUT_VIEW, complete, copied, current_view, first, labelled, latest, of_highest,
     peak, series, view, when,
 )
+from scrape_labels import restored, without_role
 from selection import GRAPHED, MOST_GRAPHED, STEADY, in_state, maybe_unknown, selected
 from targets import NONE_LISTED, SOME_UNKNOWN, none_down
 
@@ -74,12 +75,15 @@ def uptimes() -> Panel:
 
 
 def down_list() -> Panel:
-    since = f"max by ({MEMBER}) {view('quorum_member_state_since_timestamp_seconds', TARGET)}"
+    since = f"max by ({MEMBER}) {view('quorum_member_state_since_timestamp_seconds')}"
     latest_down = f"topk(200, 1000 * {since} and {_now('down')})"
-    info = current_view("quorum_member_down_info", TARGET)
-    is_name = copied(f"group by ({MEMBER}) {info}", "member", "address")
+    info = restored(current_view("quorum_member_down_info", TARGET), "address")
+    lost = f"group by ({MEMBER}) ({series('quorum_member_down_info', TARGET)})"
+    is_name = copied(lost, "member", "address")
     addressed = f"{info} unless on ({MEMBER}, address) {is_name} or on ({MEMBER}) max without (address) {info}"
-    causes = f"({addressed}) * on ({MEMBER}) group_left () {latest_down}"
+    waiting = f"({waits()} or on ({MEMBER}) {lost})"
+    labels = without_role(restored(f"({addressed})", "reason"))
+    causes = f"{labels} * on ({MEMBER}) group_left (wait) ({latest_down} * on ({MEMBER}) group_left (wait) {waiting})"
     scraped = f"topk by ({MEMBER}) (1, max without (instance, role, {REPLICAS}) ({causes}))"
     rows = labelled(copied(scraped, "exported_$column_label", "$column_label"), "", "exported_$column_label")
     # Under "Target", the text would be a link.
@@ -93,6 +97,7 @@ def down_list() -> Panel:
         "or replaces the leader's if it is the 'Target label'.",
         # The labels share the rest.
         NAME._replace(width=TEXT_WIDTH + 20), CLUSTER_COLUMN, Column("Why", label="reason", style=wording(REASONS), width=280),
+        Column("Page waits", label="wait", style=wording(WAITS), width=150),
         Column("Since", first(f"{rows} or {unseen}", explained), style=SINCE, width=TIME_WIDTH), order=["-Since", "Target"],
     )
 
@@ -166,8 +171,12 @@ def slowest() -> Panel:
 def certificates() -> Panel:
     expiry = of_highest(selected("quorum_member_certificate_expiry_timestamp_seconds", TARGET), VIEW)
     days = f"bottomk(200, (min by ({MEMBER}) {expiry} - time()) / 86400)"
+    warned = f"group by ({MEMBER}) " + current_view("quorum_target_warning", 'kind="certificate"')
+    state = f"2 * group by ({MEMBER}) ({days} <= 0) or {warned} and {days} or 0 * {days}"
+    words = {0: ("valid", "blue"), 1: ("renew", "orange"), 2: ("expired", "red")}
     return listing(
-        "Certificates", "The 200 selected targets whose TLS chains expire first.", NAME, CLUSTER_COLUMN,
-        Column("Days left", days, style={"decimals": 1, **coloured({7: "orange", 30: "blue"}, "red")}, width=100),
+        "Certificates", "The 200 selected targets whose TLS chains expire first. 'Renew' means that the cluster warns of the certificate.",
+        NAME, CLUSTER_COLUMN, Column("Days left", days, style={"decimals": 1}, width=90),
+        Column("State", state, style={"mappings": mappings(words), "custom.displayMode": "color-text"}, width=80),
         order=["Days left", "Target"],
     )

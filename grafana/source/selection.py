@@ -14,14 +14,14 @@ _UNFILTERED, _FILTERED = 'unset=~"$value"', 'unset!~"$value"'
 def _labelled(own: str, renamed: str, *matchers: str) -> tuple[str, str]:
     """Targets by their label, which Prometheus renames if the node has one too. It looks back, because an unknown target has no labels."""
     def seen(*more: str) -> str:
-        return f"last_over_time({series('quorum_member_up', TARGET, *matchers, *more)}[$__range])"
+        return f"last_over_time({series('quorum_member_up', *matchers, *more)}[$__range])"
 
     return seen(own, 'exported_$label_name=""'), seen(renamed, 'exported_$label_name!=""')
 
 
 def values() -> str:
     """The values of the chosen label, in the label `value`."""
-    own, renamed = _labelled('$label_name!=""', 'exported_$label_name=~".+"')
+    own, renamed = _labelled('$label_name!=""', 'exported_$label_name=~".+"', TARGET)
     return (
         f'group by (value) (label_replace({own}, "value", "$1", "$label_name", "(.*)")'
         f' or label_replace({renamed}, "value", "$1", "exported_$label_name", "(.*)"))'
@@ -39,13 +39,18 @@ def selected(name: str, *matchers: str, over: str = "") -> str:
 
 
 def in_state(states: str, over: str = "") -> str:
-    return selected("quorum_member_state", TARGET, f'state=~"{states}"', over=over)
+    return _of_targets(selected("quorum_member_state", f'state=~"{states}"', over=over))
+
+
+def _of_targets(query: str) -> str:
+    """Shorter than `TARGET`, which doubles each selector that also names a state."""
+    return f"({query} unless on ({MEMBER}) last_over_time({series('quorum_member_info')}[$__range]))"
 
 
 def maybe_unknown() -> str:
     """Unknown targets that may belong to the selection: one without a verdict in the time range has no labels to filter by."""
-    unknown = current(series("quorum_member_state", TARGET, NAMED, _FILTERED, 'state="unknown"'))
-    known = f"last_over_time({series('quorum_member_up', TARGET, NAMED, _FILTERED)}[$__range])"
+    unknown = _of_targets(current(series("quorum_member_state", NAMED, _FILTERED, 'state="unknown"')))
+    known = f"last_over_time({series('quorum_member_up', NAMED, _FILTERED)}[$__range])"
     return f"({in_state('unknown')} or {unknown} unless on ({MEMBER}) {known})"
 
 

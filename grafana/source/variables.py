@@ -5,6 +5,7 @@ from grafana_foundation_sdk.models import dashboard as model
 
 from panels import DATASOURCE
 from promql import BOTH, CLUSTER, NODE, REPLICAS, RESPONDING, RUNNING, TARGET, WITHOUT_VIEW, copied, first, labelled, series
+from scrape_labels import tolerant, without_role
 
 
 def datasource() -> dashboard.DatasourceVariable:
@@ -38,7 +39,8 @@ def origin_label() -> dashboard.QueryVariable:
 
 def target_label() -> dashboard.QueryVariable:
     """Offers the labels that targets have. A regular expression finds them, because `label_names` takes no selector in Grafana 9."""
-    labels = f"group without ({NODE}, {REPLICAS}, member, role) (last_over_time({series('quorum_member_up', TARGET)}[$__range]))"
+    seen = without_role(f"last_over_time({series('quorum_member_up', TARGET)}[$__range])")
+    labels = f"group without ({NODE}, {REPLICAS}, member, role) ({seen})"
     return (
         _variable("label", f"query_result({labels})").label("Target label").regex(r'/[{,] ?(?:exported_)?(\w+)="/g')
         .current(model.VariableOption(True, "rack", "rack"))
@@ -81,7 +83,7 @@ def _derived(name: str, query: str) -> dashboard.QueryVariable:
 
 def _variable(name: str, query: str) -> dashboard.QueryVariable:
     return (
-        dashboard.QueryVariable(name).id(name).datasource(DATASOURCE).query({"query": query, "refId": f"Prometheus-{name}"})
+        dashboard.QueryVariable(name).id(name).datasource(DATASOURCE).query({"query": tolerant(query), "refId": f"Prometheus-{name}"})
         .refresh(model.VariableRefresh.ON_TIME_RANGE_CHANGED).sort(model.VariableSort.ALPHABETICAL_ASC)
     )
 

@@ -11,6 +11,10 @@ def one_percent(at):
     return at / 100
 
 
+def renamed(name: str, taken: dict[str, str]) -> str:
+    return renamed(f"exported_{name}", taken) if name in taken else name
+
+
 @dataclass
 class Phase:
     """A state of the cluster that begins `minutes` before the end of the range and lasts until the next phase."""
@@ -21,6 +25,8 @@ class Phase:
     unknown: range = range(0)
     maintenance: range = range(0)
     slow: range = range(0)
+    expiring: range = range(0)
+    waits: dict = field(default_factory=dict)  # Reasons by member or target.
     target_name: str = "db{}"
     isolated: Sequence[str] = ""
     members: Sequence[str] = "abc"  # One name per instance.
@@ -33,6 +39,7 @@ class Phase:
     leader: str = "a"
     term: int = 1
     states: dict = field(default_factory=dict)
+    target_labels: dict = field(default_factory=dict)  # By target.
     node_labels: dict = field(default_factory=dict)
     # Prometheus marks no series as stale across its own restart.
     after_restart: bool = False
@@ -45,7 +52,7 @@ class Phase:
         for number, member in enumerate(self.members):
             attached = {"cluster": cluster, "job": "quorum", "instance": f"node{number}:10310", **self.node_labels}
             for name, labels, value in [("up", {}, 0)] if member in [*self.dead, *self.unscraped] else self._scrape(number, member, since):
-                exported = {f"exported_{key}" if key in attached else key: text for key, text in labels.items()}
+                exported = {renamed(key, labels) if key in attached else key: text for key, text in labels.items()}
                 samples[tuple(sorted({"__name__": name, **exported, **attached}.items()))] = value
         for name, severity in self.alerts.items():
             alert = {"__name__": "ALERTS", "alertname": name, "alertstate": "firing", "severity": severity}
@@ -96,6 +103,8 @@ class Phase:
             yield from (("quorum_member_state", own | {"state": one}, one == state) for one in STATES)
             yield "quorum_member_state_since_timestamp_seconds", own, since
             yield "quorum_heartbeat_failures_total", own, 0 if alive else float
+            if member in self.waits:
+                yield "quorum_page_waiting", own | {"reason": self.waits[member]}, 1
             if state != "unknown":
                 yield "quorum_member_up", own, alive
             if state == "maintenance":
@@ -118,6 +127,7 @@ class Phase:
             state = next((name for name in ["maintenance", "unknown", "down"] if number in getattr(self, name)), "up")
             counts[state] += 1
             own, rack = {"member": self.target_name.format(number), "role": "target"}, {"rack": f"r{number // RACK_SIZE}"}
+            rack |= self.target_labels.get(own["member"], {})
             yield "quorum_member_state", own | {"state": state}, 1
             if state != "unknown":
                 yield "quorum_member_up", own | rack, number not in self.down
@@ -128,6 +138,10 @@ class Phase:
                 yield "quorum_member_state_since_timestamp_seconds", own, since
             if number in self.slow:
                 yield "quorum_target_warning", own | {"kind": "slow"}, 1
+            if number in self.expiring:
+                yield "quorum_target_warning", own | {"kind": "certificate"}, 1
+            if own["member"] in self.waits:
+                yield "quorum_page_waiting", own | {"reason": self.waits[own["member"]]}, 1
             if number in self.down:
                 yield "quorum_member_down_info", own | rack | {"reason": "silent", "address": f"db{number}:5432"}, 1
         yield from (("quorum_targets", {"state": state}, count) for state, count in counts.items())

@@ -1,5 +1,6 @@
 """Both dashboards with what people have: long names, slow scrapes, replicas, several clusters, long ranges and old bookmarks."""
 
+import re
 import time
 from dataclasses import replace
 
@@ -8,14 +9,24 @@ import pytest
 import layout
 from backfill import FLAGS, backfill
 from history import Phase
-from programs import Prometheus
+from programs import ROOT, Prometheus
 from screen import DASHBOARD, TARGETS, Screen
 
 WEEK = 7 * 86400
 UP, DOWN, NO_VIEW = ("● up", "green"), ("▼ down", "red"), ("◌ no verdict", "purple")
 FIVE = [f"monitor-frankfurt-0{number}" for number in range(5)]
 OUTAGE = [Phase(12, 4), Phase(6, 4, down=range(2), slow=range(2, 3), dead="a", leader="b", term=2, alerts={"QuorumNodeDown": "critical"})]
+# Each label that the exporter uses, and that a scrape job may set too.
+OWN_LABELS: set[str] = {
+    label for labels in re.findall(r"^\| `\w+` \| \w+ \|(.*?)\|", (ROOT / "docs/metrics.md").read_text(), re.MULTILINE)
+    for label in re.findall(r"\w+", labels)
+} - {"member", "alertname", "severity"} | {"le"}
+TROUBLE: list[Phase] = [Phase(12, 8), Phase(
+    6, 8, down=range(2), slow=range(2, 3), expiring=range(3, 4), unknown=range(4, 5), maintenance=range(5, 6), dead="a", leader="b", term=2,
+    isolated="c", waits={"a": "stopped", "db1": "dependency"}, target_labels={"db1": {"exported_role": "primary"}},
+)]
 HISTORIES = {
+    "trouble": TROUBLE, "labelled": [replace(phase, node_labels=dict.fromkeys(OWN_LABELS, "scraped")) for phase in TROUBLE],
     "east": OUTAGE, "west": [Phase(12, 4), Phase(6, 4, dead="ab", leader="")], "north": [Phase(12, 4)],
     "long names": [Phase(
         3, 8, down=range(3), slow=range(3, 4), members=FIVE, leader=FIVE[0], dead=FIVE[4:], isolated=FIVE[1:2],
@@ -48,7 +59,7 @@ def show(stack, tmp_path_factory):
 
 
 @both
-@pytest.mark.parametrize("cluster", ["long names", "east|west"])
+@pytest.mark.parametrize("cluster", ["long names", "east|west", "trouble|west"])
 def test_everything_can_be_read(show, dashboard, cluster):
     assert layout.problems(show(cluster, dashboard)) == []
 
@@ -74,6 +85,26 @@ def test_two_replicas_show_the_same_as_one_prometheus(show, dashboard):
     one, two = show("east", dashboard), show("replicas", dashboard)
     assert {title: two[title] for title in two.panels} == {title: one[title] for title in one.panels}
     assert two.options("label") == ["rack"]
+
+
+@both
+def test_scrape_labels_change_nothing(show, dashboard) -> None:
+    plain, labelled = show("trouble", dashboard), show("labelled", dashboard)
+    for title in plain.panels:
+        shown = labelled[title]
+        if title == "Down now":
+            shown = [{name: value for name, value in row.items() if value != "scraped"} for row in shown]
+        assert shown == plain[title], title
+    assert labelled.annotations() == plain.annotations()
+
+
+def test_the_tables_name_the_leader_each_wait_and_the_certificate_to_renew(show) -> None:
+    cluster, targets = show("trouble"), show("trouble", TARGETS)
+    assert cluster.column("Members", "Member", "Role") == {"a": "voter", "b": "leader", "c": "voter"}
+    assert cluster.column("Members", "Member", "Page waits")["a"] == "it was shut down"
+    assert targets.column("Down now", "Target", "Page waits") == {"db0": "–", "db1": "for its parent"}
+    states = targets.column("Certificates", "Target", "State")
+    assert [states[name] for name in ["db0", "db3", "db6"]] == [("expired", "red"), ("renew", "orange"), ("valid", "blue")]
 
 
 @both

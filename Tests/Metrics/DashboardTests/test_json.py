@@ -110,6 +110,11 @@ def test_queries_read_documented_metrics_and_no_recording_rule(dashboard):
     queries = re.sub(r'"[^"]*"', "", " ".join(one["expr"] for one in objects(dashboard) if "expr" in one))
     assert set() < set(re.findall(r"[\w:]*(?:quorum|process)[\w:]+", queries)) - {"quorum_value"} <= known.keys()
     # The label that the reader chooses, and one that must not exist.
-    queries = re.sub(r"(exported_)?\$label_name|\bunset\b", "", queries)
+    queries = re.sub(r"exported_|\$label_name|\bunset\b", "", queries)
     for name, matchers in re.findall(r"([\w:]+)\{(.*?)\}", queries):
         assert set(re.findall(r"\w+", matchers)) <= {"cluster", "job", "instance", "le", *known[name]}, name
+
+
+def test_queries_fit_the_limit_of_victoriametrics(dashboard) -> None:
+    # Its -search.maxQueryLen is 16,384 bytes, and variables need room.
+    assert max(len(one["expr"]) for one in objects(dashboard) if "expr" in one) < 15_000

@@ -116,9 +116,7 @@ def test_the_slowest_target_comes_first(show):
 
 def test_certificates_that_expire_first_come_first(show):
     days = show("two views").column("Certificates", "Target", "Days left")
-    assert [(name, round(cell.value), cell.colour) for name, cell in days.items()][::20] == [
-        ("db0", 0, "red"), ("db20", 20, "orange"), ("db40", 40, "blue"),
-    ]
+    assert [(name, round(left)) for name, left in days.items()][::20] == [("db0", 0), ("db20", 20), ("db40", 40)]
 
 
 @pytest.mark.parametrize("cluster, filters, names", [
