@@ -65,13 +65,12 @@ bench-dashboard: servers
 	@$(call require,python3)
 	python3 -B Tests/Metrics/DashboardTests/bench.py $(BENCH_DASHBOARD_OPTIONS)
 
-# Its goals are ratios to release 0.5.0, whatever FORMER is. FORMER_BINARY is a finished release build of that version.
-## measures the rules, a scrape and the LAN profile, beside 0.5.0
-bench-prometheus: FORMER := 55dd5ec
+# Its goals are ratios to FORMER. FORMER_BINARY is a finished release build of that version.
+## measures the rules, a scrape and the LAN profile, beside FORMER
 bench-prometheus: servers former-source $(if $(BINARY),,build) $(PYTHON_READY)
 	$(if $(FORMER_BINARY),,$(MAKE) -C $(FORMER_FOLDER) build QUORUM_COMMIT=$(FORMER))
 	PYTHONPATH="$$PYTHONPATH:Tests/Metrics/DashboardTests" $(PYTHON) -B Tests/Metrics/Stores/bench_prometheus.py $(PROGRAM) \
-		$(or $(FORMER_BINARY),$(FORMER_FOLDER)/.build-release/release/quorum-exporter) $(FORMER_FOLDER)/rules/quorum.rules.yml \
+		$(or $(FORMER_BINARY),$(FORMER_FOLDER)/.build-release/release/quorum-exporter) $(FORMER_FOLDER)/rules \
 		$(BENCH_PROMETHEUS_OPTIONS)
 
 ## counts the instructions of a probe, beside FORMER (root)

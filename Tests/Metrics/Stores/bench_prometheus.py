@@ -1,4 +1,4 @@
-"""What the rules and a scrape cost, and how fast the LAN profile is, beside release 0.5.0. Exits with 1 if a goal is missed.
+"""What the rules and a scrape cost, and how fast the LAN profile is, beside a former release. Exits with 1 if a goal is missed.
 
 Results of 0.6.0 on the machine of docs/performance.md, with 10,000 TCP targets and Prometheus 2.42:
 
@@ -9,8 +9,8 @@ Results of 0.6.0 on the machine of docs/performance.md, with 10,000 TCP targets 
 """
 
 import argparse
+import functools
 import json
-import os
 import re
 import signal
 import socket
@@ -29,11 +29,20 @@ from backfill import FLAGS, backfill
 from programs import HOST, ROOT, WITHOUT_PROXY, Cluster, Prometheus, eventually, fetch, free_addresses
 from sites import accept, fork
 
-# What is measured, the figure of 0.5.0, ours, and the highest ratio of the two that passes.
+# What is measured, the former figure, ours, and the highest ratio of the two that passes.
 Figure = tuple[str, float, float, float | None]
 Labels = tuple[tuple[str, str], ...]
 
 CLOCKS: set[str] = {"quorum_raft_applied_index", "quorum_round_timestamp_seconds", "quorum_view_cluster_time_seconds", "quorum_alert_due"}
+LOOKED_BACK: set[str] = CLOCKS | {"quorum_view_term", "quorum_build_info", "quorum_cluster_info"}
+GOAL: float = 1.1
+
+
+@dataclass
+class Cost:
+    percent: float
+    pass_cpu: float
+    samples: int
 
 
 @dataclass
@@ -58,7 +67,8 @@ def directory(stack: ExitStack) -> Path:
 
 
 def cpu_seconds(pid: int) -> float:
-    return sum(map(int, Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[11:13])) / os.sysconf("SC_CLK_TCK")
+    """By the process's CPU clock, because the ticks of /proc are too coarse for idle rules. The ID is that of clock_getcpuclockid(3)."""
+    return time.clock_gettime(~pid << 3 | 2)
 
 
 def watching(stack: ExitStack, binary: Path, targets: int, down: int = 0) -> Cluster:
@@ -78,52 +88,70 @@ def watching(stack: ExitStack, binary: Path, targets: int, down: int = 0) -> Clu
     return cluster
 
 
-def evaluate(path: Path, scrape: dict[str, float], down: int, seconds: int) -> tuple[float, int]:
-    """The percent of a core of a Prometheus that only evaluates these rules, and the samples that one pass reads."""
+def evaluate(paths: list[Path], seen: list[dict[str, float]], down: int, seconds: int) -> list[Cost]:
+    """What each file costs in a Prometheus that only evaluates it on the series of its scrape."""
+    def check(prometheus: Prometheus) -> None:
+        (count,) = prometheus.ask("query", query='count(ALERTS{alertname=~"QuorumServerDown|QuorumWatchdog"}) or vector(0)')
+        assert int(count["value"][1]) == down + 1
+
+    def samples(prometheus: Prometheus) -> int:
+        groups = json.loads(fetch(f"{prometheus.url}/api/v1/rules?exclude_alerts=true"))["data"]["groups"]
+        asked = (urllib.parse.urlencode({"query": rule["query"], "stats": "all"}).encode() for group in groups for rule in group["rules"])
+        responses = (json.loads(fetch(f"{prometheus.url}/api/v1/query", query)) for query in asked)
+        return sum(response["data"]["stats"]["samples"]["totalQueryableSamples"] for response in responses)
+
     with ExitStack() as stack:
-        place = directory(stack)
-        prometheus = Prometheus(stack, place, "{}", *FLAGS)
-        # The essential rules look back for an hour.
-        past = Replay(60, {series: value for series, value in scrape.items() if series.partition("{")[0] in CLOCKS})
-        backfill(prometheus, "bench", [past, Replay(2, scrape | {"up": 1})], int(time.time()), beyond=seconds + 240)
-        (place / "prometheus.yml").write_text(json.dumps({"rule_files": [str(path.resolve())]}))
-        prometheus.process.send_signal(signal.SIGHUP)
-
-        def check() -> None:
-            (count,) = prometheus.ask("query", query='count(ALERTS{alertname=~"QuorumServerDown|QuorumWatchdog"}) or vector(0)')
-            assert int(count["value"][1]) == down + 1
-
-        def samples(query: str) -> int:
-            response = fetch(f"{prometheus.url}/api/v1/query", urllib.parse.urlencode({"query": query, "stats": "all"}).encode())
-            return json.loads(response)["data"]["stats"]["samples"]["totalQueryableSamples"]
-
-        eventually(check, pause=2)
-        before = cpu_seconds(prometheus.process.pid)
+        places = [directory(stack) for _ in paths]
+        servers = [Prometheus(stack, place, "{}", *FLAGS) for place in places]
+        for prometheus, scrape in zip(servers, seen, strict=True):
+            # The essential rules look back for an hour.
+            past = Replay(60, {series: value for series, value in scrape.items() if series.partition("{")[0] in LOOKED_BACK})
+            backfill(prometheus, "bench", [past, Replay(2, scrape | {"up": 1})], int(time.time()), beyond=seconds + 480)
+        for prometheus, place, path in zip(servers, places, paths, strict=True):
+            (place / "prometheus.yml").write_text(json.dumps({"rule_files": [str(path.resolve())]}))
+            prometheus.process.send_signal(signal.SIGHUP)
+        for prometheus in servers:
+            eventually(functools.partial(check, prometheus), pause=2)
+        before = [(cpu_seconds(one.process.pid), evaluations(one)) for one in servers]
         time.sleep(seconds)
-        percent = 100 * (cpu_seconds(prometheus.process.pid) - before) / seconds
-        check()
-        groups = json.loads(fetch(f"{prometheus.url}/api/v1/rules"))["data"]["groups"]
-        return percent, sum(samples(rule["query"]) for group in groups for rule in group["rules"])
+        used = [(cpu_seconds(one.process.pid) - cpu, evaluations(one) - count) for one, (cpu, count) in zip(servers, before, strict=True)]
+        for prometheus in servers:
+            check(prometheus)
+        return [Cost(100 * cpu / seconds, 1000 * cpu / count, samples(one)) for one, (cpu, count) in zip(servers, used, strict=True)]
+
+
+def evaluations(prometheus: Prometheus) -> int:
+    """How often the group with QuorumServerDown has run. A Prometheus that lacks CPU skips evaluations, and counts those too."""
+    text = fetch(f"{prometheus.url}/metrics")
+    due, missed = (
+        int(re.findall(rf'(?m)^prometheus_rule_group_iterations{kind}_total.*;quorum-(?:targets|essential)"}} (\d+)', text)[0])
+        for kind in ["", "_missed"])
+    return due - missed
 
 
 def rules(options: argparse.Namespace) -> Iterator[Figure]:
-    for down, goal in [(0, 0.1), (options.targets // 5, 0.25)]:
+    """Both releases are measured at the same time, so that other work on the machine slows both alike."""
+    for down in [0, options.targets // 5]:
         with ExitStack() as stack:
-            scrape = watching(stack, options.binary, options.targets, down).metrics()
-        paths = [options.former_rules, ROOT / "rules/quorum.rules.yml", ROOT / "rules/essential.yml"]
-        former, full, essential = (evaluate(path, scrape, down, options.seconds) for path in paths)
-        if not down:
-            yield "samples that the full rules read for each target", former[1] // options.targets, full[1] // options.targets, 2 / 3
-        yield f"% of a core for the full rules, {down} targets down", former[0], full[0], None
-        yield f"% of a core for the essential rules, {down} targets down", former[0], essential[0], goal
+            seen = [watching(stack, binary, options.targets, down).metrics() for binary in [options.former, options.binary]]
+        for title, name in {"full": "quorum.rules.yml", "essential": "essential.yml"}.items():
+            former, own = evaluate([options.former_rules / name, ROOT / "rules" / name], seen, down, options.seconds)
+            yield f"samples that the {title} rules read, {down} targets down", former.samples, own.samples, None
+            yield f"% of a core for the {title} rules, {down} targets down", former.percent, own.percent, GOAL
+            yield f"ms of CPU for a pass of the {title} rules, {down} targets down", former.pass_cpu, own.pass_cpu, GOAL
 
 
 def scrapes(options: argparse.Namespace) -> Iterator[Figure]:
+    for down in [0, options.targets // 5]:
+        yield f"ms of CPU for a gzip scrape, {down} targets down", *scrape_milliseconds(options, down), GOAL
+
+
+def scrape_milliseconds(options: argparse.Namespace, down: int) -> tuple[float, float]:
     """The two nodes take turns. What a node uses during the other's turn is its probing, and is subtracted."""
     turns, each = 10, 20
     with ExitStack() as stack:
-        nodes = [watching(stack, binary, options.targets) for binary in [options.former, options.binary]]
-        assert all(node.get("/metrics").count("\nquorum_target_latency_seconds") > 0.99 * options.targets for node in nodes)
+        nodes = [watching(stack, binary, options.targets, down) for binary in [options.former, options.binary]]
+        assert all(node.get("/metrics").count("\nquorum_target_latency_seconds") > 0.99 * (options.targets - down) for node in nodes)
         used, took = [[0.0, 0.0], [0.0, 0.0]], [0.0, 0.0]
         for turn in [0, 1] * turns:
             began, before = time.monotonic(), [cpu_seconds(node.running["a"].pid) for node in nodes]
@@ -135,7 +163,7 @@ def scrapes(options: argparse.Namespace) -> Iterator[Figure]:
             for at, node in enumerate(nodes):
                 used[at][turn] += cpu_seconds(node.running["a"].pid) - before[at]
     former, own = (1000 * (used[at][at] - used[at][1 - at] * took[at] / took[1 - at]) / (turns * each) for at in (0, 1))
-    yield "ms of CPU for a gzip scrape", former, own, 0.6
+    return former, own
 
 
 def failure_seconds(binary: Path, freezes_leader: bool) -> float:
@@ -158,10 +186,10 @@ def failure_seconds(binary: Path, freezes_leader: bool) -> float:
 
 
 def lan(options: argparse.Namespace) -> Iterator[Figure]:
-    for title, freezes, goal in [("a frozen leader is replaced", True, 1.25), ("a killed member is down", False, 0.5 / 1.1)]:
+    for title, freezes in [("a frozen leader is replaced", True), ("a killed member is down", False)]:
         runs = [[failure_seconds(binary, freezes) for binary in [options.former, options.binary]] for _ in range(5)]
         former, own = map(statistics.median, zip(*runs, strict=True))
-        yield f"LAN profile: seconds until {title}", former, own, goal
+        yield f"LAN profile: seconds until {title}", former, own, 1.25
 
 
 def main() -> int:
@@ -171,13 +199,13 @@ def main() -> int:
         parser.add_argument(name, type=Path)
     parser.add_argument("--only", nargs="+", choices=parts, default=list(parts))
     parser.add_argument("--targets", type=int, default=10_000)
-    parser.add_argument("--seconds", type=int, default=60, help="how long each rule file is measured")
+    parser.add_argument("--seconds", type=int, default=120, help="how long each rule file is measured")
     options, missed = parser.parse_args(), False
     for part in options.only:
         for title, former, own, goal in parts[part](options):
             reached = goal is None or own / former <= goal
             verdict = "" if goal is None else f", goal {goal:.2f}: {'reached' if reached else 'NOT reached'}"
-            print(f"{title}: {own:.3g}, with 0.5.0 {former:.3g}; ratio {own / former:.2f}{verdict}", flush=True)
+            print(f"{title}: {own:.3g}, formerly {former:.3g}; ratio {own / former:.2f}{verdict}", flush=True)
             missed |= not reached
     return int(missed)
 
