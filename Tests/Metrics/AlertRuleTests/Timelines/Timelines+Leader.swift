@@ -141,7 +141,8 @@ extension Timeline {
                 $0.elect("b", term: 2)
             }
             $0.at(500) {
-                $0.clockAhead = -600
+                // Not 600, because a wall time of 0 means that there is none.
+                $0.clockAhead = -590
                 $0.elect("c", term: 3)
             }
             $0.at(600) { $0.set(.down, "d", "e") }
