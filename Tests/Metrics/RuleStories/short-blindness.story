@@ -1,5 +1,5 @@
 # The probers are not ready for a minute, which is no alert, and later for five.
-rules essential full
+rules essential
 cluster a b c
 at 0 up db web
 at 30 blind yes
