@@ -241,7 +241,8 @@ groups:
         <<: *warning
       - alert: QuorumServerCertificateEnds
         expr: |
-          topk by (cluster, job, member) (1, last_over_time(quorum_alert_due{alertname="QuorumServerCertificateEnds", quorum_posted=""}[75s])
+          topk by (cluster, job, member) (1,
+            last_over_time(quorum_alert_due{alertname="QuorumServerCertificateEnds", quorum_posted=""}[75s])
             or last_over_time(quorum_alert_due{alertname="QuorumServerCertificateEnds", quorum_posted=""}[1h]) and on (cluster, instance)
             (last_over_time(quorum_view_term[1h]) unless on (cluster, job) last_over_time(quorum_view_term[55s] offset 20s)))
           * on (cluster, job, member) group_right (quorum_summary, quorum_display_name, quorum_url)

@@ -168,7 +168,8 @@ groups:
               topk by (cluster, job, instance) (1, up) * on (cluster, job, instance) group_left (member) instance:quorum_node:member,
               "name", " at ", "member", "instance")
             or on (cluster, job, instance)
-            label_replace(topk by (cluster, job, instance) (1, up and on (cluster, job) job:quorum_job:seen), "name", "$1", "instance", "(.*)")
+            label_replace(
+              topk by (cluster, job, instance) (1, up and on (cluster, job) job:quorum_job:seen), "name", "$1", "instance", "(.*)")
           )
           unless on (cluster, job, instance) instance:quorum_node:former
 
@@ -1123,7 +1124,8 @@ groups:
           group by (cluster, job, kind, subject, finding, member) (
             label_replace(label_replace(label_replace(
               quorum_finding_due and on (cluster, job, instance) quorum_raft_has_leader == 1
-              unless timestamp(quorum_finding_due) < on (cluster, job) group_left () max by (cluster, job) (instance:quorum_servers:settled),
+              unless timestamp(quorum_finding_due)
+              < on (cluster, job) group_left () max by (cluster, job) (instance:quorum_servers:settled),
               "kind", "$1", "exported_kind", "(.+)"), "subject", "$1", "exported_subject", "(.+)"),
               "finding", "$1", "exported_finding", "(.+)")
           )
@@ -1156,9 +1158,11 @@ groups:
           summary: >-
             Cluster {{ or $labels.cluster $labels.job }}:
             {{ with or
-            (printf "last_over_time(quorum_finding_due{cluster=%q,job=%q,finding=%q}[5m])" $labels.cluster $labels.job $labels.finding | query)
+            (printf "last_over_time(quorum_finding_due{cluster=%q,job=%q,finding=%q}[5m])" $labels.cluster $labels.job
+            $labels.finding | query)
             (printf "last_over_time(quorum_finding_due{cluster=%q,job=%q,exported_finding=%q}[5m])" $labels.cluster $labels.job
-            $labels.finding | query) }}{{ or (. | first | label "exported_summary") (. | first | label "summary") }}{{ else }}{{ $labels.finding }}{{ end }}
+            $labels.finding | query) }}{{ or (. | first | label "exported_summary") (. | first | label "summary") }}
+            {{- else }}{{ $labels.finding }}{{ end }}
           description: |-
             `quorum-exporter status` has the details, and the runbook has a section on {{ $labels.kind }}.
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumfinding{{ end }}'
@@ -1452,7 +1456,8 @@ groups:
       - record: instance:quorum_targets:newest
         expr: |
           max by (cluster, job, instance, state) (
-            label_replace(quorum_targets, "state", "$1", "exported_state", "(.+)") and on (cluster, job, instance) instance:quorum_servers:view
+            label_replace(quorum_targets, "state", "$1", "exported_state", "(.+)")
+            and on (cluster, job, instance) instance:quorum_servers:view
           )
 
       # --- Present while fewer targets are down than the view counts, as when a scrape arrives in parts. No alert then ends for 15 s.
