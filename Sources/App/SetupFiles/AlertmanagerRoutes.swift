@@ -50,6 +50,10 @@ struct AlertmanagerRoutes: Sendable {
         route = try Self.block(under: "route:", in: example)
         inhibitRules = try Self.block(under: "inhibit_rules:", in: example)
         guard route.contains(where: { $0.hasSuffix(Self.ownersExample) }) else { throw SetupError("the bundled routes lack the owners") }
+        // Somebody must get the warning that stands in for a page.
+        if warnings?.isEmpty == true, let waiting = route.firstIndex(where: { $0.contains(Self.waiting) }) {
+            route[waiting + 1].replace("receiver: tickets", with: "receiver: pager")
+        }
         self.owners = owners
         let people: [Receiver] = pages + (warnings ?? []) + owners.flatMap { $0.receivers + ($0.warnings ?? []) }
         if let heartbeat, people.contains(where: { $0.posts(to: heartbeat) }) {
@@ -157,7 +161,8 @@ struct AlertmanagerRoutes: Sendable {
                 return [line.replacing(" receiver: ", with: " receiver: " + prefix)]
                     + owners.flatMap { owner -> [String] in
                         let waiting: String = owner.line(receiver: named(owner.warningsReceiver), alsoMatching: [Self.waiting])
-                        return ((owner.warnings == nil ? [] : [waiting]) + [owner.line(receiver: named(owner.name))]).map { indent + $0 }
+                        let hasWarnings: Bool = owner.warnings?.isEmpty == false
+                        return ((hasWarnings ? [waiting] : []) + [owner.line(receiver: named(owner.name))]).map { indent + $0 }
                     }
             }
             guard line.hasPrefix(indent + Self.ownersHeading), !warned.isEmpty else { return [line] }

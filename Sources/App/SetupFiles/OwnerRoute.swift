@@ -6,7 +6,7 @@ struct OwnerRoute: Equatable, Sendable {
     /// Of the receiver in Alertmanager.
     let name: String
     let receivers: [Receiver]
-    /// Nil leaves the warnings with the receiver `tickets`, except for `QuorumServerWaiting`, which then goes where the pages go.
+    /// Nil leaves the warnings with the receiver `tickets`. Without any here, `QuorumServerWaiting` goes where the pages go.
     let warnings: [Receiver]?
     /// A target must match all of them.
     private let matchers: [OwnerMatcher]

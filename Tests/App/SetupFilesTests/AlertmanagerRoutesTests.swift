@@ -58,6 +58,16 @@ import Testing
         #expect(try receivers(in: routes.whole, of: [Self.page + ["rack=r7"]]) == ["rack"])
     }
 
+    @Test(.needs("amtool")) func whoWantsNoWarningsStillHearsOfATargetThatWaits() throws {
+        let pager: [Receiver] = [try Receiver("pagerduty:key")]
+        let routes: AlertmanagerRoutes = try AlertmanagerRoutes(
+            pages: pager, warnings: [], owners: [try OwnerRoute(name: "db", matchers: ["team=db"], receivers: pager, warnings: [])])
+        let alerts: [[String]] = ["Waiting", "Slow"].flatMap { name in
+            ["team=db", "team=web"].map { ["alertname=QuorumServer" + name, "severity=warning", $0] }
+        }
+        #expect(try receivers(in: routes.whole, of: alerts) == ["db", "pager", "db-warnings", "tickets"])
+    }
+
     @Test(arguments: ["team", "team=", "=db", "a=b,c=d", #"team="db"#, "team=d\nb", "team==db", "1=2"])
     func aBadMatcherIsRefused(text: String) {
         #expect(throws: SetupError.self) { try OwnerRoute(name: "db", matchers: [text], receivers: []) }
