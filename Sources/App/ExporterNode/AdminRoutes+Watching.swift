@@ -13,6 +13,9 @@ import WatchList
 import WireFormat
 
 extension AdminRoutes {
+    /// A long list takes long on a slow machine or link.
+    private static let maximumListBudget: Duration = .seconds(150)
+
     /// The admin socket takes a whole list of servers in one request. Only the user that runs the node can open it.
     static var limits: WebLimits {
         var limits = WebLimits()
@@ -57,7 +60,7 @@ extension AdminRoutes {
         // Each node must be able to read what the log holds, and this node may be the leader.
         if let flaw = flaw(in: command) { return try refused(refusal(400, "bad_request", "the list cannot be kept: \(flaw)")) }
         if request.queryValue("dry-run") == "true" { return try changes(list, at: node) }
-        let outcome = await driver.request(command, within: budget(of: request))
+        let outcome = await driver.request(command, within: request.patience(atMost: Self.maximumListBudget))
         let count = list.targets.count
         return try answer(outcome, done: count == 1 ? "1 target is active" : "\(Words.number(count)) targets are active")
     }

@@ -29,7 +29,7 @@ struct AdminRoutes: Sendable {
     var ownList: OwnListFiles?
 
     /// The most a request waits, whatever its client would.
-    static let maximumBudget = Duration.seconds(150)
+    static let maximumBudget = Duration.seconds(60)
 
     var routes: [Route] {
         [

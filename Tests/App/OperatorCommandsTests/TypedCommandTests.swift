@@ -141,7 +141,7 @@ import Testing
         ]
         let node = try AnsweringNode(at: socket, answers, requests: 3, bodyBytes: #"{"targets":[]}"#.utf8.count)
         #expect(try await typed(words + ["--empty"]) == ["removes 3", "no target is watched"])
-        #expect(node.patience == ["10.0", "10.0", "10.0"])
+        #expect(node.patience == ["30.0", "150.0", "150.0"])
     }
 
     // MARK: Certificates
