@@ -1,6 +1,7 @@
 import Alerting
 import ClusterHealth
 import Foundation
+import RaftCore
 import Testing
 
 /// Gateways and reboots, from the probes to the receivers. `OwnerChecks` runs in each story.
@@ -59,6 +60,29 @@ struct SiteStoryTests {
             if ending == "goes into maintenance" { world.site?["db"].isInMaintenance = true } else { world.set("gateway", fault: nil) }
             world.wait(120)
             #expect(world.waiting == [] && world.paged == (ending == "pages" ? ["gateway", "db"] : ["gateway"]))
+        }
+    }
+
+    @Test func anOldAlertmanagerIsNotReloadedWhileATargetWarnsThatItWaits() {
+        play([Self.gateway, Self.db]) { world in
+            func reloads(within seconds: Int) -> [Int] {
+                (0..<seconds).flatMap { _ -> [Int] in
+                    world.wait(1)
+                    let now: MonotonicInstant = world.instant
+                    return world.nodes[0].delivery.reloads(at: now)
+                }
+            }
+            world.site?["gateway"].isInMaintenance = true
+            for name in ["gateway", "db"] { world.set(name, fault: .dead) }
+            world.wait(420)
+            for (condition, seconds) in [(DeliverySimulation.Condition.stopped, Int64(60)), (.healthy, 0)] {
+                (world.servers[1].condition, world.servers[1].changedAt) = (condition, world.now)
+                world.wait(seconds)
+            }
+            let during: [Int] = reloads(within: 20)
+            world.site?["db"].isInMaintenance = true
+            let after: [Int] = reloads(within: 30)
+            #expect([during, after] == [[], [1]])
         }
     }
 

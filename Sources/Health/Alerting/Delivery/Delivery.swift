@@ -1,5 +1,6 @@
 public import ClusterHealth
 public import RaftCore
+import StatusDocuments
 
 /// Decides all that a node says to its Alertmanagers. It reads no clock, so the simulation runs what production runs.
 ///
@@ -139,7 +140,9 @@ public struct Delivery: Sendable {
         guard isConfirmed(at: now), leader?.hasJudgedAll == true else { return [] }
         return couriers.indices.filter { position in
             // The absence is kept meanwhile, because the outage of the machine that has returned ends in a moment.
-            let hasOutage: Bool = couriers[position].poster.outbox.records.contains { $0.isFiring && $0.alert.name?.isOutage == true }
+            let hasOutage: Bool = couriers[position].poster.outbox.records.contains {
+                $0.isFiring && ($0.alert.name?.isOutage == true || $0.alert.warning?.standsInForPage == true)
+            }
             guard !hasOutage || receivers.sites[position].reloadsWholeGroups else { return false }
             guard let absence = couriers[position].takeEndedAbsence(), now - absence.upperBound < Self.staleCopiesLast else { return false }
             // After a reload, a hanging page may pass for a leftover, which would let the heartbeat go on.
