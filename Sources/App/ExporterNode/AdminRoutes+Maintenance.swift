@@ -42,7 +42,8 @@ extension AdminRoutes {
         guard !behind.isEmpty else { return "" }
         let who: String = behind.count == 1 ? "1 target depends" : "\(Words.number(behind.count)) targets depend"
         let doAllWait: Bool = behind.compactMap(roster.dependencies.parent(of:)).allSatisfy { roster.targets[$0].isCritical }
-        let effect: String = ", and \(behind.count == 1 ? "does" : "do") not page while \(chosen.count == 1 ? "it" : "a parent") is down"
+        let effect: String =
+            ": while the parent is down, a target that is not in maintenance itself warns after five minutes, and does not page"
         return "; \(who) on \(chosen.count == 1 ? "it" : "them")\(doAllWait ? effect : "")"
     }
 

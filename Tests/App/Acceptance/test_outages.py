@@ -67,7 +67,7 @@ def test_a_renamed_gateway_keeps_its_alert_and_what_stays_dead_behind_it_pages(s
     assert "no page yet, because a parent is down: gateway" in site.cluster.succeed("events", "--target=db", "--since=2 hours ago")
     planned = site.cluster.succeed("maintenance", "on", "gateway", "--at=" + time.strftime("%FT%TZ", time.gmtime(time.time() + 7200)),
                                    "--for=1h", "--reason=later")
-    assert "; 3 targets depend on it, and do not page while it is down" in planned
+    assert "; 3 targets depend on it: " in planned and "warns after five minutes" in planned
     since = site.cluster.targets()["gateway"]["since"]
     site.targets["router"] = site.targets.pop("gateway")
     site.write_list("router")
