@@ -80,7 +80,7 @@ def down_list() -> Panel:
     info = restored(current_view("quorum_member_down_info", TARGET), "address")
     lost = f"group by ({MEMBER}) ({series('quorum_member_down_info', TARGET)})"
     is_name = copied(lost, "member", "address")
-    addressed = f"{info} unless on ({MEMBER}, address) {is_name} or on ({MEMBER}) max without (address) {info}"
+    addressed = f"{info} unless on ({MEMBER}, address) {is_name} or on ({MEMBER}) max without (address) ({info})"
     waiting = f"({waits()} or on ({MEMBER}) {lost})"
     labels = without_role(restored(f"({addressed})", "reason"))
     causes = f"{labels} * on ({MEMBER}) group_left (wait) ({latest_down} * on ({MEMBER}) group_left (wait) {waiting})"

@@ -26,7 +26,7 @@ def check_processes(screen, cluster):
     assert positive(screen["Term"]) == set(cluster.running)
     assert present(screen["Refused requests"]) == {"none": 0}
     assert present(screen["Errors between nodes"]).get("refused: none") == 0
-    assert screen.column("Members", "Member", "Role") == dict.fromkeys("abc", "voter") | dict.fromkeys(screen["Leader"], "leader")
+    assert screen.column("Members", "Member", "Role") == {name: "leader" if name in screen["Leader"] else "voter" for name in "abc"}
 
 
 def check_view(screen, cluster):
