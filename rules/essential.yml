@@ -21,8 +21,7 @@ groups:
           # An active alert keeps its labels, because a new leader has other scrape labels. A new alert takes those of the leader.
           topk by (cluster, job, member) (1, timestamp(ALERTS{alertname="QuorumNodeDown"}) > time() - 75
             or on (cluster, job, member) last_over_time(quorum_alert_due{alertname="QuorumNodeDown", quorum_posted=""}[75s]))
-        # An empty value drops a label.
-        labels: &of_cluster {instance: "", pod: "", host: "", hostname: "", node: "", alias: "",
+        labels: &of_cluster {instance: "", pod: "", host: "", hostname: "", node: "", alias: "",  # An empty value drops a label.
           alertstate: "", quorum_posted: "", quorum_summary: "", quorum_display_name: "", quorum_url: ""}
         annotations: &cluster
           summary: "Cluster {{ or $labels.cluster $labels.job }}: {{ $labels.quorum_summary }}"
@@ -66,12 +65,16 @@ groups:
           topk by (cluster, job, member) (1, timestamp(ALERTS{alertname="QuorumServerWaiting"}) > time() - 75
             unless on (member) changes(max by (cluster, job, member) (quorum_target_routing_checksum)[2m:15s]) > 0
             or on (cluster, job, member) label_replace(label_replace(label_replace(label_replace(
-              last_over_time(quorum_alert_due{alertname="QuorumServerWaiting", quorum_posted=""}[75s]),
+              max without (host, hostname, node, alias) (
+                last_over_time(quorum_alert_due{alertname="QuorumServerWaiting", quorum_posted=""}[75s])
+                and on (instance, host, hostname, node, alias) last_over_time(quorum_view_term[75s]))
+              or on (cluster, job, instance, member)
+                last_over_time(quorum_alert_due{alertname="QuorumServerWaiting", quorum_posted=""}[75s]),
               "host", "$1", "exported_host", "(.+)"), "hostname", "$1", "exported_hostname", "(.+)"),
               "node", "$1", "exported_node", "(.+)"), "alias", "$1", "exported_alias", "(.+)"))
         labels: &of_target {instance: "", pod: "", alertstate: "", quorum_posted: "", quorum_summary: "", quorum_display_name: "",
           quorum_url: ""}
-        annotations: *target
+        annotations: {<<: *target, description: Make sure that somebody is restoring the parent. This target does not page meanwhile.}
 
       # Targets without probers: those that name their probers, or most of all targets.
       # Each `for` from here on includes the minute by which an alert outlasts its last sample.
