@@ -52,7 +52,7 @@ groups:
         annotations: &target
           title: "{{ $labels.quorum_display_name }}"
           summary: "{{ $labels.quorum_summary }}"
-          page_url: "{{ $labels.quorum_url }}/?target={{ urlquery $labels.member }}"
+          page_url: "{{ $labels.quorum_url }}/?target={{ or (and (match `=` $labels.member) $labels.quorum_display_name) $labels.member | urlquery }}"
           runbook_url: "{{ $labels.quorum_url }}/runbooks#{{ toLower $labels.alertname }}"
 
       # A warning that stands in for the page of a target whose gateway or host is down.

@@ -1897,7 +1897,8 @@ groups:
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumserverdown{{ end }}'
           page_url: >-
             {{ with printf "job:quorum_page:info{cluster=%q,job=%q}" $labels.cluster $labels.job | query -}}
-            {{ . | first | label "url" }}/?target={{ urlquery $labels.member }}{{ end }}
+            {{ . | first | label "url" }}/?target=
+            {{- or (and (match "=" $labels.member) $labels.quorum_display_name) $labels.member | urlquery }}{{ end }}
 
       - alert: QuorumServersUnwatched
         # Too few probers are ready, or most targets are unknown because their probes have no result. Lost probers have the next alert.
@@ -2049,7 +2050,8 @@ groups:
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumserverwaiting{{ end }}'
           page_url: >-
             {{ with printf "job:quorum_page:info{cluster=%q,job=%q}" $labels.cluster $labels.job | query -}}
-            {{ . | first | label "url" }}/?target={{ urlquery $labels.member }}{{ end }}
+            {{ . | first | label "url" }}/?target=
+            {{- or (and (match "=" $labels.member) $labels.quorum_display_name) $labels.member | urlquery }}{{ end }}
 
       - alert: QuorumServerFlapping
         expr: |
@@ -2070,7 +2072,8 @@ groups:
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumserverflapping{{ end }}'
           page_url: >-
             {{ with printf "job:quorum_page:info{cluster=%q,job=%q}" $labels.cluster $labels.job | query -}}
-            {{ . | first | label "url" }}/?target={{ urlquery $labels.member }}{{ end }}
+            {{ . | first | label "url" }}/?target=
+            {{- or (and (match "=" $labels.member) $labels.quorum_display_name) $labels.member | urlquery }}{{ end }}
 
       - alert: QuorumServerUnreliable
         expr: |
@@ -2088,7 +2091,8 @@ groups:
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumserverunreliable{{ end }}'
           page_url: >-
             {{ with printf "job:quorum_page:info{cluster=%q,job=%q}" $labels.cluster $labels.job | query -}}
-            {{ . | first | label "url" }}/?target={{ urlquery $labels.member }}{{ end }}
+            {{ . | first | label "url" }}/?target=
+            {{- or (and (match "=" $labels.member) $labels.quorum_display_name) $labels.member | urlquery }}{{ end }}
 
       - alert: QuorumServerSlow
         expr: |
@@ -2106,7 +2110,8 @@ groups:
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumserverslow{{ end }}'
           page_url: >-
             {{ with printf "job:quorum_page:info{cluster=%q,job=%q}" $labels.cluster $labels.job | query -}}
-            {{ . | first | label "url" }}/?target={{ urlquery $labels.member }}{{ end }}
+            {{ . | first | label "url" }}/?target=
+            {{- or (and (match "=" $labels.member) $labels.quorum_display_name) $labels.member | urlquery }}{{ end }}
 
       - alert: QuorumServerPartial
         expr: |
@@ -2131,7 +2136,8 @@ groups:
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumserverpartial{{ end }}'
           page_url: >-
             {{ with printf "job:quorum_page:info{cluster=%q,job=%q}" $labels.cluster $labels.job | query -}}
-            {{ . | first | label "url" }}/?target={{ urlquery $labels.member }}{{ end }}
+            {{ . | first | label "url" }}/?target=
+            {{- or (and (match "=" $labels.member) $labels.quorum_display_name) $labels.member | urlquery }}{{ end }}
 
       - alert: QuorumServerFallback
         expr: |
@@ -2149,7 +2155,8 @@ groups:
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumserverfallback{{ end }}'
           page_url: >-
             {{ with printf "job:quorum_page:info{cluster=%q,job=%q}" $labels.cluster $labels.job | query -}}
-            {{ . | first | label "url" }}/?target={{ urlquery $labels.member }}{{ end }}
+            {{ . | first | label "url" }}/?target=
+            {{- or (and (match "=" $labels.member) $labels.quorum_display_name) $labels.member | urlquery }}{{ end }}
 
       - alert: QuorumServerCertificateEnds
         # NaN until a leader has seen the certificate itself.
@@ -2177,4 +2184,5 @@ groups:
           runbook_url: '{{ with query "quorum:runbooks:info" }}{{ . | first | label "url" }}#quorumservercertificateends{{ end }}'
           page_url: >-
             {{ with printf "job:quorum_page:info{cluster=%q,job=%q}" $labels.cluster $labels.job | query -}}
-            {{ . | first | label "url" }}/?target={{ urlquery $labels.member }}{{ end }}
+            {{ . | first | label "url" }}/?target=
+            {{- or (and (match "=" $labels.member) $labels.quorum_display_name) $labels.member | urlquery }}{{ end }}

@@ -1,0 +1,19 @@
+# A target without a name of its own is named by its URL. If that has a query, the link has the title, which masks tokens.
+rule_files: [../essential.yml]
+evaluation_interval: 15s
+tests:
+  - interval: 15s
+    input_series:
+      - series: 'quorum_alert_due{alertname="QuorumServerDown",member="http://a/?token=1",quorum_display_name="a/?token=x"}'
+        values: 0+15x2
+      - series: 'quorum_alert_due{alertname="QuorumServerDown",member="db",quorum_display_name="Database"}'
+        values: 0+15x2
+    alert_rule_test:
+      - alertname: QuorumServerDown
+        eval_time: 30s
+        exp_alerts:
+          - exp_labels: {member: "http://a/?token=1"}
+            exp_annotations:
+              {title: "a/?token=x", summary: "", page_url: "/?target=a%2F%3Ftoken%3Dx", runbook_url: "/runbooks#quorumserverdown"}
+          - exp_labels: {member: db}
+            exp_annotations: {title: Database, summary: "", page_url: "/?target=db", runbook_url: "/runbooks#quorumserverdown"}
