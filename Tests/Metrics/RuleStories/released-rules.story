@@ -5,11 +5,15 @@ at 0 history
 at 0 up db web
 at 0 labels db team=db exported_role=primary exported_address=own
 at 60 down db
-at 60 kill c
-at 60 member-down c
 at 200 elect b 2
 at 260 down db reason=silent
 at 380 up db
+# A history follows only targets, so the member dies in a cluster without one.
+cluster a b c
+at 0 cluster-label other
+at 60 kill c
+at 60 member-down c
+at 200 elect b 2
 at 380 revive c
 at 380 member-up c
 firing 160 ServerDown/db NodeDown/c
