@@ -512,7 +512,9 @@ groups:
         annotations:
           summary: Prometheus does not see the members of cluster {{ or $labels.cluster $labels.job }}
           description: |-
-            The cluster works, but no node that Prometheus reaches serves the view. All its nodes must be in one scrape job.
+            The cluster works, but no node that Prometheus reaches serves the view.
+            {{- if printf "quorum_view_term{cluster=%q,job!=%q}" $labels.cluster $labels.job | query }}
+            Is its leader in another scrape job? All nodes of a cluster must be in one.{{ end }}
             {{ with printf "count by (member) (quorum_raft_leader_info{cluster=%q,job=%q})" $labels.cluster $labels.job | query -}}
             {{ $leader := . | first | label "member" -}}
             The leader is {{ $leader }}
