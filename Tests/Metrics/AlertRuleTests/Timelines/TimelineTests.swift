@@ -25,7 +25,8 @@ struct TimelineTests {
 
     @Test(.needs("promtool"), .enabled(if: ProcessInfo.processInfo.environment["QUORUM_SCRAPE_LABELS"] != nil))
     func `The nodes may have every label that the exporter uses`() throws {
-        var timelines: [Timeline] = Timeline.all.filter(\.isShared).map(\.withOwnClusters)
+        // Version 0.1.0 exports nothing that tells a target's `severity` from a node's, so its successor restarts the alerts.
+        var timelines: [Timeline] = Timeline.all.filter { $0.isShared && $0.name != "older-leader" }.map(\.withOwnClusters)
         for at in timelines.indices {
             for world in timelines[at].worlds.indices { timelines[at].worlds[world].sharedLabels = World.collidingLabels }
         }
