@@ -79,8 +79,10 @@ struct WarningAlertTests {
         row.sample = HealthSample(measuredAt: WallTime(milliseconds: 0), version: "", featureLevel: level)
         var rows: NodeMap<MemberRow> = NodeMap()
         rows[NodeID(1)] = row
+        let member: Membership.Member = Membership.Member(id: NodeID(1), name: "a", role: .voter, address: row.address, webURL: "")
         let view: ClusterHealthView = ClusterHealthView(
-            membership: nil, rows: rows, clusterTime: nil, wallTime: nil, transitions: [], roster: Roster())
+            membership: Membership(clusterID: ClusterID(high: 1, low: 1), members: [member]), rows: rows, clusterTime: nil, wallTime: nil,
+            transitions: [])
         #expect(WarningRow.all.filter { $0.posting.applies(in: view, sendsWarnings: false) }.map(\.kind) == posted)
     }
 
