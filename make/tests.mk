@@ -36,7 +36,7 @@ test-findings: test-tools $(PYTHON_READY)
 	@$(if $(BINARY),,$(call build,--product quorum-exporter $(QUICK)))
 	$(PYTHON) -B -m pytest -q --tb=short --binary=$(or $(BINARY),$(DEBUG)/quorum-exporter) Tests/App/Acceptance/check_findings.py
 
-# A quarter of an hour, because the nodes and the routes keep their default times.
+# Twenty minutes, because the nodes and the routes keep their default times.
 ## follows dead gateways and reboots to a receiver (root)
 test-waits: servers $(PYTHON_READY)
 	@$(if $(BINARY),,$(call build,--product quorum-exporter $(QUICK)))
