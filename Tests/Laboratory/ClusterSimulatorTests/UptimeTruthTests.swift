@@ -23,6 +23,34 @@ import Testing
         #expect(found == (booked == 1_000 ? nil : "uptime"))
     }
 
+    /// The checker is told of a run of successes of 2 s, and the history gets the given one.
+    @Test(arguments: [20, 21, 60] as [Int32]) func moreDowntimeTakenBackThanWasConfirmedIsFound(bookedTenths: Int32) {
+        var checker = UptimeTruth(hasTrueRates: true, hasTrueWalls: true, tolerance: 5_000)
+        var view = ClusterHealthView()
+        let member = Membership.Member(id: NodeID(1), name: "a", role: .voter, address: "", webURL: "")
+        view.apply(Membership(clusterID: ClusterID(high: 1, low: 1), members: [member]))
+        let target = TargetID(1)
+        var change = RosterChange()
+        change.added = [Target(name: "db", address: "db:22")]
+        var found: String?
+        for second in Int64(0)..<20 {
+            var round = HealthRound(
+                clusterTime: ClusterTime(milliseconds: UInt64(second * 1_000)), wallTime: WallTime(milliseconds: second * 1_000),
+                ruleVersion: 0, settings: VerdictSettings())
+            round.uptime = second == 0 ? UptimeHistory() : nil
+            if second == 1 { round.roster = RosterRound(change: change) }
+            if second == 2 || second == 16 {
+                round.roster = RosterRound(
+                    fit: 1, verdicts: [TargetVerdict(target: target, problem: second == 2 ? .silent : nil, places: 1)])
+            }
+            round.outages = OutageRound(holds: PageHolds(), notes: second == 12 ? [.init(target, .responds(recoveryTenths: 20))] : [])
+            do { try checker.proposed(round, in: Term(1), view, at: second * 1_000 * RunPlan.millisecond) } catch { found = error.checker }
+            if second == 12 { round.outages?.notes = [.init(target, .responds(recoveryTenths: bookedTenths))] }
+            _ = view.apply(round)
+        }
+        #expect(found == (bookedTenths == 20 ? nil : "uptime"))
+    }
+
     @Test func aNodeThatLeavesAndReturnsBetweenTwoRoundsKeepsItsStateUntilTheSecond() throws {
         var checker = UptimeTruth(hasTrueRates: true, hasTrueWalls: true, tolerance: 5_000)
         var view = ClusterHealthView()

@@ -33,6 +33,11 @@ struct UptimeTruth {
         var respondsAgain: Bool = false
         /// It is down, and no probe has failed since its maintenance.
         var isUnconfirmed: Bool = false
+        /// Nil for a member.
+        var target: TargetID?
+        /// For how long each of the two has been so; the first by the leader's note. Nil when the checker has missed a round since.
+        var respondingMilliseconds: Int64?
+        var unconfirmedMilliseconds: Int64?
     }
 
     private static let maximumProposals = 16
@@ -45,16 +50,20 @@ struct UptimeTruth {
 
     /// - Parameter view: with the round before this one applied.
     mutating func proposed(_ round: HealthRound, in term: Term, _ view: ClusterHealthView, at now: Int64) throws(Violation) {
-        let (accounts, milliseconds) = (accounts(in: view), now / RunPlan.millisecond)
+        var accounts: [String: Account] = accounts(in: view)
+        let milliseconds: Int64 = now / RunPlan.millisecond
         let matches = proposals.filter { $0.round.clusterTime == view.clusterTime && $0.round.wallTime == view.wallTime }
         // Under a frozen wall clock, two rounds may have the same times.
         let last = matches.count == 1 ? matches.first : nil
         if view.uptime != nil, round.uptime != nil { throw Violation("uptime", "a round replaces a history that no node has lost") }
         if let last {
             for (name, before) in last.accounts.sorted(by: { $0.key < $1.key }) {
-                guard !before.hasReturned, var grown = accounts[name]?.totals else { continue }
+                guard !before.hasReturned, var after = accounts[name] else { continue }
+                var grown: UptimeTotals = after.totals
                 grown -= before.totals
-                if let after = accounts[name] { grown = withoutCorrection(grown, from: before, to: after, by: last.round) }
+                carry(before, to: &after, grown: grown, by: last.round)
+                accounts[name] = after
+                grown = withoutCorrection(grown, from: before, to: after)
                 guard let step = last.step, !isRight(grown, from: before, step, hasGap: last.round.unwatched != nil) else { continue }
                 throw Violation("uptime", "the history of \(name) grew by \(grown) in \(step.milliseconds) ms")
             }
@@ -64,17 +73,27 @@ struct UptimeTruth {
         if proposals.count > UptimeTruth.maximumProposals { proposals.removeFirst() }
     }
 
-    /// The growth as it would be if the round had booked no earlier time again.
-    private func withoutCorrection(_ grown: UptimeTotals, from before: Account, to after: Account, by round: HealthRound) -> UptimeTotals {
+    /// The growth as it would be if the round had booked no earlier time again. More than the probes have confirmed is left as it is.
+    private func withoutCorrection(_ grown: UptimeTotals, from before: Account, to after: Account) -> UptimeTotals {
         var plain: UptimeTotals = grown
         if before.isUnconfirmed, !after.isUnconfirmed {
             // The time since its maintenance has become up or down.
+            guard plain.up + plain.down <= after.unconfirmedMilliseconds ?? .max else { return plain }
             if after.state == \.up, plain.up > 0 { (plain.noData, plain.up) = (plain.noData + plain.up, 0) }
             if plain.down > 0 { (plain.noData, plain.down) = (plain.noData + plain.down, 0) }
-        } else if before.respondsAgain || round.outages?.notes.isEmpty == false, after.state == \.up, before.state != \.up, plain.up > 0 {
+        } else if after.state == \.up, before.state != \.up, plain.up > 0, plain.up <= after.respondingMilliseconds ?? .max {
             (plain.down, plain.up) = (plain.down + plain.up, 0)
         }
         return plain
+    }
+
+    /// Counts the times that a correction may reach back on to the end of a round.
+    private func carry(_ before: Account, to after: inout Account, grown: UptimeTotals, by round: HealthRound) {
+        after.unconfirmedMilliseconds = before.isUnconfirmed ? before.unconfirmedMilliseconds.map { $0 + grown.length } : 0
+        after.respondingMilliseconds = before.respondsAgain ? before.respondingMilliseconds.map { $0 + grown.up + grown.down } : 0
+        for note in round.outages?.notes ?? [] where note.target == before.target {
+            if case .responds(let tenths) = note.sight { after.respondingMilliseconds = 100 * Int64(tenths) }
+        }
     }
 
     private func isRight(_ grown: UptimeTotals, from before: Account, _ step: (milliseconds: Int64, isSameTerm: Bool), hasGap: Bool) -> Bool
@@ -123,7 +142,7 @@ struct UptimeTruth {
             let isUnconfirmed: Bool = outage?.isUnconfirmed ?? false
             accounts[view.roster.targets[position].name] = Account(
                 totals: totals, state: isUnconfirmed ? \.noData : state, respondsAgain: outage?.respondsAgain ?? false,
-                isUnconfirmed: isUnconfirmed)
+                isUnconfirmed: isUnconfirmed, target: view.roster.rows[position].id)
         }
         return accounts
     }
