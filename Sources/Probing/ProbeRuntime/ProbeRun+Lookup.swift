@@ -82,8 +82,8 @@ extension ProbeRun {
     private func follow(to name: String, among addresses: [NetworkAddress]) -> NetworkAddress {
         let host: String? = name.lowercased() == lookup.firstHost?.lowercased() ? nil : name.lowercased()
         if lookup.route.isEmpty, let first = lookup.address { lookup.route = [Hop(host: nil, address: first)] }
-        // A run stays at its address after a redirect from http to https, because its result counts for that address.
-        let fixed: Hop? = (lookup.route + lookup.given).first { $0.host == host && addresses.contains($0.address) }
+        // A run's result counts for its address. So it stays there after a redirect to https, also if DNS now gives another part of a pool.
+        let fixed: Hop? = (lookup.route + lookup.given).first { $0.host == host }
         if fixed == nil { survey(addresses, of: host) }
         let address: NetworkAddress = fixed?.address ?? (addresses.count > 1 ? choose(among: addresses, of: host) : addresses[0])
         lookup.route = lookup.route.filter { $0.host != host } + [Hop(host: host, address: address)]
@@ -109,13 +109,16 @@ extension ProbeRun {
         return own.address
     }
 
-    /// Tells the `IPv6Watch` of the hosts that have responded over IPv6.
+    /// Tells the `IPv6Watch` of the addresses that have responded over IPv6, or have not.
     func reportIPv6(of result: ProbeResult) {
         // Another module may go through a proxy, or follow a redirect to any address.
         let isDirect: Bool = request.isBuiltIn || dialled == lookup.address
-        guard isScheduled, isDirect, result.isSuccess else { return }
+        guard isScheduled, isDirect else { return }
+        if result.problem?.isAnswer == false, let last = result.route.last { worker.environment.ipv6.fellSilent(last.address) }
+        guard result.isSuccess else { return }
         for hop in result.route where hop.address.isIPv6 {
-            worker.environment.ipv6.responded(hop, of: hop.host ?? lookup.firstHost?.lowercased() ?? "", at: result.ended)
+            let site: IPv6Watch.Site = IPv6Watch.Site(name: lookup.firstHost?.lowercased() ?? "", address: hop.address)
+            worker.environment.ipv6.responded(site, at: result.ended)
         }
     }
 }

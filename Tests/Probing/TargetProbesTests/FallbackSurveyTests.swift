@@ -33,8 +33,9 @@ struct FallbackSurveyTests {
                         let key: UInt8 = visit.hop?.address.octets.last ?? 0
                         result.address = visit.hop?.address
                         if let problem = problems[key] { result.outcome = .failure(problem) }
-                        if result.isSuccess, let hop = visit.hop, let context = survey.context {
-                            context.ipv6.responded(hop, of: context.name, at: now)
+                        if let hop = visit.hop, let context = survey.context {
+                            let site = IPv6Watch.Site(name: context.name, address: hop.address)
+                            if result.isSuccess { context.ipv6.responded(site, at: now) } else { context.ipv6.fellSilent(hop.address) }
                         }
                         visits.append(key)
                     }
@@ -133,13 +134,53 @@ struct FallbackSurveyTests {
         #expect(site.survey.entries.isEmpty)
     }
 
+    private func site(_ name: String, network: UInt8, _ watch: IPv6Watch) -> Site {
+        var site = Site(prefix: [0x20, 1, 0x0D, 0xB8, network] + Array(repeating: 0, count: 10))
+        site.survey.context = (name, watch)
+        return site
+    }
+
+    @Test func `a brief return of IPv6 makes no site warn`() {
+        let watch = IPv6Watch()
+        var sites = (0..<4).map { site("site-\($0)", network: $0, watch) }
+        for minute in 0..<20 {
+            for at in sites.indices {
+                sites[at].problems = minute < 2 || (minute == 10 && at == 0) ? [:] : [2: .silent]
+                let opinions = sites[at].run(60)
+                #expect(!opinions.contains(true), "site \(at) in minute \(minute)")
+            }
+        }
+    }
+
+    @Test(arguments: [("a", 1), ("b", 0)] as [(String, UInt8)])
+    func `silent sites with one name or one address warn, and the prober is not blamed`(name: String, network: UInt8) {
+        let watch = IPv6Watch()
+        var sites = [site("a", network: 0, watch), site(name, network: network, watch)]
+        for minute in 0..<6 {
+            for at in sites.indices {
+                sites[at].problems = minute < 2 ? [:] : [2: .silent]
+                _ = sites[at].run(60)
+            }
+        }
+        #expect(sites.map(\.survey.needsFallback) == [true, true])
+        #expect(!watch.isLost(at: MonotonicInstant(nanoseconds: sites[0].seconds * 1_000_000_000)))
+    }
+
+    @Test func `a site that is down and redirects to ever new names has a bounded survey`() {
+        var survey = FallbackSurvey(at: MonotonicInstant(nanoseconds: 0))
+        let addresses = [1, 2].compactMap { NetworkAddress(octets: [10, 0, 0, $0]) }
+        var verdict = ProbeResult(outcome: .failure(TargetProblem(status: 503)))
+        for number in 0..<200 {
+            verdict.redirectedRoute = [Hop(host: nil, address: addresses[0]), Hop(host: "host-\(number)", address: addresses[0])]
+            survey.keep(addresses, of: "host-\(number)", at: verdict.ended)
+            survey.conclude(verdict, avoidsGzip: false)
+        }
+        #expect(survey.entries.count < 100)
+    }
+
     @Test(arguments: [1, 2, 3]) func `silence over IPv6 is the prober's only while no other name responds`(silent: Int) {
         let watch: IPv6Watch = IPv6Watch()
-        var sites: [Site] = ["a", "b", "c"].map { name in
-            var site: Site = Site(prefix: [0x20, 1, 0x0D, 0xB8] + Array(repeating: 0, count: 11))
-            site.survey.context = (name, watch)
-            return site
-        }
+        var sites: [Site] = (0..<3).map { site("site-\($0)", network: $0, watch) }
         /// - Returns: the sites that have raised the warning.
         func run(minutes: Int) -> [Int] {
             var raised: [Int] = []

@@ -154,7 +154,9 @@ public struct FallbackSurvey: Sendable {
     mutating func conclude(_ verdict: ProbeResult, avoidsGzip: Bool) {
         mayVisit = verdict.isSuccess && !verdict.isVisit
         if verdict.problem?.kind == .nameNotFound, verdict.address == nil { keep([], of: nil, at: verdict.ended) }
-        if verdict.isSuccess { follow(verdict) }
+        if verdict.isSuccess { for hop in verdict.route { record(verdict, of: .address(hop), isUp: true) } }
+        // A failed probe may not have come far, so it counts only against a site that redirects to ever new names.
+        if verdict.isSuccess || entries.count > Self.maximumAbsent { leaveHosts(outside: verdict.route) }
         forget(at: verdict.ended)
         guard verdict.isSuccess, avoidsGzip != entries.contains(where: { $0.way == .gzip }) else { return }
         guard !avoidsGzip else { return entries.append(Entry(way: .gzip, isInherited: true, givenAt: verdict.ended)) }
@@ -162,10 +164,8 @@ public struct FallbackSurvey: Sendable {
         entries.removeAll { $0.way == .gzip }
     }
 
-    /// Credits the addresses of a successful probe, and stops visiting the hosts to which it is no longer redirected.
-    private mutating func follow(_ verdict: ProbeResult) {
-        let route: [Hop] = verdict.route
-        for hop in route { record(verdict, of: .address(hop), isUp: true) }
+    /// Stops visiting the hosts to which the probes are no longer redirected.
+    private mutating func leaveHosts(outside route: [Hop]) {
         for position in entries.indices {
             guard let host = entries[position].way.hop?.host else { continue }
             if !route.contains(where: { $0.host == host }) { entries[position].isPresent = false }
@@ -189,7 +189,8 @@ public struct FallbackSurvey: Sendable {
         var culprit: IPv6Watch.Culprit = .target
         if isUp, entry.workedAt != nil, let context, let since = entry.failingSince, let former = entry.ended {
             culprit = context.ipv6.judgeSilence(
-                of: hop, of: hop.host ?? context.name, since: since, pause: result.ended - former, at: result.ended)
+                of: IPv6Watch.Site(name: context.name, address: hop.address), since: since, pause: result.ended - former,
+                hasWarned: entry.isFailing, at: result.ended)
         }
         return kind == .unreachable && !hop.address.isRoutable ? .prober : culprit
     }

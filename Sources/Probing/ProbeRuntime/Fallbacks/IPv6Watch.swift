@@ -13,33 +13,59 @@ public final class IPv6Watch: Sendable {
         case undecided
     }
 
-    private struct Evidence {
-        var lastResponse: MonotonicInstant?
-        /// Some of the names that have ever responded.
-        var witnesses: [String] = []
-        /// Some of the names that have fallen silent since the last response, and how long that counts.
-        var silent: [(name: String, until: MonotonicInstant)] = []
+    /// An IPv6 address on the way to a target.
+    struct Site {
+        /// The target's own host, also after a redirect.
+        let name: String
+        let address: NetworkAddress
 
-        func isLost(at now: MonotonicInstant) -> Bool { silent.count { now < $0.until } >= IPv6Watch.fewestNames }
+        /// Those that share a name or an address may have failed for one cause of their own.
+        fileprivate func isApart(from other: Site) -> Bool { name != other.name && address != other.address }
+
+        /// Whether the address is in 2000::/3. Source: RFC 4291, §2.4.
+        fileprivate var isGlobal: Bool { address.octets[0] >> 5 == 1 }
     }
 
-    private static let fewestNames: Int = 2
-    private static let maximumNames: Int = 8
+    /// The sites of each list are apart from each other.
+    private struct Evidence {
+        /// The sites that have responded last. One that has fallen silent since may only have met a brief return of IPv6.
+        var witnesses: [(site: Site, respondedAt: MonotonicInstant, isSilent: Bool)] = []
+        /// Some of the sites that have fallen silent since the last response, and how long that counts.
+        var silent: [(site: Site, until: MonotonicInstant)] = []
+
+        func isLost(at now: MonotonicInstant) -> Bool { silent.count { now < $0.until } >= IPv6Watch.fewestSites }
+
+        mutating func doubt(_ address: NetworkAddress) {
+            for index in witnesses.indices where witnesses[index].site.address == address { witnesses[index].isSilent = true }
+        }
+    }
+
+    private static let fewestSites: Int = 2
+    private static let maximumSites: Int = 8
     /// The other names may have left the list, or be probed rarely.
     private static let longestWait: Duration = .seconds(600)
     private static let shortestMemory: Duration = .seconds(900)
 
-    /// Whether several names that have worked over IPv6 are silent, and none has responded since.
+    /// Whether several sites that have worked over IPv6 are silent, and none has responded since.
     public func isLost(at now: MonotonicInstant) -> Bool { state.withLock { $0.any.isLost(at: now) || $0.global.isLost(at: now) } }
 
-    func responded(_ hop: Hop, of name: String, at now: MonotonicInstant) {
+    func responded(_ site: Site, at now: MonotonicInstant) {
         func note(in evidence: inout Evidence) {
-            (evidence.lastResponse, evidence.silent) = (now, [])
-            if evidence.witnesses.count < Self.fewestNames, !evidence.witnesses.contains(name) { evidence.witnesses.append(name) }
+            evidence.silent = []
+            evidence.witnesses.removeAll { !$0.site.isApart(from: site) }
+            if evidence.witnesses.count == Self.maximumSites { evidence.witnesses.removeFirst() }
+            evidence.witnesses.append((site, now, false))
         }
         state.withLock { state in
             note(in: &state.any)
-            if hop.isGlobal { note(in: &state.global) }
+            if site.isGlobal { note(in: &state.global) }
+        }
+    }
+
+    func fellSilent(_ address: NetworkAddress) {
+        state.withLock { state in
+            state.any.doubt(address)
+            state.global.doubt(address)
         }
     }
 
@@ -48,19 +74,16 @@ public final class IPv6Watch: Sendable {
     /// - Parameters:
     ///   - since: its first failure.
     ///   - pause: between its last two results, which tells when the next one is overdue.
-    func judgeSilence(of hop: Hop, of name: String, since: MonotonicInstant, pause: Duration, at now: MonotonicInstant) -> Culprit {
+    ///   - hasWarned: whether its failure is established. A later loss of IPv6 does not end that.
+    func judgeSilence(of site: Site, since: MonotonicInstant, pause: Duration, hasWarned: Bool, at now: MonotonicInstant) -> Culprit {
         func judge(by evidence: inout Evidence) -> Culprit {
-            if let last = evidence.lastResponse, last > since { return .target }
-            evidence.silent.removeAll { $0.name == name }
-            evidence.silent = evidence.silent.suffix(Self.maximumNames - 1) + [(name, now + max(Self.shortestMemory, pause * 3))]
+            if evidence.witnesses.contains(where: { $0.respondedAt > since && (hasWarned || !$0.isSilent) }) { return .target }
+            evidence.silent.removeAll { !$0.site.isApart(from: site) }
+            evidence.silent = evidence.silent.suffix(Self.maximumSites - 1) + [(site, now + max(Self.shortestMemory, pause * 3))]
             if evidence.isLost(at: now) { return .prober }
-            return evidence.witnesses.contains { $0 != name } && now - since < Self.longestWait ? .undecided : .target
+            let mayLearnMore: Bool = evidence.witnesses.contains { $0.site.isApart(from: site) }
+            return mayLearnMore && now - since < Self.longestWait ? .undecided : .target
         }
-        return state.withLock { hop.isGlobal ? judge(by: &$0.global) : judge(by: &$0.any) }
+        return state.withLock { site.isGlobal ? judge(by: &$0.global) : judge(by: &$0.any) }
     }
-}
-
-extension Hop {
-    /// Whether its IPv6 address is in 2000::/3. Source: RFC 4291, §2.4.
-    fileprivate var isGlobal: Bool { address.octets[0] >> 5 == 1 }
 }
