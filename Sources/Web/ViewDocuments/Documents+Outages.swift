@@ -34,7 +34,8 @@ extension Documents {
             case .stopped: "it may be rebooting"
             case .duplicate: "it alerts under its former name"
             }
-        return PageDocument(reason: wait.rawValue, text: why.map { "No alert yet: \($0)." })
+        let state: String = outage?.hasWaitedLong == true ? "Only a warning so far" : "No alert yet"
+        return PageDocument(reason: wait.rawValue, text: why.map { "\(state): \($0)." })
     }
 
     /// Since when a member is in its state. An outage goes on through a maintenance, and through a replacement of the node.

@@ -154,6 +154,7 @@ def a_silenced_gateway_lowers_pages_to_warnings(site: Site) -> None:
     for alert in site.received(WARNING):
         assert f'team="{site.team}"' in alert["group"] and alert["labels"]["severity"] == "warning"
         assert site.full("gateway") in alert["annotations"]["summary"]
+    assert f"Only a warning so far: it depends on {site.full('gateway')}." in site.cluster.run("watch", "show", site.full("db")).stdout
     site.switch_on()
     site.expect(PAGE, ["gateway", "db"])
     assert [alert for alert in site.monitoring.alertmanager.alerts(WARNING) if alert["labels"]["team"] == site.team] == []
