@@ -21,14 +21,14 @@ test-stores: .build-prometheus3/usr/bin/promtool .build-victoria/usr/bin/vmalert
 		$(PYTHON) -B -m pytest -q --tb=short --binary=$(or $(BINARY),$(DEBUG)/quorum-exporter) Tests/Metrics/Stores/check_*.py
 
 CHECK_RECEIVERS = $(PYTHON) -B -m pytest -q --binary=$(DEBUG)/quorum-exporter \
-	Tests/App/Acceptance/{test_receivers,test_notify_flag,test_receiver_failures,test_setup_routes,check_peers,check_receiver_faults}.py \
-	Tests/App/Acceptance/check_returns.py
+	Tests/App/Acceptance/{test_receivers,test_notify_flag,test_receiver_failures,test_setup_routes,check_peers,check_receiver_faults}.py
+CHECK_RETURNS = $(PYTHON) -B -m pytest -q --numprocesses=4 --binary=$(DEBUG)/quorum-exporter Tests/App/Acceptance/check_returns.py
 
 # Most of its time goes to waiting: for seven peers, and for failures to last.
 ## tests each receiver with real Alertmanagers
 test-receivers: servers test-bundle .build-prometheus3/usr/bin/promtool $(PYTHON_READY)
-	$(CHECK_RECEIVERS)
-	PATH="$(abspath .build-prometheus3/usr/bin):$$PATH" $(CHECK_RECEIVERS)
+	$(CHECK_RECEIVERS) && $(CHECK_RETURNS)
+	export PATH="$(abspath .build-prometheus3/usr/bin):$$PATH"; $(CHECK_RECEIVERS) && $(CHECK_RETURNS)
 
 # Some minutes, as root: findings have to last before they alert.
 ## follows findings to a receiver (root)
