@@ -82,7 +82,8 @@ struct AlertAnnotator: Sendable {
         _ alert: Alert, of target: Target, first: String, _ present: PresentCause?, certificateExpiry: WallTime? = nil, isOver: Bool = false
     ) -> Alert {
         guard present != nil || first == "certificate" || first != alert.labels["reason"] else { return alert }
-        var (cause, advice): (String, String?) = (CauseRow.ofTarget(first).clause, nil)
+        var cause: String = CauseRow.ofTarget(first).clause
+        var advice: String? = nil
         if let host = present?.host { advice = "The target redirects to \(host.plain), so check that server." }
         if present == .responding { advice = "It has failed repeatedly, so it is up only after more probes in a row have succeeded." }
         if let text = present?.text(first: first, isOver: isOver) {

@@ -111,7 +111,8 @@ public struct AlertRules: Sendable {
 
     private func targets(_ due: DueList, _ view: ClusterHealthView, _ overview: RosterOverview) -> [Entry] {
         let alerting: [(item: OpenOutages.Item, entry: Entry)] = due.targets.map { down in
-            let (outage, page): (Outage.Details, Outage.Page) = (down.item.details, down.page)
+            let outage: Outage.Details = down.item.details
+            let page: Outage.Page = down.page
             let target: Target = view.roster.targets[down.item.position]
             let source: (Target, String, WallTime, Target) = (
                 target, down.title, outage.isAssumed ? outage.since : page.dueAt, page.subject

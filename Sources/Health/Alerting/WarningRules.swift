@@ -98,7 +98,8 @@ struct WarningRules: Sendable {
     }
 
     private func target(_ warning: DueList.Warning, at moment: Moment) -> Result {
-        let (id, target): (TargetID, Target) = (moment.view.roster.rows[warning.position].id, warning.target)
+        let id: TargetID = moment.view.roster.rows[warning.position].id
+        let target: Target = warning.target
         var finding: Finding = finding(warning.row.alert, target.name, at: moment)
         guard warning.row.standsInForPage || isDue(finding, after: targetWait, at: moment) else { return (finding, nil) }
         let (held, minute): (Alert?, UInt64) = (moment.held(finding.subject), moment.time.milliseconds / 60_000)

@@ -16,10 +16,12 @@ extension AlertSender {
 
     /// - Parameter held: the alert so far, whose start and settings stay.
     func warning(_ warning: DueList.Warning, _ facts: WarningFacts, continuing held: Alert?) -> Alert {
-        let (due, row): (DueAlert, WarningRow) = (DueAlert(warning), warning.row)
+        let due: DueAlert = DueAlert(warning)
+        let row: WarningRow = warning.row
         let raisedAt: String = held?.annotations.value(of: "raised_at") ?? facts.raisedAt.alertLabel
         let measured: String? = facts.probes?.summary(row, of: due.title, at: facts.now)
-        var (summary, advice): (String, String) = (measured ?? due.summary, row.advice)
+        var summary: String = measured ?? due.summary
+        var advice: String = row.advice
         if !facts.losses.isEmpty {
             let losses: [String] = facts.losses.map { "\($0.prober) (\(Words.reason($0.reason)))" }
             summary = "\(due.title) fails from prober\(losses.count == 1 ? "" : "s") \(Words.list(losses))"

@@ -62,7 +62,8 @@ public struct DueList: Sendable {
         members.sort { $0.member.name < $1.member.name }
         var paging: [Int] = []
         for item in open.targets where overview.states[item.position] != .maintenance {
-            let (outage, target): (Outage.Details, Target) = (item.details, view.roster.targets[item.position])
+            let outage: Outage.Details = item.details
+            let target: Target = view.roster.targets[item.position]
             let pages: Bool = outage.page != nil || firesAlready(DueAlert.serverDown, target.name, outage)
             if pages { paging.append(item.position) }
             guard pages || listsWaitingPages else { continue }
@@ -89,7 +90,8 @@ public struct DueList: Sendable {
     ) -> [Warning] {
         guard let time = view.clusterTime else { return [] }
         var found: [Warning] = []
-        let (states, raised): ([TargetState], [TargetWarnings]) = (overview.states, overview.warnings)
+        let states: [TargetState] = overview.states
+        let raised: [TargetWarnings] = overview.warnings
         for position in states.indices where states[position] != .maintenance && (states[position] != .up || !raised[position].isEmpty) {
             func add(_ row: WarningRow, parent: String? = nil) {
                 let target: Target = view.roster.targets[position]

@@ -51,7 +51,8 @@ extension ScrapedView {
     var openOutages: OpenOutages { OpenOutages(facts.view, holds: facts.decisions.holds) }
 
     fileprivate var dueAlerts: [DueAlert] {
-        let (view, roster): (ClusterHealthView, Roster) = (facts.view, facts.view.roster)
+        let view: ClusterHealthView = facts.view
+        let roster: Roster = facts.view.roster
         guard let time = view.clusterTime else { return [] }
         let titles: [String] = facts.targetTitles.count == roster.targets.count ? facts.targetTitles : roster.targets.indices.map(title)
         let due: DueList = DueList(

@@ -38,7 +38,8 @@ extension RecordedEvent {
     init(_ result: ProbeResult, of target: String, by way: FallbackSurvey.Way?) {
         self.init(result, of: target)
         guard let way else { return }
-        let (probe, name): (RecordedEvent, String) = (self, way.hop.map { "address \($0.words)" } ?? "gzip")
+        let probe: RecordedEvent = self
+        let name: String = way.hop.map { "address \($0.words)" } ?? "gzip"
         self = RecordedEvent(
             result.isSuccess ? .addressSucceeded : .addressFailed, of: [target],
             result.isSuccess ? "\(name) works again" : "\(name) fails: \(probe.summary)", fields: probe.fields, at: probe.at)
