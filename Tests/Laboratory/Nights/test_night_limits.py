@@ -59,3 +59,20 @@ def test_a_limit_excuses_only_what_follows_its_cause(limit: str, cause: list[Rec
     assert excuses(*cause, within) == {limit}
     assert None in excuses(*cause, beyond)
     assert None in excuses(within)
+
+
+def test_a_page_may_repeat_once_after_a_peer_has_left_it_out() -> None:
+    def other(time: float, node: str, status: str) -> Record:
+        """A notification of the same group, about an alert that is no outage."""
+        alert = {"status": status, "fingerprint": "2", "labels": {"alertname": "Other"}, "annotations": {"summary": "other"}}
+        return told(time, node, status) | {"body": {"groupKey": "db", "alerts": [alert]}}
+
+    absence, first, late, again = away("a", "cut", 1, 2), other(3, "b", "firing"), other(62, "b", "resolved"), told(117, "b", "firing")
+    assert excuses(*absence, first, late) == set()
+    assert excuses(*absence, first, late, again) == {"overtaken-peer"}
+    assert None in excuses(first, late, again)
+    assert None in excuses(*absence, first, again)
+    assert None in excuses(*absence, first, other(62, "a", "resolved"), again)
+    assert None in excuses(*absence, first, other(75, "b", "resolved"), again)
+    assert None in excuses(*absence, first, late, told(140, "b", "firing"))
+    assert None in excuses(*absence, first, late, again, told(125, "c", "firing"))

@@ -3,9 +3,9 @@ from collections.abc import Callable
 from typing import NamedTuple
 
 from .outlets import histories
-from .pages import Mention, Violation, mentions
+from .pages import Mention, Violation, mentions, notifications
 from .plan import TARGETS
-from .truth import GROUP_INTERVAL, PEER_WAITS, Night, Span, touch, widened
+from .truth import GROUP_INTERVAL, PEER_WAITS, Night, Record, Span, touch, widened
 
 REPEATS: tuple[str, ...] = ("duplicate/page", "duplicate/resolve")
 OUTDATED: tuple[str, ...] = ("duplicate/reopened", "false/over", "false/no-leader")
@@ -74,6 +74,23 @@ def restarted_peer(night: Night, mention: Mention) -> bool:
     return mention.fires and has_restarted and any(not other.fires for other in earlier(night, mention, FEW_SECONDS))
 
 
+def overtaken_peer(night: Night, mention: Mention) -> bool:
+    """Whether the group's last notification lacked a page that another Alertmanager had sent just before it."""
+    group = [hook for hook in notifications(night) if hook["body"]["groupKey"] == mention.hook["body"]["groupKey"]]
+    before = [hook for hook in group if hook["t"] < mention.time]
+    if len(before) < 2:
+        return False
+    page, late = before[-2:]
+    is_overtaken = page["node"] != late["node"] and late["t"] - page["t"] <= PEER_WAITS
+    is_next_turn = mention.time - late["t"] <= GROUP_INTERVAL + PEER_WAITS
+    omitted = firing_in(mention.hook) & firing_in(page) - firing_in(late)
+    return is_overtaken and is_next_turn and bool(omitted) and touch(night.absences, 0, page["t"])
+
+
+def firing_in(hook: Record) -> set[str]:
+    return {alert["fingerprint"] for alert in hook["body"]["alerts"] if alert["status"] == "firing"}
+
+
 def unsaved_notification(night: Night, violation: Violation) -> bool:
     """Only a repetition must follow soon after the restart. A lost resolve stays lost."""
     killed = [span for span in night.absences if span.how in ("power", "kill")]
@@ -109,6 +126,7 @@ LIMITS: dict[str, Limit] = {
     "simultaneous-peers": Limit(REPEATS, of_mention(simultaneous_peers)),
     "repeated-resolve": Limit(("duplicate/resolve",), of_mention(repeated_resolve)),
     "restarted-peer": Limit(("duplicate/reopened", "false/over", "lost/resolve"), of_mention(restarted_peer)),
+    "overtaken-peer": Limit(("duplicate/page",), of_mention(overtaken_peer)),
     "unsaved-notification": Limit(REPEATS + ("lost/resolve", "left/open-page"), unsaved_notification),
     "unpaged-resolve": Limit(("duplicate/unpaged",), lambda night, violation: True),
     "changed-label": Limit(("duplicate/other-alert",), of_mention(changed_label)),
