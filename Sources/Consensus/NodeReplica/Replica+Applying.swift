@@ -73,9 +73,11 @@ extension Replica {
             counters.commitDuration.record(now - inFlight.at)
             pace.committed(after: now - inFlight.at)
             lastRound = (entry.term, inFlight.at)
+            roundDate = RoundDate(round.clusterTime, round.wallTime, arrival: inFlight.at, after: nil)
             roundInFlight = nil
         } else {
             lastRound = (entry.term, now)
+            roundDate = RoundDate(round.clusterTime, round.wallTime, arrival: now, after: roundDate)
         }
         // A round of an earlier term may be of any age, so only its distance from a known one dates it.
         if isNews, entry.term == raft.currentTerm || lastView != nil {

@@ -118,7 +118,7 @@ extension Replica {
             status: raft.status, appliedIndex: appliedIndex, appliedTerm: appliedTerm, view: view, lastContact: lastContact,
             peers: links.peerLinks, caughtUp: raft.hasCaughtUp(appliedThrough: appliedIndex),
             patienceThousandths: observer.patienceThousandths, counters: counters, snapshotTakenAt: snapshotTakenAt,
-            lastRoundAt: lastRound?.at)
+            lastRoundAt: roundDate?.at)
         snapshot.tolerance = tolerance
         if raft.isLeader { snapshot.serveLimit = pace.serveLimit(usual: configuration.serveLimit) }
         if let rosterPlanner, !view.roster.rows.isEmpty { snapshot.targetReports = rosterPlanner.reports(at: now) }

@@ -33,6 +33,8 @@ public struct Replica: Sendable {
     var pace = CommitPace()
     /// The last round applied: its term, and when it was proposed here or applied here.
     var lastRound: (term: Term, at: MonotonicInstant)?
+    /// How old that round is for the readers of this node's copy.
+    var roundDate: RoundDate?
     /// When a view last existed as far as this process knows: a round was applied while its own leader led.
     var lastView: LastView?
     /// The machine's last sleep, which the monotonic clock leaves out.

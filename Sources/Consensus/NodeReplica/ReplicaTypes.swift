@@ -159,7 +159,7 @@ public struct ReplicaSnapshot: Equatable, Sendable {
     public var counters: ReplicaCounters
     /// When the newest snapshot was taken or received here; nil without one.
     public var snapshotTakenAt: WallTime?
-    /// When the last round was applied here, or proposed here by the leader; nil before the first since the process started.
+    /// When the last applied round was current, which is before its arrival if it came late; nil before this process's first round.
     public var lastRoundAt: MonotonicInstant?
     /// On a leader, how old the last round may be for its view to be served. It is longer while commits are slow.
     public var serveLimit: Duration?

@@ -16,7 +16,7 @@ public struct ViewDocument: Codable, Equatable, Sendable {
     public var links: [LinkDocument]
     /// False when the node answered without a proof; absent otherwise.
     public var isProven: Bool?
-    /// Time since the last round arrived at the node; absent before the first one, and in a proven view.
+    /// Time since the last round was current; absent before the first one, and in a proven view.
     public var ageSeconds: Double?
     /// Whether the view is too old to be taken for the present; absent in a proven view, which never is.
     public var isStale: Bool?
