@@ -43,6 +43,14 @@ struct BothOutletsTests {
         #expect(world.pages == ["shop 30"] && series(of: world.view).map { $0["reason"] } == ["certificate"])
     }
 
+    @Test mutating func noOutletShowsThePasswordOfAnAddress() {
+        world.edit([Target(name: "site", address: "https://me:hunter2@site.example/")])
+        world.decide(.refused, ["site"])
+        world.wait(until: 40)
+        let shown: [Target.Label] = world.rules.firing.flatMap { $0.labels + $0.annotations } + series(of: world.view).joined()
+        #expect(shown.count { $0.name == "address" } == 2 && !shown.contains { $0.value.contains("hunter2") })
+    }
+
     @Test mutating func aMembersSummaryHasItsPresentCause() {
         world.commit { $0.decisions[NodeID(1)] = HealthRound.Decision(state: .down, downReason: .closed) }
         world.wait(until: 40)
@@ -62,6 +70,13 @@ struct BothOutletsTests {
         let expected: [String] = isProbed ? ["QuorumServersUnwatched"] : []
         #expect(rules.firing.map { $0.labels["alertname"] } == expected)
         #expect(series(of: world.view, isProbed: isProbed).map { $0["alertname"] } == expected)
+    }
+
+    @Test mutating func targetsInMaintenanceDoNotCountAsHavingData() {
+        world.edit((0..<10).map { Target("new\($0)") })
+        #expect(series(of: world.view) == [])
+        world.maintain("z0", until: 1_000)
+        #expect(series(of: world.view).map { $0["alertname"] } == ["QuorumServersUnwatched"])
     }
 
     @Test mutating func aTargetThatWaitsLongIsPostedAtOnceWithoutTheFlagAndKeepsItsLabels() throws {
@@ -99,6 +114,17 @@ struct BothOutletsTests {
         successor.evaluate(world.view, titles: world.view.roster.targets.map(\.name))
         #expect(!successor.firing.contains { $0.labels == warning.labels })
         #expect(successor.resolved(warning).annotations["resolution"] == resolution)
+    }
+
+    @Test(arguments: [(["db"], [String]()), (["db", "web"], ["QuorumProbersMissing"])])
+    mutating func missingProbersAreSilencedOnlyWithAllTheirTargets(names: [String], silenced: [String]) {
+        world.edit(["db", "web"].map { Target($0, at: "site-" + $0, [Target.probersLabel: "gone"]) })
+        world.commit {
+            $0.roster = RosterRound()
+            $0.roster?.requiredLevel = FeatureLevel.probers
+        }
+        let due: DueAlerts = DueAlerts(world.view, sender: OutageWorld.sender)
+        #expect(due.alerts(in: SilenceScope(names, in: world.view)).map { $0.labels["alertname"] } == silenced)
     }
 
     @Test mutating func silencingTheParentLeavesTheWarning() {

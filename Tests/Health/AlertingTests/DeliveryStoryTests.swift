@@ -84,6 +84,17 @@ struct DeliveryStoryTests {
         }
     }
 
+    @Test func aSuccessorThatIsRefusedTooLeadsOn() throws {
+        try calm { world in
+            (world.nodes[0].isCutOff, world.nodes[0].isRefused, world.nodes[0].changedAt) = (true, true, world.now)
+            world.wait(40)
+            let successor = try #require(world.leader)
+            (world.nodes[successor].isCutOff, world.nodes[successor].isRefused, world.nodes[successor].changedAt) = (true, true, world.now)
+            world.wait(60)
+            #expect(successor != 0 && world.leader == successor)
+        }
+    }
+
     @Test func aDeadPagerStopsTheHeartbeatThroughRestartsUntilOneSuccess() {
         calm { world in
             world.set("pager", isBroken: true)

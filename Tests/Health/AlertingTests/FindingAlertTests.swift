@@ -116,6 +116,15 @@ import Testing
         #expect(cluster.messages == ["+QuorumNodeDown c", "-QuorumNodeDown c"])
     }
 
+    @Test func aFindingStaysQuietIfItsMachineDiesJustBeforeItsHoldEnds() {
+        var cluster = Cluster()
+        cluster.report(Finding(.listRefused, of: "c"), by: "c")
+        cluster.wait(290)
+        cluster.kill("c")
+        cluster.wait(100)
+        #expect(cluster.messages == ["+QuorumNodeDown c"])
+    }
+
     @Test func aBrokenLinkIsOneMessage() {
         var cluster = Cluster()
         cluster.lost = [("b", "c"), ("c", "b")]

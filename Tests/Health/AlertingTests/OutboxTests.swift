@@ -48,6 +48,13 @@ struct OutboxTests {
         #expect(drain(&outbox, at: seconds) == [repeated])
     }
 
+    @Test func aResolveDoesNotAgeWhileAlertmanagerIsAway() {
+        var outbox = outbox([Alert("a")], [], [])
+        outbox.awaySince = at(10)
+        outbox.restarted(at: at(1_000))
+        #expect(drain(&outbox, at: 1_000) == [["-a"]])
+    }
+
     @Test func aResolveEndsAlthoughRestartsKeepRepeatingIt() {
         var outbox = outbox([Alert("a")], [], [])
         for seconds in [200.0, 400] {

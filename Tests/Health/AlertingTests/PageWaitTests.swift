@@ -86,6 +86,13 @@ struct PageWaitTests {
         #expect(dependencies.orphans.count == (kind == "missing" ? 1 : 0) && dependencies.cyclic.count == (kind == "cycle" ? 2 : 0))
     }
 
+    @Test(arguments: ["info", "none"]) mutating func aParentThatPagesNobodyWithholdsNothing(severity: String) {
+        world.edit([Target("gateway", ["severity": severity]), Target("host", behind: "gateway")])
+        world.decide(.silent, ["gateway", "host"])
+        world.wait(until: 30)
+        #expect(world.pages == ["gateway 30", "host 30"])
+    }
+
     @Test(arguments: [Int64(50), 200]) mutating func aTargetThatRespondsAgainWaitsTwoMinutesAtMost(failsAt: Int64) {
         world.decide(.silent, ["app"])
         world.see("app", .responds(recoveryTenths: 0))
@@ -115,6 +122,20 @@ struct PageWaitTests {
             }
         }
         #expect(world.pages == expected)
+    }
+
+    @Test mutating func rebootsThatAreNineMinutesApartAddUpToo() {
+        world.holds = PageHolds(stopped: .seconds(300))
+        for start: Int64 in [0, 660, 1_320] {
+            world.wait(until: start)
+            world.commit { $0.decisions[NodeID(1)] = HealthRound.Decision(state: .down, downReason: .stopped) }
+            world.wait(until: start + 120)
+            world.commit {
+                $0.samples[NodeID(1)] = HealthSample(measuredAt: $0.wallTime, version: "")
+                $0.decisions[NodeID(1)] = HealthRound.Decision(state: .up, downReason: nil)
+            }
+        }
+        #expect(world.pages == ["m 1380"])
     }
 
     @Test mutating func aCleanShutdownAfterACrashExcusesNothing() {
@@ -164,6 +185,19 @@ struct PageWaitTests {
         #expect(world.outage("host")?.hasWaitedLong == true)
     }
 
+    @Test(arguments: [(UInt64(9), false), (10, true)])
+    mutating func onlyAProbeAfterTheVerdictClearsTheParent(askedAt: UInt64, isAnswered: Bool) throws {
+        world.answers = false
+        world.commit { $0.samples[NodeID(1)] = HealthSample(measuredAt: $0.wallTime, version: "", featureLevel: FeatureLevel.own) }
+        world.wait(until: 10)
+        world.decide(.silent, ["host"])
+        let last = try #require(world.view.roster.rows.last).id
+        var report = TargetReport(observer: NodeID(1), isFit: true, knownThrough: last)
+        report.answers = [WantedProbe(target: world.id("gateway"), askedAt: ClusterTime(milliseconds: askedAt * 1_000))]
+        let round = OutageRound(after: world.view, holds: PageHolds(), reports: [report], at: ClusterTime(milliseconds: 11_000))
+        #expect(round?.answered == (isAnswered ? [world.id("host")] : []))
+    }
+
     @Test mutating func eachWaitForProbesHasABound() {
         world.answers = false
         world.decide(.silent, ["app"])
@@ -173,6 +207,12 @@ struct PageWaitTests {
         world.decide(nil, ["gateway"])
         world.wait(until: 400)
         #expect(world.pages == ["app 90", "gateway 130", "host 320"])
+    }
+
+    @Test mutating func aDeadTargetHasAllItsAncestorsProbed() {
+        world.answers = false
+        world.decide(.silent, ["app"])
+        #expect(world.view.wantedProbes.map(\.target) == ["gateway", "host"].map(world.id).sorted())
     }
 
     @Test mutating func aSecondNamePagesOnceTheFirstGoesIntoMaintenance() {

@@ -2,7 +2,7 @@
 rules essential full
 minutes 12
 cluster a b c d
-at 0 node-labels host alias node zone unusual
+at 0 node-labels host hostname alias node zone unusual
 at 0 shared-labels namespace=ops
 at 0 up db web mail shop dns
 at 0 labels db team=db host=db1
@@ -20,9 +20,9 @@ at 400 labels mail squad=two
 at 400 labels shop squad=two host=shop1
 at 400 elect c 3
 at 640 elect a 4
-count 190 1 ALERTS{alertname="QuorumNodeDown",host="",alias="",node=""}
+count 190 1 ALERTS{alertname="QuorumNodeDown",host="",hostname="",alias="",node=""}
 count 190 1 ALERTS{member="web",host="",node=""}
-essential: count 190 1 ALERTS{member="web",alias=""}
+essential: count 190 1 ALERTS{member="web",hostname="",alias=""}
 count 190 2 ALERTS{host="db1"} or ALERTS{exported_host="shop1"} or ALERTS{host="shop1"}
 count 190 4 ALERTS{member=~"db|web|mail|shop",namespace="ops"}
 essential: count 190 1 ALERTS{member="d",namespace="ops"}

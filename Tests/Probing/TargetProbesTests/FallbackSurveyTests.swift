@@ -198,6 +198,19 @@ struct FallbackSurveyTests {
         #expect(!isLost)
     }
 
+    @Test func `silence over IPv6 warns after ten minutes if the other names are no longer probed`() {
+        let watch: IPv6Watch = IPv6Watch()
+        var sites: [Site] = ["a", "b"].map { name in
+            var site: Site = Site(prefix: [0x20, 1, 0x0D, 0xB8] + Array(repeating: 0, count: 11))
+            site.survey.context = (name, watch)
+            _ = site.run(120)
+            return site
+        }
+        sites[0].problems = [2: .silent]
+        #expect(sites[0].run(600) == [nil])
+        #expect(sites[0].run(120).last == true)
+    }
+
     @Test func `a failure counts against the last address that the successful run has avoided`() {
         func result(_ outcome: ProbeResult.Outcome, _ route: [(String?, UInt8)]) -> ProbeResult {
             var result: ProbeResult = ProbeResult(outcome: outcome)
