@@ -200,12 +200,8 @@ struct FallbackSurveyTests {
 
     @Test func `silence over IPv6 warns after ten minutes if the other names are no longer probed`() {
         let watch: IPv6Watch = IPv6Watch()
-        var sites: [Site] = ["a", "b"].map { name in
-            var site: Site = Site(prefix: [0x20, 1, 0x0D, 0xB8] + Array(repeating: 0, count: 11))
-            site.survey.context = (name, watch)
-            _ = site.run(120)
-            return site
-        }
+        var sites: [Site] = (0..<2).map { site("site-\($0)", network: $0, watch) }
+        for at in sites.indices { _ = sites[at].run(120) }
         sites[0].problems = [2: .silent]
         #expect(sites[0].run(600) == [nil])
         #expect(sites[0].run(120).last == true)
