@@ -1,11 +1,14 @@
 import ClusterHealth
 import Dispatch
 import EventLoops
+import RaftCore
 import WireFormat
 
 /// Encodes and decodes requests with long target lists on another thread, because they would hold up the heartbeats for a second.
 ///
 /// Other frames overtake them meanwhile. That is harmless, because a request depends on no other frame.
+///
+/// It also encodes the append that carries such a list. That only copies megabytes, but a busy machine can take a second for it too.
 ///
 /// It is `Sendable` because only the event loop touches its state.
 final class ListCoder: @unchecked Sendable {
@@ -18,6 +21,8 @@ final class ListCoder: @unchecked Sendable {
     private static let maximumInFlight: Int = 8
     /// More than a non-member may send.
     private static let longBytes: Int = 128 << 10
+    /// More than a batch of ordinary entries.
+    private static let longAppendBytes: Int = 2 << 20
 
     init(executor: LoopExecutor) { self.executor = executor }
 
@@ -27,6 +32,16 @@ final class ListCoder: @unchecked Sendable {
     }
 
     static func isLong(_ bytes: [UInt8]) -> Bool { bytes.count > longBytes && FrameCoding.isOperatorRequest(bytes) }
+
+    static func isLongAppend(_ frame: Frame) -> Bool {
+        guard case .raft(let message, _) = frame, case .append(let request) = message.body else { return false }
+        return request.entries.contains { $0.size > longAppendBytes }
+    }
+
+    /// - Parameter complete: runs on the loop, and gets the frame with its prefix.
+    func encode(_ frame: Frame, complete: @escaping ([UInt8]) -> Void) {
+        run({ FrameDecoder.framed(FrameCoding.encode(frame)) }, complete: complete)
+    }
 
     /// - Parameter complete: runs on the loop.
     func run<Value: Sendable>(_ work: @escaping @Sendable () -> Value, complete: @escaping (Value) -> Void) {

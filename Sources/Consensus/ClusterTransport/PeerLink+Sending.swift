@@ -9,11 +9,22 @@ import WireFormat
 extension PeerLink {
     /// Queues a frame, or drops it when there is nothing to queue it for. Never waits.
     func send(_ frame: Frame) {
-        guard ListCoder.isLong(frame) else { return send(FrameCoding.encode(frame), isExpendable: frame.isExpendable) }
-        let encode: @Sendable () -> [UInt8] = { FrameCoding.encode(frame) }
-        core.lists.run(encode) { [self] in send($0, isExpendable: false, isPaced: true) }
+        if let count = framesBehindAppend?.count, !frame.isExpendable {
+            if count < core.configuration.limits.queuedFrames { framesBehindAppend?.append(frame) } else { counters.droppedFrames += 1 }
+        } else if ListCoder.isLongAppend(frame) {
+            framesBehindAppend = []
+            core.lists.encode(frame) { [self] buffer in
+                send(buffer, isExpendable: false)
+                for next in framesBehindAppend.take() ?? [] { send(next) }
+            }
+        } else if ListCoder.isLong(frame) {
+            core.lists.encode(frame) { [self] in send($0, isExpendable: false, isPaced: true) }
+        } else {
+            send(FrameDecoder.framed(FrameCoding.encode(frame)), isExpendable: frame.isExpendable)
+        }
     }
 
+    /// - Parameter encode: gives the frame with its prefix.
     private func send(_ encode: @autoclosure () -> [UInt8], isExpendable: Bool, isPaced: Bool = false) {
         switch state {
         case .idle, .waiting:
@@ -21,13 +32,13 @@ extension PeerLink {
             return
         case .dialling, .greeting, .open: break
         }
-        let bytes = encode()
-        guard bytes.count <= core.configuration.limits.frameBytes else {
+        let buffer: [UInt8] = encode()
+        let bytes: Int = buffer.count - FrameDecoder.prefixBytes
+        guard bytes <= core.configuration.limits.frameBytes else {
             counters.droppedFrames += 1
-            core.logger.error("a frame above the limit is dropped", metadata: metadata(["bytes": "\(bytes.count)"]))
+            core.logger.error("a frame above the limit is dropped", metadata: metadata(["bytes": "\(bytes)"]))
             return
         }
-        let buffer = FrameDecoder.framed(bytes)
         counters.droppedFrames += UInt64(queue.append(OutboundQueue.Item(buffer: buffer, expendable: isExpendable, isPaced: isPaced)))
         drain()
     }

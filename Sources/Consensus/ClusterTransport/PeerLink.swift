@@ -19,6 +19,9 @@ final class PeerLink {
     var path: PathDelay = PathDelay()
     var counters = Counters()
     var queue: OutboundQueue
+    /// Set while a long append is being encoded. Heartbeats and other expendable frames overtake it. The rest waits here, because the
+    /// peer would reject a later append that came first, and get the long one twice.
+    var framesBehindAppend: [Frame]?
     var backoff: Backoff
     /// Tells the present dial's name lookup from those that were given up.
     var attempt: UInt64 = 0

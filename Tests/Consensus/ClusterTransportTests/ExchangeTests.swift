@@ -73,6 +73,21 @@ import WireFormat
         await TestNode.shutdown(nodes)
     }
 
+    @Test func `only a heartbeat overtakes a long append while that is being encoded`() async throws {
+        let nodes = try await TestNode.cluster(of: 2)
+        let transport: ClusterTransport = nodes[0].transport
+        _ = try await nodes[0].awaitOpen(.outbound, to: nodes[1])
+        let heartbeat: Frame = .raft(Message(term: Term(1), body: .heartbeat(Heartbeat(commit: .zero, round: 1))), nil)
+        let others: [Frame] = [bulky(3 << 20), bulky(1), bulky(4 << 20), numbered(1)]
+        await nodes[0].executor.run { for frame in others + [heartbeat] { transport.send(frame, to: NodeID(2)) } }
+        for last in [heartbeat, numbered(1)] { try await nodes[1].events.await("a frame") { $0 == .frame(from: NodeID(1), last) } }
+        let positions: [Int] = nodes[1].events.all.compactMap { event in
+            if case .frame(_, let frame) = event { (others + [heartbeat]).firstIndex(of: frame) } else { nil }
+        }
+        #expect(positions == [4, 0, 1, 2, 3])
+        await TestNode.shutdown(nodes)
+    }
+
     @Test func `a backlog leaves as fast as the peer takes it, without another frame to push it`() async throws {
         var timing = TestNode.fastTiming
         timing.ping = .seconds(600)
