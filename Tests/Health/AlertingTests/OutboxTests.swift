@@ -55,6 +55,19 @@ struct OutboxTests {
         #expect(drain(&outbox, at: 1_000) == [["-a"]])
     }
 
+    /// Member b is down once, and c twice. Alertmanager restarts during or after the second outage.
+    @Test(arguments: [false, true]) func aRestartRepeatsOnlyAMembersLatestOutage(isOver: Bool) {
+        func down(_ member: String, since: String) -> Alert {
+            let labels: [(String, String)] = [("alertname", "QuorumNodeDown"), ("member", member), ("since", since)]
+            return Alert(labels: labels.map { Target.Label(name: $0, value: $1) }, annotations: [])
+        }
+        var outbox: Outbox = outbox([down("b", since: "1"), down("c", since: "1")], [], [down("c", since: "2")])
+        if isOver { outbox.update([], at: at(60)) { $0 } }
+        outbox.restarted(at: at(61))
+        let batch: [Outbox.Record] = outbox.takeBatch(at: at(61), newerThan: nil)
+        #expect(zip(words(batch), batch).map { $0 + $1.alert["since"] } == (isOver ? ["-b1", "-c2"] : ["c2", "-b1"]))
+    }
+
     @Test func aResolveEndsAlthoughRestartsKeepRepeatingIt() {
         var outbox = outbox([Alert("a")], [], [])
         for seconds in [200.0, 400] {

@@ -158,6 +158,7 @@ struct Outbox: Sendable {
     ///   extend the life of hidden resolves, or they would pile up.
     mutating func restarted(isListed: Bool = false, at now: MonotonicInstant) {
         renew(at: now)
+        forgetSupersededResolves(alsoUnsent: isListed)
         let ranUntil: MonotonicInstant = min(awaySince ?? now, isListed ? hiddenSince ?? now : now)
         for position in records.indices {
             // In a crash loop, it never runs for long enough to notify.
@@ -165,6 +166,16 @@ struct Outbox: Sendable {
                 records[position].firstAcceptedAt = nil
             }
             records[position].sendAgain()
+        }
+    }
+
+    /// All outages of one member, or of the quorum, share a group. A restarted Alertmanager can flush that group with only the resolve of
+    /// an earlier outage. That would close the latest outage's page with the wrong words, and the right resolve would notify nobody.
+    private mutating func forgetSupersededResolves(alsoUnsent: Bool) {
+        let shared: [Record] = records.filter { $0.alert.name == .nodeDown || $0.alert.name == .noLeader }
+        records.removeAll { record in
+            guard !record.isFiring, alsoUnsent || record.acceptedAt != nil else { return false }
+            return shared.contains { ($0.isFiring || $0.since > record.since) && $0.alert.subject == record.alert.subject }
         }
     }
 
