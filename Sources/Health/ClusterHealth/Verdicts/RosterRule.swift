@@ -173,33 +173,34 @@ private struct TargetEvidence {
     init(
         of target: TargetID, at position: Int, _ places: [RosterRule.Place], _ cursors: inout [TargetReport.Cursor], noResult: UInt32
     ) {
-        for (number, place) in places.enumerated() where target <= place.report.knownThrough {
-            if place.report.exception(for: target, from: &cursors[number]) == nil { reaching |= place.bit }
+        // A copy of a place retains each array of its report, which would cost more than all the rest.
+        for number in places.indices where target <= places[number].report.knownThrough {
+            if places[number].report.exception(for: target, from: &cursors[number]) == nil { reaching |= places[number].bit }
         }
         guard reaching.nonzeroBitCount < places.count else { return }
-        for (number, place) in places.enumerated() where target <= place.report.knownThrough {
-            guard let exception = place.report.exception(for: target, from: &cursors[number]) else { continue }
-            if exception.stage == .unprobed, exception.silenceTenths >= noResult { withoutResult |= place.bit }
-            guard let classes = place.classes else { continue }
+        for number in places.indices where target <= places[number].report.knownThrough {
+            guard let exception = places[number].report.exception(for: target, from: &cursors[number]) else { continue }
+            let bit: UInt8 = places[number].bit
+            if exception.stage == .unprobed, exception.silenceTenths >= noResult { withoutResult |= bit }
+            guard let classes = places[number].classes else { continue }
             let limits = classes.limits[classes.ofRow[position]]
             interval = max(interval, limits.interval)
             (together, togetherWhenSlow) = (max(together, limits.together), max(togetherWhenSlow, limits.togetherWhenSlow))
-            let isDisputed = !exception.problem.isAnswer && (reaching != 0 || place.awaitsAnother)
-            let disputed: UInt32 = limits.disputed(witnessCycle: place.witnessCycle)
+            let isDisputed = !exception.problem.isAnswer && (reaching != 0 || places[number].awaitsAnother)
             isSlow = isSlow || exception.isSlow
             switch exception.stage {
             case .unprobed, .wavering: break
-            case .failing: failing |= place.bit
-            case .lost where isDisputed && exception.silenceTenths < disputed:
+            case .failing: failing |= bit
+            case .lost where isDisputed && exception.silenceTenths < limits.disputed(witnessCycle: places[number].witnessCycle):
                 // With a shorter silence it has responded since it was lost. "No route" comes long before a module's timeout.
                 let missed: UInt32 = min(limits.cycle, limits.interval + limits.interval / 4)
-                if exception.silenceTenths >= missed, exception.silenceTenths < limits.together { failing |= place.bit }
-            case .lost where isDisputed && place.sinceIsolationTenths < limits.recovery: break
+                if exception.silenceTenths >= missed, exception.silenceTenths < limits.together { failing |= bit }
+            case .lost where isDisputed && places[number].sinceIsolationTenths < limits.recovery: break
             case .lost:
                 // An answer tells more than silence does.
                 if lost == 0 || (exception.problem.isAnswer && !problem.isAnswer) { problem = exception.problem }
-                lost |= place.bit
-                silences.append(exception.silenceTenths &+ place.ageTenths)
+                lost |= bit
+                silences.append(exception.silenceTenths &+ places[number].ageTenths)
             }
         }
     }
