@@ -30,6 +30,23 @@ import Testing
         #expect(row.timesDown == 1)
     }
 
+    @Test func reportsOfThousandsOfFailuresShareOneLookThatLaterOnesDoNotPutOff() {
+        var cluster: RosterFixture = RosterFixture(targets: 4_000)
+        cluster.reportAll()
+        cluster.decide()
+        cluster.decide()
+        let failures: [TargetException] = cluster.view.roster.rows.map {
+            TargetException(target: $0.id, stage: .lost, problem: .refused, silenceTenths: 75)
+        }
+        var verdicts: [Int] = []
+        for _ in 0..<4 {
+            cluster.reportAll(failures)
+            verdicts.append(cluster.decide().count)
+            cluster.pass(seconds: 0.04)
+        }
+        #expect(verdicts == [0, 0, 0, 4_000])
+    }
+
     @Test func aTargetIsUpAgainOnceAMajorityReachesIt() {
         var cluster = RosterFixture(targets: 3)
         cluster.reportAll()

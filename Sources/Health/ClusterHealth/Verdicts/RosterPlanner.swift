@@ -38,9 +38,12 @@ public struct RosterPlanner: Equatable, Sendable {
     }
 
     /// A place's report, the leader's own included. Replaces the one before.
+    ///
+    /// While thousands of targets fail, reports come faster than a busy leader can judge them, and would leave it no time for heartbeats.
+    /// So a report waits 50 ms for each 2,000 exceptions, and one look serves all that have come meanwhile.
     public mutating func received(_ report: TargetReport, at instant: MonotonicInstant) {
         reports[report.observer] = ProberPanel.Arrival(report: report, at: instant)
-        lookAgain = min(lookAgain, instant)
+        lookAgain = min(lookAgain, instant + timing.second / 20 * (report.exceptions.count / 2_000))
     }
 
     /// The roster has changed, so that reports may mean something else.
