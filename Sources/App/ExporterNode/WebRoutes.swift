@@ -127,7 +127,7 @@ struct WebRoutes: Sendable {
         let alerting: AlertingFacts? = facts.deliveries?.facts
         (view.decisions.delivers, view.decisions.sendsWarnings) = (alerting?.delivers ?? false, facts.sendsWarnings ?? false)
         view.decisions.dueFindings = facts.findings.tracker.due
-        view.isProbed = facts.watcher.isProbed
+        view.isProbed = facts.watcher.isProbed(in: snapshot.view.roster)
         return view
     }
 

@@ -32,7 +32,14 @@ extension TargetWatcher {
 
     var presentCauses: (TargetID) -> PresentCause? { { [measurements] id in measurements?.result(of: id)?.presentCause } }
 
-    var isProbed: @Sendable (TargetID) -> Bool { { [measurements] id in measurements?.result(of: id) != nil } }
+    /// Whether a target has a verdict, or a probe of it has ended here.
+    ///
+    /// The closure lives as long as a scrape. If it kept the measurements, the next probe would have to copy them all.
+    func isProbed(in roster: Roster) -> @Sendable (TargetID) -> Bool {
+        let latest: ProbeMeasurements? = measurements
+        let waiting: [TargetID] = roster.rows.compactMap { $0.isUp == nil && latest?.result(of: $0.id) == nil ? $0.id : nil }
+        return { waiting.position(of: $0) == nil }
+    }
 
     /// The measurements as they are now, for the figures in alerts.
     var ownProbes: OwnProbes.Lookup {
