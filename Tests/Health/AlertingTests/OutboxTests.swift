@@ -55,12 +55,30 @@ struct OutboxTests {
         #expect(drain(&outbox, at: 1_000) == [["-a"]])
     }
 
+    private func down(_ member: String, since: String) -> Alert {
+        let labels: [(String, String)] = [("alertname", "QuorumNodeDown"), ("member", member), ("since", since)]
+        return Alert(labels: labels.map { Target.Label(name: $0, value: $1) }, annotations: [])
+    }
+
+    /// Alertmanager has paged the first outage, and missed the second. It returns only briefly.
+    @Test func theResolveThatReplacesAnOwedOneIsOwedToo() {
+        var outbox: Outbox = outbox([down("c", since: "1")], [down("c", since: "2")])
+        outbox.update([], at: at(60)) { $0 }
+        outbox.restarted(isListed: true, at: at(61))
+        outbox.renew(at: at(1_000))
+        #expect(outbox.records.map { $0.alert["since"] } == ["2"])
+    }
+
+    @Test func anOutageThatIsAdoptedLateStaysTheEarlierOne() {
+        var outbox: Outbox = outbox([down("c", since: "2")], [])
+        outbox.hold([down("c", since: "1")], haveArrived: true, at: at(60))
+        outbox.update([], at: at(60)) { $0 }
+        outbox.restarted(isListed: true, at: at(61))
+        #expect(outbox.records.map { $0.alert["since"] } == ["2"])
+    }
+
     /// Member b is down once, and c twice. Alertmanager restarts during or after the second outage.
     @Test(arguments: [false, true]) func aRestartRepeatsOnlyAMembersLatestOutage(isOver: Bool) {
-        func down(_ member: String, since: String) -> Alert {
-            let labels: [(String, String)] = [("alertname", "QuorumNodeDown"), ("member", member), ("since", since)]
-            return Alert(labels: labels.map { Target.Label(name: $0, value: $1) }, annotations: [])
-        }
         var outbox: Outbox = outbox([down("b", since: "1"), down("c", since: "1")], [], [down("c", since: "2")])
         if isOver { outbox.update([], at: at(60)) { $0 } }
         outbox.restarted(at: at(61))

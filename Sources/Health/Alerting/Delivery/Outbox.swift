@@ -172,11 +172,19 @@ struct Outbox: Sendable {
     /// All outages of one member, or of the quorum, share a group. A restarted Alertmanager can flush that group with only the resolve of
     /// an earlier outage. That would close the latest outage's page with the wrong words, and the right resolve would notify nobody.
     private mutating func forgetSupersededResolves(alsoUnsent: Bool) {
-        let shared: [Record] = records.filter { $0.alert.name == .nodeDown || $0.alert.name == .noLeader }
-        records.removeAll { record in
-            guard !record.isFiring, alsoUnsent || record.acceptedAt != nil else { return false }
-            return shared.contains { ($0.isFiring || $0.since > record.since) && $0.alert.subject == record.alert.subject }
+        let shared: [Int] = records.indices.filter { records[$0].alert.name == .nodeDown || records[$0].alert.name == .noLeader }
+        var superseded: [Int] = []
+        for position in shared where !records[position].isFiring && (alsoUnsent || records[position].acceptedAt != nil) {
+            let earlier: Record = records[position]
+            let later: [Int] = shared.filter { other in
+                let alert: Alert = records[other].alert
+                return alert.subject == earlier.alert.subject && (records[other].isFiring || alert.start ?? "" > earlier.alert.start ?? "")
+            }
+            // Their resolves must now close its page too.
+            for other in later where earlier.hasArrived { records[other].hasArrived = true }
+            if !later.isEmpty { superseded.append(position) }
         }
+        for position in superseded.reversed() { records.remove(at: position) }
     }
 
     // MARK: Posts
