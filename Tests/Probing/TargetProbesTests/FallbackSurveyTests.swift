@@ -166,6 +166,18 @@ struct FallbackSurveyTests {
         #expect(!watch.isLost(at: MonotonicInstant(nanoseconds: sites[0].seconds * 1_000_000_000)))
     }
 
+    @Test func `a lost IPv6 stays lost while two sites take turns at the same two addresses`() throws {
+        let watch = IPv6Watch()
+        let now = MonotonicInstant(nanoseconds: 0)
+        var findings: [Bool] = []
+        for (name, address) in [("a", "2001:db8::1"), ("b", "2001:db8::2"), ("a", "2001:db8::2"), ("b", "2001:db8::1")] {
+            let site = IPv6Watch.Site(name: name, address: try #require(NetworkAddress(numeric: address)))
+            _ = watch.judgeSilence(of: site, since: now, pause: .seconds(60), hasWarned: false, at: now)
+            findings.append(watch.isLost(at: now))
+        }
+        #expect(findings == [false, true, true, true])
+    }
+
     @Test func `a site that is down and redirects to ever new names has a bounded survey`() {
         var survey = FallbackSurvey(at: MonotonicInstant(nanoseconds: 0))
         let addresses = [1, 2].compactMap { NetworkAddress(octets: [10, 0, 0, $0]) }

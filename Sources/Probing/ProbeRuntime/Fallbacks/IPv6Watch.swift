@@ -14,7 +14,7 @@ public final class IPv6Watch: Sendable {
     }
 
     /// An IPv6 address on the way to a target.
-    struct Site {
+    struct Site: Equatable {
         /// The target's own host, also after a redirect.
         let name: String
         let address: NetworkAddress
@@ -26,21 +26,22 @@ public final class IPv6Watch: Sendable {
         fileprivate var isGlobal: Bool { address.octets[0] >> 5 == 1 }
     }
 
-    /// The sites of each list are apart from each other.
     private struct Evidence {
         /// The sites that have responded last. One that has fallen silent since may only have met a brief return of IPv6.
         var witnesses: [(site: Site, respondedAt: MonotonicInstant, isSilent: Bool)] = []
         /// Some of the sites that have fallen silent since the last response, and how long that counts.
         var silent: [(site: Site, until: MonotonicInstant)] = []
 
-        func isLost(at now: MonotonicInstant) -> Bool { silent.count { now < $0.until } >= IPv6Watch.fewestSites }
+        func isLost(at now: MonotonicInstant) -> Bool {
+            let sites: [Site] = silent.filter { now < $0.until }.map(\.site)
+            return sites.contains { sites.contains(where: $0.isApart) }
+        }
 
         mutating func doubt(_ address: NetworkAddress) {
             for index in witnesses.indices where witnesses[index].site.address == address { witnesses[index].isSilent = true }
         }
     }
 
-    private static let fewestSites: Int = 2
     private static let maximumSites: Int = 8
     /// The other names may have left the list, or be probed rarely.
     private static let longestWait: Duration = .seconds(600)
@@ -52,7 +53,7 @@ public final class IPv6Watch: Sendable {
     func responded(_ site: Site, at now: MonotonicInstant) {
         func note(in evidence: inout Evidence) {
             evidence.silent = []
-            evidence.witnesses.removeAll { !$0.site.isApart(from: site) }
+            evidence.witnesses.removeAll { $0.site == site }
             if evidence.witnesses.count == Self.maximumSites { evidence.witnesses.removeFirst() }
             evidence.witnesses.append((site, now, false))
         }
@@ -78,7 +79,7 @@ public final class IPv6Watch: Sendable {
     func judgeSilence(of site: Site, since: MonotonicInstant, pause: Duration, hasWarned: Bool, at now: MonotonicInstant) -> Culprit {
         func judge(by evidence: inout Evidence) -> Culprit {
             if evidence.witnesses.contains(where: { $0.respondedAt > since && (hasWarned || !$0.isSilent) }) { return .target }
-            evidence.silent.removeAll { !$0.site.isApart(from: site) }
+            evidence.silent.removeAll { $0.site == site }
             evidence.silent = evidence.silent.suffix(Self.maximumSites - 1) + [(site, now + max(Self.shortestMemory, pause * 3))]
             if evidence.isLost(at: now) { return .prober }
             let mayLearnMore: Bool = evidence.witnesses.contains { $0.site.isApart(from: site) }
