@@ -43,7 +43,7 @@ test-waits: servers $(PYTHON_READY)
 	$(PYTHON) -B -m pytest -q --tb=short --binary=$(or $(BINARY),$(DEBUG)/quorum-exporter) \
 		Tests/App/Acceptance/check_page_waits.py Tests/App/Acceptance/check_large_site.py
 
-# Ten minutes, because an address is visited once a minute.
+# Twenty minutes, because an address is visited once a minute.
 ## fails single addresses of names (root)
 test-fallbacks: test-tools $(PYTHON_READY)
 	@$(if $(BINARY),,$(call build,--product quorum-exporter $(QUICK)))

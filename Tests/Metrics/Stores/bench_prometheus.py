@@ -1,11 +1,16 @@
 """What the rules and a scrape cost, and how fast the LAN profile is, beside a former release. Exits with 1 if a goal is missed.
 
-Results of 0.6.0 on the machine of docs/performance.md, with 10,000 TCP targets and Prometheus 2.42:
+The CPU of 0.7.0 as a ratio to 0.6.0, in single runs of release builds on two busy cores, with 10,000 TCP targets and Prometheus 2.42:
 
-- The full rules read 2 samples for each healthy target instead of 3. They take 88 % of the CPU of 0.5.0's, or 83 % with 2,000 targets down.
-- The essential rules take 1 % of that CPU, or 11 % with 2,000 targets down.
-- A gzip scrape takes 10.3 ms of CPU, which is 46 % of 0.5.0's.
-- With the LAN profile, a frozen leader is replaced after 0.27 s, and a killed member is down after 0.37 s.
+                        healthy   2,000 down
+    full rules          0.91      1.03
+    essential rules     0.85      1.05
+    a gzip scrape       0.88      0.93
+
+The rules' figures are those of the whole Prometheus. With healthy targets, most of the essential rules' figure is its own upkeep.
+
+With the LAN profile, on the machine of docs/performance.md, 0.6.0 replaces a frozen leader after 0.27 s, and shows a killed member down
+after 0.37 s.
 """
 
 import argparse
