@@ -60,7 +60,14 @@ extension AdminRoutes {
         // Each node must be able to read what the log holds, and this node may be the leader.
         if let flaw = flaw(in: command) { return try refused(refusal(400, "bad_request", "the list cannot be kept: \(flaw)")) }
         if request.queryValue("dry-run") == "true" { return try changes(list, at: node) }
-        let outcome = await driver.request(command, within: request.patience(atMost: Self.maximumListBudget))
+        let budget: Duration = request.patience(atMost: Self.maximumListBudget)
+        let deadline: MonotonicInstant = SystemClock.moment().monotonic + budget
+        let wasActive: Bool = driver.snapshot.view.roster.list?.digest == list.digest
+        var outcome: OperatorOutcome = await driver.request(command, within: budget)
+        if case .unknown = outcome {
+            let witness = ListWitness(digest: list.digest, wasActive: wasActive, lostAt: SystemClock.moment().monotonic)
+            outcome = try await witness.wait(on: driver, until: deadline, unknown: outcome)
+        }
         let count = list.targets.count
         return try answer(outcome, done: count == 1 ? "1 target is active" : "\(Words.number(count)) targets are active")
     }
