@@ -16,8 +16,10 @@ struct ListWitness {
     /// Nil while the list may be on its way. A round from after the loss would follow it in the log.
     func outcome(active: ListDigest?, appliedIndex: LogIndex, lastRoundAt: MonotonicInstant?, unknown: OperatorOutcome) -> OperatorOutcome?
     {
-        if active == digest { return .done(wasActive ? nil : appliedIndex) }
-        return lastRoundAt.map { $0 > lostAt } == true ? unknown : nil
+        if active == digest, !wasActive { return .done(appliedIndex) }
+        // A copy that had the list before may only be behind, as when an operator undoes an edit.
+        guard let lastRoundAt, lastRoundAt > lostAt else { return nil }
+        return active == digest ? .done(nil) : unknown
     }
 
     func wait(on driver: NodeDriver, until deadline: MonotonicInstant, unknown: OperatorOutcome) async throws -> OperatorOutcome {

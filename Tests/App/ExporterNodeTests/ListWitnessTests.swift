@@ -16,6 +16,7 @@ struct ListWitnessTests {
         }
         #expect(outcome(other, roundAt: 9) == nil)
         #expect(outcome(other, roundAt: 11) == .unknown("lost"))
-        #expect(outcome(sent, roundAt: 9) == .done(wasActive ? nil : LogIndex(7)))
+        #expect(outcome(sent, roundAt: 9) == (wasActive ? nil : .done(LogIndex(7))))
+        #expect(outcome(sent, roundAt: 11) == .done(wasActive ? nil : LogIndex(7)))
     }
 }
