@@ -159,11 +159,7 @@ struct AlertmanagerRoutes: Sendable {
             if line.hasPrefix(start) { return [start + YAMLValue.text(named(String(line.dropFirst(start.count)))).flow] }
             if line.hasSuffix(Self.ownersExample) {
                 return [line.replacing(" receiver: ", with: " receiver: " + prefix)]
-                    + owners.flatMap { owner -> [String] in
-                        let waiting: String = owner.line(receiver: named(owner.warningsReceiver), alsoMatching: [Self.waiting])
-                        let hasWarnings: Bool = owner.warnings?.isEmpty == false
-                        return ((hasWarnings ? [waiting] : []) + [owner.line(receiver: named(owner.name))]).map { indent + $0 }
-                    }
+                    + owners.flatMap { $0.pageLines(waiting: Self.waiting, named: named) }.map { indent + $0 }
             }
             guard line.hasPrefix(indent + Self.ownersHeading), !warned.isEmpty else { return [line] }
             let children: [String] = warned.map { "\(indent)    " + $0.line(receiver: named($0.warningsReceiver)) }

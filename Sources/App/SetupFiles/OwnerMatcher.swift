@@ -25,6 +25,14 @@ struct OwnerMatcher: Equatable, Sendable {
     /// In Alertmanager's syntax.
     var text: String { name + comparison + quoted }
 
+    /// Whether it holds for any target's usual page, as `severity=critical` does. The warning in place of that page would fail it.
+    var fitsEveryPage: Bool { name == "severity" && accepts("critical") || name == "alertname" && accepts("QuorumServerDown") }
+
+    /// Whether it tells targets apart by something that only their pages have.
+    var missesWarnings: Bool {
+        name == "severity" ? !["critical", "warning", "info", "none"].contains(where: accepts) : ["address", "reason"].contains(name)
+    }
+
     /// With the name that a target's label has in alerts. A matcher that fits a label of all alerts is meant for that label, and stays.
     ///
     /// - Parameter fixed: the labels of all alerts, each as `NAME=VALUE`.

@@ -29,7 +29,20 @@ struct OwnerRoute: Equatable, Sendable {
 
     /// The item of a list `routes`, without indentation.
     func line(receiver: String, alsoMatching further: [String] = []) -> String {
-        "- {matchers: [\((further + matchers.map(\.text)).map(yamlText).joined(separator: ", "))], receiver: \(yamlText(receiver))}"
+        Self.line(further + matchers.map(\.text), receiver: receiver)
+    }
+
+    /// The items for its pages, and for the warning that stands in for one.
+    ///
+    /// - Parameters:
+    ///   - waiting: the matcher of that warning.
+    ///   - named: gives a receiver's name in the configuration.
+    func pageLines(waiting: String, named: (String) -> String) -> [String] {
+        let pages: String = line(receiver: named(name))
+        let ofTargets: [OwnerMatcher] = matchers.filter { !$0.fitsEveryPage }
+        let receiver: String = warnings?.isEmpty == false ? warningsReceiver : name
+        guard receiver != name || ofTargets != matchers else { return [pages] }
+        return [Self.line([waiting] + ofTargets.map(\.text), receiver: named(receiver)), pages]
     }
 
     /// What `init` says about matchers that work, but not quite as they are written.
@@ -38,8 +51,9 @@ struct OwnerRoute: Equatable, Sendable {
             "The owner \(name) matches \($1.text), because alerts have a target's label \($0.name) under that name."
         }
         return renamed
-            + matchers.filter { warnings != nil && ["address", "reason"].contains($0.name) }.map {
-                "Warning: the matcher \($0.text) of the owner \(name) does not select warnings, because they lack this label."
+            + matchers.filter(\.missesWarnings).map {
+                "Warning: the matcher \($0.text) of the owner \(name) does not select warnings, such as QuorumServerWaiting, because they "
+                    + ($0.name == "severity" ? "have a severity of their own." : "lack this label.")
             }
     }
 
@@ -52,5 +66,9 @@ struct OwnerRoute: Equatable, Sendable {
             lines.append("the owner \(name) gets nothing, because \(first.name) comes first and matches all of its targets.")
         }
         return lines
+    }
+
+    private static func line(_ matchers: [String], receiver: String) -> String {
+        "- {matchers: [\(matchers.map(yamlText).joined(separator: ", "))], receiver: \(yamlText(receiver))}"
     }
 }

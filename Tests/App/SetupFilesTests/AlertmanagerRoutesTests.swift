@@ -58,6 +58,20 @@ import Testing
         #expect(try receivers(in: routes.whole, of: [Self.page + ["rack=r7"]]) == ["rack"])
     }
 
+    @Test(.needs("amtool"), arguments: ["severity=critical", "alertname=QuorumServerDown"])
+    func anOwnerWhoAsksOnlyForPagesHearsOfATargetThatWaits(matcher: String) throws {
+        let pager = [try Receiver("pagerduty:key")]
+        let owner = try OwnerRoute(name: "db", matchers: ["team=db", matcher], receivers: pager)
+        let alerts = ["team=db", "team=web"].map { ["alertname=QuorumServerWaiting", "severity=warning", $0] }
+        #expect(try receivers(in: AlertmanagerRoutes(pages: pager, owners: [owner]).whole, of: alerts) == ["db", "tickets"])
+        #expect(owner.notes.isEmpty)
+    }
+
+    @Test(arguments: ["address=db:22", "reason=refused", "severity=page"])
+    func anOwnerIsToldOfAMatcherThatMissesATargetThatWaits(matcher: String) throws {
+        #expect(try OwnerRoute(name: "db", matchers: [matcher], receivers: []).notes.map { $0.contains("QuorumServerWaiting") } == [true])
+    }
+
     @Test(.needs("amtool")) func whoWantsNoWarningsStillHearsOfATargetThatWaits() throws {
         let pager: [Receiver] = [try Receiver("pagerduty:key")]
         let routes: AlertmanagerRoutes = try AlertmanagerRoutes(
