@@ -117,7 +117,7 @@ extension ProbeRun {
         if result.problem?.isAnswer == false, let last = result.route.last { worker.environment.ipv6.fellSilent(last.address) }
         guard result.isSuccess else { return }
         for hop in result.route where hop.address.isIPv6 {
-            let site: IPv6Watch.Site = IPv6Watch.Site(name: lookup.firstHost?.lowercased() ?? "", address: hop.address)
+            let site: IPv6Watch.Site = IPv6Watch.Site(name: lookup.firstHost?.lowercased() ?? "", hop: hop)
             worker.environment.ipv6.responded(site, at: result.ended)
         }
     }

@@ -34,7 +34,7 @@ struct FallbackSurveyTests {
                         result.address = visit.hop?.address
                         if let problem = problems[key] { result.outcome = .failure(problem) }
                         if let hop = visit.hop, let context = survey.context {
-                            let site = IPv6Watch.Site(name: context.name, address: hop.address)
+                            let site = IPv6Watch.Site(name: context.name, hop: hop)
                             if result.isSuccess { context.ipv6.responded(site, at: now) } else { context.ipv6.fellSilent(hop.address) }
                         }
                         visits.append(key)
@@ -171,11 +171,20 @@ struct FallbackSurveyTests {
         let now = MonotonicInstant(nanoseconds: 0)
         var findings: [Bool] = []
         for (name, address) in [("a", "2001:db8::1"), ("b", "2001:db8::2"), ("a", "2001:db8::2"), ("b", "2001:db8::1")] {
-            let site = IPv6Watch.Site(name: name, address: try #require(NetworkAddress(numeric: address)))
+            let site = IPv6Watch.Site(name: name, hop: Hop(host: nil, address: try #require(NetworkAddress(numeric: address))))
             _ = watch.judgeSilence(of: site, since: now, pause: .seconds(60), hasWarned: false, at: now)
             findings.append(watch.isLost(at: now))
         }
         #expect(findings == [false, true, true, true])
+    }
+
+    @Test func `a name and the host to which it redirects are one site`() throws {
+        let watch = IPv6Watch()
+        let now = MonotonicInstant(nanoseconds: 0)
+        for (name, host, address) in [("bare", "www", "2001:db8::1"), ("www", nil, "2001:db8::2")] {
+            let site = IPv6Watch.Site(name: name, hop: Hop(host: host, address: try #require(NetworkAddress(numeric: address))))
+            #expect(watch.judgeSilence(of: site, since: now, pause: .seconds(60), hasWarned: false, at: now) == .target)
+        }
     }
 
     @Test func `a site that is down and redirects to ever new names has a bounded survey`() {

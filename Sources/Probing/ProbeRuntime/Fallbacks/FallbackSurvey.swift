@@ -189,7 +189,7 @@ public struct FallbackSurvey: Sendable {
         var culprit: IPv6Watch.Culprit = .target
         if isUp, entry.workedAt != nil, let context, let since = entry.failingSince, let former = entry.ended {
             culprit = context.ipv6.judgeSilence(
-                of: IPv6Watch.Site(name: context.name, address: hop.address), since: since, pause: result.ended - former,
+                of: IPv6Watch.Site(name: context.name, hop: hop), since: since, pause: result.ended - former,
                 hasWarned: entry.isFailing, at: result.ended)
         }
         return kind == .unreachable && !hop.address.isRoutable ? .prober : culprit

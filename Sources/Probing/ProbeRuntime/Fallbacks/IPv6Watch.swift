@@ -17,10 +17,14 @@ public final class IPv6Watch: Sendable {
     struct Site: Equatable {
         /// The target's own host, also after a redirect.
         let name: String
-        let address: NetworkAddress
+        let hop: Hop
 
-        /// Those that share a name or an address may have failed for one cause of their own.
-        fileprivate func isApart(from other: Site) -> Bool { name != other.name && address != other.address }
+        fileprivate var address: NetworkAddress { hop.address }
+
+        /// Those that share a name, a redirect's host or an address may have failed for one cause of their own.
+        fileprivate func isApart(from other: Site) -> Bool {
+            name != other.name && hop.host ?? name != other.hop.host ?? other.name && address != other.address
+        }
 
         /// Whether the address is in 2000::/3. Source: RFC 4291, §2.4.
         fileprivate var isGlobal: Bool { address.octets[0] >> 5 == 1 }
