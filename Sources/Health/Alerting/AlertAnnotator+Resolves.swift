@@ -85,7 +85,7 @@ extension AlertAnnotator {
 
     private func ending(ofTarget alert: Alert) -> Ending {
         let name: String = title(of: alert)
-        guard let position = position(of: alert) else { return Ending(.removed, "\(name) was removed from the targets") }
+        guard let position = position(of: alert) else { return ending(ofUnlisted: alert) }
         let (row, start): (TargetRow, WallTime?) = (view.roster.rows[position], alert.startWall)
         let (present, history): (Outage.Details?, [Outage]) = (outages.details(at: position), view.outages(ofTargetAt: position))
         let hasData: Bool = row.isUp != nil && !row.hasNoData && !view.roster.isBlind
@@ -106,6 +106,11 @@ extension AlertAnnotator {
         }
         if !isSame, hasData || present != nil { return Ending(.down, "\(name) is down again") }
         return hasData ? Ending(.down, "\(name) is still down") : Ending(.unknown, "\(name) has no data")
+    }
+
+    /// Only a page follows its target to another name.
+    private func ending(ofUnlisted alert: Alert) -> Ending {
+        Ending(.removed, "\(title(of: alert)) was \(alert.name == .serverDown ? "" : "renamed, or ")removed from the targets")
     }
 
     /// Whether it is flapping, or on its way there. This may be its owner's last message before pages begin to wait.
@@ -138,7 +143,7 @@ extension AlertAnnotator {
     private func ending(ofWarning alert: Alert, _ row: WarningRow) -> Ending? {
         guard let relief = row.relief, let kind = TargetWarnings.kinds.first(where: { $0.label == row.kind })?.kind else { return nil }
         let name: String = title(of: alert)
-        guard let position = position(of: alert) else { return Ending(.removed, "\(name) was removed from the targets") }
+        guard let position = position(of: alert) else { return ending(ofUnlisted: alert) }
         let isRaised: Bool = view.roster.warnings.item(of: view.roster.rows[position].id)?.kinds.contains(kind) ?? false
         return switch states[position] {
         case .up, .flapping: isRaised || !view.knownWarnings.contains(kind) ? nil : Ending(.recovered, "\(name) \(relief)")

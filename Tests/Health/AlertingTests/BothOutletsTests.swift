@@ -94,7 +94,7 @@ struct BothOutletsTests {
 
     @Test(arguments: [
         ("recovers", "db recovered after 5 min 10 s"), ("pages", "db is still down, and now pages"),
-        ("maintenance", "db is in maintenance, but still down"), ("leaves", "db was removed from the targets"),
+        ("maintenance", "db is in maintenance, but still down"), ("leaves", "db was renamed, or removed from the targets"),
     ])
     mutating func aNewLeaderContinuesTheWarningAndSaysWhyItEnds(event: String, resolution: String) throws {
         world.decide(.silent, ["gateway", "db"])

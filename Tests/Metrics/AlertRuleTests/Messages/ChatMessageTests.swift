@@ -160,7 +160,7 @@ import Testing
         try night.wait(5)
         let words: [String] = try ChatMessage(night.notify()[0]).words
         #expect(words.first == "t03 is slow, since 00:00 UTC")
-        #expect(words.suffix(3) == ["t00 is no longer slow", "t01 is in maintenance", "t02 was removed from the targets"])
+        #expect(words.suffix(3) == ["t00 is no longer slow", "t01 is in maintenance", "t02 was renamed, or removed from the targets"])
     }
 
     @Test func aParentCountsTheTargetsBehindIt() throws {
