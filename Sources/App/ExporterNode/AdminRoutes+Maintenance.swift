@@ -31,17 +31,19 @@ extension AdminRoutes {
         let outcome = await driver.request(chosen.command(maintenance), within: budget(of: request))
         let end = view.end(of: maintenance).map { " until \(Timestamp(milliseconds: $0.milliseconds))" } ?? ""
         let note: String = note(onMaintaining: chosen, in: view).map { "; " + $0 } ?? ""
-        let behind: String = Self.dependents(in: view.roster, of: chosen.targetNames)
+        let behind: String = Self.dependents(in: view, of: chosen.targetNames)
         return try answer(outcome, done: "\(chosen.name) \(chosen.isPlural ? "are" : "is") in maintenance\(end)\(behind)\(note)")
     }
 
     /// Continues the response with the number of other targets that depend on these. Empty for none.
-    static func dependents(in roster: Roster, of names: Set<String>) -> String {
+    static func dependents(in view: ClusterHealthView, of names: Set<String>) -> String {
+        let roster: Roster = view.roster
         let chosen: [Int] = roster.targets.indices.filter { names.contains(roster.targets[$0].name) }
         let behind: [Int] = roster.dependencies.descendants(of: chosen)
         guard !behind.isEmpty else { return "" }
         let who: String = behind.count == 1 ? "1 target depends" : "\(Words.number(behind.count)) targets depend"
-        let doAllWait: Bool = behind.compactMap(roster.dependencies.parent(of:)).allSatisfy { roster.targets[$0].isCritical }
+        let areParentsCritical: Bool = behind.compactMap(roster.dependencies.parent(of:)).allSatisfy { roster.targets[$0].isCritical }
+        let doAllWait: Bool = areParentsCritical && view.member(below: FeatureLevel.waits) == nil
         let effect: String =
             ": while the parent is down, a target that is not in maintenance itself warns after five minutes, and does not page"
         return "; \(who) on \(chosen.count == 1 ? "it" : "them")\(doAllWait ? effect : "")"

@@ -96,7 +96,7 @@ extension Replica {
         round.roster = roster?.part
         // A round with a list may fill an entry by itself.
         let reports: [TargetReport] = roster?.encoded == nil ? rosterPlanner?.agedReports(at: instant) ?? [] : []
-        round.outages = OutageRound(after: view, holds: configuration.holds, reports: reports, at: time)
+        round.planOutages(after: view, holds: configuration.holds, reports: reports)
         round.unwatched = timeWithoutView()
         round.floors = view.floors
         for (voter, floor) in raft.floors { round.floors[voter] = floor.raised(by: round.floors[voter]) }

@@ -109,7 +109,7 @@ extension DeliverySimulation {
             roster: recorder.roster, uptime: recorder.uptime)
         var round = HealthRound(clusterTime: time(now), wallTime: wall(now), ruleVersion: 0, settings: VerdictSettings())
         round.roster = part
-        round.outages = OutageRound(after: recorder, holds: holds, reports: reports ?? promptReports, at: time(now))
+        round.planOutages(after: recorder, holds: holds, reports: reports ?? promptReports)
         if reports == nil {
             round.outages?.notes = listed.filter { $1.downSince != nil }.map { OutageRound.Note($0.id, .fails(reason: $1.reason)) }
         }

@@ -176,6 +176,32 @@ struct PageWaitTests {
         #expect(world.pages == ["gateway 460"])
     }
 
+    @Test mutating func aDowngradeTurnsTheWarningBehindAParentInMaintenanceIntoAPage() {
+        world.maintain("gateway", until: 4_000)
+        world.decide(.silent, ["gateway", "host"])
+        world.wait(until: 400)
+        world.commit { $0.samples[NodeID(1)] = HealthSample(measuredAt: $0.wallTime, version: "", featureLevel: FeatureLevel.waits - 1) }
+        world.restsOnProbes = false
+        for isAboutTargets in [true, false] {
+            world.commit { [view = world.view] round in
+                round.planOutages(after: view, holds: PageHolds(), reports: [])
+                #expect((round.roster != nil) == isAboutTargets)
+            }
+        }
+        world.wait(until: 500)
+        #expect(world.pages == ["host 430"])
+    }
+
+    @Test mutating func theWarningOfARenamedTargetGoesOnUnderItsNewName() throws {
+        world.decide(.silent, ["gateway", "host"])
+        world.wait(until: 400)
+        let warning = try #require(world.rules.firing.first { $0["alertname"] == "QuorumServerWaiting" })
+        world.edit([Target("gateway", behind: "gateway"), Target("renamed", at: "host", behind: "gateway")])
+        world.decide(.silent, ["renamed"])
+        #expect(world.rules.firing.filter { $0["alertname"] == "QuorumServerWaiting" }.map { $0["member"] } == ["renamed"])
+        #expect(world.rules.resolved(warning).annotations["resolution"] == "host was renamed, or removed from the targets")
+    }
+
     @Test mutating func theWarningWaitsAgainAfterTheTargetsOwnMaintenance() {
         world.maintain("host", until: 400)
         world.decide(.silent, ["gateway", "host"])

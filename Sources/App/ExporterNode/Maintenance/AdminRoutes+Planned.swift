@@ -40,12 +40,12 @@ extension AdminRoutes {
             subject: chosen.subject, start: WallTime(milliseconds: start.milliseconds), end: WallTime(milliseconds: end.milliseconds),
             reason: wanted.reason)
         let outcome: OperatorOutcome = await driver.request(.changeRoster(.plan(plan)), within: budget(of: request))
-        let roster: Roster = driver.snapshot.view.roster
-        let covered: Set<String> = Set(roster.targets.filter(plan.covers).map(\.name))
+        let view: ClusterHealthView = driver.snapshot.view
+        let covered: Set<String> = Set(view.roster.targets.filter(plan.covers).map(\.name))
         let count: Int = covered.count
         let some: String = "\(Words.number(count)) \(count == 1 ? "target has" : "targets have")"
         let matches: String = count > 0 ? "; \(some) these labels now" : "; warning: no target has these labels now"
-        let suffix: String = (labels(of: request) == nil ? "" : matches) + Self.dependents(in: roster, of: covered)
+        let suffix: String = (labels(of: request) == nil ? "" : matches) + Self.dependents(in: view, of: covered)
         return try answer(outcome, done: "maintenance of \(chosen.name) is planned from \(start) until \(end)\(suffix)")
     }
 

@@ -1,5 +1,17 @@
 import RaftCore
 
+extension HealthRound {
+    /// Adds the leader's `OutageRound`, once `roster` is set.
+    ///
+    /// After a downgrade, the rule of version 0.6.0 may owe a page to a target that has only warned so far. Under that rule, replicas look
+    /// at covered targets only in a round about the roster, so this round becomes one.
+    public mutating func planOutages(after view: ClusterHealthView, holds: PageHolds, reports: [TargetReport]) {
+        outages = OutageRound(after: view, holds: holds, reports: reports, at: clusterTime)
+        guard roster == nil, outages?.restsOnProbes == false, let ledger = view.uptime?.targets else { return }
+        if ledger.open.contains(where: { ledger.tracks[$0].details?.isBehind == true }) { roster = RosterRound() }
+    }
+}
+
 extension OutageRound {
     /// Reports are about a second old, so smaller differences in the time of a recovery mean nothing.
     private static let recoveryPrecisionMilliseconds: Int64 = 2_000
