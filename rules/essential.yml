@@ -14,8 +14,8 @@ groups:
           # It lasts while it was due in the last 75 s, which is enough for one scrape to arrive.
           topk by (cluster, job, member) (1, last_over_time(quorum_alert_due{alertname="QuorumNodeDown"}[75s])
             # It also lasts, for up to an hour, while its cluster has no view. The offset waits for a scrape that arrives in parts.
-            or last_over_time(quorum_alert_due{alertname="QuorumNodeDown"}[1h]) and on (cluster, instance)
-            (last_over_time(quorum_view_term[1h]) unless on (cluster, job) last_over_time(quorum_view_term[55s] offset 20s)))
+            or last_over_time(quorum_alert_due{alertname="QuorumNodeDown"}[1h])
+            unless on (cluster, job) last_over_time(quorum_view_term[55s] offset 20s))
           # Its texts come from those series, and its labels from the next.
           * on (cluster, job, member) group_right (quorum_summary, quorum_display_name, quorum_url)
           # An active alert keeps its labels, because a new leader has other scrape labels. A new alert takes those of the leader.
@@ -31,9 +31,11 @@ groups:
 
       - alert: QuorumServerDown
         expr: |
-          topk by (cluster, job, member) (1, last_over_time(quorum_alert_due{alertname="QuorumServerDown"}[75s])
-            or last_over_time(quorum_alert_due{alertname="QuorumServerDown"}[1h]) and on (cluster, instance)
-            (last_over_time(quorum_view_term[1h]) unless on (cluster, job) last_over_time(quorum_view_term[55s] offset 20s)))
+          topk by (cluster, job, member, since) (1, last_over_time(quorum_alert_due{alertname="QuorumServerDown"}[75s])
+            or last_over_time(quorum_alert_due{alertname="QuorumServerDown"}[1h]) and on (cluster)
+            # With honor_labels, a target can have a `job` of its own, which never has a view. So a job of nodes must lack one too.
+            (last_over_time(quorum_view_term[1h]) unless on (cluster, job) last_over_time(quorum_view_term[55s] offset 20s))
+            unless on (cluster, job) last_over_time(quorum_view_term[55s] offset 20s))
           * on (cluster, job, member, since, team) group_right (quorum_summary, quorum_display_name, quorum_url)
           max without (instance, pod, alertstate, quorum_posted) (
             topk by (cluster, job, member, since, team) (1, timestamp(ALERTS{alertname="QuorumServerDown"}) > time() - 75
@@ -59,8 +61,9 @@ groups:
       - alert: QuorumServerWaiting
         expr: |
           topk by (cluster, job, member) (1, last_over_time(quorum_alert_due{alertname="QuorumServerWaiting"}[75s])
-            or last_over_time(quorum_alert_due{alertname="QuorumServerWaiting"}[1h]) and on (cluster, instance)
-            (last_over_time(quorum_view_term[1h]) unless on (cluster, job) last_over_time(quorum_view_term[55s] offset 20s)))
+            or last_over_time(quorum_alert_due{alertname="QuorumServerWaiting"}[1h]) and on (cluster)
+            (last_over_time(quorum_view_term[1h]) unless on (cluster, job) last_over_time(quorum_view_term[55s] offset 20s))
+            unless on (cluster, job) last_over_time(quorum_view_term[55s] offset 20s))
           * on (cluster, job, member) group_right (quorum_summary, quorum_display_name, quorum_url)
           topk by (cluster, job, member) (1, timestamp(ALERTS{alertname="QuorumServerWaiting"}) > time() - 75
             unless on (member) changes(max by (cluster, job, member) (quorum_target_routing_checksum)[2m:15s]) > 0
@@ -81,25 +84,23 @@ groups:
       - alert: QuorumProbersMissing
         expr: |
           topk by (cluster, job, probers) (1, last_over_time(quorum_alert_due{alertname="QuorumProbersMissing"}[75s])
-            or last_over_time(quorum_alert_due{alertname="QuorumProbersMissing"}[1h]) and on (cluster, instance)
-            (last_over_time(quorum_view_term[1h]) unless on (cluster, job) last_over_time(quorum_view_term[55s] offset 20s)))
+            or last_over_time(quorum_alert_due{alertname="QuorumProbersMissing"}[1h])
+            unless on (cluster, job) last_over_time(quorum_view_term[55s] offset 20s))
           * on (cluster, job, probers) group_right (quorum_summary, quorum_display_name, quorum_url)
           topk by (cluster, job, probers) (1, timestamp(ALERTS{alertname="QuorumProbersMissing"}) > time() - 75
             or on (cluster, job, probers) last_over_time(quorum_alert_due{alertname="QuorumProbersMissing", quorum_posted=""}[75s]))
         for: 150s
-        labels: *of_cluster
-        annotations: *cluster
+        <<: &about_cluster {labels: *of_cluster, annotations: *cluster}
       - alert: QuorumServersUnwatched
         expr: |
           topk by (cluster, job) (1, last_over_time(quorum_alert_due{alertname="QuorumServersUnwatched"}[75s])
-            or last_over_time(quorum_alert_due{alertname="QuorumServersUnwatched"}[1h]) and on (cluster, instance)
-            (last_over_time(quorum_view_term[1h]) unless on (cluster, job) last_over_time(quorum_view_term[55s] offset 20s)))
+            or last_over_time(quorum_alert_due{alertname="QuorumServersUnwatched"}[1h])
+            unless on (cluster, job) last_over_time(quorum_view_term[55s] offset 20s))
           * on (cluster, job) group_right (quorum_summary, quorum_display_name, quorum_url)
           topk by (cluster, job) (1, timestamp(ALERTS{alertname="QuorumServersUnwatched"}) > time() - 75
             or on (cluster, job) last_over_time(quorum_alert_due{alertname="QuorumServersUnwatched", quorum_posted=""}[75s]))
         for: 3m
-        labels: *of_cluster
-        annotations: *cluster
+        <<: *about_cluster
 
       # The rest of this group is what no leader can tell. `and up == 1` leaves out a dead node's last samples, which federation keeps.
       - alert: QuorumNoLeader
@@ -256,10 +257,9 @@ groups:
       - alert: QuorumFinding
         expr: |
           topk by (cluster, job, finding) (1, last_over_time(quorum_alert_due{alertname="QuorumFinding", quorum_posted=""}[75s])
-            or last_over_time(quorum_alert_due{alertname="QuorumFinding", quorum_posted=""}[1h]) and on (cluster, instance)
-            (last_over_time(quorum_view_term[1h]) unless on (cluster, job) last_over_time(quorum_view_term[55s] offset 20s)))
+            or last_over_time(quorum_alert_due{alertname="QuorumFinding", quorum_posted=""}[1h])
+            unless on (cluster, job) last_over_time(quorum_view_term[55s] offset 20s))
           * on (cluster, job, finding) group_right (quorum_summary, quorum_display_name, quorum_url)
           topk by (cluster, job, finding) (1, timestamp(ALERTS{alertname="QuorumFinding"}) > time() - 75
             or on (cluster, job, finding) last_over_time(quorum_alert_due{alertname="QuorumFinding", quorum_posted=""}[75s]))
-        labels: *of_cluster
-        annotations: *cluster
+        <<: *about_cluster
