@@ -9,8 +9,8 @@ from programs import ROOT, eventually, fetch
 from guided_site import PAGE_SECONDS, TARGETS, blocks, expect_refusal
 
 GUIDE = "docs/getting-started.md"
-# Columns of the tables of members: why one is down, and its maintenance.
-SILENT_WHEN_HEALTHY = ["Members B", "Machines C", "Machines D"]
+# Columns of the tables of members: why one is down, why its page waits, and its maintenance.
+SILENT_WHEN_HEALTHY = ["Members B", "Members C", "Machines C", "Machines D"]
 
 
 def silent_panels(prometheus):
