@@ -67,6 +67,7 @@ struct AlertService: Service {
                     snapshot.view, titles: titles, tolerance: snapshot.status.failureTolerance, reports: snapshot.targetReports,
                     probes: probes)
             }
+            delivery.finishTurn(at: SystemClock.moment().monotonic)
             return delivery.successor(of: snapshot.status.id, in: snapshot.view, at: now)
         }
         guard let successor else { return }

@@ -90,7 +90,7 @@ public struct Delivery: Sendable {
 
     /// Takes a leadership check that has passed.
     ///
-    /// - Parameter evaluate: hands the check's view to the rules. It is not called for a view that they have had.
+    /// - Parameter evaluate: hands the check's view to the rules. It is not called for a view that they have had, or during a rest.
     public mutating func lead(_ check: LeadershipCheck, at now: MonotonicInstant, evaluate: (inout AlertRules) -> Void) {
         guard let standing else { return }
         if leader?.term != check.term {
@@ -121,6 +121,9 @@ public struct Delivery: Sendable {
             if let wall = leader.rules.annotator.view.wallTime { couriers[position].recall(recalled, wall: wall, at: now) }
         }
     }
+
+    /// Takes the time at which `lead` has returned, so that slow evaluations leave time for the posts.
+    public mutating func finishTurn(at now: MonotonicInstant) { leader?.finishTurn(at: now) }
 
     public mutating func requests(at now: MonotonicInstant) -> [DeliveryRequest] {
         guard let standing else { return [] }

@@ -16,6 +16,13 @@ struct LeaderAlerts: Sendable {
     private var waitsUntil: MonotonicInstant
     private var evaluated: LogIndex?
     private var past: PastOutages?
+    /// Nothing is posted during an evaluation, nor once its confirmation has expired. With thousands of alerts on an overloaded machine,
+    /// that could be all the time. So a slow evaluation is followed by a rest, in which checks only confirm. It begins with the next check.
+    private var owedRest: Duration?
+    private var restsUntil: MonotonicInstant
+
+    private static let slowEvaluation: Duration = .seconds(1)
+    private static let longestRest: Duration = .seconds(10)
 
     /// Alerts that an Alertmanager lists, and that this leader has not sent there.
     struct Found: Sendable {
@@ -34,10 +41,16 @@ struct LeaderAlerts: Sendable {
     init(term: Term, sender: AlertSender, alertmanagers: Int, at now: MonotonicInstant) {
         (self.term, rules, receivers, unread) = (term, AlertRules(sender), ReceiverRules(sender), Array(0..<alertmanagers))
         (confirmedAt, waitsUntil) = (now, now + DeliveryRequest.timeout)
+        restsUntil = now
     }
 
     /// Whether the outboxes know of all alerts that have been read.
     var hasJudgedAll: Bool { firing != nil && found.isEmpty }
+
+    mutating func finishTurn(at now: MonotonicInstant) {
+        let took: Duration = now - confirmedAt
+        if confirmedAt >= restsUntil, took > Self.slowEvaluation { owedRest = min(took, Self.longestRest) }
+    }
 
     mutating func take(_ listing: Courier.Listing, from alertmanager: Int, at now: MonotonicInstant) {
         unread.removeAll { $0 == alertmanager }
@@ -58,6 +71,8 @@ struct LeaderAlerts: Sendable {
         evaluate: (inout AlertRules) -> Void
     ) -> Decision? {
         confirmedAt = now
+        if let rest = owedRest.take() { restsUntil = now + rest }
+        guard now >= restsUntil else { return nil }
         let ripe: [Found] = found.filter { $0.readAt <= check.startedAt }
         if firing == nil, now < waitsUntil, !unread.isEmpty { return nil }
         if firing == nil, now < waitsUntil + .seconds(5), ripe.count < found.count { return nil }
