@@ -62,11 +62,12 @@ test-c-ares: servers test-bundle $(PYTHON_READY)
 
 # Half an hour: from a death to the notification, with rules and routes as they are. First the cluster posts, to Debian's Alertmanager and
 # to the newest one. Then Prometheus does, about targets, and about nodes at three scrape intervals.
+# On slow cores, only the release program posts 10,000 alerts within one group_wait.
 ## times notifications
-test-notifications: servers test-bundle .build-prometheus3/usr/bin/promtool $(PYTHON_READY)
+test-notifications: servers test-bundle $(if $(BINARY),,build) .build-prometheus3/usr/bin/promtool $(PYTHON_READY)
 	@$(call require,$(TEST_PACKAGES))
-	$(PYTHON) -B Tests/Metrics/Notifications/bench_direct.py $(DEBUG)/quorum-exporter
-	$(PYTHON) -B Tests/Metrics/Notifications/bench_direct.py $(DEBUG)/quorum-exporter \
+	$(PYTHON) -B Tests/Metrics/Notifications/bench_direct.py $(PROGRAM)
+	$(PYTHON) -B Tests/Metrics/Notifications/bench_direct.py $(PROGRAM) \
 		--alertmanager $(abspath .build-prometheus3/usr/bin/prometheus-alertmanager)
 	Tests/Metrics/Notifications/watched-servers --interval 30
 	QUORUM_MEASURE_NOTIFICATIONS=1 $(RUN_TESTS) aNotificationArrivesWithin90Seconds
