@@ -1,12 +1,5 @@
 """What the rules and a scrape cost, and how fast the LAN profile is, beside a former release. Exits with 1 if a goal is missed.
 
-The CPU of 0.7.0 as a ratio to 0.6.0, in single runs of release builds on two busy cores, with 10,000 TCP targets and Prometheus 2.42:
-
-                        healthy   2,000 down
-    full rules          0.91      1.03
-    essential rules     0.85      1.05
-    a gzip scrape       0.88      0.93
-
 The rules' figures are those of the whole Prometheus. With healthy targets, most of the essential rules' figure is its own upkeep.
 
 With the LAN profile, on the machine of docs/performance.md, 0.6.0 replaces a frozen leader after 0.27 s, and shows a killed member down

@@ -1,7 +1,4 @@
-"""Counts a node's instructions for each probe of a name with one address, beside an earlier release. Exits with 1 above 2 % more.
-
-A release build of 0.7.0 takes 83,644, and one of 0.6.0 takes 82,557.
-"""
+"""Counts a node's instructions for each probe of a name with one address, beside an earlier release. Exits with 1 above 2 % more."""
 
 import json
 import re
