@@ -1406,27 +1406,25 @@ groups:
             unless on (cluster, job) (quorum_view_term and on (cluster, job, instance) instance:quorum_servers:view)
           )
 
-      # --- When each target was last scraped as down, and those of the newest view. With honor_labels, a target's own `job` or `instance`
-      # replaces the node's, which the second operand puts back.
-      - record: server:quorum_member_down_info:scraped
+      # --- When the newest view was scraped, for each target that it calls down. With honor_labels, a target's own `job` or `instance`
+      # replaces the node's, which the last operand puts back.
+      - record: server:quorum_member_down_info:newest
         expr: |
           max without (role, exported_exported_role) (
             label_replace(
-              timestamp(quorum_member_down_info{role="target"}) or timestamp(quorum_member_down_info{exported_role="target"})
-              or timestamp(quorum_member_down_info{exported_exported_role="target"}),
+              topk by (cluster, job, member) (1,
+                (
+                  timestamp(quorum_member_down_info{role="target"}) or timestamp(quorum_member_down_info{exported_role="target"})
+                  or timestamp(quorum_member_down_info{exported_exported_role="target"})
+                  or
+                  (timestamp(quorum_member_down_info) unless on (cluster, job, instance) quorum_build_info)
+                  * on (cluster, member) group_left (job, instance)
+                  topk by (cluster, member) (1, quorum_target_routing_checksum and on (cluster, job, instance) instance:quorum_servers:view)
+                  ^ 0
+                )
+                >= on (cluster, job, instance) group_left () instance:quorum_servers:settled
+              ),
               "exported_role", "", "exported_role", "target")
-          )
-      - record: server:quorum_member_down_info:newest
-        expr: |
-          topk by (cluster, job, member) (1,
-            (
-              server:quorum_member_down_info:scraped and on (cluster, job, instance) instance:quorum_servers:view
-              or
-              (server:quorum_member_down_info:scraped unless on (cluster, job, instance) quorum_build_info)
-              * on (cluster, member) group_left (job, instance)
-              topk by (cluster, member) (1, quorum_target_routing_checksum and on (cluster, job, instance) instance:quorum_servers:view) ^ 0
-            )
-            >= on (cluster, job, instance) group_left () instance:quorum_servers:settled
           )
 
       # --- When each target that is down went down. Absent in maintenance. It precedes the counts, so that they are never older
@@ -1437,12 +1435,13 @@ groups:
             (
               # exported_reason and exported_address may be a target's own, so they count only where the nodes have those labels.
               label_replace(label_replace(
-                server:quorum_member_down_info:newest and on (instance, reason, address) quorum_view_term,
+                server:quorum_member_down_info:newest{exported_reason!=""} and on (instance, reason, address) quorum_view_term,
                 "reason", "$1", "exported_reason", "(.+)"), "address", "$1", "exported_address", "(.+)")
               or on (cluster, job, member) label_replace(
-                server:quorum_member_down_info:newest and on (instance, reason) quorum_view_term, "reason", "$1", "exported_reason", "(.+)")
+                server:quorum_member_down_info:newest{exported_reason!=""} and on (instance, reason) quorum_view_term,
+                "reason", "$1", "exported_reason", "(.+)")
               or on (cluster, job, member) label_replace(
-                server:quorum_member_down_info:newest and on (instance, address) quorum_view_term,
+                server:quorum_member_down_info:newest{exported_address!=""} and on (instance, address) quorum_view_term,
                 "address", "$1", "exported_address", "(.+)")
               or on (cluster, job, member) server:quorum_member_down_info:newest
             ) ^ 0
