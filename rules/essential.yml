@@ -57,55 +57,9 @@ groups:
           page_url: "{{ $labels.quorum_url }}/?target={{ or (and (match `=` $labels.member) $labels.quorum_display_name) $labels.member | urlquery }}"
           runbook_url: "{{ $labels.quorum_url }}/runbooks#{{ toLower $labels.alertname }}"
 
-      # A warning that stands in for the page of a target whose gateway or host is down.
-      - alert: QuorumServerWaiting
-        expr: |
-          topk by (cluster, job, member) (1, last_over_time(quorum_alert_due{alertname="QuorumServerWaiting"}[75s])
-            or last_over_time(quorum_alert_due{alertname="QuorumServerWaiting"}[1h]) and on (cluster)
-            (last_over_time(quorum_view_term[1h]) unless on (cluster, job) last_over_time(quorum_view_term[55s] offset 20s))
-            unless on (cluster, job) last_over_time(quorum_view_term[55s] offset 20s))
-          * on (cluster, job, member) group_right (quorum_summary, quorum_display_name, quorum_url)
-          topk by (cluster, job, member) (1, timestamp(ALERTS{alertname="QuorumServerWaiting"}) > time() - 75
-            unless on (member) changes(max by (cluster, job, member) (quorum_target_routing_checksum)[2m:15s]) > 0
-            or on (cluster, job, member) label_replace(label_replace(label_replace(label_replace(
-              max without (host, hostname, node, alias) (
-                last_over_time(quorum_alert_due{alertname="QuorumServerWaiting", quorum_posted=""}[75s])
-                and on (instance, host, hostname, node, alias) last_over_time(quorum_view_term[75s]))
-              or on (cluster, job, instance, member)
-                last_over_time(quorum_alert_due{alertname="QuorumServerWaiting", quorum_posted=""}[75s]),
-              "host", "$1", "exported_host", "(.+)"), "hostname", "$1", "exported_hostname", "(.+)"),
-              "node", "$1", "exported_node", "(.+)"), "alias", "$1", "exported_alias", "(.+)"))
-        labels: &of_target {instance: "", pod: "", alertstate: "", quorum_posted: "", quorum_summary: "", quorum_display_name: "",
-          quorum_url: ""}
-        annotations: {<<: *target, description: Make sure that somebody is restoring the parent. This target does not page meanwhile.}
-
-      # Targets without probers: those that name their probers, or most of all targets.
-      # Each `for` from here on includes the minute by which an alert outlasts its last sample.
-      - alert: QuorumProbersMissing
-        expr: |
-          topk by (cluster, job, probers) (1, last_over_time(quorum_alert_due{alertname="QuorumProbersMissing"}[75s])
-            or last_over_time(quorum_alert_due{alertname="QuorumProbersMissing"}[1h])
-            unless on (cluster, job) last_over_time(quorum_view_term[55s] offset 20s))
-          * on (cluster, job, probers) group_right (quorum_summary, quorum_display_name, quorum_url)
-          topk by (cluster, job, probers) (1, timestamp(ALERTS{alertname="QuorumProbersMissing"}) > time() - 75
-            or on (cluster, job, probers) last_over_time(quorum_alert_due{alertname="QuorumProbersMissing", quorum_posted=""}[75s]))
-        for: 150s
-        <<: &about_cluster {labels: *of_cluster, annotations: *cluster}
-      - alert: QuorumServersUnwatched
-        expr: |
-          topk by (cluster, job) (1, last_over_time(quorum_alert_due{alertname="QuorumServersUnwatched"}[75s])
-            or last_over_time(quorum_alert_due{alertname="QuorumServersUnwatched"}[1h])
-            unless on (cluster, job) last_over_time(quorum_view_term[55s] offset 20s))
-          * on (cluster, job) group_right (quorum_summary, quorum_display_name, quorum_url)
-          topk by (cluster, job) (1, timestamp(ALERTS{alertname="QuorumServersUnwatched"}) > time() - 75
-            or on (cluster, job) last_over_time(quorum_alert_due{alertname="QuorumServersUnwatched", quorum_posted=""}[75s]))
-        for: 3m
-        <<: *about_cluster
-
-      # The rest of this group is what no leader can tell. `and up == 1` leaves out a dead node's last samples, which federation keeps.
+      # No leader can report the next two alerts. `and up == 1` leaves out a dead node's last samples, which federation keeps.
       - alert: QuorumNoLeader
-        # It starts when no node's log has grown between two scrapes, and stays until a node has a leader.
-        # Its link leads to a node that responds.
+        # It starts when no node's log has grown between two scrapes, and stays until a node has a leader. It links to a node that responds.
         expr: |
           (
             max by (cluster, job) (abs(idelta(quorum_raft_applied_index[5m])) and up == 1) == 0
@@ -121,6 +75,61 @@ groups:
           summary: Cluster {{ or $labels.cluster $labels.job }} has lost its quorum
           description: No new outage is noticed. Start the missing nodes, or restore the network. Do not empty a storage path.
           runbook_url: "{{ with or $labels.exported_url $labels.url }}{{ reReplaceAll `/$` `` . }}/runbooks#quorumnoleader{{ end }}"
+
+      - alert: QuorumAllTargetsGone
+        expr: |
+          group by (cluster, job) (
+            # A cluster of the last hour, unless it is now scraped under other labels.
+            last_over_time(quorum_cluster_info[1h])
+              unless on (id, exported_id) (quorum_cluster_info and on (cluster, job, instance) up == 1)
+            # A job that has our name and reaches nothing, or one that was a cluster and still has targets.
+            or max by (cluster, job) (up{job=~".*quorum.*"}) == 0
+            or ALERTS{alertname="QuorumAllTargetsGone", alertstate="firing"} and on (cluster, job) up
+          )
+          unless on (cluster, job) (quorum_build_info and on (cluster, job, instance) up == 1)
+          # No job at all.
+          or absent_over_time(quorum_build_info[1h])
+            unless on () (up{job=~".*quorum.*"} or up and on (cluster, job) ALERTS{alertname="QuorumAllTargetsGone"})
+        for: 70s
+        labels: {severity: critical}
+        annotations:
+          summary: No node of {{ with or $labels.cluster $labels.job }}cluster {{ . }}{{ else }}any cluster{{ end }} responds to Prometheus
+          description: |-
+            Either all nodes are down, or their scrapes fail, or Prometheus has no scrape job for them.
+            If you have removed one of your clusters, this alert ends after an hour.
+
+      - alert: QuorumWatchdog
+        expr: vector(1)
+        labels: {severity: none}
+        annotations:
+          summary: Notifications about quorum-exporter work
+          description: This alert always fires. If it stops arriving, Prometheus, Alertmanager or the way between them is broken.
+
+  # These say that outages could go unnoticed. A `for` on quorum_alert_due includes the minute by which an alert outlasts its last sample.
+  - name: quorum-essential-monitoring
+    interval: 30s
+    rules:
+      # Targets without probers: those that name their probers, or most of all targets.
+      - alert: QuorumProbersMissing
+        expr: |
+          topk by (cluster, job, probers) (1, last_over_time(quorum_alert_due{alertname="QuorumProbersMissing"}[75s])
+            or last_over_time(quorum_alert_due{alertname="QuorumProbersMissing"}[1h])
+            unless on (cluster, job) last_over_time(quorum_view_term[55s] offset 20s))
+          * on (cluster, job, probers) group_right (quorum_summary, quorum_display_name, quorum_url)
+          topk by (cluster, job, probers) (1, timestamp(ALERTS{alertname="QuorumProbersMissing"})
+            or on (cluster, job, probers) last_over_time(quorum_alert_due{alertname="QuorumProbersMissing", quorum_posted=""}[75s]))
+        for: 150s
+        <<: &about_cluster {labels: *of_cluster, annotations: *cluster}
+      - alert: QuorumServersUnwatched
+        expr: |
+          topk by (cluster, job) (1, last_over_time(quorum_alert_due{alertname="QuorumServersUnwatched"}[75s])
+            or last_over_time(quorum_alert_due{alertname="QuorumServersUnwatched"}[1h])
+            unless on (cluster, job) last_over_time(quorum_view_term[55s] offset 20s))
+          * on (cluster, job) group_right (quorum_summary, quorum_display_name, quorum_url)
+          topk by (cluster, job) (1, timestamp(ALERTS{alertname="QuorumServersUnwatched"})
+            or on (cluster, job) last_over_time(quorum_alert_due{alertname="QuorumServersUnwatched", quorum_posted=""}[75s]))
+        for: 3m
+        <<: *about_cluster
 
       - alert: QuorumNoView
         # A node knows a leader, but no view has arrived in the last 75 s.
@@ -160,106 +169,97 @@ groups:
           summary: The leader of cluster {{ or $labels.cluster $labels.job }} is too old for the essential rules
           description: These rules notice no outage. Upgrade all nodes to 0.6.0 or later, or load quorum.rules.yml instead.
 
-      - alert: QuorumAllTargetsGone
-        expr: |
-          group by (cluster, job) (
-            # A cluster of the last hour, unless it is now scraped under other labels.
-            last_over_time(quorum_cluster_info[1h])
-              unless on (id, exported_id) (quorum_cluster_info and on (cluster, job, instance) up == 1)
-            # A job that has our name and reaches nothing, or one that was a cluster and still has targets.
-            or max by (cluster, job) (up{job=~".*quorum.*"}) == 0
-            or ALERTS{alertname="QuorumAllTargetsGone", alertstate="firing"} and on (cluster, job) up
-          )
-          unless on (cluster, job) (quorum_build_info and on (cluster, job, instance) up == 1)
-          # No job at all.
-          or absent_over_time(quorum_build_info[1h])
-            unless on () (up{job=~".*quorum.*"} or up and on (cluster, job) ALERTS{alertname="QuorumAllTargetsGone"})
-        for: 70s
-        labels: {severity: critical}
-        annotations:
-          summary: No node of {{ with or $labels.cluster $labels.job }}cluster {{ . }}{{ else }}any cluster{{ end }} responds to Prometheus
-          description: |-
-            Either all nodes are down, or their scrapes fail, or Prometheus has no scrape job for them.
-            If you have removed one of your clusters, this alert ends after an hour.
-
-      - alert: QuorumWatchdog
-        expr: vector(1)
-        labels: {severity: none}
-        annotations:
-          summary: Notifications about quorum-exporter work
-          description: This alert always fires. If it stops arriving, Prometheus, Alertmanager or the way between them is broken.
-
-  # The other warnings of targets, and problems of the monitoring itself, whose label `kind` says which.
+  # The warnings of targets, and the problems of the monitoring itself, whose label `kind` says which.
+  # The windows are 15 s longer, because a pass once a minute could otherwise always miss the view of a scrape once a minute.
   - name: quorum-essential-warnings
-    interval: 30s
+    interval: 1m
     rules:
+      - alert: QuorumServerWaiting
+        expr: |
+          topk by (cluster, job, member) (1, last_over_time(quorum_alert_due{alertname="QuorumServerWaiting"}[90s])
+            or last_over_time(quorum_alert_due{alertname="QuorumServerWaiting"}[1h]) and on (cluster)
+            (last_over_time(quorum_view_term[1h]) unless on (cluster, job) last_over_time(quorum_view_term[70s] offset 20s))
+            unless on (cluster, job) last_over_time(quorum_view_term[70s] offset 20s))
+          * on (cluster, job, member) group_right (quorum_summary, quorum_display_name, quorum_url)
+          topk by (cluster, job, member) (1, timestamp(ALERTS{alertname="QuorumServerWaiting"}) > time() - 135
+            unless on (member) changes(max by (cluster, job, member) (quorum_target_routing_checksum)[2m:15s]) > 0
+            or on (cluster, job, member) label_replace(label_replace(label_replace(label_replace(
+              max without (host, hostname, node, alias) (
+                last_over_time(quorum_alert_due{alertname="QuorumServerWaiting", quorum_posted=""}[90s])
+                and on (instance, host, hostname, node, alias) last_over_time(quorum_view_term[90s]))
+              or on (cluster, job, instance, member)
+                last_over_time(quorum_alert_due{alertname="QuorumServerWaiting", quorum_posted=""}[90s]),
+              "host", "$1", "exported_host", "(.+)"), "hostname", "$1", "exported_hostname", "(.+)"),
+              "node", "$1", "exported_node", "(.+)"), "alias", "$1", "exported_alias", "(.+)"))
+        labels: &own {instance: "", pod: "", alertstate: "", quorum_posted: "", quorum_summary: "", quorum_display_name: "", quorum_url: ""}
+        annotations: {<<: *target, description: Make sure that somebody is restoring the parent. This target does not page meanwhile.}
       - alert: QuorumServerFlapping
         expr: |
-          topk by (cluster, job, member) (1, last_over_time(quorum_alert_due{alertname="QuorumServerFlapping", quorum_posted=""}[75s])
+          topk by (cluster, job, member) (1, last_over_time(quorum_alert_due{alertname="QuorumServerFlapping", quorum_posted=""}[90s])
             or last_over_time(quorum_alert_due{alertname="QuorumServerFlapping", quorum_posted=""}[1h]) and on (cluster, instance)
-            (last_over_time(quorum_view_term[1h]) unless on (cluster, job) last_over_time(quorum_view_term[55s] offset 20s)))
+            (last_over_time(quorum_view_term[1h]) unless on (cluster, job) last_over_time(quorum_view_term[70s] offset 20s)))
           * on (cluster, job, member) group_right (quorum_summary, quorum_display_name, quorum_url)
-          topk by (cluster, job, member) (1, timestamp(ALERTS{alertname="QuorumServerFlapping"}) > time() - 75
+          topk by (cluster, job, member) (1, timestamp(ALERTS{alertname="QuorumServerFlapping"})
             unless on (member) changes(max by (cluster, job, member) (quorum_target_routing_checksum)[2m:15s]) > 0
-            or on (cluster, job, member) last_over_time(quorum_alert_due{alertname="QuorumServerFlapping", quorum_posted=""}[75s]))
-        <<: &warning {for: 2m, labels: *of_target, annotations: *target}
+            or on (cluster, job, member) last_over_time(quorum_alert_due{alertname="QuorumServerFlapping", quorum_posted=""}[90s]))
+        <<: &warning {for: 2m, labels: *own, annotations: *target}
       - alert: QuorumServerUnreliable
         expr: |
-          topk by (cluster, job, member) (1, last_over_time(quorum_alert_due{alertname="QuorumServerUnreliable", quorum_posted=""}[75s])
+          topk by (cluster, job, member) (1, last_over_time(quorum_alert_due{alertname="QuorumServerUnreliable", quorum_posted=""}[90s])
             or last_over_time(quorum_alert_due{alertname="QuorumServerUnreliable", quorum_posted=""}[1h]) and on (cluster, instance)
-            (last_over_time(quorum_view_term[1h]) unless on (cluster, job) last_over_time(quorum_view_term[55s] offset 20s)))
+            (last_over_time(quorum_view_term[1h]) unless on (cluster, job) last_over_time(quorum_view_term[70s] offset 20s)))
           * on (cluster, job, member) group_right (quorum_summary, quorum_display_name, quorum_url)
-          topk by (cluster, job, member) (1, timestamp(ALERTS{alertname="QuorumServerUnreliable"}) > time() - 75
+          topk by (cluster, job, member) (1, timestamp(ALERTS{alertname="QuorumServerUnreliable"})
             unless on (member) changes(max by (cluster, job, member) (quorum_target_routing_checksum)[2m:15s]) > 0
-            or on (cluster, job, member) last_over_time(quorum_alert_due{alertname="QuorumServerUnreliable", quorum_posted=""}[75s]))
+            or on (cluster, job, member) last_over_time(quorum_alert_due{alertname="QuorumServerUnreliable", quorum_posted=""}[90s]))
         <<: *warning
       - alert: QuorumServerSlow
         expr: |
-          topk by (cluster, job, member) (1, last_over_time(quorum_alert_due{alertname="QuorumServerSlow", quorum_posted=""}[75s])
+          topk by (cluster, job, member) (1, last_over_time(quorum_alert_due{alertname="QuorumServerSlow", quorum_posted=""}[90s])
             or last_over_time(quorum_alert_due{alertname="QuorumServerSlow", quorum_posted=""}[1h]) and on (cluster, instance)
-            (last_over_time(quorum_view_term[1h]) unless on (cluster, job) last_over_time(quorum_view_term[55s] offset 20s)))
+            (last_over_time(quorum_view_term[1h]) unless on (cluster, job) last_over_time(quorum_view_term[70s] offset 20s)))
           * on (cluster, job, member) group_right (quorum_summary, quorum_display_name, quorum_url)
-          topk by (cluster, job, member) (1, timestamp(ALERTS{alertname="QuorumServerSlow"}) > time() - 75
+          topk by (cluster, job, member) (1, timestamp(ALERTS{alertname="QuorumServerSlow"})
             unless on (member) changes(max by (cluster, job, member) (quorum_target_routing_checksum)[2m:15s]) > 0
-            or on (cluster, job, member) last_over_time(quorum_alert_due{alertname="QuorumServerSlow", quorum_posted=""}[75s]))
+            or on (cluster, job, member) last_over_time(quorum_alert_due{alertname="QuorumServerSlow", quorum_posted=""}[90s]))
         <<: *warning
       - alert: QuorumServerPartial
         expr: |
-          topk by (cluster, job, member) (1, last_over_time(quorum_alert_due{alertname="QuorumServerPartial", quorum_posted=""}[75s])
+          topk by (cluster, job, member) (1, last_over_time(quorum_alert_due{alertname="QuorumServerPartial", quorum_posted=""}[90s])
             or last_over_time(quorum_alert_due{alertname="QuorumServerPartial", quorum_posted=""}[1h]) and on (cluster, instance)
-            (last_over_time(quorum_view_term[1h]) unless on (cluster, job) last_over_time(quorum_view_term[55s] offset 20s)))
+            (last_over_time(quorum_view_term[1h]) unless on (cluster, job) last_over_time(quorum_view_term[70s] offset 20s)))
           * on (cluster, job, member) group_right (quorum_summary, quorum_display_name, quorum_url)
-          topk by (cluster, job, member) (1, timestamp(ALERTS{alertname="QuorumServerPartial"}) > time() - 75
+          topk by (cluster, job, member) (1, timestamp(ALERTS{alertname="QuorumServerPartial"})
             unless on (member) changes(max by (cluster, job, member) (quorum_target_routing_checksum)[2m:15s]) > 0
-            or on (cluster, job, member) last_over_time(quorum_alert_due{alertname="QuorumServerPartial", quorum_posted=""}[75s]))
+            or on (cluster, job, member) last_over_time(quorum_alert_due{alertname="QuorumServerPartial", quorum_posted=""}[90s]))
         <<: *warning
       - alert: QuorumServerFallback
         expr: |
-          topk by (cluster, job, member) (1, last_over_time(quorum_alert_due{alertname="QuorumServerFallback", quorum_posted=""}[75s])
+          topk by (cluster, job, member) (1, last_over_time(quorum_alert_due{alertname="QuorumServerFallback", quorum_posted=""}[90s])
             or last_over_time(quorum_alert_due{alertname="QuorumServerFallback", quorum_posted=""}[1h]) and on (cluster, instance)
-            (last_over_time(quorum_view_term[1h]) unless on (cluster, job) last_over_time(quorum_view_term[55s] offset 20s)))
+            (last_over_time(quorum_view_term[1h]) unless on (cluster, job) last_over_time(quorum_view_term[70s] offset 20s)))
           * on (cluster, job, member) group_right (quorum_summary, quorum_display_name, quorum_url)
-          topk by (cluster, job, member) (1, timestamp(ALERTS{alertname="QuorumServerFallback"}) > time() - 75
+          topk by (cluster, job, member) (1, timestamp(ALERTS{alertname="QuorumServerFallback"})
             unless on (member) changes(max by (cluster, job, member) (quorum_target_routing_checksum)[2m:15s]) > 0
-            or on (cluster, job, member) last_over_time(quorum_alert_due{alertname="QuorumServerFallback", quorum_posted=""}[75s]))
+            or on (cluster, job, member) last_over_time(quorum_alert_due{alertname="QuorumServerFallback", quorum_posted=""}[90s]))
         <<: *warning
       - alert: QuorumServerCertificateEnds
         expr: |
           topk by (cluster, job, member) (1,
-            last_over_time(quorum_alert_due{alertname="QuorumServerCertificateEnds", quorum_posted=""}[75s])
+            last_over_time(quorum_alert_due{alertname="QuorumServerCertificateEnds", quorum_posted=""}[90s])
             or last_over_time(quorum_alert_due{alertname="QuorumServerCertificateEnds", quorum_posted=""}[1h]) and on (cluster, instance)
-            (last_over_time(quorum_view_term[1h]) unless on (cluster, job) last_over_time(quorum_view_term[55s] offset 20s)))
+            (last_over_time(quorum_view_term[1h]) unless on (cluster, job) last_over_time(quorum_view_term[70s] offset 20s)))
           * on (cluster, job, member) group_right (quorum_summary, quorum_display_name, quorum_url)
-          topk by (cluster, job, member) (1, timestamp(ALERTS{alertname="QuorumServerCertificateEnds"}) > time() - 75
+          topk by (cluster, job, member) (1, timestamp(ALERTS{alertname="QuorumServerCertificateEnds"})
             unless on (member) changes(max by (cluster, job, member) (quorum_target_routing_checksum)[2m:15s]) > 0
-            or on (cluster, job, member) last_over_time(quorum_alert_due{alertname="QuorumServerCertificateEnds", quorum_posted=""}[75s]))
+            or on (cluster, job, member) last_over_time(quorum_alert_due{alertname="QuorumServerCertificateEnds", quorum_posted=""}[90s]))
         <<: *warning
       - alert: QuorumFinding
         expr: |
-          topk by (cluster, job, finding) (1, last_over_time(quorum_alert_due{alertname="QuorumFinding", quorum_posted=""}[75s])
+          topk by (cluster, job, finding) (1, last_over_time(quorum_alert_due{alertname="QuorumFinding", quorum_posted=""}[90s])
             or last_over_time(quorum_alert_due{alertname="QuorumFinding", quorum_posted=""}[1h])
-            unless on (cluster, job) last_over_time(quorum_view_term[55s] offset 20s))
+            unless on (cluster, job) last_over_time(quorum_view_term[70s] offset 20s))
           * on (cluster, job, finding) group_right (quorum_summary, quorum_display_name, quorum_url)
-          topk by (cluster, job, finding) (1, timestamp(ALERTS{alertname="QuorumFinding"}) > time() - 75
-            or on (cluster, job, finding) last_over_time(quorum_alert_due{alertname="QuorumFinding", quorum_posted=""}[75s]))
+          topk by (cluster, job, finding) (1, timestamp(ALERTS{alertname="QuorumFinding"}) > time() - 135
+            or on (cluster, job, finding) last_over_time(quorum_alert_due{alertname="QuorumFinding", quorum_posted=""}[90s]))
         <<: *about_cluster
