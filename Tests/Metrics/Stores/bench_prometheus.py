@@ -19,6 +19,7 @@ import time
 import urllib.parse
 import urllib.request
 from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
 from dataclasses import dataclass
 from pathlib import Path
@@ -41,6 +42,13 @@ class Cost:
     percent: float
     pass_cpu: float
     samples: int
+
+
+@dataclass
+class Reading:
+    seconds: float
+    cpu_seconds: float
+    passes: int
 
 
 @dataclass
@@ -110,21 +118,43 @@ def evaluate(paths: list[Path], seen: list[dict[str, float]], down: int, seconds
             prometheus.process.send_signal(signal.SIGHUP)
         for prometheus in servers:
             eventually(functools.partial(check, prometheus), pause=2)
-        before = [(cpu_seconds(one.process.pid), evaluations(one)) for one in servers]
-        time.sleep(seconds)
-        used = [(cpu_seconds(one.process.pid) - cpu, evaluations(one) - count) for one, (cpu, count) in zip(servers, before, strict=True)]
+        with ThreadPoolExecutor(len(servers)) as pool:
+            used = list(pool.map(functools.partial(use_of, seconds=seconds), servers))
         for prometheus in servers:
             check(prometheus)
-        return [Cost(100 * cpu / seconds, 1000 * cpu / count, samples(one)) for one, (cpu, count) in zip(servers, used, strict=True)]
+        return [Cost(100 * use.cpu_seconds / use.seconds, 1000 * use.cpu_seconds / use.passes, samples(one))
+                for one, use in zip(servers, used, strict=True)]
 
 
-def evaluations(prometheus: Prometheus) -> int:
-    """How often the group with QuorumServerDown has run. A Prometheus that lacks CPU skips evaluations, and counts those too."""
+def use_of(prometheus: Prometheus, seconds: int) -> Reading:
+    # Go collects garbage at least every two minutes, which costs more than idle rules do. So all servers begin right after a collection.
+    fetch(f"{prometheus.url}/debug/pprof/heap?gc=1&debug=1")
+    first = reading(prometheus)
+    time.sleep(seconds)
+    last = reading(prometheus)
+    return Reading(last.seconds - first.seconds, last.cpu_seconds - first.cpu_seconds, last.passes - first.passes)
+
+
+def reading(prometheus: Prometheus) -> Reading:
+    """A Prometheus that skips passes has no whole number of them in a given time. So it is read when its next pass begins."""
+    begun, skipped = passes(prometheus)
+
+    def next_pass() -> int:
+        now, _ = passes(prometheus)
+        assert now > begun
+        return now
+
+    count = eventually(next_pass, pause=0.2) if skipped else begun
+    return Reading(time.monotonic(), cpu_seconds(prometheus.process.pid), count)
+
+
+def passes(prometheus: Prometheus) -> tuple[int, int]:
+    """How often the group with QuorumServerDown has begun, and how often it was skipped for lack of CPU."""
     text = fetch(f"{prometheus.url}/metrics")
-    due, missed = (
+    due, skipped = (
         int(re.findall(rf'(?m)^prometheus_rule_group_iterations{kind}_total.*;quorum-(?:targets|essential)"}} (\d+)', text)[0])
         for kind in ["", "_missed"])
-    return due - missed
+    return due - skipped, skipped
 
 
 def rules(options: argparse.Namespace) -> Iterator[Figure]:
@@ -197,7 +227,7 @@ def main() -> int:
         parser.add_argument(name, type=Path)
     parser.add_argument("--only", nargs="+", choices=parts, default=list(parts))
     parser.add_argument("--targets", type=int, default=10_000)
-    parser.add_argument("--seconds", type=int, default=120, help="how long each rule file is measured")
+    parser.add_argument("--seconds", type=int, default=180, help="how long each rule file is measured; a multiple of 60")
     options, missed = parser.parse_args(), False
     for part in options.only:
         for title, former, own, goal in parts[part](options):
