@@ -21,6 +21,9 @@ LIMIT_SECONDS: float = 5 * 3600  # A suite that hangs is ended then.
 CLEANUP_SECONDS: float = 60
 # `make -i` or pytest's `-k` would let a suite pass without its tests. Variables of make's command line are in the environment too.
 UNINHERITED: tuple[str, ...] = ("MAKEFLAGS", "MFLAGS", "PYTEST_ADDOPTS")
+# These pages report what the suites have measured, so they are written last. Only one suite checks them.
+REPORTS: frozenset[bytes] = frozenset({b"CHANGELOG.md", b"docs/performance.md"})
+CHECKS_REPORTS: str = "test"
 # pytest and Swift Testing exit with 0 after these last lines.
 NOTHING_RAN: re.Pattern[str] = re.compile(
     r"^(=+ )?\d+ skipped(, \d+ (deselected|warnings?))* in [\d.]+s|Test run with 0 tests|No matching test cases were run", re.MULTILINE)
@@ -32,11 +35,11 @@ class Result(NamedTuple):
     sources: str
 
 
-def fingerprint(settings: str) -> str:
-    """Of all files that git does not ignore, committed or not."""
+def fingerprint(settings: str, suite: str = "") -> str:
+    """Of the files that git does not ignore, committed or not."""
     digest = hashlib.sha256(settings.encode())
     names = subprocess.check_output(["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"]).split(b"\0")
-    for name in sorted(set(names)):
+    for name in sorted(set(names) if suite == CHECKS_REPORTS else set(names) - REPORTS):
         if os.path.isfile(name):
             content = hashlib.sha256(Path(os.fsdecode(name)).read_bytes()).digest()
             digest.update(b"\0".join([name, b"%d" % os.access(name, os.X_OK), content]))
@@ -87,7 +90,7 @@ def run(suite: str, settings: str, sources: str) -> None:
     record(suite, Result(outcome, 0, sources))
     try:
         status = make(suite, log)
-        if fingerprint(settings) != sources:
+        if fingerprint(settings, suite) != sources:
             outcome = "not run"  # It has seen a mix of two versions.
             print(f"The sources changed during {suite}, so its result does not count.")
         elif status != 0:
@@ -98,14 +101,14 @@ def run(suite: str, settings: str, sources: str) -> None:
         record(suite, Result(outcome, time.monotonic() - began, sources))
 
 
-def report(suites: list[str], sources: str) -> bool:
-    results = {suite: recorded(suite, sources) for suite in suites}
+def report(suites: list[str], settings: str) -> bool:
+    results = {suite: recorded(suite, fingerprint(settings, suite)) for suite in suites}
     print(f"\n{'suite':<20} {'result':<16} duration")
     for suite, result in results.items():
         minutes, seconds = divmod(round(result.seconds), 60)
         print(f"{suite:<20} {result.outcome:<16} {'-' if result.outcome == 'not run' else f'{minutes} min {seconds} s'}")
     passed = sum(result.outcome == "passed" for result in results.values())
-    print(f"{passed} of {len(suites)} suites have passed on the sources {sources}. The logs are in {FOLDER}.")
+    print(f"{passed} of {len(suites)} suites have passed on the sources {fingerprint(settings)}. The logs are in {FOLDER}.")
     return passed == len(suites)
 
 
@@ -119,11 +122,11 @@ def main() -> int:
     FOLDER.mkdir(exist_ok=True)
     with suppress(KeyboardInterrupt):
         for suite in arguments.suites:
-            sources = fingerprint(arguments.settings)
+            sources = fingerprint(arguments.settings, suite)
             if recorded(suite, sources).outcome != "passed":
                 print(f"== make {suite}", flush=True)
                 run(suite, arguments.settings, sources)
-    return 0 if report(arguments.suites, fingerprint(arguments.settings)) else 1
+    return 0 if report(arguments.suites, arguments.settings) else 1
 
 
 if __name__ == "__main__":

@@ -13,7 +13,7 @@ from programs import ROOT, eventually
 
 RUNNER: list[str | Path] = [sys.executable, "-B", Path(__file__).with_name("run.py")]
 MAKEFILE: str = f"""
-good other:
+good other test:
 \techo $@ >>.build-runs
 fickle:
 \t[ -e .build-repaired ]
@@ -67,6 +67,15 @@ def test_a_result_counts_only_for_its_sources_and_settings(clone: Path) -> None:
         assert len(runs(clone)) == number, change
     check(clone, "--settings", "EVENTS=1", "good")
     assert len(runs(clone)) == 6
+
+
+def test_a_report_of_the_results_repeats_only_the_suite_that_checks_it(clone: Path) -> None:
+    (clone / "docs").mkdir()
+    check(clone, "good", "test")
+    for page in ["CHANGELOG.md", "docs/performance.md", "docs/guide.md"]:
+        (clone / page).write_text("new\n")
+        assert check(clone, "good", "test")[0] == 0
+    assert runs(clone) == ["good", "test", "test", "test", "good", "test"]
 
 
 def test_an_edit_during_the_run_voids_the_results_so_far(clone: Path) -> None:
