@@ -21,7 +21,7 @@ LIMIT_SECONDS: float = 5 * 3600  # A suite that hangs is ended then.
 CLEANUP_SECONDS: float = 60
 # `make -i` or pytest's `-k` would let a suite pass without its tests. Variables of make's command line are in the environment too.
 UNINHERITED: tuple[str, ...] = ("MAKEFLAGS", "MFLAGS", "PYTEST_ADDOPTS")
-# These pages report what the suites have measured, so they are written last. Only one suite checks them.
+# These pages report what the suites have measured, so they are written last. `make test` checks them.
 REPORTS: frozenset[bytes] = frozenset({b"CHANGELOG.md", b"docs/performance.md"})
 CHECKS_REPORTS: str = "test"
 # pytest and Swift Testing exit with 0 after these last lines.
