@@ -19,6 +19,7 @@ groups:
           # Its texts come from those series, and its labels from the next.
           * on (cluster, job, member) group_right (quorum_summary, quorum_display_name, quorum_url)
           # An active alert keeps its labels, because a new leader has other scrape labels. A new alert takes those of the leader.
+          # ALERTS may be three passes old or a little more, because a Prometheus that has restarted writes none in its first two.
           topk by (cluster, job, member) (1, timestamp(ALERTS{alertname="QuorumNodeDown"}) > time() - 75
             or on (cluster, job, member) last_over_time(quorum_alert_due{alertname="QuorumNodeDown", quorum_posted=""}[75s]))
         labels: &of_cluster {instance: "", pod: "", host: "", hostname: "", node: "", alias: "",  # An empty value drops a label.
@@ -109,14 +110,13 @@ groups:
   - name: quorum-essential-monitoring
     interval: 30s
     rules:
-      # Targets without probers: those that name their probers, or most of all targets.
       - alert: QuorumProbersMissing
         expr: |
           topk by (cluster, job, probers) (1, last_over_time(quorum_alert_due{alertname="QuorumProbersMissing"}[75s])
             or last_over_time(quorum_alert_due{alertname="QuorumProbersMissing"}[1h])
             unless on (cluster, job) last_over_time(quorum_view_term[55s] offset 20s))
           * on (cluster, job, probers) group_right (quorum_summary, quorum_display_name, quorum_url)
-          topk by (cluster, job, probers) (1, timestamp(ALERTS{alertname="QuorumProbersMissing"})
+          topk by (cluster, job, probers) (1, timestamp(ALERTS{alertname="QuorumProbersMissing"}) > time() - 105
             or on (cluster, job, probers) last_over_time(quorum_alert_due{alertname="QuorumProbersMissing", quorum_posted=""}[75s]))
         for: 150s
         <<: &about_cluster {labels: *of_cluster, annotations: *cluster}
@@ -126,11 +126,10 @@ groups:
             or last_over_time(quorum_alert_due{alertname="QuorumServersUnwatched"}[1h])
             unless on (cluster, job) last_over_time(quorum_view_term[55s] offset 20s))
           * on (cluster, job) group_right (quorum_summary, quorum_display_name, quorum_url)
-          topk by (cluster, job) (1, timestamp(ALERTS{alertname="QuorumServersUnwatched"})
+          topk by (cluster, job) (1, timestamp(ALERTS{alertname="QuorumServersUnwatched"}) > time() - 105
             or on (cluster, job) last_over_time(quorum_alert_due{alertname="QuorumServersUnwatched", quorum_posted=""}[75s]))
         for: 3m
         <<: *about_cluster
-
       - alert: QuorumNoView
         # A node knows a leader, but no view has arrived in the last 75 s.
         expr: |
@@ -170,7 +169,7 @@ groups:
           description: These rules notice no outage. Upgrade all nodes to 0.6.0 or later, or load quorum.rules.yml instead.
 
   # The warnings of targets, and the problems of the monitoring itself, whose label `kind` says which.
-  # The windows are 15 s longer, because a pass once a minute could otherwise always miss the view of a scrape once a minute.
+  # The view's window is longer than 60 s here, because a pass in step with the scrapes could otherwise miss the view every time.
   - name: quorum-essential-warnings
     interval: 1m
     rules:
@@ -181,8 +180,8 @@ groups:
             (last_over_time(quorum_view_term[1h]) unless on (cluster, job) last_over_time(quorum_view_term[70s] offset 20s))
             unless on (cluster, job) last_over_time(quorum_view_term[70s] offset 20s))
           * on (cluster, job, member) group_right (quorum_summary, quorum_display_name, quorum_url)
-          topk by (cluster, job, member) (1, timestamp(ALERTS{alertname="QuorumServerWaiting"}) > time() - 135
-            unless on (member) changes(max by (cluster, job, member) (quorum_target_routing_checksum)[2m:15s]) > 0
+          topk by (cluster, job, member) (1, timestamp(ALERTS{alertname="QuorumServerWaiting"}) > time() - 195
+            unless on (member) changes(max by (cluster, job, member) (quorum_target_routing_checksum)[3m:30s]) > 0
             or on (cluster, job, member) label_replace(label_replace(label_replace(label_replace(
               max without (host, hostname, node, alias) (
                 last_over_time(quorum_alert_due{alertname="QuorumServerWaiting", quorum_posted=""}[90s])
@@ -193,25 +192,26 @@ groups:
               "node", "$1", "exported_node", "(.+)"), "alias", "$1", "exported_alias", "(.+)"))
         labels: &own {instance: "", pod: "", alertstate: "", quorum_posted: "", quorum_summary: "", quorum_display_name: "", quorum_url: ""}
         annotations: {<<: *target, description: Make sure that somebody is restoring the parent. This target does not page meanwhile.}
+      # The next six must stay due for a minute. So only a firing alert outlasts its last sample, and a pending one does not.
       - alert: QuorumServerFlapping
         expr: |
           topk by (cluster, job, member) (1, last_over_time(quorum_alert_due{alertname="QuorumServerFlapping", quorum_posted=""}[90s])
             or last_over_time(quorum_alert_due{alertname="QuorumServerFlapping", quorum_posted=""}[1h]) and on (cluster, instance)
             (last_over_time(quorum_view_term[1h]) unless on (cluster, job) last_over_time(quorum_view_term[70s] offset 20s)))
           * on (cluster, job, member) group_right (quorum_summary, quorum_display_name, quorum_url)
-          topk by (cluster, job, member) (1, timestamp(ALERTS{alertname="QuorumServerFlapping"})
-            unless on (member) changes(max by (cluster, job, member) (quorum_target_routing_checksum)[2m:15s]) > 0
-            or on (cluster, job, member) last_over_time(quorum_alert_due{alertname="QuorumServerFlapping", quorum_posted=""}[90s]))
-        <<: &warning {for: 2m, labels: *own, annotations: *target}
+          topk by (cluster, job, member) (1, timestamp(ALERTS{alertname="QuorumServerFlapping", alertstate="firing"}) > time() - 195
+            unless on (member) changes(max by (cluster, job, member) (quorum_target_routing_checksum)[3m:30s]) > 0
+            or on (cluster, job, member) quorum_alert_due{alertname="QuorumServerFlapping", quorum_posted=""})
+        <<: &warning {for: 1m, labels: *own, annotations: *target}
       - alert: QuorumServerUnreliable
         expr: |
           topk by (cluster, job, member) (1, last_over_time(quorum_alert_due{alertname="QuorumServerUnreliable", quorum_posted=""}[90s])
             or last_over_time(quorum_alert_due{alertname="QuorumServerUnreliable", quorum_posted=""}[1h]) and on (cluster, instance)
             (last_over_time(quorum_view_term[1h]) unless on (cluster, job) last_over_time(quorum_view_term[70s] offset 20s)))
           * on (cluster, job, member) group_right (quorum_summary, quorum_display_name, quorum_url)
-          topk by (cluster, job, member) (1, timestamp(ALERTS{alertname="QuorumServerUnreliable"})
-            unless on (member) changes(max by (cluster, job, member) (quorum_target_routing_checksum)[2m:15s]) > 0
-            or on (cluster, job, member) last_over_time(quorum_alert_due{alertname="QuorumServerUnreliable", quorum_posted=""}[90s]))
+          topk by (cluster, job, member) (1, timestamp(ALERTS{alertname="QuorumServerUnreliable", alertstate="firing"}) > time() - 195
+            unless on (member) changes(max by (cluster, job, member) (quorum_target_routing_checksum)[3m:30s]) > 0
+            or on (cluster, job, member) quorum_alert_due{alertname="QuorumServerUnreliable", quorum_posted=""})
         <<: *warning
       - alert: QuorumServerSlow
         expr: |
@@ -219,9 +219,9 @@ groups:
             or last_over_time(quorum_alert_due{alertname="QuorumServerSlow", quorum_posted=""}[1h]) and on (cluster, instance)
             (last_over_time(quorum_view_term[1h]) unless on (cluster, job) last_over_time(quorum_view_term[70s] offset 20s)))
           * on (cluster, job, member) group_right (quorum_summary, quorum_display_name, quorum_url)
-          topk by (cluster, job, member) (1, timestamp(ALERTS{alertname="QuorumServerSlow"})
-            unless on (member) changes(max by (cluster, job, member) (quorum_target_routing_checksum)[2m:15s]) > 0
-            or on (cluster, job, member) last_over_time(quorum_alert_due{alertname="QuorumServerSlow", quorum_posted=""}[90s]))
+          topk by (cluster, job, member) (1, timestamp(ALERTS{alertname="QuorumServerSlow", alertstate="firing"}) > time() - 195
+            unless on (member) changes(max by (cluster, job, member) (quorum_target_routing_checksum)[3m:30s]) > 0
+            or on (cluster, job, member) quorum_alert_due{alertname="QuorumServerSlow", quorum_posted=""})
         <<: *warning
       - alert: QuorumServerPartial
         expr: |
@@ -229,9 +229,9 @@ groups:
             or last_over_time(quorum_alert_due{alertname="QuorumServerPartial", quorum_posted=""}[1h]) and on (cluster, instance)
             (last_over_time(quorum_view_term[1h]) unless on (cluster, job) last_over_time(quorum_view_term[70s] offset 20s)))
           * on (cluster, job, member) group_right (quorum_summary, quorum_display_name, quorum_url)
-          topk by (cluster, job, member) (1, timestamp(ALERTS{alertname="QuorumServerPartial"})
-            unless on (member) changes(max by (cluster, job, member) (quorum_target_routing_checksum)[2m:15s]) > 0
-            or on (cluster, job, member) last_over_time(quorum_alert_due{alertname="QuorumServerPartial", quorum_posted=""}[90s]))
+          topk by (cluster, job, member) (1, timestamp(ALERTS{alertname="QuorumServerPartial", alertstate="firing"}) > time() - 195
+            unless on (member) changes(max by (cluster, job, member) (quorum_target_routing_checksum)[3m:30s]) > 0
+            or on (cluster, job, member) quorum_alert_due{alertname="QuorumServerPartial", quorum_posted=""})
         <<: *warning
       - alert: QuorumServerFallback
         expr: |
@@ -239,9 +239,9 @@ groups:
             or last_over_time(quorum_alert_due{alertname="QuorumServerFallback", quorum_posted=""}[1h]) and on (cluster, instance)
             (last_over_time(quorum_view_term[1h]) unless on (cluster, job) last_over_time(quorum_view_term[70s] offset 20s)))
           * on (cluster, job, member) group_right (quorum_summary, quorum_display_name, quorum_url)
-          topk by (cluster, job, member) (1, timestamp(ALERTS{alertname="QuorumServerFallback"})
-            unless on (member) changes(max by (cluster, job, member) (quorum_target_routing_checksum)[2m:15s]) > 0
-            or on (cluster, job, member) last_over_time(quorum_alert_due{alertname="QuorumServerFallback", quorum_posted=""}[90s]))
+          topk by (cluster, job, member) (1, timestamp(ALERTS{alertname="QuorumServerFallback", alertstate="firing"}) > time() - 195
+            unless on (member) changes(max by (cluster, job, member) (quorum_target_routing_checksum)[3m:30s]) > 0
+            or on (cluster, job, member) quorum_alert_due{alertname="QuorumServerFallback", quorum_posted=""})
         <<: *warning
       - alert: QuorumServerCertificateEnds
         expr: |
@@ -250,9 +250,9 @@ groups:
             or last_over_time(quorum_alert_due{alertname="QuorumServerCertificateEnds", quorum_posted=""}[1h]) and on (cluster, instance)
             (last_over_time(quorum_view_term[1h]) unless on (cluster, job) last_over_time(quorum_view_term[70s] offset 20s)))
           * on (cluster, job, member) group_right (quorum_summary, quorum_display_name, quorum_url)
-          topk by (cluster, job, member) (1, timestamp(ALERTS{alertname="QuorumServerCertificateEnds"})
-            unless on (member) changes(max by (cluster, job, member) (quorum_target_routing_checksum)[2m:15s]) > 0
-            or on (cluster, job, member) last_over_time(quorum_alert_due{alertname="QuorumServerCertificateEnds", quorum_posted=""}[90s]))
+          topk by (cluster, job, member) (1, timestamp(ALERTS{alertname="QuorumServerCertificateEnds", alertstate="firing"}) > time() - 195
+            unless on (member) changes(max by (cluster, job, member) (quorum_target_routing_checksum)[3m:30s]) > 0
+            or on (cluster, job, member) quorum_alert_due{alertname="QuorumServerCertificateEnds", quorum_posted=""})
         <<: *warning
       - alert: QuorumFinding
         expr: |
@@ -260,6 +260,6 @@ groups:
             or last_over_time(quorum_alert_due{alertname="QuorumFinding", quorum_posted=""}[1h])
             unless on (cluster, job) last_over_time(quorum_view_term[70s] offset 20s))
           * on (cluster, job, finding) group_right (quorum_summary, quorum_display_name, quorum_url)
-          topk by (cluster, job, finding) (1, timestamp(ALERTS{alertname="QuorumFinding"}) > time() - 135
+          topk by (cluster, job, finding) (1, timestamp(ALERTS{alertname="QuorumFinding"}) > time() - 195
             or on (cluster, job, finding) last_over_time(quorum_alert_due{alertname="QuorumFinding", quorum_posted=""}[90s]))
         <<: *about_cluster
