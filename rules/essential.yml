@@ -1,9 +1,9 @@
 # The essential alerts for quorum-exporter 0.7.0. Load either this file or quorum.rules.yml; README.md compares the two.
 # Scrape every node of a cluster in one job, at least every 60 s.
 #
-# The leader decides what is due, with its holds, maintenance and dependencies, and exports each such alert as quorum_alert_due.
-# Most rules below are the same, and QuorumNodeDown explains them. quorum_posted is "true" while the cluster posts an alert itself.
-# The rules then start none, and continue only the outages that they have sent.
+# Only the leader serves the view of the cluster. It decides which alerts should fire, and exports each as quorum_alert_due.
+# Most rules follow one pattern, which the comments in QuorumNodeDown explain. quorum_posted is "true" while the cluster posts an alert
+# itself. Prometheus then does not start that alert, but keeps the alert of an outage that already fires.
 
 groups:
   - name: quorum-essential
@@ -11,15 +11,15 @@ groups:
     rules:
       - alert: QuorumNodeDown
         expr: |
-          # It lasts while it was due in the last 75 s, which is enough for one scrape to arrive.
+          # The alert fires until 75 s after its last sample, which covers a scrape interval of 60 s.
           topk by (cluster, job, member) (1, last_over_time(quorum_alert_due{alertname="QuorumNodeDown"}[75s])
-            # It also lasts, for up to an hour, while its cluster has no view. The offset waits for a scrape that arrives in parts.
+            # It also stays, for up to an hour, while no leader's metrics arrive. The offset allows 20 s for the rest of a scrape.
             or last_over_time(quorum_alert_due{alertname="QuorumNodeDown"}[1h])
             unless on (cluster, job) last_over_time(quorum_view_term[55s] offset 20s))
-          # Its texts come from those series, and its labels from the next.
+          # The annotations come from the series above, and the labels from those below.
           * on (cluster, job, member) group_right (quorum_summary, quorum_display_name, quorum_url)
           # An active alert keeps its labels, because a new leader has other scrape labels. A new alert takes those of the leader.
-          # ALERTS may be three passes old or a little more, because a Prometheus that has restarted writes none in its first two.
+          # The limit on its age spans three evaluations, because Prometheus writes no ALERTS in the first two after a restart.
           topk by (cluster, job, member) (1, timestamp(ALERTS{alertname="QuorumNodeDown"}) > time() - 75
             or on (cluster, job, member) last_over_time(quorum_alert_due{alertname="QuorumNodeDown", quorum_posted=""}[75s]))
         labels: &of_cluster {instance: "", pod: "", host: "", hostname: "", node: "", alias: "",  # An empty value drops a label.
@@ -34,7 +34,7 @@ groups:
         expr: |
           topk by (cluster, job, member, since) (1, last_over_time(quorum_alert_due{alertname="QuorumServerDown"}[75s])
             or last_over_time(quorum_alert_due{alertname="QuorumServerDown"}[1h]) and on (cluster)
-            # With honor_labels, a target can have a `job` of its own, which never has a view. So a job of nodes must lack one too.
+            # With honor_labels, a target can have a `job` of its own, which never has a view. So the nodes' job must have lost its view.
             (last_over_time(quorum_view_term[1h]) unless on (cluster, job) last_over_time(quorum_view_term[55s] offset 20s))
             unless on (cluster, job) last_over_time(quorum_view_term[55s] offset 20s))
           * on (cluster, job, member, since, team) group_right (quorum_summary, quorum_display_name, quorum_url)
@@ -42,7 +42,7 @@ groups:
             topk by (cluster, job, member, since, team) (1, timestamp(ALERTS{alertname="QuorumServerDown"}) > time() - 75
             # When a target's own labels change, its alert takes the new ones, and so reaches the new owner.
             unless on (member) changes(max by (cluster, job, member) (quorum_target_routing_checksum)[2m:15s]) > 0
-            # A new alert drops these four labels if they are the leader's, and restores the target's, which Prometheus has renamed.
+            # A new alert drops the leader's host, hostname, node and alias, and restores the target's from exported_NAME.
             or on (cluster, job, member, since, team) label_replace(label_replace(label_replace(label_replace(
               max without (host, hostname, node, alias) (
                 last_over_time(quorum_alert_due{alertname="QuorumServerDown", quorum_posted=""}[75s])
@@ -83,7 +83,7 @@ groups:
             # A cluster of the last hour, unless it is now scraped under other labels.
             last_over_time(quorum_cluster_info[1h])
               unless on (id, exported_id) (quorum_cluster_info and on (cluster, job, instance) up == 1)
-            # A job that has our name and reaches nothing, or one that was a cluster and still has targets.
+            # A job with "quorum" in its name whose scrapes all fail, or one that was a cluster and still has targets.
             or max by (cluster, job) (up{job=~".*quorum.*"}) == 0
             or ALERTS{alertname="QuorumAllTargetsGone", alertstate="firing"} and on (cluster, job) up
           )
@@ -106,7 +106,7 @@ groups:
           summary: Notifications about quorum-exporter work
           description: This alert always fires. If it stops arriving, Prometheus, Alertmanager or the way between them is broken.
 
-  # These say that outages could go unnoticed. A `for` on quorum_alert_due includes the minute by which an alert outlasts its last sample.
+  # These say that outages could go unnoticed. The first two stay true for 75 s after their last sample, so their `for` is longer.
   - name: quorum-essential-monitoring
     interval: 30s
     rules:
@@ -131,7 +131,7 @@ groups:
         for: 3m
         <<: *about_cluster
       - alert: QuorumNoView
-        # A node knows a leader, but no view has arrived in the last 75 s.
+        # A node knew a leader in the last 90 s, but the latest scrapes have no view, or it is more than 75 s old.
         expr: |
           max by (cluster, job) ((max_over_time(quorum_raft_has_leader[90s]) or quorum_raft_has_leader) == 1 and up == 1)
           * on (cluster, job) group_left (url, exported_url)
@@ -169,7 +169,7 @@ groups:
           description: These rules notice no outage. Upgrade all nodes to 0.6.0 or later, or load quorum.rules.yml instead.
 
   # The warnings of targets, and the problems of the monitoring itself, whose label `kind` says which.
-  # The view's window is longer than 60 s here, because a pass in step with the scrapes could otherwise miss the view every time.
+  # The windows are 15 s longer, so that they contain a sample even when scrapes and evaluations are both 60 s apart.
   - name: quorum-essential-warnings
     interval: 1m
     rules:
