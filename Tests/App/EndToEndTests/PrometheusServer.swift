@@ -107,7 +107,7 @@ final class PrometheusServer: Sendable {
 
     private func get(_ path: String) async throws -> HTTPClient.Response {
         try await offload { [port] in
-            try HTTPClient.request(port: port, path: path, timeout: .seconds(5))
+            try HTTPClient.request(port: port, path: path, timeout: .hangLimit)
         }
     }
 

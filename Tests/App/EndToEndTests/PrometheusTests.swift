@@ -164,7 +164,7 @@ extension EndToEnd {
             let link = try #require(notification.body.alerts?.first?.annotations["runbook_url"])
             let url = try #require(URLComponents(string: link))
             let port = try #require(url.port.flatMap { UInt16(exactly: $0) })
-            let page = try await offload { try HTTPClient.request(port: port, path: url.path) }
+            let page = try await offload { try HTTPClient.request(port: port, path: url.path, timeout: .hangLimit) }
             #expect(page.status == 200)
             #expect(page.text.contains("id=\"\(url.fragment ?? "-")\""))
         }
