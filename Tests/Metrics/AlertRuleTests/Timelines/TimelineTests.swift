@@ -10,9 +10,18 @@ struct TimelineTests {
         "restart-and-a-failed-scrape", "failed-scrapes", "all-targets-fail",
     ]
 
-    @Test(.needs("promtool"), arguments: [15, 30, 60])
-    func theAlertsFireAsTheTimelinesSay(interval: Int) throws {
-        var timelines = Timeline.all.filter { $0.isShared && (interval == 30 || TimelineTests.everyday.contains($0.name)) }
+    /// promtool uses one core. All timelines in one run would keep `make test` waiting for minutes after the other tests.
+    static let parts = 4
+
+    @Test(.needs("promtool"), arguments: 0..<parts)
+    func theAlertsFireAsTheTimelinesSay(part: Int) throws {
+        let timelines = Timeline.all.filter(\.isShared).enumerated().filter { $0.offset % TimelineTests.parts == part }
+        try expectSuccess(timelines.map(\.element.withOwnClusters), every: 30)
+    }
+
+    @Test(.needs("promtool"), arguments: [15, 60])
+    func `The everyday timelines hold at other scrape intervals`(interval: Int) throws {
+        var timelines = Timeline.all.filter { $0.isShared && TimelineTests.everyday.contains($0.name) }
         // Restarts and scrapes are both a minute apart, so every scrape for three minutes finds a voter down.
         if interval == 60, let restart = timelines.firstIndex(where: { $0.name == "rolling-restart-of-three" }) {
             timelines[restart].fires(Timeline.Alert("QuorumAtRisk"))
