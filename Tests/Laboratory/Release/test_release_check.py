@@ -72,7 +72,7 @@ def test_a_result_counts_only_for_its_sources_and_settings(clone: Path) -> None:
 def test_a_report_of_the_results_repeats_only_the_suite_that_checks_it(clone: Path) -> None:
     (clone / "docs").mkdir()
     check(clone, "good", "test")
-    for page in ["CHANGELOG.md", "docs/performance.md", "docs/guide.md"]:
+    for page in ["CHANGELOG.md", "docs/performance.md", "docs/alerting.md"]:
         (clone / page).write_text("new\n")
         assert check(clone, "good", "test")[0] == 0
     assert runs(clone) == ["good", "test", "test", "test", "good", "test"]
