@@ -54,14 +54,14 @@ def judge(folder: Path) -> int:
         return 2
     night, case = truth.Night(records), CASES.get(name)
     found = {one: limit for one, limit in violations(night).items() if not case or case.is_about(one.rule)}
-    lacking = case.lacking(night) if case else []
+    lacking = case.lacking(night) if case else [] if figures(night)["paged"] else ["a page"]
     missed = unnoticed(records, FORGERIES[name]) if name in FORGERIES else []
     result = 1 if missed or not all(found.values()) else 2 if lacking else 0
     load, stall = (max((record[key] for record in night.all("load")), default=0) for key in ("load", "stall"))
     print(f"{('ok', 'FAIL', 'UNFINISHED')[result]} {folder}: {night.end:.0f} s, load up to {load:.0f}, stall up to {stall:.1f} s")
     print("  " + ", ".join(f"{what} {number}" for what, number in figures(night).items()))
     for what in lacking:
-        print(f"  the case needs {what}, which did not happen")
+        print(f"  the night needs {what}, which did not happen")
     for one, limit in found.items():
         verdict = f"limit {limit}" if limit else "VIOLATION"
         print(f"  {verdict}: {one.rule} {one.who} at {one.time:.0f}: {one.text} [{night.context(one.who, one.time)}]")

@@ -28,12 +28,15 @@ def told(time: float, node: str, status: str) -> Record:
     return {"t": time, "kind": "hook", "receiver": "db", "node": node, "status": 200, "body": {"groupKey": "db", "alerts": [alert]}}
 
 
-def excuses(*records: Record) -> set[str | None]:
-    """Of a night in which t00 is down for 200 s, pages and resolves."""
+def usual_night(*records: Record) -> Night:
+    """A night in which t00 is down for 200 s, pages and resolves."""
     usual = [{"t": 0, "kind": "begin", "has_gateways": False, "stopped_for": "5m"}, {"t": 900, "kind": "end"},
              did(0, "target", "t00", "refused"), told(60, "a", "firing"), did(200, "target", "t00", "up"), told(240, "a", "resolved")]
-    night = Night(sorted([*usual, *records], key=lambda record: record["t"]))
-    return {limit for one, limit in violations(night, [pages.repetitions, pages.claims]).items()}
+    return Night(sorted([*usual, *records], key=lambda record: record["t"]))
+
+
+def excuses(*records: Record) -> set[str | None]:
+    return {limit for one, limit in violations(usual_night(*records), [pages.repetitions, pages.claims]).items()}
 
 
 def test_the_limits_are_those_that_the_contributors_page_names() -> None:
@@ -76,3 +79,32 @@ def test_a_page_may_repeat_once_after_a_peer_has_left_it_out() -> None:
     assert None in excuses(*absence, first, other(75, "b", "resolved"), again)
     assert None in excuses(*absence, first, late, told(140, "b", "firing"))
     assert None in excuses(*absence, first, late, again, told(125, "c", "firing"))
+
+
+@pytest.mark.parametrize("cause", [away("b", "split", 50, 100), [did(62, "silence", "t00", "off"), did(75, "silence", "t00", "up")]])
+def test_a_split_or_an_ended_silence_excuses_only_one_copy_from_an_alertmanager(cause: list[Record]) -> None:
+    assert None not in excuses(*cause, told(80, "b", "firing"))
+    assert None in excuses(*cause, told(80, "b", "firing"), told(90, "b", "firing"))
+    assert None in excuses(*cause, told(80, "b", "firing"), told(90, "a", "firing"))
+
+
+def test_a_silence_excuses_nothing_before_its_end() -> None:
+    assert None in excuses(did(65, "silence", "t00", "off"), told(70, "a", "firing"), did(150, "silence", "t00", "up"))
+
+
+def about(member: str, alertname: str, receiver: str, record: Record) -> Record:
+    alert = record["body"]["alerts"][0]
+    alert = alert | {"fingerprint": member, "labels": alert["labels"] | {"member": member, "alertname": alertname}}
+    return record | {"receiver": receiver, "body": {"groupKey": member, "alerts": [alert]}}
+
+
+def test_only_a_target_that_has_failed_may_resolve_without_a_page() -> None:
+    resolve = about("t02", "QuorumServerDown", "db", told(250, "a", "resolved"))
+    assert excuses(did(0, "target", "t02", "refused"), did(200, "target", "t02", "up"), resolve) == {"unpaged-resolve"}
+    assert None in excuses(resolve)
+
+
+@pytest.mark.parametrize(("how", "time", "is_early"), [("reboot", 60, True), ("reboot", 330, False), ("power", 60, False)])
+def test_a_clean_reboot_does_not_page_before_its_time(how: str, time: float, is_early: bool) -> None:
+    night = usual_night(*away("c", how, 1, 400), about("c", "QuorumNodeDown", "pager", told(time, "a", "firing")))
+    assert ("false/early" in {one.rule for one in pages.arrivals(night)}) == is_early

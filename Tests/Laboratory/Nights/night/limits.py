@@ -1,5 +1,6 @@
 """The only excuses for a violation: the limits that CONTRIBUTING.md states under "Needless notifications", by their names there."""
 from collections.abc import Callable
+from itertools import takewhile
 from typing import NamedTuple
 
 from .outlets import histories
@@ -38,6 +39,19 @@ def is_copy_of_peer(night: Night, mention: Mention, within: float) -> bool:
     return bool(senders) and mention.hook["node"] not in senders
 
 
+def earlier_in_group(night: Night, mention: Mention) -> list[Record]:
+    key = mention.hook["body"]["groupKey"]
+    return [hook for hook in notifications(night) if hook["body"]["groupKey"] == key and hook["t"] < mention.time]
+
+
+def copies(night: Night, mention: Mention) -> list[Record]:
+    """The group's latest notifications in a row that have the same alerts in the same states."""
+    def content(hook: Record) -> set[tuple[str, str]]:
+        return {(alert["fingerprint"], alert["status"]) for alert in hook["body"]["alerts"]}
+
+    return list(takewhile(lambda hook: content(hook) == content(mention.hook), reversed(earlier_in_group(night, mention))))
+
+
 def returning_machine(night: Night, mention: Mention) -> bool:
     """While an outage's alert fires, an Alertmanager before 0.30 is not reloaded, and retries until its group's next turn."""
     spans = night.spans("machine", mention.hook["node"])
@@ -49,9 +63,12 @@ def returning_machine(night: Night, mention: Mention) -> bool:
 
 
 def split_peers(night: Night, violation: Violation) -> bool:
-    """Either side may repeat the other's notification, but only the side without the leader is outdated."""
+    """Either side may repeat the other's notification once, but only the side without the leader is outdated."""
+    mention = violation.mention
+    if not mention or any(hook["node"] == mention.hook["node"] for hook in copies(night, mention)):
+        return False
     if violation.rule in ("false/over", "false/no-leader"):
-        return bool(violation.mention and violation.mention.is_apart(night))
+        return mention.is_apart(night)
     return touch(widened((span for span in night.absences if span.how == "split"), 0, GROUP_INTERVAL), violation.time, violation.time)
 
 
@@ -76,8 +93,7 @@ def restarted_peer(night: Night, mention: Mention) -> bool:
 
 def overtaken_peer(night: Night, mention: Mention) -> bool:
     """Whether the group's last notification lacked a page that another Alertmanager had sent just before it."""
-    group = [hook for hook in notifications(night) if hook["body"]["groupKey"] == mention.hook["body"]["groupKey"]]
-    before = [hook for hook in group if hook["t"] < mention.time]
+    before = earlier_in_group(night, mention)
     if len(before) < 2:
         return False
     page, late = before[-2:]
@@ -109,8 +125,14 @@ def changed_label(night: Night, mention: Mention) -> bool:
 
 
 def unmuted(night: Night, mention: Mention) -> bool:
-    group = [other.who for other in mentions(night) if other.hook is mention.hook and other.fires]
-    return any(touch(night.spans("silence", who) + night.excused(who), mention.time - 2 * GROUP_INTERVAL, mention.time) for who in group)
+    """Each end of a silence or a maintenance excuses one notification."""
+    last_copy = max((hook["t"] for hook in copies(night, mention)), default=0)
+    for who in (other.who for other in mentions(night) if other.hook is mention.hook and other.fires):
+        silences = night.spans("silence", who)
+        for planned, longest in zip(silences + night.spans("maintenance", who), silences + night.excused(who), strict=True):
+            if last_copy < planned.end and planned.end - FEW_SECONDS <= mention.time <= longest.end + 2 * GROUP_INTERVAL:
+                return True
+    return False
 
 
 def replaced_target(night: Night, violation: Violation) -> bool:

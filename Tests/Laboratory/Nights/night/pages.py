@@ -99,6 +99,12 @@ def must_page(night: Night, outage: Outage) -> bool:
     return not outage.flaps and page_due(night, outage) < min(outage.end, night.end)
 
 
+def is_early(night: Night, outage: Outage, time: float) -> bool:
+    """A member's first clean shutdown has all of `alert.stopped-for`, if a quorum has seen it (outages.md, Reboots)."""
+    has_whole_hold = outage.is_clean and outage is night.outages[outage.who][0] and not touch(night.blind, 0, time)
+    return has_whole_hold and time < outage.start + night.hold(outage) - SLACK
+
+
 def arrivals(night: Night) -> Iterator[Violation]:
     """Each long outage pages its owner in time, and ends with a resolve (alerting.md, What is sent)."""
     everything = mentions(night)
@@ -110,6 +116,8 @@ def arrivals(night: Night) -> Iterator[Violation]:
             if must_page(night, outage):
                 yield Violation("lost/page", outage.who, outage.start, f"down until {outage.end:.0f}, and no page")
             continue
+        if is_early(night, outage, first.time):
+            yield first.breaks("false/early", f"it was shut down cleanly at {outage.start:.0f}")
         group = first.hook["body"]["groupKey"]
         is_update = any(hook["t"] < first.time and hook["body"].get("groupKey") == group for hook in night.all("hook"))
         is_update = is_update or any(m.hook is first.hook and not m.fires for m in everything)  # Its first turn had nothing to send.
@@ -174,9 +182,11 @@ def claims(night: Night) -> Iterator[Violation]:
             most = max((sum(touch([other], one.start, one.start) for other in failures) for one in failures), default=0)
             if most < 0.5 * len(TARGETS):
                 yield mention.breaks("false/most", f'it has "{mention.says["summary"]}", and at most {most} were down together')
+        elif name in ("QuorumServerDown", "QuorumNodeDown"):
+            yield mention.breaks("false/healthy", "it has not failed")
         elif not mention.fires:
             continue
-        elif name in ("QuorumServerDown", "QuorumNodeDown") or mention.who in TARGETS and not night.outage_at(mention.who, time):
+        elif mention.who in TARGETS and not night.outage_at(mention.who, time):
             yield mention.breaks("false/healthy", "it has not failed")
         elif name == "QuorumNoLeader" and not touch(night.blind, written, time):
             yield mention.breaks("false/no-leader", "the cluster has had a leader all along")
