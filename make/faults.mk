@@ -16,8 +16,7 @@ NIGHTS ?= 9011 9012 9013 9014 plain gateways reboots
 
 # 25 minutes, mostly waiting: four nights play at a time.
 ## plays outages, edits and restarts on real nodes: NIGHTS="SEED CASE" (root)
-test-nights: servers $(PYTHON_READY)
-	@$(call require,iproute2 nftables util-linux mount)
+test-nights: test-tools $(PYTHON_READY)
 	@$(if $(BINARY),,$(call build,--product quorum-exporter $(QUICK)))
 	$(PYTHON) -B Tests/Laboratory/Nights/nights.py play $(or $(BINARY),$(DEBUG)/quorum-exporter) $(NIGHTS)
 

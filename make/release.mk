@@ -38,8 +38,7 @@ former-source:
 
 # Two minutes once both programs are built. The former one is kept for the next time.
 ## upgrades and downgrades three nodes: FORMER=COMMIT
-test-upgrade: servers $(if $(FORMER_BINARY),,former-source) $(PYTHON_READY)
-	@$(call require,$(BUILD_PACKAGES))
+test-upgrade: test-tools $(if $(FORMER_BINARY),,former-source) $(PYTHON_READY)
 ifeq ($(FORMER_BINARY),)
 	@cd $(FORMER_FOLDER) && export QUORUM_COMMIT=$(shell git rev-parse --short=7 $(FORMER)) && \
 		$(call build,--product quorum-exporter $(FASTEST))
@@ -75,7 +74,7 @@ test-package: package image .build-release/unicode.flags $(PYTHON_READY) $(if $(
 
 # The program of the Debian package, which uses the system's OpenSSL. A BINARY without that twin beside it is run itself.
 ## tests with each series of OpenSSL 3
-test-openssl: servers $(if $(BINARY),,build) $(PYTHON_READY)
+test-openssl: test-tools $(if $(BINARY),,build) $(PYTHON_READY)
 	program=$(PROGRAM); [ ! -e $$program-system-openssl ] || program+=-system-openssl; \
 	$(PYTHON) -B -m pytest -v --tb=short --binary=$$program Tests/App/Deployment/check_openssl.py
 

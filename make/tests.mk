@@ -9,13 +9,12 @@ test-plain: test-tools $(PYTHON_READY)
 	unset QUORUM_OPTIMISE QUORUM_COMMIT PYTHONPATH; swift build && swift test
 
 ## tests the rules with Prometheus 3
-test-prometheus3: .build-prometheus3/usr/bin/promtool test-bundle
-	@$(call require,python3)
+test-prometheus3: test-tools .build-prometheus3/usr/bin/promtool test-bundle
 	QUORUM_SCRAPE_LABELS=1 PATH="$(abspath $(<D)):$$PATH" $(RUN_TESTS) '^AlertRuleTests\.|/ServerNotifications/'
 
 # A quarter of an hour, because the rules keep their real times.
 ## tests rules and dashboards behind remote write, federation and VictoriaMetrics
-test-stores: .build-prometheus3/usr/bin/promtool .build-victoria/usr/bin/vmalert $(PYTHON_READY)
+test-stores: test-tools .build-prometheus3/usr/bin/promtool .build-victoria/usr/bin/vmalert $(PYTHON_READY)
 	@$(if $(BINARY),,$(call build,--product quorum-exporter $(QUICK)))
 	PATH="$(abspath .build-prometheus3/usr/bin):$(abspath .build-victoria/usr/bin):$$PATH" PYTHONPATH=Tests/Metrics/DashboardTests \
 		$(PYTHON) -B -m pytest -q --tb=short --binary=$(or $(BINARY),$(DEBUG)/quorum-exporter) Tests/Metrics/Stores/check_*.py
@@ -26,7 +25,7 @@ CHECK_RETURNS = $(PYTHON) -B -m pytest -q --numprocesses=4 --binary=$(DEBUG)/quo
 
 # Most of its time goes to waiting: for seven peers, and for failures to last.
 ## tests each receiver with real Alertmanagers
-test-receivers: servers test-bundle .build-prometheus3/usr/bin/promtool $(PYTHON_READY)
+test-receivers: test-tools test-bundle .build-prometheus3/usr/bin/promtool $(PYTHON_READY)
 	$(CHECK_RECEIVERS) && $(CHECK_RETURNS)
 	export PATH="$(abspath .build-prometheus3/usr/bin):$$PATH"; $(CHECK_RECEIVERS) && $(CHECK_RETURNS)
 
@@ -38,7 +37,7 @@ test-findings: test-tools $(PYTHON_READY)
 
 # Twenty minutes, because the nodes and the routes keep their default times.
 ## follows dead gateways and reboots to a receiver (root)
-test-waits: servers $(PYTHON_READY)
+test-waits: test-tools $(PYTHON_READY)
 	@$(if $(BINARY),,$(call build,--product quorum-exporter $(QUICK)))
 	$(PYTHON) -B -m pytest -q --tb=short --binary=$(or $(BINARY),$(DEBUG)/quorum-exporter) \
 		Tests/App/Acceptance/check_page_waits.py Tests/App/Acceptance/check_large_site.py
@@ -50,7 +49,7 @@ test-fallbacks: test-tools $(PYTHON_READY)
 	$(PYTHON) -B -m pytest -q --tb=short --binary=$(or $(BINARY),$(DEBUG)/quorum-exporter) Tests/Probing/Acceptance/check_fallbacks.py
 
 ## compares JSON conditions with blackbox_exporter's
-test-conditions: $(BLACKBOX_WITH_CEL) $(PYTHON_READY)
+test-conditions: test-tools $(BLACKBOX_WITH_CEL) $(PYTHON_READY)
 	@$(if $(BINARY),,$(call build,--product quorum-exporter $(QUICK)))
 	PATH="$(abspath $(<D)):$$PATH" $(PYTHON) -B -m pytest -qs --tb=short --binary=$(or $(BINARY),$(DEBUG)/quorum-exporter) \
 		Tests/Probing/Acceptance/check_conditions.py
@@ -64,8 +63,7 @@ test-c-ares: servers test-bundle $(PYTHON_READY)
 # to the newest one. Then Prometheus does, about targets, and about nodes at three scrape intervals.
 # On slow cores, only the release program posts 10,000 alerts within one group_wait.
 ## times notifications
-test-notifications: servers test-bundle $(if $(BINARY),,build) .build-prometheus3/usr/bin/promtool $(PYTHON_READY)
-	@$(call require,$(TEST_PACKAGES))
+test-notifications: test-tools test-bundle $(if $(BINARY),,build) .build-prometheus3/usr/bin/promtool $(PYTHON_READY)
 	$(PYTHON) -B Tests/Metrics/Notifications/bench_direct.py $(PROGRAM)
 	$(PYTHON) -B Tests/Metrics/Notifications/bench_direct.py $(PROGRAM) \
 		--alertmanager $(abspath .build-prometheus3/usr/bin/prometheus-alertmanager)
@@ -74,12 +72,11 @@ test-notifications: servers test-bundle $(if $(BINARY),,build) .build-prometheus
 
 # A quarter of an hour, because the rules and the routes keep their real times.
 ## fails a rack, all targets and the quorum (root)
-test-outage: servers
-	@$(call require,$(TEST_PACKAGES) chromium)
+test-outage: test-tools
 	@$(if $(BINARY),,$(call build,--product quorum-exporter $(QUICK)))
 	python3 -B Tests/Metrics/DashboardTests/outage.py $(or $(BINARY),$(DEBUG)/quorum-exporter)
 
 ## tests missing, refused and revoked OAuth2 tokens
-test-tokens: $(PYTHON_READY)
+test-tokens: test-tools $(PYTHON_READY)
 	@$(if $(BINARY),,$(call build,--product quorum-exporter $(QUICK)))
 	$(PYTHON) -B -m pytest -q --numprocesses=4 --binary=$(or $(BINARY),$(DEBUG)/quorum-exporter) Tests/Probing/Acceptance/check_tokens.py

@@ -112,3 +112,14 @@ def test_each_suite_of_the_release_is_a_make_target_with_a_recipe() -> None:
     suites = json.loads(subprocess.check_output(["make", "--silent", "release-suites"], cwd=ROOT, env=environment))
     targets = re.findall(r"(?m)^  (\S+)", subprocess.check_output(["make", "help"], cwd=ROOT, env=environment, text=True))
     assert "test-nights" in suites and set(suites) - set(targets) == set()
+
+
+def test_each_suite_installs_the_libraries_before_it_builds() -> None:
+    """The workflow gives each suite a fresh machine."""
+    def make(*arguments: str) -> str:
+        return subprocess.run(["make", *arguments], cwd=ROOT, env={"PATH": os.environ["PATH"]}, capture_output=True, text=True).stdout
+
+    recipes = {suite: make("--dry-run", suite) for suite in json.loads(make("--silent", "release-suites"))}
+    preparations = {suite: recipe.split("swift build")[0] for suite, recipe in recipes.items() if "swift build" in recipe}
+    assert "test-waits" in preparations
+    assert [suite for suite, commands in preparations.items() if "libre2-dev" not in commands] == []
